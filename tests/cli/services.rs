@@ -170,6 +170,8 @@ fn tools_do_not_write_to_another_cluster() {
     assert_eq!(status["sequence"], 0);
 
     dev.ctl(&["--cluster-id", status["cluster_id"].as_str().expect("an id"), "account", "open", "ann"]);
+    let (code, _, error) = dev.run(&["top", "--cluster-id", &"7".repeat(32)]);
+    assert!(code == 1 && error.contains("WRONG_CLUSTER"), "{error}");
     let (code, _, error) =
         dev.run(&["ctl", "--timeout", "1", "--ledger-id", &"7".repeat(32), "account", "open", "bob"]);
     assert!(code == 1 && error.contains("WRONG_LEDGER"), "{error}");

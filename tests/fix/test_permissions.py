@@ -1,5 +1,7 @@
 """Market data follows the permissions of the session's principal."""
 
+import shutil
+import signal
 import ssl
 import subprocess
 
@@ -24,7 +26,9 @@ def test_a_session_sees_only_the_books_that_it_may_read(pytestconfig, tmp_path, 
     subprocess.run([binary, "certs", "client", "vendor", "--dir", cluster.certificates], check=True, capture_output=True)
     certificate, key = f"{cluster.certificates}/vendor.pem", f"{cluster.certificates}/vendor-key.pem"
     sessions = {"PRICES": {"kind": "market_data", "principal": "vendor", "certificate_file": certificate, "key_file": key}}
-    gateway = Gateway(binary, tmp_path, free_port(), [f"127.0.0.1:{cluster.port}"], sessions, cluster.certificates)
+    # The gateway has its own copy of the CA files, so a revocation reaches only the cluster.
+    copies = shutil.copytree(cluster.certificates, tmp_path / "gateway-certificates")
+    gateway = Gateway(binary, tmp_path, free_port(), [f"127.0.0.1:{cluster.port}"], sessions, copies)
     tls = ssl.create_default_context(cafile=cluster.certificates / "node-ca.pem")
     tls.load_cert_chain(certificate, key)
     session = start_engine({"PRICES": [Link(processes.enter_context(gateway), tls)]}).sessions["PRICES"]
@@ -46,5 +50,14 @@ def test_a_session_sees_only_the_books_that_it_may_read(pytestconfig, tmp_path, 
     visible.place("SELL", 2, 1000)
     subscriber.expect_ledger_book()
     subscriber.expect_ledger_trades()
+
+    # The session continues with a new certificate once the cluster refuses the one that it logged on with.
+    for verb in ("revoke", "client"):
+        subprocess.run([binary, "certs", verb, "vendor", "--dir", cluster.certificates], check=True, capture_output=True)
+    gateway.process.send_signal(signal.SIGHUP)
+    session.engine.wait_until(lambda: cluster.status(1)["security"]["revoked_certificates"], "the revocation")
+    visible.place("BUY", 1, 900)
+    subscriber.expect_ledger_book()
+
     cluster.ctl("access", "revoke", *role)
     assert [each[262] for each in session.wait_for(281, "3", 3)] == ["hidden", "many", subscriber.id]

@@ -86,6 +86,18 @@ def test_every_request_carries_a_pinned_cluster_id(fake_node: Start) -> None:
         Client(node.endpoint, cluster_id="production")
 
 
+def test_a_node_of_another_cluster_is_skipped(fake_node: Start) -> None:
+    foreign, right = fake_node(), fake_node()
+
+    def refuse(_: Any) -> list[Any]:
+        raise NodeError(grpc.StatusCode.FAILED_PRECONDITION, "WRONG_CLUSTER")
+
+    foreign.submit = refuse
+    with Client([foreign.endpoint, right.endpoint], cluster_id="7" * 32) as client:
+        client.execute(TRANSFER)
+    assert right.clusters == ["7" * 32]
+
+
 def test_a_request_to_an_unresponsive_node_is_hedged(fake_node: Start) -> None:
     silent, other = fake_node(), fake_node()
     silent.submit = lambda _: [silent.is_over.wait()]

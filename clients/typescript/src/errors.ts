@@ -46,7 +46,7 @@ export class RequestError extends Error {
 
   /** Whether the same request may succeed later. If so, its commands may already have been applied. */
   get isRetryable(): boolean {
-    return RETRYABLE.includes(this.code);
+    return RETRYABLE.includes(this.code) || this.reason === "WRONG_CLUSTER";
   }
 }
 

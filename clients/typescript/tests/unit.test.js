@@ -47,6 +47,13 @@ test("calls and streams carry a pinned cluster id", async (t) => {
   assert.throws(() => scripted(t, { clusterId: "production" }), /invalid clusterId/);
 });
 
+test("a node of another cluster is skipped", async (t) => {
+  const error = { code: "FAILED_PRECONDITION", reason: "WRONG_CLUSTER", message: "another cluster" };
+  const responses = [Response.json({ error }, { status: 400 }), Response.json({})];
+  await scripted(t, { fetch: async () => responses.shift(), clusterId: "7".repeat(32) }).client.call("ListPositions");
+  assert.equal(responses.length, 0);
+});
+
 test("amounts are converted exactly or refused", () => {
   for (const [text, scale, units] of [
     ["-0.05", 2, -5n],

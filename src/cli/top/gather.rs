@@ -59,12 +59,16 @@ impl Poller {
     }
 
     /// Polls the cluster once. A node that does not respond is marked in the result and is not an error.
+    /// A refusal is one, unless another node responds.
     pub async fn poll(&mut self) -> Result<Picture, CliError> {
         let (connection, deadline) = (&self.connection, first_timeout(&self.connection));
         let options = ClientOptions { deadline, attempt: deadline };
         let statuses = self.nodes.poll(move |endpoint| connection.client_of(&[endpoint], options));
         let (now, backup) = tokio::join!(statuses, self.market_poller.poll());
         let now = now?;
+        if let Some(refusal) = self.nodes.refusal().filter(|_| now.is_empty()) {
+            return Err(crate::client::ClientError::Refused(refusal.clone()).into());
+        }
         let mut picture = Picture::of(&now, &self.before, backup.as_ref());
         self.history.observe(self.started.elapsed(), &now);
         picture.history = self.history.clone();

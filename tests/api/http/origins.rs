@@ -190,5 +190,7 @@ async fn tickets_are_disabled_without_allowed_origins() {
     for (status, error) in [web.post(0, TICKET, "").await, web.get(0, "/v1/EventService/Watch?ticket=1").await] {
         assert!(status == StatusCode::FORBIDDEN && error.to_string().contains("console.cors_origins"), "{error}");
     }
+    let (status, error) = web.get(0, "/v1/websocket?ticket=1").await;
+    assert!(status == StatusCode::BAD_REQUEST && error.to_string().contains("not valid for a WebSocket"), "{error}");
     cluster.stop().await;
 }

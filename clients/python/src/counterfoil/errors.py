@@ -45,7 +45,7 @@ class Refusal:
     @property
     def is_retryable(self) -> bool:
         """Whether the same request may succeed later or on another node."""
-        return self.status in _RETRYABLE
+        return self.status in _RETRYABLE or self.reason == "WRONG_CLUSTER"
 
     @property
     def is_archive_unavailable(self) -> bool:

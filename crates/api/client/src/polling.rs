@@ -7,7 +7,7 @@ use std::time::Duration;
 use counterfoil_machine::Instant;
 use futures::future::join_all;
 
-use crate::{Client, api};
+use crate::{Client, ClientError, Refusal, api};
 
 /// A node's status response and the time at which it was received.
 #[derive(Debug, Clone, PartialEq)]
@@ -31,6 +31,7 @@ pub struct StatusPoller {
     clients: BTreeMap<String, Client>,
     /// A client for each node that responded to the last poll, by node id.
     nodes: BTreeMap<u64, Client>,
+    refusal: Option<Refusal>,
     began: Instant,
     /// The timeout for a node that was queried before.
     repeat_timeout: Duration,
@@ -46,6 +47,7 @@ impl StatusPoller {
             learned: BTreeSet::new(),
             clients: BTreeMap::new(),
             nodes: BTreeMap::new(),
+            refusal: None,
             began: Instant::now(),
             repeat_timeout: Duration::MAX,
         }
@@ -77,6 +79,12 @@ impl StatusPoller {
         &self.nodes
     }
 
+    /// Returns a non-retryable error that a node returned in the last poll, such as for invalid credentials.
+    #[must_use]
+    pub const fn refusal(&self) -> Option<&Refusal> {
+        self.refusal.as_ref()
+    }
+
     /// Queries every member once, and omits those that do not respond. `connect` creates the client for a new endpoint;
     /// that client's deadline limits the wait for the node.
     ///
@@ -87,6 +95,7 @@ impl StatusPoller {
         let timeout = if self.clients.is_empty() { Duration::MAX } else { self.repeat_timeout };
         self.add_clients(&endpoints, &connect)?;
         self.nodes.clear();
+        self.refusal = None;
         let mut now = self.query(self.clients_of(&endpoints), timeout).await;
         let members = members(&now);
         let silent = members.iter().filter(|(id, _)| !now.contains_key(id)).map(|(_, endpoint)| endpoint.clone());
@@ -120,17 +129,22 @@ impl StatusPoller {
         let samples = join_all(clients.iter().map(|client| self.query_one(client, timeout))).await;
         let mut by_node = StatusSamples::new();
         for (client, sample) in clients.iter().zip(samples) {
-            let Some(sample) = sample else { continue };
-            let id = sample.status.node_id;
-            self.nodes.insert(id, client.about_node(id));
-            by_node.insert(id, sample);
+            match sample {
+                Some(Ok(sample)) => {
+                    let id = sample.status.node_id;
+                    self.nodes.insert(id, client.about_node(id));
+                    by_node.insert(id, sample);
+                }
+                Some(Err(ClientError::Refused(refusal))) => self.refusal = Some(refusal),
+                Some(Err(_)) | None => {}
+            }
         }
         by_node
     }
 
-    async fn query_one(&self, client: &Client, timeout: Duration) -> Option<StatusSample> {
-        let status = tokio::time::timeout(timeout, client.get_status(api::GetStatusRequest {})).await.ok()?.ok()?;
-        Some(StatusSample { at: self.began.elapsed(), status })
+    async fn query_one(&self, client: &Client, timeout: Duration) -> Option<Result<StatusSample, ClientError>> {
+        let status = tokio::time::timeout(timeout, client.get_status(api::GetStatusRequest {})).await.ok()?;
+        Some(status.map(|status| StatusSample { at: self.began.elapsed(), status }))
     }
 }
 

@@ -78,6 +78,25 @@ struct Acceptor {
 struct Profile {
     config: Arc<SessionConfig>,
     metrics: SessionMetrics,
+    /// The certificate that the session presents to the cluster.
+    credentials: Option<Credentials>,
+}
+
+impl Profile {
+    /// Reloads the session's certificate. A node ends the calls of a connection when its certificate expires, so the
+    /// session connects again.
+    fn reload_credentials(&self) {
+        let Some(credentials) = &self.credentials else { return };
+        match credentials.renew() {
+            Ok(false) => {}
+            Ok(true) => credentials.close_connections(),
+            Err(error) => tracing::warn!(
+                %error,
+                session = self.config.comp_id,
+                "failed to reload a session's certificate; repair it or remove the session before a restart"
+            ),
+        }
+    }
 }
 
 fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
@@ -163,6 +182,7 @@ impl Gateway {
                     if let Some(Err(error)) = self.credentials.as_ref().map(Credentials::renew) {
                         tracing::warn!(%error, "failed to reload the certificate; keeping the previous one");
                     }
+                    self.acceptor.profiles.values().for_each(Profile::reload_credentials);
                 }
                 () = &mut shutdown => break,
             }
@@ -187,11 +207,13 @@ impl Acceptor {
         let mut profiles = HashMap::new();
         for session in &config.sessions {
             // Detect invalid endpoints and certificates now, not at the first Logon.
-            logon::client(&config.cluster, session, None).map_err(|error| match error {
+            let credentials = logon::credentials(&config.cluster, session)?;
+            logon::client(&config.cluster, credentials.as_ref(), None).map_err(|error| match error {
                 Error::Cluster(error) => Error::Config(format!("cluster.endpoints: {error}")),
                 other => other,
             })?;
-            let profile = Profile { config: Arc::new(session.clone()), metrics: metrics_of(&session.comp_id) };
+            let profile =
+                Profile { config: Arc::new(session.clone()), metrics: metrics_of(&session.comp_id), credentials };
             profiles.insert(session.comp_id.clone(), profile);
         }
         store::create_dir(&config.store_dir)?;
@@ -235,7 +257,14 @@ impl Acceptor {
         tracing::Span::current().record("session", comp_id);
         let peer = TlsListener::<TcpListener>::peer(stream);
         let start = async {
-            let client = logon::authenticate(&self.config.cluster, &profile.config, &logon, peer.identity()).await;
+            let client = logon::authenticate(
+                &self.config.cluster,
+                &profile.config,
+                profile.credentials.as_ref(),
+                &logon,
+                peer.identity(),
+            )
+            .await;
             let client = client.map_err(|error| ("authentication failed".to_owned(), error))?;
             self.start(profile, client, &logon, input).await.map_err(|error| (error.client_text(), error))
         };
@@ -258,7 +287,7 @@ impl Acceptor {
 
     async fn start(
         &self,
-        Profile { config, metrics }: &Profile,
+        Profile { config, metrics, .. }: &Profile,
         client: Client,
         logon: &Message,
         input: BytesMut,

@@ -110,6 +110,7 @@ impl Handler {
         }
         if rpc_path == WEBSOCKET_PATH {
             check_verb(request.method(), "GET")?;
+            ticket::refuse(&request)?;
             return self.upgrade(request, connection_info);
         }
         let method = method::find(rpc_path).ok_or_else(|| HttpError::no_path(path))?;

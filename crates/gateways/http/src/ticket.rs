@@ -15,6 +15,15 @@ pub const PATH: &str = "stream-ticket";
 /// The query parameter that holds a ticket.
 pub const PARAMETER: &str = "ticket";
 
+/// Refuses a ticket where it has no effect. The request would otherwise run with the client certificate's roles.
+pub fn refuse<B>(request: &Request<B>) -> Result<(), HttpError> {
+    let mut parameters = form_urlencoded::parse(request.uri().query().unwrap_or_default().as_bytes());
+    if parameters.any(|(name, _)| name == PARAMETER) {
+        return Err(HttpError::malformed(PARAMETER, "is not valid for a WebSocket: send a token with Authenticate"));
+    }
+    Ok(())
+}
+
 /// Returns a ticket for the bearer token in these headers, or `None` if there is no token.
 pub type IssueTicket = dyn Fn(&HeaderMap) -> Option<StreamTicket> + Send + Sync;
 

@@ -41,8 +41,8 @@ impl SharedIds {
         match self {
             Self::PrivateTo(name) if !is_private_to(id, name.as_str()) => {
                 let message = format!(
-                    "must be a text key of the form {name}/KEY, with no slash in KEY, because server.strict_command_ids \
-                     is set. If you sent this id before, check its result first. Imports use shared ids, so they \
+                    "must be a text key of the form \"{name}/KEY\", with no slash in KEY, because the cluster sets \
+                     \"server.strict_command_ids\". If you sent this id before, check its result first. Imports use shared ids, so they \
                      require a role over everything"
                 );
                 Err(Invalid::not_allowed("id", &message))

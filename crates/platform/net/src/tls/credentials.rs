@@ -188,9 +188,8 @@ struct OwnCertVerifier {
 }
 
 impl OwnCertVerifier {
-    /// Returns the first reason why a peer would refuse the certificate.
-    fn fault(&self, chain: &[CertificateDer<'static>], hosts: &[String], now: UnixTime) -> Option<String> {
-        let (first, intermediates) = chain.split_first()?;
+    /// Returns why every peer would refuse the certificate, whichever CAs it trusts.
+    fn validity_fault(&self, chain: &[CertificateDer<'static>], now: UnixTime) -> Option<String> {
         for validity in chain.iter().filter_map(validity) {
             if validity.until <= now.as_secs() {
                 return Some("the certificate has expired".to_owned());
@@ -199,8 +198,14 @@ impl OwnCertVerifier {
                 return Some("the certificate is not valid yet".to_owned());
             }
         }
-        if self.revocations.lists_any(chain) {
-            return Some("the certificate is revoked".to_owned());
+        self.revocations.lists_any(chain).then(|| "the certificate is revoked".to_owned())
+    }
+
+    /// Returns the first reason why another node would refuse the certificate.
+    fn fault(&self, chain: &[CertificateDer<'static>], hosts: &[String], now: UnixTime) -> Option<String> {
+        let (first, intermediates) = chain.split_first()?;
+        if let Some(fault) = self.validity_fault(chain, now) {
+            return Some(fault);
         }
         let algorithms = self.provider.signature_verification_algorithms.all;
         let as_server = ParsedCertificate::try_from(first).and_then(|parsed| {
@@ -288,12 +293,20 @@ impl Credentials {
         let mut new = files.load(&contents, allowed_hosts, revocations)?;
         let mut loaded = loaded.write().unwrap_or_else(PoisonError::into_inner);
         let fault = |chain| new.own_verifier.fault(chain, &files.hosts, UnixTime::now());
-        let worse = fault(&new.chain).filter(|_| fault(&loaded.chain).is_none());
+        // Only a node trusts the CA of its own certificate, so only a node's can be without any fault.
+        let invalid = |chain| new.own_verifier.validity_fault(chain, UnixTime::now());
+        let worse = invalid(&new.chain).filter(|_| invalid(&loaded.chain).is_none());
+        let worse = worse.or_else(|| fault(&new.chain).filter(|_| fault(&loaded.chain).is_none()));
         if worse.is_some() {
             new.keep_certificate(&loaded);
         }
         *loaded = new;
         worse.map_or(Ok(true), |reason| Err(TlsError::new(&files.certificate, reason)))
+    }
+
+    /// Closes the open connections, so that a client connects again with the current certificate.
+    pub fn close_connections(&self) {
+        self.0.revocations.close_all();
     }
 
     /// Returns the reason why peers would currently refuse this certificate, if any. Only meaningful for a node,
@@ -331,11 +344,16 @@ impl Credentials {
         self.with(|loaded| signature::sign(message, &*loaded.signing_key, &loaded.chain, &loaded.own_verifier.provider))
     }
 
-    /// Returns whether `signature` is the result of [`Self::sign`] for this message, by a peer that this side accepts.
+    /// Returns whether `signature` is the result of [`Self::sign`] for this message, by this side or by a peer that it
+    /// accepts.
     #[must_use]
     pub fn is_signed_by_peer(&self, message: &[u8], signature: &[u8]) -> bool {
         let provider = self.with(|loaded| Arc::clone(&loaded.own_verifier.provider));
-        Signature::decode(signature).is_some_and(|it| self.accepts_peer(&it.chain) && it.is_of(message, &provider))
+        let is_own = |chain: &[CertificateDer<'_>]| {
+            self.with(|loaded| loaded.chain == chain) && !self.0.revocations.lists_any(chain)
+        };
+        let Some(signature) = Signature::decode(signature) else { return false };
+        (is_own(&signature.chain) || self.accepts_peer(&signature.chain)) && signature.is_of(message, &provider)
     }
 
     pub(super) fn revocations(&self) -> Revocations {
@@ -447,6 +465,17 @@ mod tests {
         let better = node.certify(&ours, "10.0.0.1", 3_001);
         assert_eq!((credentials.renew(), presented(&credentials)), (Ok(true), better));
         assert_eq!(credentials.expiries()[0].1, 32_535_216_000, "3001-01-01");
+    }
+
+    #[test]
+    fn a_certificate_of_an_untrusted_ca_is_kept_while_valid_and_signs_for_itself() {
+        let (gateway, issuer) = (Node(tempfile::tempdir().expect("a directory")), authority());
+        gateway.write("ca", &authority().pem());
+        let good = gateway.certify(&issuer, "10.0.0.1", 3_000);
+        let credentials = Credentials::load(gateway.files()).expect("valid files");
+        gateway.certify(&issuer, "10.0.0.1", 2_001);
+        assert!(credentials.renew().is_err() && presented(&credentials) == good);
+        assert!(credentials.is_signed_by_peer(b"message", &credentials.sign(b"message").expect("signed")));
     }
 
     #[test]

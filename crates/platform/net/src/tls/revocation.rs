@@ -35,12 +35,19 @@ struct RevocationState {
 #[derive(Debug)]
 struct PeerCertificates {
     ids: Vec<CertificateId>,
-    is_revoked: AtomicBool,
+    is_closed: AtomicBool,
     /// Wakes the task that waits to read from the connection.
     reader: AtomicWaker,
 }
 
 impl RevocationState {
+    fn close(&self, is_selected: impl Fn(&PeerCertificates) -> bool) {
+        for peer in self.peers.iter().filter_map(Weak::upgrade).filter(|peer| is_selected(peer)) {
+            peer.is_closed.store(true, Ordering::Release);
+            peer.reader.wake();
+        }
+    }
+
     fn lists_any(&self, ids: &[CertificateId]) -> bool {
         ids.iter().any(|id| self.revoked.contains(id))
     }
@@ -62,11 +69,13 @@ impl Revocations {
                 state.hash ^= u64::from_le_bytes(std::array::from_fn(|index| hash.as_bytes()[index]));
             }
         }
-        for peer in state.peers.iter().filter_map(Weak::upgrade).filter(|peer| state.lists_any(&peer.ids)) {
-            peer.is_revoked.store(true, Ordering::Release);
-            peer.reader.wake();
-        }
+        state.close(|peer| state.lists_any(&peer.ids));
         Ok(())
+    }
+
+    /// Ends every open connection.
+    pub fn close_all(&self) {
+        self.lock().close(|_| true);
     }
 
     /// Returns the number of revoked certificates.
@@ -88,10 +97,10 @@ impl Revocations {
     /// Wraps a connection whose peer presented the chain `presented`. Fails if the chain is already revoked.
     pub fn watch<S>(&self, presented: &[CertificateDer<'_>], stream: S) -> io::Result<Revocable<S>> {
         let ids = presented.iter().filter_map(id).collect();
-        let peer = Arc::new(PeerCertificates { ids, is_revoked: AtomicBool::new(false), reader: AtomicWaker::new() });
+        let peer = Arc::new(PeerCertificates { ids, is_closed: AtomicBool::new(false), reader: AtomicWaker::new() });
         let mut state = self.lock();
         if state.lists_any(&peer.ids) {
-            return Err(revoked_error());
+            return Err(io::Error::new(io::ErrorKind::ConnectionAborted, "the peer's certificate is revoked"));
         }
         if state.peers.len() == state.peers.capacity() {
             state.peers.retain(|peer| peer.strong_count() > 0);
@@ -117,10 +126,6 @@ fn parse(path: &Path, pem: &[u8]) -> Result<Vec<CertificateId>, TlsError> {
     Ok(ids)
 }
 
-fn revoked_error() -> io::Error {
-    io::Error::new(io::ErrorKind::ConnectionAborted, "the peer's certificate is revoked")
-}
-
 /// A connection that fails once its peer's certificate is revoked.
 #[derive(Debug)]
 pub(super) struct Revocable<S> {
@@ -130,7 +135,10 @@ pub(super) struct Revocable<S> {
 
 impl<S: Unpin> Revocable<S> {
     fn unless_revoked(&mut self) -> io::Result<Pin<&mut S>> {
-        if self.peer.is_revoked.load(Ordering::Acquire) { Err(revoked_error()) } else { Ok(Pin::new(&mut self.stream)) }
+        if self.peer.is_closed.load(Ordering::Acquire) {
+            return Err(io::Error::new(io::ErrorKind::ConnectionAborted, "a certificate was revoked or replaced"));
+        }
+        Ok(Pin::new(&mut self.stream))
     }
 }
 
