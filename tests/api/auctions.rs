@@ -89,3 +89,27 @@ async fn auction_reports_an_indicative_price_and_uncrosses_at_one_price() {
     assert!(listed.iter().any(|it| it.expires_at == changes[0].time), "{listed:?}");
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn market_reports_its_reference_price_and_the_kind_of_its_auction() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    node.accept(sell(ANN, 1, 100)).await;
+    node.accept(buy(BOB, 1, 100)).await;
+    node.accept(command(Body::SetReferencePrice(pb::SetReferencePrice { market_id: MARKET, price: 40 }))).await;
+    let positions = pb::ListPositionsRequest { account_id: BOB, ..Default::default() };
+    let positions =
+        super::positions::trading(node).list_positions(positions).await.expect("a list").into_inner().positions;
+    assert_eq!((positions[0].mark_price, positions[0].unrealised), (40, -60));
+
+    let changes = [(1, pb::Phase::Auction), (i64::MAX.cast_unsigned(), pb::Phase::Closed)];
+    let changes = changes.map(|(time, phase)| pb::PhaseChange { time, phase: phase.into() }).to_vec();
+    let hours = pb::SetTradingHours { market_id: MARKET, changes, calendar: None };
+    node.accept(command(Body::SetTradingHours(Box::new(hours)))).await;
+    let now = market(node).await;
+    assert_eq!((now.last_price, now.reference_price, now.auction_kind()), (100, 40, pb::AuctionKind::Closing));
+    let at_close =
+        pb::NewOrder { time_in_force: pb::TimeInForce::AtTheClose.into(), ..order(ANN, pb::Side::Sell, 1, 40) };
+    node.accept(command(Body::NewOrder(at_close))).await;
+    cluster.stop().await;
+}

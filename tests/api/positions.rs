@@ -15,7 +15,7 @@ use tonic::transport::Channel;
 use super::accounting;
 use super::node::{AAPL, ANN, BOB, FEES, MARKET, TIMEOUT, TestCluster, TestNode, USD, buy, command, sell, set_up};
 
-fn trading(node: &TestNode) -> TradingServiceClient<Channel> {
+pub(super) fn trading(node: &TestNode) -> TradingServiceClient<Channel> {
     TradingServiceClient::new(node.channel.clone())
 }
 

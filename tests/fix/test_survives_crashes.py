@@ -14,8 +14,8 @@ from trader import ORDER_TYPES, STATUS, TRADE, TRADE_CANCEL, TRADE_CORRECT, Trad
 from venue import list_all
 
 IN_FLIGHT = 40
-# The fields that differ between a report and its drop copy, which has no TimeInForce for an auction order.
-SESSION_TAGS = {9, 10, 34, 43, 52, 56, 59, 122}
+# The fields that differ between a report and its drop copy.
+SESSION_TAGS = {9, 10, 34, 43, 52, 56, 122}
 
 
 def crash(cluster, links, engine, seconds, generator):
@@ -59,7 +59,7 @@ def trade_until(condition, engine, traders):
 
 
 def run_auction(market, engine, traders, auction_type, *schedule):
-    """The next scheduled phase decides whether the auction opens or closes the market. Day orders require a close."""
+    """Runs an auction that ends with continuous trading, which cancels at-the-close orders. Day orders require a close."""
     changes = [{"time": str(time.time_ns() + day * 86_400 * 10**9), "phase": phase} for day, phase in enumerate(schedule, 1)]
     market.cluster.submit(1, {"setMarketSchedule": {"marketId": market.id, "changes": changes}})
     market.set_phase("AUCTION")

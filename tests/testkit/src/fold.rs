@@ -123,6 +123,10 @@ pub struct Order {
     pub reached_trail: (Option<Price>, Option<u32>),
     /// The best price that a trailing stop has seen. Cleared when the order is triggered.
     pub best: Option<Price>,
+    /// The first trade that counts for a trailing stop.
+    pub trails_since: Option<Sequence>,
+    /// The activation price with which the order was entered.
+    pub activation: Option<Price>,
 }
 
 impl Order {
@@ -205,8 +209,8 @@ impl Fold {
             (None, Some(EventBody::MarketPhaseSet(_) | EventBody::AuctionExtended(_))) => self.advance_schedules(),
             (Some(Body::AmendOrder(amend)), Some(EventBody::StopAmended(it))) => {
                 self.orders.get_mut(&it.order).expect("known").terms.stop = amend.stop;
-                if let (_, Phase::Continuous, last) = self.markets[&it.market] {
-                    self.set_last_price(it.market, last);
+                if self.markets[&it.market].1 == Phase::Continuous {
+                    self.show_live_price(it.market);
                 }
             }
             _ => {}
@@ -380,6 +384,7 @@ impl Fold {
             }
             EventBody::MarketScheduleSet(set) => {
                 self.set_schedule(set.market, &set.changes);
+                self.move_day_orders(set.market, None);
                 expect(postings, &[]);
             }
             EventBody::MarketAmended(_)

@@ -107,8 +107,8 @@ impl Generator {
             return commands.push(self.command(body));
         }
         let body = match self.swarm.kind(rng) {
-            Kind::Limit => self.limit(rng),
-            Kind::MarketToPrice => self.market_to_price(rng),
+            Kind::Limit => sometimes_for_one_auction(self.limit(rng), rng, fold),
+            Kind::MarketToPrice => sometimes_for_one_auction(self.market_to_price(rng), rng, fold),
             Kind::Stop => self.stop(rng),
             Kind::Iceberg => self.iceberg(rng),
             // The generator's clock normally advances by nanoseconds, so this timer rarely expires unless the clock
@@ -536,6 +536,18 @@ impl Generator {
             }
         }
     }
+}
+
+/// Restricts some good-for-auction orders to the opening or the closing auction.
+fn sometimes_for_one_auction(mut body: Body, rng: &mut Rng, fold: &Fold) -> Body {
+    if let Body::NewOrder(order) = &mut body
+        && order.time_in_force == TimeInForce::GoodForAuction
+        && fold.level >= 4
+        && rng.chance(50)
+    {
+        order.time_in_force = *rng.pick(&[TimeInForce::AtTheOpen, TimeInForce::AtTheClose]);
+    }
+    body
 }
 
 /// Sometimes lets the ledger assign the id of what a command creates.

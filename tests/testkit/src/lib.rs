@@ -14,6 +14,7 @@ pub mod flow;
 pub mod fold;
 pub mod generate;
 pub mod reads;
+pub mod revision;
 pub mod scale;
 pub mod session;
 pub mod swarm;

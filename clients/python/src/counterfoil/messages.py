@@ -143,11 +143,24 @@ class TimeInForce(OpenEnum):
     GOOD_TILL_DATE = 2
     IMMEDIATE_OR_CANCEL = 3
     FILL_OR_KILL = 4
-    # The order expires when the market's schedule closes the market.
+    # The order expires when the market closes.
     DAY = 5
     # The order is valid only for the current auction. Any unfilled quantity is cancelled when the auction ends (FIX
     # 59=B).
     GOOD_FOR_AUCTION = 6
+    # Like good-for-auction, but the order is accepted and trades only in the opening auction (FIX 59=2).
+    AT_THE_OPEN = 7
+    # Like good-for-auction, but the order is accepted and trades only in the closing auction (FIX 59=7).
+    AT_THE_CLOSE = 8
+
+
+class AuctionKind(OpenEnum):
+    """The place of an auction in the trading day."""
+
+    # No auction, or one that a price band or an operator started during the day.
+    UNSPECIFIED = 0
+    OPENING = 1
+    CLOSING = 2
 
 
 class SelfTradePrevention(OpenEnum):
@@ -3182,7 +3195,10 @@ class CancelTrade:
 
 @dataclass(frozen=True, kw_only=True)
 class CorrectTrade:
-    """Cancels a settled trade and replaces it with a new trade that refers to it. The fees change in proportion."""
+    """Cancels a settled trade and replaces it with a new trade that refers to it.
+
+    The new trade's fees come from the original's rates, unless an operator set them.
+    """
 
     trade_id: int = 0
     # The corrected price; 0 keeps the price.
@@ -4306,6 +4322,13 @@ class Market:
     # The time of the last scheduled phase change, in nanoseconds since the Unix epoch; 0 if none is scheduled. A
     # calendar without a last date is always scheduled 366 days ahead.
     schedule_ends_at: Timestamp = Timestamp()
+    # The centre of the dynamic price band: the last trade price, or the price that an operator has set since that
+    # trade. 0 if there is neither.
+    reference_price: Exact = Exact()
+    # The kind of the current auction.
+    auction_kind: AuctionKind = AuctionKind.UNSPECIFIED
+    # The date of the current or last trading day, as YYYY-MM-DD; empty if the market does not follow a calendar.
+    trading_date: Date = Date()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5465,8 +5488,8 @@ class GetOrderBookResponse:
 class MarketStatistics:
     """A market's statistics for the current trading day.
 
-    The day starts at midnight in the time zone of the market's calendar, or at the open of an overnight session.
-    Without a calendar, it starts at midnight UTC.
+    In a market that follows a calendar, a day lasts until the market opens on another trading date. Without a calendar,
+    days start at midnight UTC.
     """
 
     market_id: int = 0
@@ -5485,7 +5508,8 @@ class MarketStatistics:
     auction: IndicativeAuction | None = None
     # The candle from the start of the minute 24 hours ago until now; unset if there were no trades.
     last_24_hours: Candle | None = None
-    # The start of the current trading day, in nanoseconds since the Unix epoch.
+    # The start of the trading date, in nanoseconds since the Unix epoch: midnight, or the start of an overnight
+    # session.
     day_starts_at: Timestamp = Timestamp()
     # Some of the market's trades are archived and could not be read in time. `day`, `previous_close` and
     # `last_24_hours` may be missing.
@@ -6309,8 +6333,8 @@ class MarketPosition:
     unrealised: Exact = Exact()
     # The fees paid, minus rebates.
     fees: Exact = Exact()
-    # The market's last trade price at the requested time. If the market's book had no trades by then, the price of the
-    # account's last fill.
+    # The market's reference price, or its last trade price at a requested past time. If the market has no such price,
+    # the price of the account's last fill.
     mark_price: Exact = Exact()
 
 

@@ -111,7 +111,14 @@ export type TimeInForce =
   | "TIME_IN_FORCE_IMMEDIATE_OR_CANCEL"
   | "TIME_IN_FORCE_FILL_OR_KILL"
   | "TIME_IN_FORCE_DAY"
-  | "TIME_IN_FORCE_GOOD_FOR_AUCTION";
+  | "TIME_IN_FORCE_GOOD_FOR_AUCTION"
+  | "TIME_IN_FORCE_AT_THE_OPEN"
+  | "TIME_IN_FORCE_AT_THE_CLOSE";
+
+/** The place of an auction in the trading day. */
+export type AuctionKind =
+  | "AUCTION_KIND_OPENING"
+  | "AUCTION_KIND_CLOSING";
 
 /** The action taken when an order would trade with another order of the same account (FIX tag 2964). */
 export type SelfTradePrevention =
@@ -3504,7 +3511,8 @@ export interface CancelTradeInput {
   allowOverdraft?: boolean;
 }
 
-/** Cancels a settled trade and replaces it with a new trade that refers to it. The fees change in proportion. */
+/** Cancels a settled trade and replaces it with a new trade that refers to it. The new trade's fees come from the
+ * original's rates, unless an operator set them. */
 export interface CorrectTrade {
   tradeId: bigint;
   /** The corrected price; 0 keeps the price. */
@@ -3515,7 +3523,8 @@ export interface CorrectTrade {
   allowOverdraft: boolean;
 }
 
-/** Cancels a settled trade and replaces it with a new trade that refers to it. The fees change in proportion. */
+/** Cancels a settled trade and replaces it with a new trade that refers to it. The new trade's fees come from the
+ * original's rates, unless an operator set them. */
 export interface CorrectTradeInput {
   tradeId?: bigint;
   /** The corrected price; 0 keeps the price. */
@@ -5121,6 +5130,13 @@ export interface Market {
   /** The time of the last scheduled phase change, in nanoseconds since the Unix epoch; 0 if none is scheduled.
    * A calendar without a last date is always scheduled 366 days ahead. */
   scheduleEndsAt: bigint;
+  /** The centre of the dynamic price band: the last trade price, or the price that an operator has set since that trade.
+   * 0 if there is neither. */
+  referencePrice: bigint;
+  /** The kind of the current auction. */
+  auctionKind?: AuctionKind;
+  /** The date of the current or last trading day, as YYYY-MM-DD; empty if the market does not follow a calendar. */
+  tradingDate: string;
 }
 
 export interface Account {
@@ -6736,8 +6752,8 @@ export interface StreamTradesResponse {
   timeline: string;
 }
 
-/** A market's statistics for the current trading day. The day starts at midnight in the time zone of the market's
- * calendar, or at the open of an overnight session. Without a calendar, it starts at midnight UTC. */
+/** A market's statistics for the current trading day. In a market that follows a calendar, a day lasts until the market
+ * opens on another trading date. Without a calendar, days start at midnight UTC. */
 export interface MarketStatistics {
   marketId: number;
   phase?: Phase;
@@ -6755,7 +6771,7 @@ export interface MarketStatistics {
   auction?: IndicativeAuction;
   /** The candle from the start of the minute 24 hours ago until now; unset if there were no trades. */
   last24Hours?: Candle;
-  /** The start of the current trading day, in nanoseconds since the Unix epoch. */
+  /** The start of the trading date, in nanoseconds since the Unix epoch: midnight, or the start of an overnight session. */
   dayStartsAt: bigint;
   /** Some of the market's trades are archived and could not be read in time. `day`, `previous_close` and
    * `last_24_hours` may be missing. */
@@ -8065,8 +8081,8 @@ export interface MarketPosition {
   unrealised: bigint;
   /** The fees paid, minus rebates. */
   fees: bigint;
-  /** The market's last trade price at the requested time. If the market's book had no trades by then, the price of the
-   * account's last fill. */
+  /** The market's reference price, or its last trade price at a requested past time. If the market has no such price,
+   * the price of the account's last fill. */
   markPrice: bigint;
 }
 

@@ -30,6 +30,14 @@ impl Client {
         check(rpc, request, self.fetch_level().await?).map_err(|status| ClientError::Refused(status.into()))
     }
 
+    /// Returns whether the cluster has reached a feature level. Once it has, the call sends no request.
+    ///
+    /// # Errors
+    /// Returns an error if a node's status cannot be read.
+    pub async fn has_feature_level(&self, level: u32) -> Result<bool, ClientError> {
+        Ok(self.cached_level() >= level || self.fetch_level().await? >= level)
+    }
+
     /// Checks a request against the version of the node that is about to receive it.
     pub(crate) async fn check_node(&self, node: &Channel, rpc: Rpc, request: &[u8]) -> Result<(), Status> {
         if check(rpc, request, self.cached_level()).is_ok() {

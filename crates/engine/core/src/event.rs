@@ -25,10 +25,10 @@ mod venue;
 use crate::codec::{record, tagged};
 use crate::command::{
     AddAuditEntry, AmendMarket, Annotations, AssignFeeTier, CarryOverValue, CreateAccount, CreateAsset, CreateMarket,
-    DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, LotResolution, NewOrder, OrderTerm, ReceiptTerms,
-    ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar, SetFeeTier, SetKeyWindow,
-    SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice, SetStockPolicy, SetTradingHours,
-    SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
+    DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, FeeRates, LotResolution, NewOrder, OrderTerm,
+    ReceiptTerms, ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar, SetFeeTier,
+    SetKeyWindow, SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice, SetStockPolicy,
+    SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
 };
 use crate::figures::Rejected;
 use crate::rejection::Rejection;
@@ -59,8 +59,8 @@ pub use subjects::Subjects;
 pub use supply::{PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned};
 pub use value::{StockValued, Valuation, ValueChange};
 pub use venue::{
-    AuctionExtended, AuctionRulesSet, ReportState, SessionTimerSet, SettledTrade, StopAmended, TradeCancelled,
-    TradeReport, TradeTerms,
+    AuctionExtended, AuctionRulesSet, FeeBasis, ReportState, SessionTimerSet, SettledTrade, StopAmended,
+    TradeCancelled, TradeRates, TradeReport, TradeTerms,
 };
 
 record! {
@@ -436,6 +436,10 @@ record! {
         pub maker_open: Quantity,
         /// The taker's remaining open quantity.
         pub taker_open: Quantity,
+    }
+    optional {
+        /// The rates from which the fees were computed. `None` below feature level 4.
+        1 => pub rates: Option<FeeRates>,
     }
 }
 

@@ -186,10 +186,21 @@ impl<'a, H: History> HistoryView<'a, H> {
     /// Returns the trade with this id. The id comes from a client, so it need not be a trade or even an existing event.
     /// The records attached to the proposal are not searched, because they were attached for reversals.
     pub fn trade(&self, id: Sequence, effects: &Effects) -> Result<Option<SettledTrade>, RecordArchived> {
-        match effects.record_containing(id) {
-            Some(record) => Ok(record.settled_trade(id)),
-            None if self.is_archived(id) => Err(RecordArchived),
-            None => Ok(self.recent_record(id).and_then(|record| record.view().settled_trade(id))),
+        Ok(self.read_record(id, effects, |record| record.settled_trade(id))?.flatten())
+    }
+
+    /// Calls `read` with the record that contains an event. If the event does not exist, `read` gets another record or
+    /// is not called.
+    pub fn read_record<T>(
+        &self,
+        event: Sequence,
+        effects: &Effects,
+        read: impl FnOnce(RecordView<'_>) -> T,
+    ) -> Result<Option<T>, RecordArchived> {
+        match effects.record_containing(event) {
+            Some(record) => Ok(Some(read(record))),
+            None if self.is_archived(event) => Err(RecordArchived),
+            None => Ok(self.recent_record(event).map(|record| read(record.view()))),
         }
     }
 

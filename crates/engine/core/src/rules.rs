@@ -42,6 +42,9 @@ pub const SESSIONS_SINCE: u32 = 4;
 /// The first level whose nodes sign stream tickets.
 pub const SIGNED_TICKETS_SINCE: u32 = 4;
 
+/// The first level that has at-the-open and at-the-close orders.
+pub const AUCTION_KINDS_SINCE: u32 = Rule::TradingDays.since();
+
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {
@@ -107,6 +110,13 @@ pub(crate) enum Rule {
     AcceptedLoss,
     /// The ledger computes the schedule of a calendar that is set without one. Previously nothing was scheduled.
     RunningCalendars,
+    /// Only trades move and reach stops. After a cancellation, trailing stops and the static band follow the trades
+    /// that stand (`trading/prices.rs`).
+    StandingPrices,
+    /// A trade records how its fees were computed, and a correction computes them again. Previously it scaled them.
+    CorrectionsRepriced,
+    /// The state records the trading day and the kind of auction, and day orders follow a close that is moved.
+    TradingDays,
 }
 
 impl Rule {
@@ -136,7 +146,13 @@ impl Rule {
             | Self::TransfersFillOrders
             | Self::IssueAfterCompletion
             | Self::Archive => 3,
-            Self::RejectionFigures | Self::AcceptedLoss | Self::LotsResolved | Self::RunningCalendars => 4,
+            Self::RejectionFigures
+            | Self::AcceptedLoss
+            | Self::LotsResolved
+            | Self::RunningCalendars
+            | Self::StandingPrices
+            | Self::CorrectionsRepriced
+            | Self::TradingDays => 4,
         }
     }
 }

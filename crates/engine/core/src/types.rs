@@ -251,6 +251,10 @@ numbered! {
         Day = 5,
         /// Good for auction: trades in the current auction, and ends with it (FIX 59=B).
         GoodForAuction = 6,
+        /// Like `GoodForAuction`, but only in the opening auction (FIX 59=2).
+        AtTheOpen = 7,
+        /// Like `GoodForAuction`, but only in the closing auction (FIX 59=7).
+        AtTheClose = 8,
     }
 }
 
@@ -258,6 +262,23 @@ impl TimeInForce {
     /// Returns whether such an order has an expiry time.
     pub(crate) const fn has_end(self) -> bool {
         matches!(self, Self::GoodTillDate | Self::Day)
+    }
+
+    /// Returns whether such an order is valid only for the current auction.
+    #[must_use]
+    #[inline]
+    pub const fn is_for_auction(self) -> bool {
+        matches!(self, Self::GoodForAuction | Self::AtTheOpen | Self::AtTheClose)
+    }
+}
+
+numbered! {
+    /// The place of an auction in the trading day.
+    pub enum AuctionKind {
+        /// The auction that precedes continuous trading.
+        Opening = 1,
+        /// The auction that ends with the close.
+        Closing = 2,
     }
 }
 

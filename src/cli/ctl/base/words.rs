@@ -100,6 +100,10 @@ words! {
         Day => Day,
         /// Good for the current auction
         Gfa => GoodForAuction,
+        /// Good for the opening auction
+        AtOpen => AtTheOpen,
+        /// Good for the closing auction
+        AtClose => AtTheClose,
     }
 
     /// The action taken when an order would match an order of the same account.

@@ -63,7 +63,11 @@ pub async fn print_details(context: &mut Context, named: &Market) -> Result<(), 
     let mut facts = Facts::default();
     facts.add("maximum quantity", named.quantity(market.quantity_max));
     facts.add("maximum notional", named.money(market.notional_max));
+    let reference = nonzero(market.reference_price).filter(|price| *price != market.last_price);
+    facts.add("reference price", reference.map(|price| named.price(price)));
     facts.add("band range", band_range(named));
+    facts.add("trading date", nonzero(market.trading_date.as_str()));
+    facts.add("auction", nonzero(market.auction_kind).map(|_| format!("{:?}", market.auction_kind()).to_lowercase()));
     facts.add("auction ends by", nonzero(market.reopens_at).map(time));
     for (name, rule, _) in auction_rules(market) {
         facts.add(name, rule);
@@ -86,7 +90,9 @@ pub fn print_bands(named: &Market) -> Result<(), CliError> {
     let Some(bands) = named.market.bands else { return print("the market has no price bands") };
     let mut facts = Facts::default();
     facts.add("static", band(named, bands.static_band, named.market.auction_price));
-    facts.add("dynamic", band(named, bands.dynamic_band, named.market.last_price));
+    // A node before version 0.3.0 reports no reference price.
+    let reference = nonzero(named.market.reference_price).unwrap_or(named.market.last_price);
+    facts.add("dynamic", band(named, bands.dynamic_band, reference));
     match bands.auction_seconds {
         0 => facts.add("on breach", "the order's remainder is cancelled"),
         seconds => facts.add("on breach", format!("an auction of {seconds} s")),

@@ -1,10 +1,8 @@
 //! Audits orders and trades.
 
-use counterfoil_core::command::{CreateMarket, OrderTerms, Pricing, TradeFees};
-use counterfoil_core::event::{EventBody, Posting, SettledTrade, Trade, TradeTerms};
-use counterfoil_core::types::{
-    AccountId, AssetId, CancelReason, FeeRate, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side,
-};
+use counterfoil_core::command::{CreateMarket, FeeRates, OrderTerms, Pricing, TradeFees};
+use counterfoil_core::event::{EventBody, FeeBasis, Posting, SettledTrade, Trade, TradeRates, TradeTerms};
+use counterfoil_core::types::{AccountId, AssetId, CancelReason, FeeRate, OrderId, Phase, Quantity, Sequence, Side};
 
 use super::{Fold, FoldBalance, Order, expect};
 
@@ -38,6 +36,8 @@ impl Fold {
                     is_reached: false,
                     reached_trail: (None, None),
                     best: None,
+                    trails_since: None,
+                    activation: None,
                 };
                 let market = &self.markets[&order.market];
                 let is_open = matches!(market.1, Phase::Continuous | Phase::Auction);
@@ -48,6 +48,7 @@ impl Fold {
                 self.hold_only(OrderId(sequence.0), postings);
             }
             EventBody::OrderTermsSet(set) => {
+                let (live, trade) = (self.live_price(set.market), self.newest_trade(set.market));
                 let order = self.orders.get_mut(&set.order).expect("known");
                 assert_eq!((order.account, order.market, order.filled), (set.account, set.market, 0));
                 order.terms = OrderTerms::of(&set.terms);
@@ -55,8 +56,9 @@ impl Fold {
                 if order.terms.waits() {
                     order.priority = Sequence(0);
                 }
-                if let Some(last) = self.markets[&set.market].2 {
-                    order.trail(last);
+                order.activation = order.terms.activation;
+                if let Some(live) = live {
+                    order.trail(live, trade);
                 }
                 expect(postings, &[]);
             }
@@ -77,8 +79,8 @@ impl Fold {
                 expect(postings, &[]);
             }
             EventBody::OrderTriggered(it) => {
-                // When continuous trading starts, the last price reaches stops as a trade does.
-                self.set_last_price(it.market, self.markets[&it.market].2);
+                // When continuous trading starts, the live price reaches stops as a trade does.
+                self.show_live_price(it.market);
                 let order = self.orders.get_mut(&it.order).expect("known");
                 assert_eq!((order.account, order.market, order.side), (it.account, it.market, it.side));
                 assert!(std::mem::take(&mut order.is_reached), "{order:?} triggered early");
@@ -89,7 +91,7 @@ impl Fold {
                     (terms.waits(), it.open.0),
                     "the order must have been waiting"
                 );
-                (order.priority, order.shown, order.best) = (sequence, None, None);
+                (order.priority, order.shown, order.best, order.trails_since) = (sequence, None, None, None);
                 order.pricing = terms.stop_leg.unwrap_or(order.pricing);
                 assert!(postings.iter().all(|posting| posting.hold.0 < 0 && terms.stop_leg.is_some()));
                 self.hold_only(it.order, postings);
@@ -171,14 +173,6 @@ impl Fold {
         order.held += change;
     }
 
-    pub(super) fn set_last_price(&mut self, market: MarketId, price: Option<Price>) {
-        self.markets.get_mut(&market).expect("known").2 = price;
-        for id in &self.open {
-            let order = self.orders.get_mut(id).expect("known");
-            price.filter(|_| order.market == market).into_iter().for_each(|price| order.see_price(price));
-        }
-    }
-
     /// Adds a trade in the book to the trades that an operator can cancel.
     fn remember_trade(&mut self, id: Sequence, trade: &Trade) {
         let mut sides =
@@ -187,7 +181,8 @@ impl Fold {
         let [(buy_order, buyer, buyer_fee), (sell_order, seller, seller_fee)] = sides;
         let Trade { market, price, quantity, notional, .. } = *trade;
         let fees = TradeFees { buyer: buyer_fee, seller: seller_fee };
-        let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees };
+        let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, trade.taker_side)));
+        let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis };
         let (time, corrects, report, taker_side) = (self.time, Sequence(0), Sequence(0), Some(trade.taker_side));
         let settled =
             SettledTrade { id, terms, original: id, time, corrects, report, buy_order, sell_order, taker_side };
@@ -199,8 +194,10 @@ impl Fold {
         let in_auction = self.auctions.contains(&trade.market);
         assert!(*phase == Phase::Continuous || in_auction, "a trade occurred in a market that is not open");
         let market = market.clone();
-        self.set_last_price(trade.market, Some(trade.price));
         self.remember_trade(sequence, trade);
+        self.markets.get_mut(&trade.market).expect("known").2 = Some(trade.price);
+        self.venue.administered.remove(&trade.market);
+        self.show_live_price(trade.market);
         let unit = self.base_unit(&market);
         let exact = i128::from(trade.price.0) * i128::from(trade.quantity.0);
         let [buyer, seller] =
@@ -226,6 +223,8 @@ impl Fold {
             ),
             (trade.taker, trade.taker_account, trade.taker_side, trade.taker_fee, taker_rate, trade.taker_open),
         ];
+        let rates = FeeRates { maker: ends[0].4, taker: taker_rate };
+        assert_eq!(trade.rates, Some(rates).filter(|_| self.level >= 4));
         assert_ne!(trade.maker_account, trade.taker_account, "self-trade");
         assert_eq!(trade.notional.0, paid);
         assert!(trade.quantity.0 > 0);

@@ -2,9 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_core::command::{Body, Command, FeeRates, PhaseChange, TradingCalendar};
+use counterfoil_core::command::{Body, Command, FeeRates, PhaseChange, SetTradingHours, TradingCalendar};
 use counterfoil_core::event::{EventBody, Posting, Record, ReportState, SettledTrade, TradeReport, TradeTerms};
-use counterfoil_core::types::{AccountId, AssetId, Code, MarketId, Phase, Sequence, SessionId, Side, Timestamp};
+use counterfoil_core::types::{
+    AccountId, AssetId, Code, MarketId, Phase, Sequence, SessionId, Side, TimeInForce, Timestamp,
+};
 
 use super::{Change, Fold, expect};
 
@@ -34,6 +36,10 @@ pub struct Venue {
     pub trades: BTreeMap<Sequence, SettledTrade>,
     /// The ids of the cancelled trades.
     pub cancelled: BTreeSet<Sequence>,
+    /// The event at which an operator last set each market's reference price.
+    pub reference_set_at: BTreeMap<MarketId, Sequence>,
+    /// The markets whose reference price an operator's command has changed since their last trade.
+    pub administered: BTreeSet<MarketId>,
     /// The available amount of each balance after a trade cancellation that was allowed to overdraw it.
     pub overdrafts: BTreeMap<(AccountId, AssetId), i128>,
 }
@@ -66,6 +72,33 @@ impl Fold {
         self.schedule.retain(|(of, _), _| *of != market);
         let future = changes.iter().filter(|change| change.at > self.time);
         self.schedule.extend(future.map(|change| ((market, change.at), change.phase)));
+    }
+
+    fn set_hours(&mut self, set: &SetTradingHours) {
+        let scheduled = match set.calendar.clone().filter(|it| !it.offsets.is_empty()) {
+            Some(calendar) => {
+                let (phase, _) = crate::calendar::outlook(&calendar, self.time);
+                self.run_calendar(set.market, calendar);
+                Some(phase)
+            }
+            None => {
+                self.set_schedule(set.market, &set.changes);
+                set.changes.iter().rfind(|change| change.at <= self.time).map(|change| change.phase)
+            }
+        };
+        self.move_day_orders(set.market, scheduled);
+    }
+
+    /// Gives a market's day orders the close of its new hours, unless the phase that they schedule for now is closed.
+    pub(super) fn move_day_orders(&mut self, market: MarketId, scheduled: Option<Phase>) {
+        let close = self.schedule.iter().find(|((of, _), phase)| *of == market && **phase == Phase::Closed);
+        let Some((&(_, at), _)) = close.filter(|_| self.level >= 4 && scheduled != Some(Phase::Closed)) else { return };
+        for id in &self.open {
+            let order = self.orders.get_mut(id).expect("known");
+            if (order.market, order.time_in_force) == (market, TimeInForce::Day) {
+                order.expires_at = Some(at);
+            }
+        }
     }
 
     fn run_calendar(&mut self, market: MarketId, calendar: TradingCalendar) {
@@ -147,15 +180,16 @@ impl Fold {
                 venue.random_ends.remove(&it.market);
                 venue.random_ends.extend(it.price.is_none().then_some(it.market));
             }
-            EventBody::TradingHoursSet(set) => match set.calendar.clone().filter(|it| !it.offsets.is_empty()) {
-                Some(calendar) => self.run_calendar(set.market, calendar),
-                None => self.set_schedule(set.market, &set.changes),
-            },
+            EventBody::TradingHoursSet(set) => self.set_hours(set),
             EventBody::SessionTimerSet(set) => {
                 venue.timers.remove(&(set.account, set.session));
                 venue.timers.extend(set.at.map(|at| ((set.account, set.session), at)));
             }
-            EventBody::ReferencePriceSet(_) | EventBody::AuctionRulesSet(_) => {}
+            EventBody::ReferencePriceSet(set) => {
+                venue.reference_set_at.insert(set.market, Sequence(self.sequence));
+                venue.administered.insert(set.market);
+            }
+            EventBody::AuctionRulesSet(_) => {}
             other => unreachable!("{other:?} is not an event of market administration"),
         }
     }
@@ -184,11 +218,15 @@ impl Fold {
         assert_eq!(trade.id, sequence);
         let TradeTerms { market, price, quantity, notional, .. } = trade.terms;
         let unit = self.base_unit(&self.markets[&market].0) as u128;
-        assert_eq!((u128::from(price.0) * u128::from(quantity.0)).div_ceil(unit), notional.0 as u128);
+        let is_first = |first: &SettledTrade| self.level >= 4 && first.terms == trade.terms;
+        if !self.venue.trades.get(&trade.original).is_some_and(is_first) {
+            assert_eq!((u128::from(price.0) * u128::from(quantity.0)).div_ceil(unit), notional.0 as u128);
+        }
         self.venue.trades.insert(sequence, *trade);
         if let Some(old) = self.venue.trades.get(&trade.corrects) {
             assert!(self.venue.cancelled.contains(&old.id), "a correction must follow a cancellation");
-            let terms = TradeTerms { price, quantity, notional, fees: trade.terms.fees, ..old.terms };
+            let TradeTerms { fees, fee_basis, .. } = trade.terms;
+            let terms = TradeTerms { price, quantity, notional, fees, fee_basis, ..old.terms };
             return assert_eq!(SettledTrade { id: sequence, corrects: old.id, terms, ..*old }, *trade);
         }
         let report = self.venue.reports[&trade.report];
@@ -221,17 +259,9 @@ impl Fold {
         if cancelled.last_price.is_some() || newest.is_some_and(|trade| trade.original > self.horizons.records) {
             assert_eq!(cancelled.last_price, newest.map(|trade| trade.terms.price));
         }
-        let (_, phase, last) = self.markets.get_mut(&market).expect("known");
-        let before = std::mem::replace(last, cancelled.last_price);
-        for id in &self.open {
-            let Some(order) = self.orders.get_mut(id).filter(|it| loses_price && it.market == market) else { continue };
-            order.forget_price(cancelled.trade.terms.price, *last);
-            match last.filter(|_| *last != before) {
-                // During an auction, only the clearing price can trigger a stop, so only move trailing stops.
-                Some(price) if *phase == Phase::Auction => order.trail(price),
-                Some(price) => order.see_price(price),
-                None => {}
-            }
+        let before = std::mem::replace(&mut self.markets.get_mut(&market).expect("known").2, cancelled.last_price);
+        if loses_price {
+            self.revise_stops(&cancelled.trade, before);
         }
     }
 

@@ -63,7 +63,7 @@ class Asset(_message.Message):
     def __init__(self, asset_id: _Optional[int] = ..., code: _Optional[str] = ..., scale: _Optional[int] = ..., kind: _Optional[_Union[_types_pb2.AssetKind, str]] = ...) -> None: ...
 
 class Market(_message.Message):
-    __slots__ = ("market_id", "symbol", "base_asset_id", "quote_asset_id", "tick", "lot", "maker_fee", "taker_fee", "fee_account_id", "quantity_max", "notional_max", "phase", "last_price", "bands", "auction_price", "reopens_at", "schedule", "suspended", "delisted", "auction_rules", "calendar", "band_low", "band_high", "schedule_ends_at")
+    __slots__ = ("market_id", "symbol", "base_asset_id", "quote_asset_id", "tick", "lot", "maker_fee", "taker_fee", "fee_account_id", "quantity_max", "notional_max", "phase", "last_price", "bands", "auction_price", "reopens_at", "schedule", "suspended", "delisted", "auction_rules", "calendar", "band_low", "band_high", "schedule_ends_at", "reference_price", "auction_kind", "trading_date")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     SYMBOL_FIELD_NUMBER: _ClassVar[int]
     BASE_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
@@ -88,6 +88,9 @@ class Market(_message.Message):
     BAND_LOW_FIELD_NUMBER: _ClassVar[int]
     BAND_HIGH_FIELD_NUMBER: _ClassVar[int]
     SCHEDULE_ENDS_AT_FIELD_NUMBER: _ClassVar[int]
+    REFERENCE_PRICE_FIELD_NUMBER: _ClassVar[int]
+    AUCTION_KIND_FIELD_NUMBER: _ClassVar[int]
+    TRADING_DATE_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     symbol: str
     base_asset_id: int
@@ -112,7 +115,10 @@ class Market(_message.Message):
     band_low: int
     band_high: int
     schedule_ends_at: int
-    def __init__(self, market_id: _Optional[int] = ..., symbol: _Optional[str] = ..., base_asset_id: _Optional[int] = ..., quote_asset_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., fee_account_id: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., last_price: _Optional[int] = ..., bands: _Optional[_Union[_commands_pb2.PriceBands, _Mapping]] = ..., auction_price: _Optional[int] = ..., reopens_at: _Optional[int] = ..., schedule: _Optional[_Iterable[_Union[_commands_pb2.PhaseChange, _Mapping]]] = ..., suspended: bool = ..., delisted: bool = ..., auction_rules: _Optional[_Union[_venue_pb2.AuctionRules, _Mapping]] = ..., calendar: _Optional[_Union[_venue_pb2.TradingCalendar, _Mapping]] = ..., band_low: _Optional[int] = ..., band_high: _Optional[int] = ..., schedule_ends_at: _Optional[int] = ...) -> None: ...
+    reference_price: int
+    auction_kind: _types_pb2.AuctionKind
+    trading_date: str
+    def __init__(self, market_id: _Optional[int] = ..., symbol: _Optional[str] = ..., base_asset_id: _Optional[int] = ..., quote_asset_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., fee_account_id: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., last_price: _Optional[int] = ..., bands: _Optional[_Union[_commands_pb2.PriceBands, _Mapping]] = ..., auction_price: _Optional[int] = ..., reopens_at: _Optional[int] = ..., schedule: _Optional[_Iterable[_Union[_commands_pb2.PhaseChange, _Mapping]]] = ..., suspended: bool = ..., delisted: bool = ..., auction_rules: _Optional[_Union[_venue_pb2.AuctionRules, _Mapping]] = ..., calendar: _Optional[_Union[_venue_pb2.TradingCalendar, _Mapping]] = ..., band_low: _Optional[int] = ..., band_high: _Optional[int] = ..., schedule_ends_at: _Optional[int] = ..., reference_price: _Optional[int] = ..., auction_kind: _Optional[_Union[_types_pb2.AuctionKind, str]] = ..., trading_date: _Optional[str] = ...) -> None: ...
 
 class Account(_message.Message):
     __slots__ = ("account_id", "state", "issuer", "restricted", "user_data", "name", "type", "normal_side", "metadata")

@@ -36,6 +36,14 @@ class TimeInForce(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     TIME_IN_FORCE_FILL_OR_KILL: _ClassVar[TimeInForce]
     TIME_IN_FORCE_DAY: _ClassVar[TimeInForce]
     TIME_IN_FORCE_GOOD_FOR_AUCTION: _ClassVar[TimeInForce]
+    TIME_IN_FORCE_AT_THE_OPEN: _ClassVar[TimeInForce]
+    TIME_IN_FORCE_AT_THE_CLOSE: _ClassVar[TimeInForce]
+
+class AuctionKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    AUCTION_KIND_UNSPECIFIED: _ClassVar[AuctionKind]
+    AUCTION_KIND_OPENING: _ClassVar[AuctionKind]
+    AUCTION_KIND_CLOSING: _ClassVar[AuctionKind]
 
 class SelfTradePrevention(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -237,6 +245,11 @@ TIME_IN_FORCE_IMMEDIATE_OR_CANCEL: TimeInForce
 TIME_IN_FORCE_FILL_OR_KILL: TimeInForce
 TIME_IN_FORCE_DAY: TimeInForce
 TIME_IN_FORCE_GOOD_FOR_AUCTION: TimeInForce
+TIME_IN_FORCE_AT_THE_OPEN: TimeInForce
+TIME_IN_FORCE_AT_THE_CLOSE: TimeInForce
+AUCTION_KIND_UNSPECIFIED: AuctionKind
+AUCTION_KIND_OPENING: AuctionKind
+AUCTION_KIND_CLOSING: AuctionKind
 SELF_TRADE_PREVENTION_UNSPECIFIED: SelfTradePrevention
 SELF_TRADE_PREVENTION_CANCEL_NEWEST: SelfTradePrevention
 SELF_TRADE_PREVENTION_CANCEL_OLDEST: SelfTradePrevention

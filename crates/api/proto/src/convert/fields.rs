@@ -70,7 +70,7 @@ scalars!(u32: u8, u16; |it| u32::from(*it));
 
 // An enum's protobuf number equals its number on disk. Zero is reserved for "unspecified".
 scalars! {
-    i32: AccountState, AccountType, AssetKind, AuditAct, CancelReason, LegChange, OrderStatus, OverIssue, Phase,
+    i32: AccountState, AccountType, AssetKind, AuctionKind, AuditAct, CancelReason, LegChange, OrderStatus, OverIssue, Phase,
         PlanState, Rejection, ReportState, Role, Scope, SelfTradePrevention, Side, Source, StockCause, StockMoveKind,
         TimeInForce, WorkOrderChange, WorkOrderState;
     |wire, field| enum_value(*wire, field, Self::from_number);

@@ -42,8 +42,8 @@ pub use crate::keys::{self, id_bytes};
 mod enum_tests {
     use crate::v1 as pb;
     use counterfoil_core::types::{
-        AccountState, AccountType, AssetKind, CancelReason, OrderStatus, OverIssue, Phase, PlanState, Role,
-        SelfTradePrevention, Side, Source, StockMoveKind, TimeInForce, WorkOrderChange, WorkOrderState,
+        AccountState, AccountType, AssetKind, AuctionKind, CancelReason, OrderStatus, OverIssue, Phase, PlanState,
+        Role, SelfTradePrevention, Side, Source, StockMoveKind, TimeInForce, WorkOrderChange, WorkOrderState,
     };
     use counterfoil_core::{Rejection, command::Scope, event::LegChange, event::ReportState};
 
@@ -91,6 +91,7 @@ mod enum_tests {
         same!(Role, pb::Role, "ROLE");
         same!(AccountType, pb::AccountType, "ACCOUNT_TYPE");
         same!(LegChange, pb::LegChange, "LEG_CHANGE");
+        same!(AuctionKind, pb::AuctionKind, "AUCTION_KIND");
         same!(ReportState, pb::ReportState, "REPORT_STATE");
     }
 }

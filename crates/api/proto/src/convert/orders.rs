@@ -211,12 +211,12 @@ fn time_in_force(number: &i32, field: &str, order: &pb::NewOrder) -> Validated<T
     // A stop market order waits for its trigger, so it needs the same time-in-force options as a limit order.
     if matches!(order.pricing, Some(LimitPrice(_))) || has_stop(order) {
         let requested = or(number, field, TimeInForce::GoodTillCancel)?;
-        let is_auction_stop = requested == TimeInForce::GoodForAuction && has_stop(order);
+        let is_auction_stop = requested.is_for_auction() && has_stop(order);
         forbid(is_auction_stop, field, "cannot be good-for-auction for a stop order")?;
         return Ok(requested);
     }
     let requested = or(number, field, TimeInForce::ImmediateOrCancel)?;
-    let joins_auction = requested == TimeInForce::GoodForAuction && matches!(order.pricing, Some(WorstPrice(_)));
+    let joins_auction = requested.is_for_auction() && matches!(order.pricing, Some(WorstPrice(_)));
     let message = "of a market order must be immediate-or-cancel or fill-or-kill, or good-for-auction with worst_price";
     forbid(rests_in_book(requested) && !joins_auction, field, message)?;
     Ok(requested)

@@ -328,7 +328,7 @@ mod tests {
             let report = (next() % 4 < 3).then_some(TradeReport {
                 id: Sequence(id),
                 state: ReportState::Settled,
-                terms: TradeTerms { market, buyer, seller, price, quantity, notional: amount, fees },
+                terms: TradeTerms { market, buyer, seller, price, quantity, notional: amount, fees, fee_basis: None },
                 reporter: None,
                 reported_at: Timestamp(id),
                 settles_at: Some(Timestamp(id)),

@@ -2,6 +2,7 @@
 
 use std::ops::RangeInclusive;
 
+use super::accounting::date_text;
 use super::market::unless_default;
 use super::orders::with_terms;
 use super::prelude::*;
@@ -38,6 +39,9 @@ pub fn market(ledger: &Ledger, market: &Market) -> pb::Market {
         band_low: band_low.0,
         band_high: band_high.0,
         schedule_ends_at: ledger.schedule_ends_at(market.id).to_wire(),
+        reference_price: ledger.reference_price(market.id).to_wire(),
+        auction_kind: ledger.auction_kind(market.id).to_wire(),
+        trading_date: ledger.trading_day(market.id).map(|day| date_text(day.date)).unwrap_or_default(),
     }
 }
 

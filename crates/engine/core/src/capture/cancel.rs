@@ -3,17 +3,18 @@
 //! A cancellation posts the trade in reverse. A correction then settles a new trade in the same record.
 
 use super::cancellations::{BookPosition, Cancellation};
-use super::postings::{Movement, Movements, notional, scaled};
+use super::postings::{Movement, Movements};
 use super::{BalanceKey, CaptureKey};
-use crate::command::{CancelTrade, Correction, TradeFees};
+use crate::command::CancelTrade;
 use crate::event::{Effects, EventBody, SettledTrade, TradeCancelled, TradeTerms};
 use crate::figures::Figure;
 use crate::history::{HistoryView, RecordArchived};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
-use crate::state::{History, Table};
+use crate::state::History;
 use crate::table::Slot;
+use crate::trading::PriceRevision;
 use crate::types::{AccountState, Price, Quantity, Sequence};
 
 impl Ledger {
@@ -36,7 +37,11 @@ impl Ledger {
             return Err(Rejection::AccountClosed);
         }
         let market = self.markets.slot(trade.terms.market).ok_or(Rejection::UnknownMarket)?;
-        let corrected = cancel.correction.map(|it| self.corrected_terms(market, &trade, it)).transpose()?;
+        let correct = |new| {
+            let first = history.trade(trade.original, effects).ok().flatten();
+            self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new)
+        };
+        let corrected = cancel.correction.map(correct).transpose()?;
         let (reversal, settlement) = self.reversal_and_settlement(market, &trade.terms, corrected.as_ref());
         let overdrawn = self.check_affordable(&[reversal, settlement].concat(), cancel.allow_overdraft)?;
 
@@ -59,32 +64,11 @@ impl Ledger {
         }
         // A correction of only the quantity changes none of the market's prices.
         if let Some((newest, _)) = newest.filter(|_| corrected.is_none_or(|new| new.price != trade.terms.price)) {
-            self.touch(Table::Market, market);
-            let price_before = std::mem::replace(&mut self.markets[market].market.last_price, last_price);
-            self.restore_reference_price(market, newest);
-            self.reset_stops(market, trade.terms.price);
-            if last_price != price_before {
-                self.apply_last_price(market);
-            }
+            let (original, old_price, new_price) = (trade.original, trade.terms.price, corrected.map(|it| it.price));
+            let revision = PriceRevision { original, old_price, new_price, newest, last_price };
+            self.revise_prices(market, &revision, history, effects);
         }
         Ok(())
-    }
-
-    fn corrected_terms(&self, market: Slot, trade: &SettledTrade, new: Correction) -> Result<TradeTerms, Rejection> {
-        let (market, old) = (&self.markets[market], trade.terms);
-        let (price, quantity) = (new.price.unwrap_or(old.price), new.quantity.unwrap_or(old.quantity));
-        let notional = notional(market, price, quantity)?;
-        // A corrected price must be a multiple of the tick size, because it may become the market's last price, from
-        // which auction and stop prices are derived.
-        if trade.is_from_book() && new.price.is_some_and(|price| !price.0.is_multiple_of(market.market.tick.0)) {
-            return Err(self.price_not_on_tick(&market.market, price));
-        }
-        // Scale each fee with the notional, but keep it unchanged if the old notional is zero. That happens if the buy
-        // order's earlier fills were rounded up by enough to pay for this fill.
-        let fee = |fee| if old.notional.0 > 0 { scaled(fee, notional.0, old.notional.0) } else { Ok(fee) };
-        let fees = TradeFees { buyer: fee(old.fees.buyer)?, seller: fee(old.fees.seller)? };
-        let terms = TradeTerms { price, quantity, notional, fees, ..old };
-        terms.check_range().map(|()| terms)
     }
 
     /// Returns the movements that reverse a trade, and the movements that settle its correction. If there is no
@@ -157,10 +141,7 @@ impl Ledger {
         effects: &Effects,
     ) -> Option<BookPosition> {
         let (market, original) = (trade.terms.market, trade.original);
-        let trade_before = |before| {
-            let event = history.book_trade_event_before(market, before, effects);
-            self.capture.cancellations.trade_event_until(event.unwrap_or_default())
-        };
+        let trade_before = |before| self.trade_event_before(market, before, history, effects);
         trade.is_from_book().then(|| {
             let (previous, newest) = (trade_before(original), trade_before(self.next_sequence()));
             BookPosition { market, original, previous, newest, price }

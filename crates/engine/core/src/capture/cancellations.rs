@@ -7,7 +7,10 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use crate::codec::record;
+use crate::event::Effects;
+use crate::history::HistoryView;
 use crate::ledger::Ledger;
+use crate::state::History;
 use crate::types::{MarketId, Price, Sequence};
 
 record! {
@@ -74,7 +77,7 @@ impl Cancellations {
 
     /// Returns the market's newest `Trade` event as of `event`, which must belong to the market's trade history. The
     /// result is `event` itself, unless `event` is a cancellation or a correction.
-    pub fn trade_event_until(&self, event: Sequence) -> Sequence {
+    fn trade_event_until(&self, event: Sequence) -> Sequence {
         self.newest_before.get(&event).copied().unwrap_or(event)
     }
 
@@ -88,6 +91,12 @@ impl Cancellations {
         }
     }
 
+    /// Returns a market's newest `Trade` event that stands, up to and including its `Trade` event `event`.
+    fn standing_until(&self, market: MarketId, event: Sequence) -> Sequence {
+        let run = self.runs.range((market, event)..=(market, Sequence(u64::MAX))).next();
+        run.map_or(event, |(_, before)| event.min(*before))
+    }
+
     /// Returns the current price of a `Trade` event, if the trade was corrected.
     pub fn corrected_price(&self, original: Sequence) -> Option<Price> {
         self.prices.get(&original).copied()
@@ -99,5 +108,36 @@ impl Ledger {
     #[must_use]
     pub fn trade_cancellation(&self, trade: Sequence) -> Option<(Sequence, Option<Sequence>)> {
         self.capture.cancellations.by_trade.get(&trade).map(|it| (it.at, it.correction))
+    }
+
+    /// Returns a market's last `Trade` event before `before`, whether or not the trade stands. Zero means that there is
+    /// none, or that it is archived.
+    pub(crate) fn trade_event_before(
+        &self,
+        market: MarketId,
+        before: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Sequence {
+        let event = history.book_trade_event_before(market, before, effects);
+        self.capture.cancellations.trade_event_until(event.unwrap_or_default())
+    }
+
+    /// Like [`Self::trade_event_before`], but skips the trades that were cancelled and not replaced.
+    pub(crate) fn standing_trade_before(
+        &self,
+        market: MarketId,
+        before: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Sequence {
+        self.capture.cancellations.standing_until(market, self.trade_event_before(market, before, history, effects))
+    }
+
+    /// Returns the current price of a `Trade` event that has the price `executed`, or `None` if the trade was cancelled
+    /// and not replaced.
+    pub(crate) fn standing_price(&self, trade: Sequence, executed: Price) -> Option<Price> {
+        let cancellations = &self.capture.cancellations;
+        if cancellations.by_trade.contains_key(&trade) { cancellations.corrected_price(trade) } else { Some(executed) }
     }
 }

@@ -5,6 +5,7 @@
 
 mod cancel;
 mod cancellations;
+mod fees;
 mod open_reports;
 mod postings;
 mod reports;

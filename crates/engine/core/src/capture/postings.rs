@@ -37,12 +37,6 @@ pub fn notional(market: &MarketEntry, price: Price, quantity: Quantity) -> Resul
     notional.map(Amount).ok_or(Rejection::Overflow)
 }
 
-/// Returns `amount × numerator / denominator`, rounded up. `denominator` must be positive.
-pub fn scaled(amount: Amount, numerator: i64, denominator: i64) -> Result<Amount, Rejection> {
-    let rounded = -(-i128::from(amount.0) * i128::from(numerator)).div_euclid(denominator.into());
-    i64::try_from(rounded).map(Amount).map_err(|_| Rejection::Overflow)
-}
-
 impl TradeTerms {
     /// Checks that each amount that the trade moves is within 63 bits, so that it can also be reversed.
     pub(super) fn check_range(&self) -> Result<(), Rejection> {

@@ -3,14 +3,15 @@
 //! Each side's part is checked and reserved when that side agrees. Settlement then moves both parts in one event
 //! (delivery versus payment), and cannot run short of funds.
 
-use super::postings::{notional, scaled};
-use crate::command::{ConfirmTrade, ReportTrade, TradeFees, WithdrawTrade};
-use crate::event::{Effects, EventBody, ReportState, SettledTrade, TradeReport, TradeTerms};
+use super::postings::notional;
+use crate::command::{ConfirmTrade, ReportTrade, WithdrawTrade};
+use crate::event::{Effects, EventBody, FeeBasis, ReportState, SettledTrade, TradeReport, TradeTerms};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::trading::MarketEntry;
-use crate::types::{AccountId, AssetId, FeeRate, MarketId, OrderId, Sequence, Side};
+use crate::types::{AccountId, AssetId, MarketId, OrderId, Sequence, Side};
 
 /// The maximum number of open reports to which one account has agreed. It also limits the number of reports that are
 /// ended in one journal record.
@@ -30,15 +31,11 @@ impl Ledger {
         }
         self.check_both_active(buyer, seller)?;
         settles_at.map_or(Ok(()), |at| self.check_future(at))?;
-        let taker_fee = |account| {
-            let rates = self.fee_rates(account, market).ok_or(Rejection::UnknownMarket)?;
-            scaled(notional, rates.taker.0.into(), FeeRate::UNIT)
-        };
-        let fees = match fees {
-            Some(fees) => fees,
-            None => TradeFees { buyer: taker_fee(buyer)?, seller: taker_fee(seller)? },
-        };
-        let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees };
+        let basis =
+            fees.map_or_else(|| FeeBasis::Rates(self.current_rates(market, [buyer, seller], None)), FeeBasis::Fixed);
+        let fees = basis.fees(notional)?;
+        let fee_basis = self.has(Rule::CorrectionsRepriced).then_some(basis);
+        let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis };
         terms.check_reportable()?;
         let state = if reporter.is_some() { ReportState::Unconfirmed } else { ReportState::Confirmed };
         let (id, reported_at) = (self.next_sequence(), self.header.time);

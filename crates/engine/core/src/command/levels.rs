@@ -4,7 +4,7 @@ use super::{
     AddToken, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder, OrderTerm,
     SetRole, SetTradingHours,
 };
-use crate::rules::SESSIONS_SINCE;
+use crate::rules::{AUCTION_KINDS_SINCE, SESSIONS_SINCE};
 use crate::types::{Over, Phase, TimeInForce};
 
 /// The level from which the ledger assigns any id that is zero, and not only that of a named account.
@@ -53,17 +53,22 @@ impl Phase {
 
 impl NewOrder {
     pub(super) const fn since(&self) -> u32 {
-        if matches!(self.time_in_force, TimeInForce::Day | TimeInForce::GoodForAuction) { 2 } else { 1 }
+        match self.time_in_force {
+            TimeInForce::AtTheOpen | TimeInForce::AtTheClose => AUCTION_KINDS_SINCE,
+            TimeInForce::Day | TimeInForce::GoodForAuction => 2,
+            _ => 1,
+        }
     }
 }
 
 impl EnterOrder {
     pub(super) fn since(&self) -> u32 {
         // The terms are sorted by tag, so the last one is the newest kind.
-        match self.terms.as_slice() {
+        let terms = match self.terms.as_slice() {
             [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,
             _ => 2,
-        }
+        };
+        self.order.since().max(terms)
     }
 }
 

@@ -33,7 +33,7 @@ record! {
         /// The order type and price.
         pub pricing: Pricing,
         /// The time in force. A market order without a stop is [`TimeInForce::ImmediateOrCancel`] or
-        /// [`TimeInForce::FillOrKill`], or [`TimeInForce::GoodForAuction`] if it has a worst price.
+        /// [`TimeInForce::FillOrKill`], or valid for one auction if it has a worst price.
         pub time_in_force: TimeInForce,
         /// The expiry time of a [`TimeInForce::GoodTillDate`] order. In a command, it is `None` for all other orders.
         /// In the event that accepts a day order, the ledger sets it to the market's closing time.

@@ -1,8 +1,19 @@
 //! A uniform view of the events that settle and cancel trades.
 
-use super::{EventBody, RecordView, SettledTrade, TradeTerms};
-use crate::command::TradeFees;
+use super::{EventBody, FeeBasis, RecordView, SettledTrade, TradeRates, TradeTerms};
+use crate::command::{FeeRates, TradeFees};
 use crate::types::{MarketId, Sequence, Side, Timestamp};
+
+impl TradeRates {
+    /// Returns the rates of a trade from the book whose taker is on this side.
+    #[must_use]
+    pub const fn of(FeeRates { maker, taker }: FeeRates, taker_side: Side) -> Self {
+        match taker_side {
+            Side::Buy => Self { buyer: taker, seller: maker },
+            Side::Sell => Self { buyer: maker, seller: taker },
+        }
+    }
+}
 
 impl SettledTrade {
     /// Returns the trade that an event settles, given the event's sequence and time.
@@ -19,9 +30,10 @@ impl SettledTrade {
             if trade.taker_side == Side::Buy { (taker, maker) } else { (maker, taker) };
         let (market, price, quantity, notional) = (trade.market, trade.price, trade.quantity, trade.notional);
         let fees = TradeFees { buyer: buyer_fee, seller: seller_fee };
+        let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, trade.taker_side)));
         Some(Self {
             id: sequence,
-            terms: TradeTerms { market, buyer, seller, price, quantity, notional, fees },
+            terms: TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis },
             original: sequence,
             time,
             corrects: Sequence(0),

@@ -1,9 +1,9 @@
 //! Events of market administration, trade capture and trade cancellation.
 
-use crate::codec::{numbered, record};
+use crate::codec::{numbered, record, tagged};
 use crate::command::{AuctionRules, TradeFees};
 use crate::types::{
-    AccountId, Amount, MarketId, OrderId, Phase, Price, Quantity, Sequence, SessionId, Side, Timestamp,
+    AccountId, Amount, FeeRate, MarketId, OrderId, Phase, Price, Quantity, Sequence, SessionId, Side, Timestamp,
 };
 
 record! {
@@ -74,6 +74,32 @@ record! {
         pub notional: Amount,
         /// The fees. A negative fee is a rebate.
         pub fees: TradeFees,
+    }
+    optional {
+        /// How the fees were determined, which a correction repeats. `None` below feature level 4.
+        1 => pub fee_basis: Option<FeeBasis>,
+    }
+}
+
+tagged! {
+    /// How the fees of a trade are determined.
+    #[derive(Copy)]
+    pub enum FeeBasis {
+        /// Each side pays a rate of the notional.
+        1 => Rates(TradeRates),
+        /// An operator set the fees.
+        2 => Fixed(TradeFees),
+    }
+}
+
+record! {
+    /// The fee rates of the two sides of a trade.
+    #[derive(Copy)]
+    pub struct TradeRates {
+        /// The buyer's rate.
+        pub buyer: FeeRate,
+        /// The seller's rate.
+        pub seller: FeeRate,
     }
 }
 

@@ -48,7 +48,10 @@ impl Ledger {
     #[must_use]
     pub fn next_deadline(&self) -> Option<Timestamp> {
         // Work that did not fit in an earlier record is due immediately.
-        let is_now = self.has_reached_stops() || !self.uncrossing.is_empty() || self.has_bulk_cancellation();
+        let is_now = self.has_reached_stops()
+            || !self.uncrossing.is_empty()
+            || self.has_bulk_cancellation()
+            || self.peak_searches.are_in_progress();
         if is_now { Some(self.header.time) } else { self.deadlines.first().map(|deadline| deadline.at) }
     }
 

@@ -50,7 +50,7 @@ use crate::rejection::Rejection;
 use crate::rules::LEVEL_FIRST;
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::trading::{Limits, MarketEntry, Orders, ReachedStop, Schedule, TradingTerms};
+use crate::trading::{Limits, MarketEntry, Orders, PeakSearches, ReachedStop, Schedule, TradingTerms};
 use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
 
 pub(crate) use chain::PartFailure;
@@ -89,6 +89,7 @@ pub struct Ledger {
     pub(crate) reached: BTreeSet<ReachedStop>,
     /// The markets whose auction has ended but still has trades to execute (is still uncrossing).
     pub(crate) uncrossing: BTreeSet<MarketId>,
+    pub(crate) peak_searches: PeakSearches,
     pub(crate) schedule: Schedule,
     pub(crate) limits: Limits,
     pub(crate) terms: TradingTerms,
@@ -144,6 +145,7 @@ impl Ledger {
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
+            peak_searches: PeakSearches::default(),
             schedule: Schedule::default(),
             limits: Limits::default(),
             terms: TradingTerms::default(),
@@ -224,6 +226,7 @@ impl Ledger {
     ) {
         let view = &mut HistoryView::new(history, self.horizons(), &proposal.attached);
         self.production.resolved.clone_from(&proposal.resolved);
+        self.resume_peak_searches(view, effects);
         let mut index = 0;
         let mut callers = Callers::new(&proposal.callers);
         while let Some(first) = proposal.commands.get(index) {

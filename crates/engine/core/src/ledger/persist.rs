@@ -13,7 +13,7 @@ use crate::command::{Pricing, SetTradingLimits};
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::{HashSeed, Slot};
 use crate::trading::{Limits, OrderEntry, Orders, Schedule};
-use crate::types::{Quantity, TimeInForce};
+use crate::types::Quantity;
 use crate::{access, production};
 
 /// The format version of all records.
@@ -210,7 +210,7 @@ impl Ledger {
                 return Err(restore_error(Table::Order, *slot, "the book's open quantity overflows"));
             }
             side.insert(&mut self.orders, *slot);
-            if entry.order.time_in_force == TimeInForce::GoodForAuction {
+            if entry.order.time_in_force.is_for_auction() {
                 self.markets[market].for_auction.insert(entry.order.id);
             }
         }
@@ -238,7 +238,7 @@ impl Ledger {
         let (Some(owner), Some(market)) = (owner, self.markets.find(order.market)) else {
             return Err(restore_error(Table::Order, slot, "unknown account or market"));
         };
-        let is_bounded = order.waits() || order.time_in_force == TimeInForce::GoodForAuction;
+        let is_bounded = order.waits() || order.time_in_force.is_for_auction();
         let has_limit = matches!(order.pricing, Pricing::Limit(_)) || (is_bounded && order.limit().is_some());
         if !has_limit {
             return Err(restore_error(Table::Order, slot, "resting order has no limit price"));

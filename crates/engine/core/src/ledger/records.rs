@@ -256,7 +256,8 @@ record! {
         pub leg: Option<Pricing>,
         /// Like `trail`, but in millionths of the best trade price. At most one of the two is set.
         pub trail_rate: u32,
-        /// The sequence at which a trailing stop was activated or restarted, or zero if it has trailed since its entry.
+        /// The sequence at which a trailing stop was activated or restarted. It is zero if the stop has trailed since
+        /// its entry, and the order's id if the stop was entered while the market had no live price.
         pub activated: Sequence,
         /// Whether the stop was reached, but is held back until continuous trading resumes.
         pub is_held: bool,

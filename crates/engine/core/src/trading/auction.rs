@@ -87,10 +87,24 @@ impl Ledger {
         entry.is_uncrossing = true;
         let id = entry.id;
         self.uncrossing.insert(id);
+        let mut matches = 0;
         if trades {
+            matches = self.cancel_orders_for_other_auction(market, effects);
             self.determine_price(market, effects);
         }
-        self.uncross(id, effects);
+        self.uncross_after(id, matches, effects);
+    }
+
+    /// Cancels the orders that must not trade in the auction that is ending, up to the match limit. Returns their number.
+    fn cancel_orders_for_other_auction(&mut self, market: Slot, effects: &mut Effects) -> u32 {
+        let entry = &self.markets[market];
+        let slots = entry.for_auction.iter().map(|id| self.orders.slot(*id).expect("the order is open"));
+        let misplaced = slots.filter(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
+        let misplaced: Vec<Slot> = misplaced.take(MATCHES_MAX as usize).collect();
+        for &slot in &misplaced {
+            self.cancel_resting(slot, CancelReason::NotFilled, effects);
+        }
+        misplaced.len() as u32
     }
 
     fn determine_price(&mut self, market: Slot, effects: &mut Effects) {
@@ -107,11 +121,15 @@ impl Ledger {
 
     /// Does as much of the uncrossing as fits in one record. The rest is done at the start of the next proposal.
     pub(crate) fn uncross(&mut self, id: MarketId, effects: &mut Effects) {
+        self.uncross_after(id, 0, effects);
+    }
+
+    /// Like [`Self::uncross`], for a record that has already used `matches` of its match limit.
+    fn uncross_after(&mut self, id: MarketId, mut matches: u32, effects: &mut Effects) {
         let market = self.markets.slot(id).expect("markets are never removed");
         // An auction that ended below feature level 3 has no stored `Uncrossing`. Its collected orders always trade.
         let plan = self.markets[market].control.state.uncrossing;
         let trades = plan.is_none_or(|plan| plan.collar.is_some());
-        let mut matches = 0;
         while trades && let Some((prices, sides)) = self.markets[market].crossing_pair() {
             if matches >= MATCHES_MAX {
                 return;
@@ -131,13 +149,10 @@ impl Ledger {
             self.cancel_resting(slot, reason, effects);
         }
         self.stop_uncrossing(market);
-        let entry = &mut self.markets[market];
         if trades {
-            // Centre the static band on the reference price rather than on the clearing price, because an auction
-            // without trades has no clearing price.
-            entry.market.auction_price = entry.reference_price();
+            self.centre_static_band(market);
         }
-        if entry.market.phase == Phase::Continuous {
+        if self.markets[market].market.phase == Phase::Continuous {
             self.start_continuous_trading(market, effects);
         }
     }
@@ -190,7 +205,10 @@ impl Ledger {
             return self.cross(market, sides, price.unwrap_or(of_first), effects);
         };
         let range = entry.price_range();
-        if buyer.account == seller.account {
+        let misplaced = sides.into_iter().find(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
+        if let Some(slot) = misplaced {
+            self.cancel_resting(slot, CancelReason::NotFilled, effects);
+        } else if buyer.account == seller.account {
             self.prevent_auction_self_trade(market, sides, effects);
         } else if let Some(price) = plan.price.filter(|price| prices.contains(price)) {
             return self.cross(market, sides, price, effects);

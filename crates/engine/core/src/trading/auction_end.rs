@@ -18,7 +18,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{MarketId, Phase, Price, Sequence, TimeInForce, Timestamp};
+use crate::types::{AuctionKind, MarketId, Phase, Price, Sequence, TimeInForce, Timestamp};
 
 const NANOS_PER_MILLI: u64 = 1_000_000;
 const MILLIS_PER_SECOND: u64 = 1_000;
@@ -136,6 +136,10 @@ impl Ledger {
     fn delay_end(&mut self, market: Slot, phase: Phase, until: Timestamp, price: Option<Price>, effects: &mut Effects) {
         self.set_auction_timer(market, Some(until));
         self.update_control(market, |state| state.closes = phase == Phase::Closed);
+        self.record_auction_kind(market, |kind| match phase {
+            Phase::Closed => Some(AuctionKind::Closing),
+            _ => kind.filter(|kind| *kind == AuctionKind::Opening),
+        });
         let market = self.markets[market].market.id;
         self.emit(EventBody::AuctionExtended(AuctionExtended { market, until, price, next_phase: phase }), effects);
     }
@@ -187,8 +191,14 @@ impl Ledger {
             self.start_continuous_trading(market, effects);
         }
         if matches!(phase, Phase::Continuous | Phase::Closed) {
-            self.reset_dynamic_band(market);
+            self.forget_auction(market);
         }
+    }
+
+    /// Clears the kind of the last auction, and resets the dynamic band to its normal width. A band breach doubles the
+    /// width, and so does each extension.
+    pub(super) fn forget_auction(&mut self, market: Slot) {
+        self.update_control(market, |state| (state.auction, state.breached, state.extensions) = (None, false, 0));
     }
 
     /// Returns whether this is a day order that stays past its expiry time because its market has not finished closing.

@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use super::auction_end::plus_seconds;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
-use crate::command::{PriceBands, SetPriceBands, SetReferencePrice};
+use crate::command::{PriceBands, SetPriceBands};
 use crate::event::{AuctionCalled, Effects, EventBody};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
@@ -16,16 +16,11 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{CancelReason, MarketId, Phase, Price, Quantity, Sequence, Side};
+use crate::types::{CancelReason, MarketId, Phase, Price, Quantity, Side};
 
 const UNBOUNDED: RangeInclusive<Price> = Price(0)..=Price(u64::MAX);
 
 impl MarketEntry {
-    /// Returns the reference price of the dynamic band, which also breaks ties between auction prices.
-    pub(super) fn reference_price(&self) -> Option<Price> {
-        self.control.state.reference.or(self.market.last_price)
-    }
-
     /// Returns the range of prices at which orders may trade now. It is empty if the two bands do not overlap.
     #[inline]
     pub(super) fn price_range(&self) -> RangeInclusive<Price> {
@@ -81,47 +76,6 @@ impl Ledger {
         self.markets[slot].market.bands = set.bands;
         self.emit(EventBody::PriceBandsSet(set.clone()), effects);
         Ok(())
-    }
-
-    pub(crate) fn set_reference_price(
-        &mut self,
-        set: &SetReferencePrice,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let slot = self.controlled_market(set.market)?;
-        if set.price == Price(0) || !set.price.0.is_multiple_of(self.markets[slot].market.tick.0) {
-            return Err(self.price_not_on_tick(&self.markets[slot].market, set.price));
-        }
-        let at = self.next_sequence();
-        self.update_control(slot, |state| (state.last_reference, state.reference_set_at) = (Some(set.price), at));
-        self.restore_reference_price(slot, Sequence(0));
-        self.emit(EventBody::ReferencePriceSet(set.clone()), effects);
-        Ok(())
-    }
-
-    /// Centres both bands on the reference price that an operator set last. Does nothing if `newest`, the market's
-    /// newest remaining trade, came after that price was set.
-    pub(crate) fn restore_reference_price(&mut self, market: Slot, newest: Sequence) {
-        let state = self.markets[market].control.state;
-        if newest < state.reference_set_at {
-            self.touch(Table::Market, market);
-            self.markets[market].market.auction_price = state.last_reference;
-            self.update_control(market, |state| state.reference = state.last_reference);
-        }
-    }
-
-    /// Makes the last trade the reference price again. Call it after every trade in the book.
-    #[inline]
-    pub(super) fn drop_reference_price(&mut self, market: Slot) {
-        if self.markets[market].control.state.reference.is_some() {
-            self.update_control(market, |state| state.reference = None);
-        }
-    }
-
-    /// Resets the dynamic band to its normal width. A band breach doubles the width, and so does each auction
-    /// extension.
-    pub(super) fn reset_dynamic_band(&mut self, market: Slot) {
-        self.update_control(market, |state| (state.breached, state.extensions) = (false, 0));
     }
 
     /// Returns the price at which an incoming order trades with a resting order whose `limit` it accepts. Returns
@@ -184,7 +138,7 @@ impl Ledger {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{Body, NewOrder};
+    use crate::command::{Body, NewOrder, SetReferencePrice};
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, ISSUER, limit};
     use crate::types::TimeInForce;
 

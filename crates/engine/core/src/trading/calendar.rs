@@ -71,9 +71,32 @@ impl TradingCalendar {
     /// Like every method that converts times, panics if the calendar has no offsets.
     #[must_use]
     pub fn date_at(&self, time: Timestamp) -> Day {
+        self.date_from(0, time)
+    }
+
+    /// Returns the local date at a time, if dates start at this minute.
+    fn date_from(&self, minute: i32, time: Timestamp) -> Day {
         let seconds = (time.0 / NANOS_PER_SECOND).cast_signed();
-        let local = seconds + i64::from(self.offsets[self.offset_index(seconds)].seconds);
+        let local = seconds + i64::from(self.offsets[self.offset_index(seconds)].seconds) - i64::from(minute) * 60;
         Day(i32::try_from(local.div_euclid(DAY_SECONDS)).expect("2^64 nanoseconds are 213,503 days"))
+    }
+
+    /// Returns the trading date at a time, and the time at which that date starts. A date starts at midnight, or with
+    /// its session if that begins on the evening before.
+    pub(super) fn trading_date_at(&self, time: Timestamp) -> (Day, Timestamp) {
+        let open = self.periods.first().map_or(0, |period| period.open);
+        let minute = (open - i32::from(self.opening_auction)).min(0);
+        let start = |date| {
+            let session = self.changes(date, date).next().map(|change| change.at);
+            let (seconds, _) = self.first_occurrence(date, minute);
+            let by_clock = Timestamp(seconds.max(0).cast_unsigned().saturating_mul(NANOS_PER_SECOND));
+            // An auction lasts its real duration, so it can start before that minute if the clocks change.
+            session.map_or(by_clock, |session| session.min(by_clock))
+        };
+        let date = self.date_from(minute, time);
+        let next = Day(date.0 + 1);
+        let date = if start(next) <= time { next } else { date };
+        (date, start(date))
     }
 
     /// Returns the first time, in seconds, at which clocks have reached a minute of a date, and whether they skip it.

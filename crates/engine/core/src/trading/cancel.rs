@@ -10,7 +10,7 @@ use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::state::{History, Table};
 use crate::table::Slot;
-use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, SessionId, TimeInForce, Timestamp};
+use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, SessionId, Timestamp};
 
 /// Nanoseconds per second.
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
@@ -184,7 +184,7 @@ impl Ledger {
         if display > Quantity(0) {
             self.cut_slice(slot, effects);
         }
-        if time_in_force == TimeInForce::GoodForAuction {
+        if time_in_force.is_for_auction() {
             self.markets[market].for_auction.insert(id);
         }
         self.markets[market].book.side_mut(side).insert(&mut self.orders, slot);
@@ -198,7 +198,7 @@ impl Ledger {
             return;
         }
         let Order { id, side, time_in_force, .. } = *order;
-        if time_in_force == TimeInForce::GoodForAuction {
+        if time_in_force.is_for_auction() {
             self.markets[market].for_auction.remove(&id);
         }
         self.markets[market].book.side_mut(side).remove(&mut self.orders, slot);

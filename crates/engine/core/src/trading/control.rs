@@ -3,13 +3,15 @@
 //! The market's own record has no space for them, so they are stored as pieces. A market in which every control has its
 //! default stores nothing, which is always the case below feature level 3.
 
+use std::collections::BTreeSet;
+
 use crate::codec::{Decode, record, tagged};
 use crate::command::{AuctionRules, TradingCalendar};
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Deadline, Due, Ledger, ensure};
 use crate::rejection::Rejection;
 use crate::table::Slot;
-use crate::types::{MarketId, Phase, Price, Sequence, Timestamp};
+use crate::types::{AuctionKind, Day, MarketId, Phase, Price, Sequence, Timestamp};
 
 tagged! {
     /// The key of a stored part of a [`MarketControl`].
@@ -22,20 +24,43 @@ tagged! {
     }
 }
 
+/// The markets that have a [`PeakSearch`].
+#[derive(Debug, Default)]
+pub struct PeakSearches {
+    pub(super) markets: BTreeSet<MarketId>,
+    /// The number of events that the searches have read during the current proposal.
+    pub(super) events_read: u64,
+}
+
+impl PeakSearches {
+    fn note(&mut self, market: MarketId, search: Option<PeakSearch>) {
+        if search.is_some() {
+            self.markets.insert(market);
+        } else {
+            self.markets.remove(&market);
+        }
+    }
+
+    /// Returns whether any search is unfinished.
+    pub fn are_in_progress(&self) -> bool {
+        !self.markets.is_empty()
+    }
+}
+
 /// The controls of one market.
 #[derive(Debug, Default)]
 pub struct MarketControl {
     /// All controls except the calendar. Change them only through [`Ledger::update_control`].
     pub(super) state: ControlState,
     /// The trading calendar. It is stored separately from `state`, because it is large and rarely changes.
-    calendar: Option<TradingCalendar>,
+    pub(super) calendar: Option<TradingCalendar>,
 }
 
 record! {
     /// The controls of a market, except its calendar.
     #[derive(Copy, Default)]
     pub struct ControlState {
-        /// The reference price that an operator set. The next trade clears it.
+        /// The reference price that results from an operator's command. The next trade clears it.
         pub reference: Option<Price>,
         /// The operator's last reference price, which applies again if all later trades are cancelled.
         pub last_reference: Option<Price>,
@@ -60,6 +85,42 @@ record! {
         pub resumes_in: Option<Phase>,
         /// The work that remains while `Market::is_uncrossing` is set.
         pub uncrossing: Option<Uncrossing>,
+    }
+    optional {
+        /// The last event of the last auction, whose reference price centres the static band.
+        1 => pub auction_ended_at: Sequence,
+        /// The search for the peaks of trailing stops, while it is in progress.
+        2 => pub peak_search: Option<PeakSearch>,
+        /// The opening or closing auction, from its start until the market trades continuously or closes.
+        3 => pub auction: Option<AuctionKind>,
+        /// The current or last trading day of a market that follows a calendar.
+        4 => pub day: Option<TradingDay>,
+    }
+}
+
+record! {
+    /// A search of a market's trades, newest first, that restores the peaks of its trailing stops.
+    #[derive(Copy)]
+    pub struct PeakSearch {
+        /// The search concerns the stops that started to trail at or after this event.
+        pub from: Sequence,
+        /// The trades before this event have not been read yet.
+        pub before: Sequence,
+    }
+}
+
+record! {
+    /// A trading day. It lasts until the market opens on another trading date.
+    #[derive(Copy)]
+    pub struct TradingDay {
+        /// The trading date.
+        pub date: Day,
+        /// The start of the date: local midnight, or the start of a session that begins on the evening before.
+        pub starts_at: Timestamp,
+        /// The time from which trades belong to the day.
+        pub opened_at: Timestamp,
+        /// The trades up to this event belong to an earlier day, even if they have the time `opened_at`.
+        pub after: Sequence,
     }
 }
 
@@ -107,6 +168,18 @@ impl Ledger {
         self.markets.find(market)?.control.calendar.as_ref()
     }
 
+    /// Returns the kind of a market's current auction, if it is the opening or the closing auction.
+    #[must_use]
+    pub fn auction_kind(&self, market: MarketId) -> Option<AuctionKind> {
+        self.markets.find(market).filter(|entry| entry.market.phase == Phase::Auction)?.control.state.auction
+    }
+
+    /// Returns the current or last trading day of a market that follows a calendar.
+    #[must_use]
+    pub fn trading_day(&self, market: MarketId) -> Option<TradingDay> {
+        self.markets.find(market)?.control.state.day
+    }
+
     /// Returns the slot of a market. Rejects a market that is unknown or delisted, or whose amendment still has orders
     /// to cancel.
     pub(super) fn controlled_market(&self, id: MarketId) -> Result<Slot, Rejection> {
@@ -128,6 +201,7 @@ impl Ledger {
             self.deadlines.remove(&deadline);
         }
         self.deadlines.extend(state.random_end_deadline(id));
+        self.peak_searches.note(id, state.peak_search);
         let stored = (state != ControlState::default()).then_some(&state);
         self.put_pieces(PieceKey::Control(ControlKey::State(id)), stored);
     }
@@ -149,6 +223,7 @@ impl Ledger {
             ControlKey::Calendar(_) => TradingCalendar::from_bytes(bytes).map(|it| control.calendar = Some(it)),
         };
         self.deadlines.extend(control.state.random_end_deadline(id));
+        self.peak_searches.note(id, control.state.peak_search);
         decoded.map_err(|error| error.to_string())
     }
 

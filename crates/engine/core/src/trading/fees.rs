@@ -29,13 +29,20 @@ pub fn check_rates(rates: FeeRates) -> Result<(), Rejection> {
     if in_range && maker + taker >= 0 { Ok(()) } else { Err(Rejection::FeeOutOfRange) }
 }
 
-/// Returns the maker's and the taker's rates for a trade. The two orders can be in different fee tiers, so the maker's
-/// rebate rate is capped at the taker's fee rate. Without the cap, the maker would accrue a rebate that no fee pays
-/// for, and in a fractional market the fee account would pay it out as rounding refunds.
+impl FeeRates {
+    /// Returns the rates of a trade between a taker and a maker that have these rates. The two can be in different fee
+    /// tiers, so the maker's rebate rate is capped at the taker's fee rate. Without the cap, the maker would accrue a
+    /// rebate that no fee pays for, and in a fractional market the fee account would pay it out as rounding refunds.
+    #[inline]
+    pub(crate) fn between(Self { taker, .. }: Self, Self { maker, .. }: Self) -> Self {
+        Self { maker: maker.max(FeeRate(-taker.0)), taker }
+    }
+}
+
+/// Returns the maker's and the taker's rates for a trade between two orders.
 #[inline]
 pub fn rates_of_trade(market: &MarketEntry, taker: &Order, maker: &Order) -> FeeRates {
-    let taker = market.rates(taker).taker;
-    FeeRates { maker: market.rates(maker).maker.max(FeeRate(-taker.0)), taker }
+    FeeRates::between(market.rates(taker), market.rates(maker))
 }
 
 /// Returns the taker's and the maker's fees for a trade with this notional.

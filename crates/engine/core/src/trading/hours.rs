@@ -13,7 +13,7 @@ use crate::table::Slot;
 use crate::types::{Day, MarketId, Phase, Timestamp};
 
 impl Ledger {
-    fn running_calendar(&self, market: MarketId) -> Option<&TradingCalendar> {
+    pub(super) fn running_calendar(&self, market: MarketId) -> Option<&TradingCalendar> {
         self.calendar_of(market).filter(|calendar| !calendar.offsets.is_empty())
     }
 
@@ -75,6 +75,7 @@ impl Ledger {
             None => EventBody::TradingHoursSet(Box::new(SetTradingHours { calendar, ..set.clone() })),
         };
         self.emit(event, effects);
+        self.adjust_trading_day(market, past.last().map(|current| current.phase));
         if let Some(current) = past.last() {
             self.enter_scheduled_phase(market, current.phase, effects);
         }
@@ -135,6 +136,7 @@ impl Ledger {
         self.replace_schedule(market, &changes);
         let set = SetTradingHours { market: id, changes, calendar: Some(requested), older_form: false };
         self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
+        self.adjust_trading_day(market, Some(phase));
         if phase_before != Some(phase) {
             self.enter_scheduled_phase(market, phase, effects);
         }
@@ -152,6 +154,7 @@ impl Ledger {
             changes.insert(0, PhaseChange { at, phase });
         }
         self.replace_schedule(market, &changes);
+        self.update_control(market, |state| state.day = None);
     }
 
     /// If the market has a running calendar, replaces its schedule with the changes from `after` to the next close.

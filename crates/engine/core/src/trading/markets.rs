@@ -17,7 +17,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AssetId, MarketId, OrderId, Phase, Price, Quantity, Side, TimeInForce};
+use crate::types::{AssetId, MarketId, OrderId, Phase, Price, Quantity, Side};
 
 /// A market in memory.
 #[derive(Debug)]
@@ -38,7 +38,7 @@ pub struct MarketEntry {
     pub book: Book,
     /// The stop orders that are waiting for a trade.
     pub stops: Stops,
-    /// The good-for-auction orders in the book, which end with the auction.
+    /// The orders in the book that end with the auction.
     pub for_auction: BTreeSet<OrderId>,
     /// The fee rates of the open orders.
     pub fees: FeeClasses,
@@ -91,9 +91,9 @@ impl MarketEntry {
     /// outside the book. Such an order does not take part in an auction.
     #[inline]
     pub(super) fn check_phase(&self, order: &Order, waits: bool) -> Result<(), Rejection> {
-        let is_for_auction = order.time_in_force == TimeInForce::GoodForAuction;
+        let is_for_auction = order.time_in_force.is_for_auction();
         let fits = match self.collects() {
-            true => order.rests() || waits,
+            true => (order.rests() || waits) && self.auction_admits(order.time_in_force),
             false => !is_for_auction,
         };
         if fits && !(is_for_auction && waits) { Ok(()) } else { Err(Rejection::OrderNotForPhase) }

@@ -61,7 +61,7 @@ impl Order {
             TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate | TimeInForce::Day => {
                 matches!(self.pricing, Pricing::Limit(_))
             }
-            TimeInForce::GoodForAuction => self.limit().is_some(),
+            TimeInForce::GoodForAuction | TimeInForce::AtTheOpen | TimeInForce::AtTheClose => self.limit().is_some(),
             TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill => false,
         }
     }

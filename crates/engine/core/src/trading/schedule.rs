@@ -38,6 +38,11 @@ impl Schedule {
         let all = (market, Timestamp(0))..=(market, Timestamp(u64::MAX));
         self.by_time.range(all).map(|(_, slot)| self.entries[*slot].change)
     }
+
+    /// Returns the time of a market's next scheduled close.
+    pub(super) fn next_close(&self, market: MarketId) -> Option<Timestamp> {
+        self.of(market).find(|change| change.phase == Phase::Closed).map(|change| change.at)
+    }
 }
 
 impl ScheduledPhase {
@@ -49,7 +54,7 @@ impl ScheduledPhase {
 
 impl MarketEntry {
     /// Returns the phase that the market is in or is moving to, apart from any suspension.
-    fn underlying_phase(&self) -> Phase {
+    pub(super) fn underlying_phase(&self) -> Phase {
         self.control.state.resumes_in.unwrap_or_else(|| self.target_phase())
     }
 
@@ -61,6 +66,7 @@ impl MarketEntry {
 impl Ledger {
     /// Moves a market to the phase that its new hours give for now, unless an operator has halted it.
     pub(super) fn enter_scheduled_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
+        self.record_scheduled_auction(market, phase);
         let entry = &self.markets[market];
         if phase != entry.underlying_phase() && !entry.is_halted_by_operator() {
             self.follow_schedule(market, PhaseChange { at: self.time(), phase }, effects);
@@ -110,6 +116,10 @@ impl Ledger {
     }
 
     fn follow_schedule(&mut self, market: Slot, change: PhaseChange, effects: &mut Effects) {
+        self.record_scheduled_auction(market, change.phase);
+        if change.phase != Phase::Closed {
+            self.open_trading_day(market, change.at);
+        }
         // The schedule does not lift an operator's halt. A scheduled close still applies.
         let stays_halted = self.markets[market].is_halted_by_operator() && change.phase != Phase::Closed;
         let phase = if stays_halted { Phase::Halted } else { change.phase };
@@ -126,8 +136,7 @@ impl Ledger {
     /// Returns the time of the market's next close.
     pub(super) fn closing_time(&self, market: MarketId) -> Option<Timestamp> {
         let delayed = self.markets.find(market).filter(|entry| entry.control.state.closes);
-        let scheduled = || self.schedule.of(market).find(|change| change.phase == Phase::Closed);
-        delayed.and_then(|entry| entry.market.reopens_at).or_else(|| scheduled().map(|change| change.at))
+        delayed.and_then(|entry| entry.market.reopens_at).or_else(|| self.schedule.next_close(market))
     }
 
     /// Sets a market's phase. Any phase can follow any other. In a halted or closed market, orders can only be
@@ -136,6 +145,9 @@ impl Ledger {
         let market = self.controlled_market(set.market)?;
         self.markets[market].check_not_suspended()?;
         self.update_control(market, |state| state.scheduled_halt = false);
+        if self.markets[market].market.phase == Phase::Closed && set.phase != Phase::Closed {
+            self.open_manually(market);
+        }
         self.request_phase(market, set.phase, Cause::Operator, effects);
         Ok(())
     }

@@ -7,9 +7,11 @@ use super::fees::{self, Fee};
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::rounding;
+use crate::command::FeeRates;
 use crate::event::{Effects, EventBody, Trade};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
+use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{Amount, FeeRate, Price, Quantity, Side};
@@ -38,15 +40,17 @@ impl Ledger {
         self.touch(Table::Order, maker_slot);
         self.touch(Table::Market, market);
         let rounding_refund = if self.markets[market].fractions { self.rounding_refund(market) } else { 0 };
+        let records_rates = self.has(Rule::CorrectionsRepriced);
         let entry = &mut self.markets[market];
         let maker = &mut self.orders.entries[maker_slot];
+        let rates = records_rates.then(|| fees::rates_of_trade(entry, &taker.order, &maker.order));
         let (notional, [taker_fee, maker_fee]) =
             terms(entry, [&taker.order, &maker.order], price, quantity, rounding_refund);
         let taker_leg = fill(entry, taker, quantity, notional, taker_fee);
         let maker_leg = fill(entry, maker, quantity, notional, maker_fee);
         entry.book.side_mut(maker.order.side).reduce(maker.level, quantity);
         entry.market.last_price = Some(price);
-        let trade = trade_event(price, quantity, notional, [&taker.order, &maker.order], [taker_fee, maker_fee]);
+        let trade = trade_event(price, quantity, notional, [&taker.order, &maker.order], [taker_fee, maker_fee], rates);
         let (maker_open, maker_shown) = (maker.order.open, maker.order.shown());
         let buyer = if taker.order.side == Side::Buy { &taker.order } else { &maker.order };
         let bought_by = (buyer.account, buyer.client_order_id);
@@ -170,6 +174,7 @@ fn trade_event(
     notional: i64,
     [taker, maker]: [&Order; 2],
     [taker_fee, maker_fee]: [Fee; 2],
+    rates: Option<FeeRates>,
 ) -> Trade {
     Trade {
         market: taker.market,
@@ -185,5 +190,6 @@ fn trade_event(
         taker_fee: taker_fee.paid,
         maker_open: maker.open,
         taker_open: taker.open,
+        rates,
     }
 }

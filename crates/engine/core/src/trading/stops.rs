@@ -102,7 +102,7 @@ impl Stop {
 }
 
 /// Returns whether a price is at or beyond a stop price.
-fn passes(price: Price, side: Side, stop: Price) -> bool {
+pub(super) fn passes(price: Price, side: Side, stop: Price) -> bool {
     if side == Side::Buy { price >= stop } else { price <= stop }
 }
 
@@ -110,13 +110,6 @@ impl MarketEntry {
     /// Returns whether a reached stop can be triggered now.
     pub(super) fn triggers_stops(&self) -> bool {
         self.market.phase == Phase::Continuous && self.listing == Listing::Listed
-    }
-
-    /// Returns whether the last trade price is at or beyond a new stop price. During an auction, stops wait for the
-    /// clearing price instead.
-    fn has_passed(&self, side: Side, stop: Price) -> bool {
-        let last = self.market.last_price.filter(|_| !self.collects());
-        last.is_some_and(|last| passes(last, side, stop))
     }
 }
 
@@ -202,12 +195,20 @@ impl Ledger {
     /// Returns the price near which a stop is expected to trigger. Order entry uses it to check that a market sell is
     /// worth at least one quote unit. Returns zero below feature level 3.
     pub(super) fn stop_value(&self, market: Slot, stop: &Stop) -> Price {
-        let last = self.markets[market].market.last_price.filter(|_| stop.trails());
-        if self.has(Rule::StopsSurvivePhases) { stop.price.max(last.unwrap_or_default()) } else { Price(0) }
+        let entry = &self.markets[market];
+        let current = if self.has(Rule::StandingPrices) { entry.reference_price() } else { entry.market.last_price };
+        let current = current.filter(|_| stop.trails());
+        if self.has(Rule::StopsSurvivePhases) { stop.price.max(current.unwrap_or_default()) } else { Price(0) }
     }
 
-    /// Enters an accepted order that has a stop. It is triggered immediately if the last trade price is already at or
-    /// beyond the stop price.
+    /// Returns whether the live price is at or beyond a new stop price. During an auction, stops wait for the clearing
+    /// price instead.
+    fn has_passed(&self, market: Slot, side: Side, stop: Price) -> bool {
+        !self.markets[market].collects() && self.live_price(market).is_some_and(|live| passes(live, side, stop))
+    }
+
+    /// Enters an accepted order that has a stop. It is triggered immediately if the live price is already at or beyond
+    /// the stop price.
     pub(super) fn enter_stop(
         &mut self,
         market: Slot,
@@ -223,8 +224,12 @@ impl Ledger {
         }
         let (slot, mut stop) = (self.register_order(entry), Stop::of(id, terms));
         if stop.trails() {
-            stop.start_from(side, self.markets[market].market.last_price);
-        } else if self.markets[market].has_passed(side, stop.price) {
+            let live = self.live_price(market);
+            stop.start_from(side, live);
+            if live.is_none() && terms.activation.is_none() && self.has(Rule::StandingPrices) {
+                stop.activated = Sequence(id.0);
+            }
+        } else if self.has_passed(market, side, stop.price) {
             return self.trigger(market, slot, stop.leg, effects);
         }
         self.wait(market, slot, stop);
@@ -234,12 +239,12 @@ impl Ledger {
         }
     }
 
-    /// Changes a fixed stop price. The stop is reached at once if the last trade price is at or beyond the new price.
+    /// Changes a fixed stop price. The stop is reached at once if the live price is at or beyond the new price.
     #[cold]
     pub(super) fn amend_stop(&mut self, market: Slot, slot: Slot, price: Price, effects: &mut Effects) {
         let Order { id: order, account, market: market_id, side, .. } = self.orders.entries[slot].order;
         self.emit(EventBody::StopAmended(StopAmended { order, account, market: market_id, price }), effects);
-        let reached = if self.markets[market].has_passed(side, price) { self.sequence() } else { Sequence(0) };
+        let reached = if self.has_passed(market, side, price) { self.sequence() } else { Sequence(0) };
         let stop = self.end_wait(market, slot);
         self.wait(market, slot, Stop { price, reached, ..stop });
     }
@@ -293,15 +298,15 @@ impl Ledger {
         stop
     }
 
-    /// Applies the last trade price to the stops as if it had just traded. In continuous trading, also releases the
+    /// Applies the live price to the stops as if it had just traded. In continuous trading, also releases the
     /// stops that were held back. Call it when continuous trading starts.
     #[cold]
-    pub(crate) fn recheck_stops(&mut self, market: Slot) {
+    pub(super) fn recheck_stops(&mut self, market: Slot) {
         if !self.has(Rule::StopsSurvivePhases) {
             return;
         }
-        if let Some(last) = self.markets[market].market.last_price {
-            self.reach_stops(market, last);
+        if let Some(live) = self.live_price(market) {
+            self.reach_stops(market, live);
         }
         while self.markets[market].triggers_stops()
             && let Some((_, &slot)) = self.markets[market].stops.held.first_key_value()
@@ -311,50 +316,10 @@ impl Ledger {
         }
     }
 
-    /// Updates the stops after the last price has changed without a trade. During an auction, trailing stops follow
-    /// the price, but only the clearing price can reach a stop.
-    #[cold]
-    pub(crate) fn apply_last_price(&mut self, market: Slot) {
-        let entry = &self.markets[market];
-        match entry.market.last_price {
-            Some(last) if entry.collects() => self.follow_price(market, last),
-            _ => self.recheck_stops(market),
-        }
-    }
-
-    /// Removes the effect that a trade at the price `cancelled` had on the stops that are not triggered yet. The market
-    /// must have its new last price.
-    ///
-    /// A reached stop waits again unless the last price has passed it. A trailing stop restarts from the last price if
-    /// it waits again, or if its peak is the cancelled price. The time taken is proportional to the number of this
-    /// market's stops plus the number of reached stops in all markets. No events are emitted.
-    #[cold]
-    pub(crate) fn reset_stops(&mut self, market: Slot, cancelled: Price) {
-        let entry = &self.markets[market];
-        let last = entry.market.last_price;
-        let lost_peak = Some(cancelled).filter(|price| Some(*price) != last);
-        let queued = self.reached.iter().filter(|it| self.market_of(**it) == market);
-        let reached = queued.filter_map(|it| self.orders.slot(it.order)).chain(entry.stops.held.values().copied());
-        let unreached = reached.filter(|slot| {
-            let (side, stop) = (self.orders.entries[*slot].order.side, &self.orders.stops[slot]);
-            !last.is_some_and(|last| passes(last, side, stop.price))
-                || lost_peak.is_some_and(|price| stop.has_peak(side, price))
-        });
-        let trailing = lost_peak.into_iter().flat_map(|price| {
-            [Side::Buy, Side::Sell].into_iter().flat_map(move |side| entry.stops.trailing(side).with_peak(side, price))
-        });
-        let slots: Vec<Slot> = unreached.chain(trailing).collect();
-        // Remove all affected stops before adding any of them again, because removing a trailing stop copies its peak
-        // to the next older trailing stop.
-        let stops: Vec<(Slot, Stop)> = slots.into_iter().map(|slot| (slot, self.end_wait(market, slot))).collect();
-        for (slot, stop) in stops {
-            let mut stop = Stop { reached: Sequence(0), is_held: false, ..stop };
-            if stop.trails() {
-                stop = Stop { price: Price(0), peak: 0, activated: self.sequence(), ..stop };
-                stop.start_from(self.orders.entries[slot].order.side, last);
-            }
-            self.wait(market, slot, stop);
-        }
+    /// Returns the slots of a market's orders whose stops were reached but that have not been triggered.
+    pub(super) fn reached_in(&self, market: Slot) -> impl Iterator<Item = Slot> {
+        let queued = self.reached.iter().filter(move |it| self.market_of(**it) == market);
+        queued.filter_map(|it| self.orders.slot(it.order)).chain(self.markets[market].stops.held.values().copied())
     }
 
     /// Marks the orders whose stops the last trade reached.

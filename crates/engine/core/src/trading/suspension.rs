@@ -50,7 +50,7 @@ impl Ledger {
         self.set_phase(market, Phase::Halted, effects);
         if phase == Phase::Closed {
             self.start_uncrossing(market, false, Some(self.sequence()), effects);
-            self.reset_dynamic_band(market);
+            self.forget_auction(market);
         }
     }
 }

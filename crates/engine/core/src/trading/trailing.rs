@@ -1,8 +1,7 @@
 //! Trailing stops. A sell's stop is reached by a trade at least the trailing distance below the highest price since the
 //! order's entry. A buy's stop is reached by a trade at least that distance above the lowest price. That highest or
-//! lowest price is the order's *peak*. It starts at the last trade price before the order's entry. An order with an
-//! activation price counts as entered only when a trade reaches that price. An order that restarts after the
-//! cancellation of a trade counts as entered then.
+//! lowest price is the order's *peak*. It starts at the [live price](super::prices), if there is one. An order with an
+//! activation price counts as entered only when a trade reaches that price.
 //!
 //! One trade can move the stops of all orders, but the cost of the trade must not be proportional to the number of
 //! orders. An older order has seen every price that a newer order has, so a newer order never has a higher peak.
@@ -23,7 +22,7 @@ use crate::types::{OrderId, Price, Sequence, Side};
 /// Maps a price to a *height*, so that the same code handles both sides: a sell's height rises with the price, and a
 /// buy's height rises as the price falls. The function is its own inverse. Peaks are stored as heights, and a peak of
 /// zero means that the order has seen no trade.
-const fn height(side: Side, price: u64) -> u64 {
+pub(super) const fn height(side: Side, price: u64) -> u64 {
     match side {
         Side::Buy => u64::MAX - price,
         Side::Sell => price,
@@ -63,6 +62,16 @@ impl Stop {
         (self.activated.max(Sequence(self.order.0)), self.order)
     }
 
+    /// Returns the event at which the stop started to trail.
+    pub(super) fn start(&self) -> Sequence {
+        self.trail_order().0
+    }
+
+    /// Returns whether the last trade up to [`Self::start`] counts towards the peak.
+    pub(super) const fn started_from_a_trade(&self) -> bool {
+        self.activated.0 != self.order.0
+    }
+
     const fn distance(&self) -> Trail {
         if self.trail_rate > 0 { Trail::Rate(self.trail_rate) } else { Trail::Distance(self.trail) }
     }
@@ -77,7 +86,7 @@ impl Stop {
         self.has_trail() && self.peak == height(side, price.0)
     }
 
-    /// Starts to trail from the last trade price, unless that price falls short of the activation price.
+    /// Starts to trail from a price, unless that price falls short of the activation price.
     pub(super) fn start_from(&mut self, side: Side, last: Option<Price>) {
         let last = last.map(|last| height(side, last.0));
         if let Some(peak) = last.filter(|_| last >= self.activation(side)) {
@@ -146,6 +155,17 @@ impl Trailing {
         let peak = height(side, price.0);
         let cohort = self.cohorts.values().rev().find(|it| it.peak >= peak).filter(|it| it.peak == peak);
         cohort.into_iter().flat_map(|cohort| &cohort.by_trail).map(|(_, rank)| self.slots[rank])
+    }
+
+    /// Returns the oldest order whose peak is at most this height.
+    pub(super) fn oldest_up_to(&self, peak: u64) -> Option<Slot> {
+        let (first, _) = self.cohorts.iter().rev().take_while(|(_, cohort)| cohort.peak <= peak).last()?;
+        self.slots.range(*first..).next().map(|(_, slot)| *slot)
+    }
+
+    /// Returns the orders that started to trail at or after this event, newest first.
+    pub(super) fn started_since(&self, event: Sequence) -> impl Iterator<Item = Slot> {
+        self.slots.range((event, OrderId(0))..).rev().map(|(_, slot)| *slot)
     }
 
     /// Adds an order. If it is active, all newer orders must have the same peak.

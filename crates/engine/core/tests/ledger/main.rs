@@ -14,5 +14,6 @@ mod market_rules;
 mod model;
 mod mrp;
 mod properties;
+mod revisions;
 mod value;
 mod xetra;

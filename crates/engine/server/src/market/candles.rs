@@ -76,8 +76,12 @@ pub fn to_wire(candle: &Candle) -> pb::Candle {
 
 /// Merges the minutes from `start` on into one candle.
 pub fn merged_from(minutes: &[Candle], start: Timestamp) -> Option<Candle> {
-    let within = &minutes[minutes.partition_point(|minute| minute.time < start)..];
-    within.iter().map(|minute| minute.starting_at(start)).reduce(|mut candle, minute| {
+    merged(minutes.iter().filter(|minute| minute.time >= start), start)
+}
+
+/// Merges consecutive candles into one that starts at `start`.
+pub fn merged<'a>(candles: impl Iterator<Item = &'a Candle>, start: Timestamp) -> Option<Candle> {
+    candles.map(|minute| minute.starting_at(start)).reduce(|mut candle, minute| {
         candle.absorb(&minute);
         candle
     })

@@ -26,6 +26,24 @@ pub fn append(candles: &mut Vec<Candle>, next: Candle) {
     }
 }
 
+/// Merges a later candle of the same minute into a candle.
+fn extend(candle: &mut Option<Candle>, later: Option<Candle>) {
+    match (candle, later) {
+        (Some(candle), Some(later)) => _ = candle.absorb(&later),
+        (candle, later) => *candle = candle.or(later),
+    }
+}
+
+/// The cached candle of the trades in `after + 1 ..= through`.
+#[derive(Debug, Clone, Copy)]
+struct PartialMinute {
+    after: Sequence,
+    through: Sequence,
+    /// The market's newest cancellation after `after` when the candle was built.
+    cancellation: Option<Sequence>,
+    candle: Option<Candle>,
+}
+
 /// The cached candles of one market and day.
 #[derive(Debug, Clone, Default)]
 struct Day {
@@ -61,6 +79,7 @@ impl Day {
 #[derive(Debug, Clone)]
 pub struct Minutes {
     days: Lru<(MarketId, Timestamp), Day>,
+    partial: Lru<MarketId, PartialMinute>,
     /// The maximum number of journal events that one read of a day examines.
     events_max: usize,
 }
@@ -74,7 +93,40 @@ impl Default for Minutes {
 impl Minutes {
     /// Creates an empty cache.
     pub fn new(events_max: usize) -> Self {
-        Self { days: Lru::new(CACHED_CANDLES_MAX), events_max }
+        Self { days: Lru::new(CACHED_CANDLES_MAX), partial: Lru::new(CACHED_CANDLES_MAX), events_max }
+    }
+
+    /// Returns the candle of the trades after event `after` in the minute that begins at `start`, as of event `last`.
+    /// A trading day starts with such a candle if the previous day's closing auction is in the same minute.
+    pub fn after(
+        &self,
+        reading: &HistoryReader,
+        market: MarketId,
+        (start, after): (Timestamp, Sequence),
+        last: Sequence,
+    ) -> Result<Option<Candle>, ReadFault> {
+        let end = reading.last_before(Interval::MINUTE.end_of(start), last)?;
+        let cancellation = reading.last_in(HistoryKey::CancellationsIn(market), after.plus(1)..=last)?;
+        let is_valid =
+            |it: &Arc<PartialMinute>| (it.after, it.cancellation) == (after, cancellation) && it.through <= end;
+        let cached = self.partial.get(market).filter(is_valid);
+        let (mut candle, through) = cached.map_or((None, after), |it| (it.candle, it.through));
+        if through < end {
+            let revisions = Revisions::of_market(reading, market, through, last)?;
+            let mut events = EventReader::new(reading);
+            for sequence in Scan::forward(reading, HistoryKey::TradesIn(market), through.plus(1)..=end) {
+                let sequence = sequence?;
+                let (record, EventBody::Trade(trade), _) = events.event(sequence)? else { continue };
+                let counted = match revisions.get(&sequence) {
+                    Some(revision) => revision.correction.as_ref().map(Candle::of_correction),
+                    None => Some(Candle::of(record.stamp.time, sequence, trade)),
+                };
+                extend(&mut candle, counted);
+            }
+            let minute = PartialMinute { after, cancellation, through: end, candle };
+            self.partial.put(market, &Arc::new(minute), 1, |_| false);
+        }
+        Ok(candle)
     }
 
     /// Returns the candles of the day that begins at `start`, and whether they are complete. They are incomplete if the
@@ -207,10 +259,7 @@ impl DayBuilder<'_> {
             if let (record, EventBody::Trade(trade), _) = self.events.event(minute.through)? {
                 let executed = Candle::of(record.stamp.time, minute.through, trade);
                 let counted = self.day.revised.get(&minute.through).copied().unwrap_or(Some(executed));
-                match (&mut minute.candle, counted) {
-                    (Some(candle), Some(counted)) => _ = candle.absorb(&counted),
-                    (candle, counted) => *candle = candle.or(counted),
-                }
+                extend(&mut minute.candle, counted);
             }
             if self.events.events_read() >= self.events_max {
                 break;

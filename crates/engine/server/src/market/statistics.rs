@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::stream::try_unfold;
 
-use super::candles::{CandleQuery, Interval, merged_from, to_wire};
+use super::candles::{CandleQuery, Interval, merged, merged_from, to_wire};
 use super::lru::Lru;
 use super::minutes::Minutes;
 use super::revisions::last_price;
@@ -22,6 +22,7 @@ use crate::reads::StateRead;
 use crate::stream::{ResponseStream, Resume};
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Market;
+use counterfoil_core::trading::TradingDay;
 use counterfoil_core::types::{MarketId, Over, Phase, Price, Sequence, Side, Timestamp};
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
@@ -35,6 +36,8 @@ const CACHED_CLOSES_MAX: usize = 10_000;
 pub struct LiveStatistics {
     statistics: pb::MarketStatistics,
     created: Creation,
+    /// The trading day that the ledger has recorded. Without one, days follow the clock from `day_start`.
+    day: Option<TradingDay>,
     day_start: Option<DayStart>,
     /// The ledger's time, which advances only with commands.
     time: Timestamp,
@@ -53,7 +56,8 @@ impl LiveStatistics {
             ..pb::MarketStatistics::default()
         };
         let created = Creation::of_market(ledger, market.id);
-        Self { statistics, created, day_start: ledger.calendar_of(market.id).map(DayStart::of), time: ledger.time() }
+        let (day, day_start) = (ledger.trading_day(market.id), ledger.calendar_of(market.id).map(DayStart::of));
+        Self { statistics, created, day, day_start, time: ledger.time() }
     }
 
     fn with_auction(ledger: &Ledger, id: MarketId) -> Option<Self> {
@@ -77,21 +81,36 @@ impl LiveStatistics {
         last: Sequence,
     ) -> Result<pb::MarketStatistics, ReadFault> {
         let (market, now) = (MarketId(self.statistics.market_id), now.max(self.time));
-        let today = day_start(self.day_start.as_ref(), now);
+        let starts_at = self.day.map_or_else(|| day_start(self.day_start.as_ref(), now), |day| day.starts_at);
+        let (opened_at, after) = self.day.map_or((starts_at, Sequence(0)), |day| (day.opened_at, day.after));
+        let first_minute = Interval::MINUTE.begin_of(opened_at);
         let day_ago = Interval::MINUTE.begin_of(Interval::DAY.before(now));
-        let candles = CandleQuery::new(market, Interval::MINUTE, (today.min(day_ago), None), last);
+        let candles = CandleQuery::new(market, Interval::MINUTE, (first_minute.min(day_ago), None), last);
         let recent = reading.optional(candles.all(minutes, reading))?;
-        let close = reading.optional(closes.before(reading, self, today, last))?;
-        let details_unavailable = recent.is_none() || close.is_none();
-        let recent = recent.unwrap_or_default();
+        let read_day = || -> Result<_, ReadFault> {
+            let before_minute = reading.last_before(first_minute, last)?;
+            let close = closes.before(reading, self, before_minute.max(after), last)?;
+            let shares_minute = before_minute < after
+                && reading.last_in(HistoryKey::TradesIn(market), before_minute.plus(1)..=after)?.is_some();
+            if !shares_minute {
+                return Ok((close, None, first_minute));
+            }
+            let first = minutes.after(reading, market, (first_minute, after), last)?;
+            Ok((close, first, Interval::MINUTE.end_of(first_minute)))
+        };
+        let day = reading.optional(read_day())?;
+        let details_unavailable = recent.is_none() || day.is_none();
+        let (recent, (close, first, whole_from)) =
+            (recent.unwrap_or_default(), day.unwrap_or((None, None, first_minute)));
+        let today = first.iter().chain(recent.iter().filter(|minute| minute.time >= whole_from));
         // The candles may include trades that are newer than the live state. The last price then comes from them.
         let newer = recent.last().filter(|newest| newest.last > last);
         Ok(pb::MarketStatistics {
             last_price: newer.map_or(self.statistics.last_price, |newest| newest.close.0),
-            day: merged_from(&recent, today).as_ref().map(to_wire),
-            previous_close: close.flatten().map_or(0, |price| price.0),
+            day: merged(today, starts_at).as_ref().map(to_wire),
+            previous_close: close.map_or(0, |price| price.0),
             last_24_hours: merged_from(&recent, day_ago).as_ref().map(to_wire),
-            day_starts_at: today.0,
+            day_starts_at: starts_at.0,
             details_unavailable,
             ..self.statistics
         })
@@ -131,17 +150,17 @@ impl Default for PreviousCloses {
 }
 
 impl PreviousCloses {
-    /// Returns the price of the last trade before `time`, as of event `last`.
+    /// Returns the price of the last trade up to event `through`, as of event `last`.
     fn before(
         &self,
         reading: &HistoryReader,
         live: &LiveStatistics,
-        time: Timestamp,
+        through: Sequence,
         last: Sequence,
     ) -> Result<Option<Price>, ReadFault> {
-        let (market, through) = (MarketId(live.statistics.market_id), reading.last_before(time, last)?);
+        let market = MarketId(live.statistics.market_id);
         if reading.last_in(HistoryKey::TradesIn(market), through.plus(1)..=last)?.is_none() {
-            // There has been no trade since `time`, so the last price in the state is the result. This avoids a search
+            // There has been no trade since then, so the last price in the state is the result. This avoids a search
             // for a trade that may be very old.
             return Ok(Some(Price(live.statistics.last_price)).filter(|price| price.0 > 0));
         }

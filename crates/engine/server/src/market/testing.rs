@@ -1,9 +1,9 @@
 //! A store with random trades, reports, cancellations and corrections, and a naive model of the resulting trades.
 
-use counterfoil_core::command::{Command, Proposal};
+use counterfoil_core::command::{Command, Proposal, SetTradingHours, TradingCalendar, TradingPeriod, UtcOffset};
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::rules::LEVEL_NEWEST;
-use counterfoil_core::types::{AccountId, MarketId, Sequence, Timestamp};
+use counterfoil_core::types::{AccountId, CommandId, MarketId, Sequence, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::v1 as pb;
 use counterfoil_rng::Rng;
@@ -139,6 +139,15 @@ impl Venue {
         let id = u128::from(self.index).to_be_bytes().to_vec().into();
         let command: Command = command(&pb::Command { id, linked: false, body: Some(body) }).expect("a valid command");
         self.propose(&Proposal::new(self.now, vec![command]));
+    }
+
+    /// Gives a market these hours in UTC from Monday to Friday, with a closing auction of this many minutes.
+    pub fn follow_calendar(&mut self, market: MarketId, period: TradingPeriod, closing_auction: u16) {
+        let (periods, offsets) = (vec![period], vec![UtcOffset::default()]);
+        let calendar = TradingCalendar { weekdays: 0b1_1111, periods, closing_auction, offsets, ..Default::default() };
+        let hours = SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar), older_form: false };
+        let body = counterfoil_core::command::Body::SetTradingHours(Box::new(hours));
+        self.propose(&Proposal::new(self.now, vec![Command::new(CommandId(self.index.into()), body)]));
     }
 
     fn propose(&mut self, proposal: &Proposal) {

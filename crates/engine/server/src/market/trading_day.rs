@@ -1,4 +1,5 @@
-//! The start of a market's trading day.
+//! The start of the day in a market whose trading days the ledger does not record: one without a calendar, or with a
+//! fixed schedule.
 
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use jiff::{SignedDuration, ToSpan as _};

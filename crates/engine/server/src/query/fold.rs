@@ -72,6 +72,7 @@ mod tests {
             maker_account: AccountId(2),
             taker: OrderId(taker),
             taker_account: AccountId(1),
+            rates: None,
             maker_fee: Amount(-1),
             taker_fee: Amount(2),
             maker_open: Quantity(maker_open),

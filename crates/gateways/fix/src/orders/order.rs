@@ -49,7 +49,7 @@ pub struct Order {
     pub is_waiting: bool,
     #[prost(bool, tag = "11")]
     pub is_expired: bool,
-    /// For an auction order: the client's TimeInForce, if known. The ledger has one value for all kinds of auction.
+    /// The client's TimeInForce, if known, for an order that had to become good-for-auction below feature level 4.
     #[prost(string, tag = "12")]
     pub auction_time_in_force: String,
 }
@@ -169,13 +169,15 @@ impl Order {
     }
 
     /// Returns TimeInForce(59).
-    fn time_in_force(&self) -> &str {
+    pub fn time_in_force(&self) -> &str {
         match self.terms.time_in_force() {
             TimeInForce::Day => "0",
             TimeInForce::GoodTillCancel => "1",
             TimeInForce::ImmediateOrCancel => "3",
             TimeInForce::FillOrKill => "4",
             TimeInForce::GoodTillDate => "6",
+            TimeInForce::AtTheOpen => "2",
+            TimeInForce::AtTheClose => "7",
             TimeInForce::GoodForAuction if self.auction_time_in_force.is_empty() => "B",
             TimeInForce::GoodForAuction | TimeInForce::Unspecified => &self.auction_time_in_force,
         }

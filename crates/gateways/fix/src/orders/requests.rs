@@ -85,12 +85,8 @@ impl Orders {
         let terms = terms::parse(&request.message, &instrument)?;
         let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
         let mut order = Order::new(id, request.cl_ord_id().to_owned(), terms);
-        if terms.time_in_force() == TimeInForce::GoodForAuction {
-            let code = request.message.get(tags::TIME_IN_FORCE).unwrap_or_default();
-            if code != "B" {
-                Box::pin(terms::check_auction(self.lookup_after_flush().await?, terms.market_id, code == "7")).await?;
-            }
-            order.auction_time_in_force = code.to_owned();
+        if matches!(terms.time_in_force(), TimeInForce::AtTheOpen | TimeInForce::AtTheClose) {
+            Box::pin(terms::adapt_to_level(self.lookup_after_flush().await?, &mut order)).await?;
         }
         if terms.pricing.is_none() {
             let price = Box::pin(terms::protection_price(self.lookup_after_flush().await?, &terms)).await?;

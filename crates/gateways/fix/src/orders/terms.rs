@@ -10,6 +10,8 @@ use crate::codec::{Decimal, Message, Timestamp};
 use crate::instruments::{self, Instrument};
 use crate::tags;
 
+/// The first feature level that has at-the-open and at-the-close orders.
+const AUCTION_KINDS_SINCE: u32 = 4;
 const MILLISECOND: u64 = 1_000_000;
 const DAY_NANOSECONDS: u64 = 86_400_000_000_000;
 /// The ledger's rates are in millionths.
@@ -98,7 +100,9 @@ fn time_in_force(request: &Message, ord_type: &str) -> Result<TimeInForce, Failu
         "3" => TimeInForce::ImmediateOrCancel,
         "4" => TimeInForce::FillOrKill,
         "6" => TimeInForce::GoodTillDate,
-        "2" | "7" | "B" => TimeInForce::GoodForAuction,
+        "2" => TimeInForce::AtTheOpen,
+        "7" => TimeInForce::AtTheClose,
+        "B" => TimeInForce::GoodForAuction,
         _ => return Err(invalid("TimeInForce(59) must be 0, 1, 2, 3, 4, 6, 7 or B")),
     })
 }
@@ -139,12 +143,16 @@ fn set_trail(terms: &mut api::NewOrder, request: &Message, offset: &str, scale: 
     Ok(())
 }
 
+fn is_for_auction(terms: &api::NewOrder) -> bool {
+    matches!(terms.time_in_force(), TimeInForce::GoodForAuction | TimeInForce::AtTheOpen | TimeInForce::AtTheClose)
+}
+
 /// Rejects a replacement that changes anything except the quantity, the price and the stop price.
 pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) -> Result<(), Failure> {
     let old = &order.terms;
     let changes = [
         (tags::ORD_TYPE, request.get(tags::ORD_TYPE) != Some(order.ord_type())),
-        (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force),
+        (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force && !(is_for_auction(new) && is_for_auction(old))),
         // Compare in milliseconds, because the client may repeat the time from a report, which has that precision.
         (tags::EXPIRE_TIME, new.expires_at / MILLISECOND != old.expires_at / MILLISECOND),
         (tags::EXPIRE_DATE, new.expires_at != old.expires_at),
@@ -164,9 +172,16 @@ async fn market(lookup: &Lookup, market_id: u32) -> Result<api::Market, RequestE
     Ok(instruments::market(&lookup.client, api::get_market_request::Key::MarketId(market_id)).await?)
 }
 
-/// Rejects an order for the opening or closing auction if the market's current auction is of another kind.
-pub async fn check_auction(lookup: &Lookup, market_id: u32, is_for_close: bool) -> Result<(), RequestError> {
-    let market = market(lookup, market_id).await?;
+/// Below feature level 4, the ledger has no at-the-open and at-the-close orders. Turns such an order into a
+/// good-for-auction order there, and rejects it if the schedule suggests that the current auction is of another kind.
+pub async fn adapt_to_level(lookup: &Lookup, order: &mut Order) -> Result<(), RequestError> {
+    if lookup.client.has_feature_level(AUCTION_KINDS_SINCE).await? {
+        return Ok(());
+    }
+    let is_for_close = order.terms.time_in_force() == TimeInForce::AtTheClose;
+    order.auction_time_in_force = order.time_in_force().to_owned();
+    order.terms.set_time_in_force(TimeInForce::GoodForAuction);
+    let market = market(lookup, order.terms.market_id).await?;
     // Without a schedule, the kind of an auction is unknown.
     let matches = market.schedule.first().is_none_or(|next| (next.phase() == Phase::Closed) == is_for_close);
     if matches && market.reopens_at == 0 { Ok(()) } else { Err(Rejection::OrderNotForPhase.into()) }
@@ -176,10 +191,12 @@ pub async fn check_auction(lookup: &Lookup, market_id: u32, is_for_close: bool) 
 pub async fn protection_price(lookup: &Lookup, terms: &api::NewOrder) -> Result<u64, RequestError> {
     let request = api::GetBookRequest { market_id: terms.market_id, depth: 1, consistency: None };
     let (market, book) = tokio::join!(market(lookup, terms.market_id), lookup.client.get_book(request));
-    let (tick, book, is_buy) = (u128::from(market?.tick.max(1)), book?, terms.side() == Side::Buy);
+    let (market, book) = (market?, book?);
+    let (tick, is_buy) = (u128::from(market.tick.max(1)), terms.side() == Side::Buy);
     let best = if is_buy { book.asks.first() } else { book.bids.first() };
-    let reference =
-        [terms.stop_price, best.map_or(0, |level| level.price), book.last_price].into_iter().find(|it| *it != 0);
+    // A node before version 0.3.0 reports no reference price.
+    let prices = [terms.stop_price, best.map_or(0, |level| level.price), market.reference_price, book.last_price];
+    let reference = prices.into_iter().find(|price| *price != 0);
     let reference = u128::from(reference.ok_or_else(|| {
         invalid("the market has no price yet (no opposite order or last trade); send a worst price in Price(44)")
     })?);

@@ -258,6 +258,7 @@ impl Transcript {
             Some(("balance", account)) => print::balances(&self.bench, account, &self.names, &mut self.out),
             Some(("holds", account)) => accounting::holds(&self.bench.ledger, account, &self.names, &mut self.out),
             Some(("bands", symbol)) => venue::bands(&self.bench.ledger, symbol, &self.names, &mut self.out),
+            Some(("day", symbol)) => venue::day(&self.bench.ledger, symbol, &self.names, &mut self.out),
             Some(("indication", symbol)) => venue::indication(&self.bench.ledger, symbol, &self.names, &mut self.out),
             Some(("orders", symbol)) => venue::open_orders(&self.bench.ledger, symbol, &self.names, &mut self.out),
             Some(("timers", account)) => venue::timers(&self.bench.ledger, account, &self.names, &mut self.out),

@@ -328,6 +328,8 @@ impl<'a, 'n> Parser<'a, 'n> {
                 "fok" => order.time_in_force = TimeInForce::FillOrKill,
                 "day" => order.time_in_force = TimeInForce::Day,
                 "for-auction" => order.time_in_force = TimeInForce::GoodForAuction,
+                "at-open" => order.time_in_force = TimeInForce::AtTheOpen,
+                "at-close" => order.time_in_force = TimeInForce::AtTheClose,
                 "until" => {
                     order.time_in_force = TimeInForce::GoodTillDate;
                     order.expires_at = Some(self.seconds()?);

@@ -103,11 +103,15 @@ impl Parser<'_, '_> {
         let market = self.known_market()?.id;
         let zone = self.zone()?;
         let offsets = self.offsets();
+        let close = 60 * self.keyed("closes", 0, 17)? as i32;
+        let auction = self.keyed("auctions", 0, 0)? as u16;
         let changes = self.phase_changes()?;
         let calendar = zone.map(|zone| TradingCalendar {
             zone,
             weekdays: 0b1_1111,
-            periods: vec![TradingPeriod { open: 9 * 60, close: 17 * 60 }],
+            periods: vec![TradingPeriod { open: 9 * 60, close }],
+            opening_auction: auction,
+            closing_auction: auction,
             offsets: if changes.is_empty() { offsets } else { Vec::new() },
             ..TradingCalendar::default()
         });
@@ -231,6 +235,14 @@ pub fn bands(ledger: &Ledger, symbol: &str, names: &Names, out: &mut String) {
     let range =
         ledger.band_range(market).map(|range| [*range.start(), *range.end()].map(|it| price(it, market, names)));
     write_lines(range.map(|range| range.join(" to ")), out);
+}
+
+/// Writes a market's trading day, and the kind of its current auction.
+pub fn day(ledger: &Ledger, symbol: &str, names: &Names, out: &mut String) {
+    let market = names.market(symbol).id;
+    let day = ledger.trading_day(market).map(|day| format!("day {}, trades after #{}", day.date.0, day.after));
+    let auction = ledger.auction_kind(market).map(|kind| format!("{} auction", super::print::word(&kind)));
+    write_lines(day.into_iter().chain(auction), out);
 }
 
 /// Writes a market's indicative auction result.

@@ -27,12 +27,19 @@ struct MarketBands {
     /// the sequence of its original event.
     later_trades: BTreeSet<u64>,
     static_reference: Option<Price>,
+    /// The last event of the last auction that ended at feature level 4 or later.
+    auction_ended_at: u64,
     doublings: u32,
 }
 
 impl MarketBands {
     fn reference(&self) -> Option<Price> {
         self.operator_price.filter(|_| self.later_trades.is_empty()).or(self.last_price)
+    }
+
+    fn end_auction(&mut self, event: u64, fold: &Fold) {
+        self.static_reference = self.reference();
+        self.auction_ended_at = if fold.level >= 4 { event } else { 0 };
     }
 
     /// Returns the prices on the tick that are inside both bands.
@@ -119,19 +126,26 @@ impl Bands {
             }
             EventBody::AuctionCalled(_) => bands.doublings = 1,
             EventBody::AuctionExtended(it) => bands.doublings += u32::from(it.price.is_some()),
-            EventBody::AuctionEnded(_) => bands.static_reference = bands.reference(),
+            EventBody::AuctionEnded(_) => bands.end_auction(id.0, fold),
             EventBody::Trade(trade) => {
                 bands.last_price = Some(trade.price);
                 bands.later_trades.insert(id.0);
                 if matching.taker.is_none() {
-                    bands.static_reference = Some(trade.price);
+                    bands.end_auction(id.0, fold);
                 }
             }
             EventBody::TradeCancelled(it) => {
                 bands.last_price = it.last_price;
+                let is_before_auction =
+                    bands.later_trades.range(..=bands.auction_ended_at).any(|id| *id == it.trade.original.0);
                 let is_corrected = fold.venue.trades.values().any(|trade| trade.corrects == it.trade.id);
                 if !is_corrected && bands.later_trades.remove(&it.trade.original.0) && bands.later_trades.is_empty() {
                     bands.static_reference = bands.operator_price.or(bands.static_reference);
+                }
+                if is_before_auction {
+                    let newest = bands.later_trades.range(..=bands.auction_ended_at).next_back();
+                    let current = fold.venue.trades.values().rfind(|trade| Some(&trade.original.0) == newest);
+                    bands.static_reference = current.map(|trade| trade.terms.price).or(bands.operator_price);
                 }
             }
             _ => {}

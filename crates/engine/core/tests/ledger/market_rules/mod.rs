@@ -29,7 +29,8 @@ use crate::properties::for_sequences;
 const STEPS_MAX: usize = 160;
 
 /// The situations in which a check could fail. Each must occur, or its check proves nothing.
-const SITUATIONS: [&str; 19] = [
+const SITUATIONS: [&str; 20] = [
+    "order for another auction cancelled",
     "trade within bands",
     "auction trade within bands",
     "trade at the edge of a band",
@@ -120,6 +121,11 @@ fn check_indication(
     let events = bodies(record).skip_while(|body| !matches!(body, EventBody::AuctionEnded(it) if it.market == market));
     let events: Vec<_> = events.take_while(|body| !matches!(body, EventBody::OrderTriggered(_))).collect();
     let Some(EventBody::AuctionEnded(ended)) = events.first() else { return };
+    // The indication includes the orders for another kind of auction, which are cancelled first.
+    let mut before = bodies(record).take_while(|body| !matches!(body, EventBody::AuctionEnded(_)));
+    if before.any(|body| is_cancelled(body, &[CancelReason::NotFilled])) {
+        return counters.see("order for another auction cancelled");
+    }
     assert_eq!(ended.price.map(|price| (price, ended.quantity)), indication, "{record:?}");
     // The indication does not foresee that a seller's proceeds overflow or exceed its position limit.
     if events.iter().any(|body| is_cancelled(body, &[CancelReason::OutOfRange, CancelReason::PositionLimit])) {
@@ -138,10 +144,10 @@ fn check_indication(
     counters.see_if(traded > 0 && prevents, "indicative price with self-trade prevention");
 }
 
-/// In continuous trading, no stop waits at a price that the last trade has passed, or that an earlier trade reached.
+/// In continuous trading, no stop waits at a price that the live price has passed, or that an earlier trade reached.
 fn check_stops(records: &[Record], fold: &Fold, counters: &mut Coverage) {
     for (id, order) in open_orders(fold) {
-        let (_, phase, last) = fold.markets[&order.market];
+        let (phase, last) = (fold.markets[&order.market].1, fold.live_price(order.market));
         let is_due = order.is_reached || last.is_some_and(|last| order.is_passed_by(last));
         assert!(!is_due || phase != Phase::Continuous, "order {id} still waits at last price {last:?}: {order:?}");
         let trails = order.terms.stop.is_some() && (order.terms.trail.is_some() || order.terms.trail_rate.is_some());
@@ -171,7 +177,9 @@ fn check_time_in_force(records: &[Record], fold: &Fold, closing: &BTreeSet<Marke
             TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill => order.terms.waits(),
             _ if closed.contains(&order.market) || phase == Phase::Closed => false,
             TimeInForce::Day => !is_overdue || is_delayed,
-            TimeInForce::GoodForAuction => phase != Phase::Continuous,
+            TimeInForce::GoodForAuction | TimeInForce::AtTheOpen | TimeInForce::AtTheClose => {
+                phase != Phase::Continuous
+            }
         };
         assert!(may_stay, "order {id} is still open in phase {phase:?} at {}: {order:?}", fold.time);
         counters.see_if(is_overdue, "day order in a delayed close");

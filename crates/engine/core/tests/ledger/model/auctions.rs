@@ -173,6 +173,9 @@ impl Model {
         }
         self.auction_prices.remove(&market);
         self.auction_prices.extend(self.reference_price(market).map(|price| (market, price)));
+        if self.level >= 4 {
+            self.control_mut(market).auction_ended_at = self.sequence + events.len() as u64;
+        }
     }
 
     fn cross(&mut self, [maker, taker]: &[Order; 2], price: Price, events: &mut Vec<EventBody>) {
@@ -187,7 +190,7 @@ impl Model {
         }
     }
 
-    fn reference_price(&self, market: MarketId) -> Option<Price> {
+    pub(super) fn reference_price(&self, market: MarketId) -> Option<Price> {
         self.control(market).reference.or(self.last_prices.get(&market).copied())
     }
 

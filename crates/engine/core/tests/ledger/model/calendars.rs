@@ -108,7 +108,7 @@ impl Model {
         let before = old.map_or(Phase::Closed, |old| outlook(&old, self.time).0);
         let stored = self.without_past_dates(calendar.clone());
         let set = SetTradingHours { market, changes, calendar: Some(calendar), older_form: false };
-        let events = self.apply_hours(&set, &set.changes, (!is_edit || before != phase).then_some(phase));
+        let events = self.apply_hours(&set, Some(phase), !is_edit || before != phase);
         self.trading_calendars.insert(market, stored);
         events
     }

@@ -2,9 +2,12 @@
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{CancelTrade, ConfirmTrade, ReportTrade, TradeFees, WithdrawTrade};
-use counterfoil_core::event::{EventBody, ReportState, SettledTrade, TradeCancelled, TradeReport, TradeTerms};
-use counterfoil_core::types::{AccountState, Price, Side};
+use counterfoil_core::event::{
+    EventBody, FeeBasis, ReportState, SettledTrade, TradeCancelled, TradeRates, TradeReport, TradeTerms,
+};
+use counterfoil_core::types::{AccountState, FeeRate, Price, Side};
 
+use super::phases::Control;
 use super::{AccountId, Amount, AssetId, MarketId, Model, OrderId, Quantity, Sequence, Timestamp, after};
 
 /// A change of one balance.
@@ -28,6 +31,14 @@ pub(super) fn report_deadline(report: &TradeReport) -> Option<Timestamp> {
 fn share(amount: impl Into<i128>, numerator: impl Into<i128>, denominator: impl Into<i128>) -> Amount {
     let up = -(-amount.into() * numerator.into()).div_euclid(denominator.into());
     Amount(up as i64)
+}
+
+fn fees_of(basis: FeeBasis, notional: Amount) -> TradeFees {
+    let fee = |FeeRate(rate)| share(notional.0, rate, 1_000_000);
+    match basis {
+        FeeBasis::Rates(rates) => TradeFees { buyer: fee(rates.buyer), seller: fee(rates.seller) },
+        FeeBasis::Fixed(fees) => fees,
+    }
 }
 
 impl Model {
@@ -76,9 +87,28 @@ impl Model {
     fn reported_terms(&self, new: &ReportTrade) -> TradeTerms {
         let ReportTrade { market, buyer, seller, price, quantity, .. } = *new;
         let notional = self.notional(market, price, quantity);
-        let fee = |account| share(notional.0, self.rates_of(account, market).taker.0, 1_000_000);
-        let fees = new.fees.unwrap_or(TradeFees { buyer: fee(buyer), seller: fee(seller) });
-        TradeTerms { market, buyer, seller, price, quantity, notional, fees }
+        let basis = new.fees.map_or(self.current_basis(market, [buyer, seller], None), FeeBasis::Fixed);
+        let (fees, fee_basis) = (fees_of(basis, notional), Some(basis).filter(|_| self.level >= 4));
+        TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis }
+    }
+
+    fn current_basis(&self, market: MarketId, accounts: [AccountId; 2], taker: Option<Side>) -> FeeBasis {
+        let [buyer, seller] = accounts.map(|account| self.rates_of(account, market));
+        let (buyer, seller) = match taker {
+            None => (buyer.taker, seller.taker),
+            Some(Side::Buy) => (buyer.taker, seller.maker.max(FeeRate(-buyer.taker.0))),
+            Some(Side::Sell) => (buyer.maker.max(FeeRate(-seller.taker.0)), seller.taker),
+        };
+        FeeBasis::Rates(TradeRates { buyer, seller })
+    }
+
+    /// Returns the fees of a trade that is the only fill of its orders.
+    fn fees_alone(&self, terms: &TradeTerms, basis: FeeBasis, is_from_book: bool) -> TradeFees {
+        let unit = self.unit(&self.market(terms.market).expect("a trade's market exists").0);
+        let is_rounded = i128::from(terms.price.0) * i128::from(terms.quantity.0) % unit != 0;
+        let fees = fees_of(basis, terms.notional);
+        let seller = Amount((fees.seller.0 + i64::from(is_rounded)).min(terms.notional.0));
+        if is_from_book { TradeFees { seller, ..fees } } else { fees }
     }
 
     fn notional(&self, market: MarketId, price: Price, quantity: Quantity) -> Amount {
@@ -210,13 +240,24 @@ impl Model {
         self.trades.iter().find(|trade| trade.id == id).copied()
     }
 
-    fn corrected(&self, old: &TradeTerms, cancel: &CancelTrade) -> Option<TradeTerms> {
-        let correction = cancel.correction?;
+    fn corrected(&self, trade: &SettledTrade, cancel: &CancelTrade) -> Option<TradeTerms> {
+        let (correction, old) = (cancel.correction?, &trade.terms);
         let (price, quantity) = (correction.price.unwrap_or(old.price), correction.quantity.unwrap_or(old.quantity));
+        let first = self.find_trade(trade.original).expect("a correction has an original").terms;
+        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) {
+            return Some(first);
+        }
+        let current = self.current_basis(old.market, [old.buyer, old.seller], trade.taker_side);
+        let expected = self.fees_alone(old, current, trade.is_from_book());
+        let fits =
+            expected.buyer.0.abs_diff(old.fees.buyer.0) <= 2 && expected.seller.0.abs_diff(old.fees.seller.0) <= 2;
+        let fee_basis = old.fee_basis.or(Some(current).filter(|_| fits && self.level >= 4));
         let notional = self.notional(old.market, price, quantity);
+        let new = TradeTerms { price, quantity, notional, fee_basis, ..*old };
         let fee = |fee: Amount| if old.notional.0 == 0 { fee } else { share(fee.0, notional.0, old.notional.0) };
-        let fees = TradeFees { buyer: fee(old.fees.buyer), seller: fee(old.fees.seller) };
-        Some(TradeTerms { price, quantity, notional, fees, ..*old })
+        let scaled = TradeFees { buyer: fee(old.fees.buyer), seller: fee(old.fees.seller) };
+        let fees = fee_basis.map_or(scaled, |basis| self.fees_alone(&new, basis, trade.is_from_book()));
+        Some(TradeTerms { fees, ..new })
     }
 
     /// Returns the balance changes of a cancellation and of its correction. Lot-tracked goods that the buyer keeps do
@@ -238,7 +279,12 @@ impl Model {
         let tick = self.market(trade.terms.market).expect("a trade's market exists").0.tick;
         let price = cancel.correction.and_then(|it| it.price).filter(|_| trade.taker_side.is_some());
         rejections.extend(price.filter(|price| !price.0.is_multiple_of(tick.0)).map(|_| Rejection::PriceNotOnTick));
-        let changes = self.cancellation(trade.terms, self.corrected(&trade.terms, cancel)).concat();
+        let corrected = self.corrected(&trade, cancel);
+        if let Some(TradeTerms { fee_basis: Some(FeeBasis::Fixed(fees)), notional, .. }) = corrected {
+            let is_excessive = fees.buyer.0.abs().max(fees.seller.0.abs()) > notional.0;
+            rejections.extend(is_excessive.then_some(Rejection::FeeOutOfRange));
+        }
+        let changes = self.cancellation(trade.terms, corrected).concat();
         for &(account, asset, _) in &changes {
             // The account needs funds only for the net change. For a lot-tracked asset it needs all its debits, because
             // lots must exist before they can move.
@@ -253,7 +299,7 @@ impl Model {
 
     pub(super) fn cancel_trade(&mut self, cancel: &CancelTrade) -> Vec<EventBody> {
         let old = self.find_trade(cancel.trade).expect("checked");
-        let (market, new) = (old.terms.market, self.corrected(&old.terms, cancel));
+        let (market, new) = (old.terms.market, self.corrected(&old, cancel));
         let [reversal, correction] = self.cancellation(old.terms, new);
         self.cancelled_trades.insert(old.id);
         let remaining = self.trades.iter().filter(|trade| !self.cancelled_trades.contains(&trade.id)).copied();
@@ -275,18 +321,39 @@ impl Model {
         let before = self.last_prices.remove(&market);
         self.last_prices.extend(last_price.map(|price| (market, price)));
         if old.taker_side.is_some() && new.is_none_or(|new| new.price != old.terms.price) {
-            let is_newest = |(_, after): &(_, u64)| newest.is_none_or(|trade| trade.original.0 <= *after);
-            if let Some((price, _)) = self.control(market).last_reference.filter(is_newest) {
-                self.control_mut(market).reference = Some(price);
-                self.auction_prices.insert(market, price);
+            self.revise_bands(&old, newest.map(|trade| trade.original));
+            if self.level >= 4 {
+                self.revise_stops(&old);
+            } else {
+                self.restart_stops(&old, before, &events);
             }
-            let orders = self.orders.iter_mut().filter(|order| order.new.market == market);
-            orders.for_each(|order| order.forget_trade(old.terms.price, last_price));
-        }
-        if last_price != before {
-            self.apply_last_price(market, &events);
         }
         events
+    }
+
+    /// Centres the bands after a trade has lost its price. `newest` is the market's newest trade that stands.
+    fn revise_bands(&mut self, old: &SettledTrade, newest: Option<Sequence>) {
+        let market = old.terms.market;
+        let Control { last_reference, auction_ended_at, .. } = self.control(market);
+        let set_after = last_reference.map_or(0, |(_, after)| after);
+        if self.level >= 4 {
+            self.control_mut(market).reference = self.last_prices.get(&market).copied();
+        }
+        if let Some((price, _)) = last_reference.filter(|_| newest.is_none_or(|newest| newest.0 <= set_after)) {
+            self.control_mut(market).reference = Some(price);
+            self.auction_prices.insert(market, price);
+        }
+        let counts = |trade: &SettledTrade| {
+            let is_in_time = (set_after + 1..=auction_ended_at).contains(&trade.original.0);
+            is_in_time && trade.terms.market == market && trade.is_from_book()
+        };
+        if counts(old) {
+            let standing =
+                self.trades.iter().filter(|trade| counts(trade) && !self.cancelled_trades.contains(&trade.id));
+            let traded = standing.max_by_key(|trade| trade.original).map(|trade| trade.terms.price);
+            self.auction_prices.remove(&market);
+            self.auction_prices.extend(traded.or(last_reference.map(|(price, _)| price)).map(|price| (market, price)));
+        }
     }
 }
 

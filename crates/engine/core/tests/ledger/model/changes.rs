@@ -6,7 +6,7 @@ use counterfoil_core::event::{CancelAllSet, EventBody, MassCancelled, OrderRepla
 use counterfoil_core::types::{SessionId, Side};
 
 use super::stops::stop_amended;
-use super::trading::{display_rejection, lose_hidden, phase_rejection};
+use super::trading::{display_rejection, lose_hidden};
 use super::{AccountId, CancelReason, Model, Order, Quantity, Sequence, after};
 
 impl Model {
@@ -46,7 +46,7 @@ impl Model {
             rejections.extend((!is_fixed).then_some(Rejection::NoStopPrice));
             rejections.extend((!stop.0.is_multiple_of(market.tick.0)).then_some(Rejection::PriceNotOnTick));
         }
-        rejections.extend(phase_rejection(&order.new, *phase, old.terms.waits()));
+        rejections.extend(self.phase_rejection(&order.new, *phase, old.terms.waits()));
         self.check_terms(market, &order, rejections);
         let display = order.display.map(|display| Quantity(display as u64));
         rejections.extend(display.and_then(|display| display_rejection(display, order.new.quantity, market.lot)));
@@ -78,8 +78,8 @@ impl Model {
         }
         if let Some(stop) = replace.stop {
             events.push(stop_amended(&order, stop));
-            if let Some(last) = self.last_prices.get(&order.new.market).filter(|_| self.trades(order.new.market)) {
-                order.see_trade(*last, self.sequence as usize + 1, self.level);
+            if let Some(last) = self.live_price(order.new.market).filter(|_| self.trades(order.new.market)) {
+                order.see_trade(last, self.sequence as usize + 1, self.level);
             }
         }
         order.new.quantity = order.new.quantity.max(Quantity(order.filled as u64));

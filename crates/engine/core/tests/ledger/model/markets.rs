@@ -127,6 +127,7 @@ impl Model {
             Body::SetMarketPhase(set) => self.set_phase_manually(set),
             Body::SetTradingHours(hours) if let Some(set) = SetMarketSchedule::of(hours) => {
                 self.set_schedule(set.market, &set.changes);
+                self.move_day_orders(set.market, None);
                 vec![EventBody::MarketScheduleSet(Box::new(set))]
             }
             Body::SetTradingHours(set) => self.set_hours(set),

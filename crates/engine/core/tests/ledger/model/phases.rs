@@ -6,7 +6,7 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::digest::hash64;
 use counterfoil_core::event::{AuctionCalled, AuctionExtended, AuctionRulesSet, EventBody};
-use counterfoil_core::types::{MarketId, Phase, Price, TimeInForce, Timestamp};
+use counterfoil_core::types::{AuctionKind, MarketId, Phase, Price, TimeInForce, Timestamp};
 
 use super::{CancelReason, Due, Model, Order, VENUE_RULES, after};
 
@@ -28,6 +28,10 @@ pub struct Control {
     pub reference: Option<Price>,
     /// The operator's last reference price, and the sequence of the event before it.
     pub last_reference: Option<(Price, u64)>,
+    /// The last event of the last auction, from feature level 4.
+    pub auction_ended_at: u64,
+    /// The kind of the day's current or interrupted auction.
+    auction: Option<AuctionKind>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -78,14 +82,63 @@ impl Model {
         rejections.extend(self.control(market).resumes_in.map(|_| Rejection::MarketSuspended));
     }
 
+    pub(super) fn phase_rejection(&self, order: &NewOrder, phase: Phase, waits: bool) -> Option<Rejection> {
+        let Control { auction, end, .. } = self.control(order.market);
+        let is_any = auction.is_none() && end.is_none() && !self.trading_calendars.contains_key(&order.market);
+        let fits = match (phase, order.time_in_force) {
+            (Phase::Halted, _) => return Some(Rejection::MarketHalted),
+            (Phase::Closed, _) => return Some(Rejection::MarketClosed),
+            (Phase::Continuous, time_in_force) => !time_in_force.is_for_auction(),
+            (Phase::Auction, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill) => waits,
+            (Phase::Auction, TimeInForce::GoodForAuction) => !waits,
+            (Phase::Auction, TimeInForce::AtTheOpen) => !waits && (is_any || auction == Some(AuctionKind::Opening)),
+            (Phase::Auction, TimeInForce::AtTheClose) => !waits && (is_any || auction == Some(AuctionKind::Closing)),
+            (Phase::Auction, _) => true,
+        };
+        (!fits).then_some(Rejection::OrderNotForPhase)
+    }
+
+    fn set_auction_kind(&mut self, market: MarketId, kind: Option<AuctionKind>) {
+        self.control_mut(market).auction = kind.filter(|_| self.level >= 4);
+    }
+
+    /// Notes that the market's auction will lead to continuous trading, so that it is not the closing auction.
+    fn rule_out_close(&mut self, market: MarketId) {
+        self.control_mut(market).auction.take_if(|kind| *kind == AuctionKind::Closing);
+    }
+
+    fn note_scheduled_phase(&mut self, market: MarketId, phase: Phase) {
+        let next = self.schedule.iter().find(|((of, _), _)| *of == market).map(|(_, phase)| *phase);
+        match phase {
+            Phase::Auction if next == Some(Phase::Closed) => self.set_auction_kind(market, Some(AuctionKind::Closing)),
+            Phase::Auction => self.set_auction_kind(market, Some(AuctionKind::Opening)),
+            Phase::Continuous | Phase::Halted => self.rule_out_close(market),
+            Phase::Closed => {}
+        }
+    }
+
+    /// Gives a market's day orders the close of its new hours, unless the phase that they schedule for now is closed.
+    pub(super) fn move_day_orders(&mut self, market: MarketId, scheduled: Option<Phase>) {
+        let close = self.scheduled_close(market).filter(|_| self.level >= 4 && scheduled != Some(Phase::Closed));
+        for order in &mut self.orders {
+            if (order.new.market, order.new.time_in_force) == (market, TimeInForce::Day) {
+                order.new.expires_at = close.or(order.new.expires_at);
+            }
+        }
+    }
+
     /// If the end of the closing auction is being delayed, returns the latest time at which the auction ends.
     pub(super) fn delayed_close(&self, market: MarketId) -> Option<Timestamp> {
         self.control(market).end.filter(|end| end.phase == Phase::Closed).map(|end| end.until)
     }
 
     pub(super) fn closing_time(&self, market: MarketId) -> Option<Timestamp> {
+        self.delayed_close(market).or(self.scheduled_close(market))
+    }
+
+    fn scheduled_close(&self, market: MarketId) -> Option<Timestamp> {
         let closes = self.schedule.iter().filter(|((of, _), phase)| *of == market && **phase == Phase::Closed);
-        self.delayed_close(market).or(closes.map(|((_, at), _)| *at).min())
+        closes.map(|((_, at), _)| *at).min()
     }
 
     /// Returns the order, with the market's closing time as its expiry if it is a day order.
@@ -114,19 +167,23 @@ impl Model {
 
     pub(super) fn set_hours(&mut self, set: &SetTradingHours) -> Vec<EventBody> {
         let current = set.changes.iter().rfind(|change| change.at <= self.time).map(|change| change.phase);
-        self.apply_hours(set, &set.changes, current)
+        self.apply_hours(set, current, true)
     }
 
+    /// Applies new hours, which give the phase `scheduled` for now. The market enters it only if `enters` is set.
     pub(super) fn apply_hours(
         &mut self,
         set: &SetTradingHours,
-        changes: &[PhaseChange],
-        current: Option<Phase>,
+        scheduled: Option<Phase>,
+        enters: bool,
     ) -> Vec<EventBody> {
         let market = set.market;
         let mut events = vec![EventBody::TradingHoursSet(Box::new(set.clone()))];
-        self.set_schedule(market, changes);
+        self.set_schedule(market, &set.changes);
         self.trading_calendars.extend(set.calendar.clone().map(|calendar| (market, calendar)));
+        self.move_day_orders(market, scheduled);
+        let current = scheduled.filter(|_| enters);
+        current.into_iter().for_each(|phase| self.note_scheduled_phase(market, phase));
         if let Some(phase) =
             current.filter(|it| *it != self.intended_phase(market) && !self.is_halted_by_operator(market))
         {
@@ -144,6 +201,10 @@ impl Model {
     pub(super) fn set_phase_manually(&mut self, set: &SetMarketPhase) -> Vec<EventBody> {
         let mut events = Vec::new();
         self.control_mut(set.market).is_halted_by_schedule = false;
+        let opens = self.phase(set.market) == Phase::Closed && set.phase != Phase::Closed;
+        if opens && self.trading_calendars.contains_key(&set.market) {
+            self.set_auction_kind(set.market, Some(AuctionKind::Opening));
+        }
         self.request_phase(set.market, set.phase, Cause::Operator, &mut events);
         events
     }
@@ -177,6 +238,7 @@ impl Model {
     }
 
     fn follow_schedule(&mut self, market: MarketId, mut phase: Phase, at: Timestamp, events: &mut Vec<EventBody>) {
+        self.note_scheduled_phase(market, phase);
         // The schedule can end an operator's halt only by closing the market.
         if self.is_halted_by_operator(market) && phase != Phase::Closed {
             phase = Phase::Halted;
@@ -190,7 +252,7 @@ impl Model {
         self.set_phase(market, Phase::Halted, events);
         if phase == Phase::Closed {
             self.end_orders_of_phase(market, Timestamp(u64::MAX), events);
-            self.narrow_band(market);
+            self.forget_auction(market);
         }
     }
 
@@ -210,8 +272,7 @@ impl Model {
 
     /// Returns whether the collected orders trade if the market moves to this phase.
     fn ends_auction(&self, market: MarketId, phase: Phase) -> bool {
-        let is_for_auction =
-            |it: &Order| it.new.market == market && it.new.time_in_force == TimeInForce::GoodForAuction;
+        let is_for_auction = |it: &Order| it.new.market == market && it.new.time_in_force.is_for_auction();
         let is_auction = self.phase(market) == Phase::Auction;
         match phase {
             Phase::Continuous => is_auction || self.is_crossed(market) || self.orders.iter().any(is_for_auction),
@@ -248,6 +309,10 @@ impl Model {
             _ => return self.change_phase(market, phase, events),
         };
         self.control_mut(market).end = Some(AuctionEnd { phase, until, random });
+        match phase {
+            Phase::Closed => self.set_auction_kind(market, Some(AuctionKind::Closing)),
+            _ => self.rule_out_close(market),
+        }
         events.push(EventBody::AuctionExtended(AuctionExtended { market, until, price, next_phase: phase }));
     }
 
@@ -261,6 +326,9 @@ impl Model {
         let (trades, was_closing) = (self.ends_auction(market, phase), self.delayed_close(market).is_some());
         self.set_phase(market, phase, events);
         if trades {
+            let other = if phase == Phase::Closed { TimeInForce::AtTheOpen } else { TimeInForce::AtTheClose };
+            let is_misplaced = |it: &Order| (it.new.market, it.new.time_in_force) == (market, other);
+            self.cancel_all(is_misplaced, CancelReason::NotFilled, events);
             self.uncross(market, events);
         }
         if phase == Phase::Closed && self.level >= VENUE_RULES {
@@ -271,17 +339,18 @@ impl Model {
             self.end_orders_of_phase(market, Timestamp(0), events);
         }
         if matches!(phase, Phase::Continuous | Phase::Closed) {
-            self.narrow_band(market);
+            self.forget_auction(market);
         }
         if phase == Phase::Continuous && self.level >= VENUE_RULES {
             self.recheck_stops(market, events);
         }
     }
 
-    /// Cancels the good-for-auction orders, and then the day orders that expire by `day_end`.
+    /// Cancels the orders that are valid for one auction, and then the day orders that expire by `day_end`.
     fn end_orders_of_phase(&mut self, market: MarketId, day_end: Timestamp, events: &mut Vec<EventBody>) {
         let is = |order: &Order, time_in_force| order.new.market == market && order.new.time_in_force == time_in_force;
-        self.cancel_all(|it| is(it, TimeInForce::GoodForAuction), CancelReason::NotFilled, events);
+        let is_for_auction = |it: &Order| it.new.market == market && it.new.time_in_force.is_for_auction();
+        self.cancel_all(is_for_auction, CancelReason::NotFilled, events);
         self.cancel_all(
             |it| is(it, TimeInForce::Day) && it.new.expires_at <= Some(day_end),
             CancelReason::Expired,
@@ -289,7 +358,8 @@ impl Model {
         );
     }
 
-    fn narrow_band(&mut self, market: MarketId) {
-        *self.control_mut(market) = Control { is_breached: false, extensions: 0, ..self.control(market) };
+    fn forget_auction(&mut self, market: MarketId) {
+        *self.control_mut(market) =
+            Control { auction: None, is_breached: false, extensions: 0, ..self.control(market) };
     }
 }

@@ -2,11 +2,15 @@
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{EnterOrder, NewOrder, OrderTerms};
-use counterfoil_core::event::{EventBody, OrderAccepted, OrderTermsSet, OrderTriggered, StopAmended};
+use counterfoil_core::event::{EventBody, OrderAccepted, OrderTermsSet, OrderTriggered, SettledTrade, StopAmended};
 use counterfoil_core::types::{Phase, Price, Side, TimeInForce};
+use counterfoil_testkit::revision::{Revision, Stop, StopChange, newest_trade};
 
 use super::trading::display_rejection;
 use super::{CancelReason, CommandId, MarketId, Model, Order, Quantity, Sequence, VENUE_RULES};
+
+/// A price, and the market's newest trade at the time.
+type SeenPrice = (Price, Sequence);
 
 impl Order {
     pub(super) fn trails(&self) -> bool {
@@ -17,13 +21,14 @@ impl Order {
         self.terms.stop.is_some_and(|stop| if self.new.side == Side::Buy { price >= stop } else { price <= stop })
     }
 
-    fn trail(&mut self, Price(last): Price) {
+    fn trail(&mut self, (Price(last), trade): SeenPrice) {
         let is_buy = self.new.side == Side::Buy;
         self.terms.activation.take_if(|Price(start)| if is_buy { last <= *start } else { last >= *start });
         let by_rate = self.terms.trail_rate.map(|rate| Price((last * u64::from(rate)).div_ceil(1_000_000)));
         let Some(Price(trail)) = self.terms.trail.or(by_rate).filter(|_| self.terms.activation.is_none()) else {
             return;
         };
+        self.trails_since.get_or_insert(trade);
         self.best = Some(
             self.best.map_or(Price(last), |Price(best)| Price(if is_buy { best.min(last) } else { best.max(last) })),
         );
@@ -34,34 +39,70 @@ impl Order {
     }
 
     /// Updates the stop for a trade in the order's market. `at` is the index of the trade's event.
-    pub(super) fn see_trade(&mut self, price: Price, at: usize, level: u32) {
-        self.trail(price);
+    pub(super) fn see_trade(&mut self, seen @ (price, _): SeenPrice, at: usize, level: u32) {
+        self.trail(seen);
         if let Some(Price(stop)) = self.terms.stop.filter(|_| self.reached.is_none() && self.is_reached_by(price)) {
             self.reached = Some((at, if self.new.side == Side::Buy { stop } else { u64::MAX - stop }.into()));
             let trailed = self.trails() && level >= VENUE_RULES;
             self.reached_trail = Some((self.terms.trail.take(), self.terms.trail_rate.take())).filter(|_| trailed);
+            self.trails_since = self.trails_since.filter(|_| trailed);
         }
     }
 
-    /// Updates the stop after a trade at the price `cancelled` was cancelled in the order's market. `last` is the
-    /// market's last price afterwards.
-    pub(super) fn forget_trade(&mut self, cancelled: Price, last: Option<Price>) {
-        let lost_best = self.best == Some(cancelled) && last != Some(cancelled);
-        if !lost_best && (self.reached.is_none() || last.is_some_and(|last| self.is_reached_by(last))) {
-            return;
-        }
+    fn wait_again(&mut self) {
         self.reached = None;
         if let Some(trail) = self.reached_trail.take() {
             (self.terms.trail, self.terms.trail_rate) = trail;
         }
+    }
+
+    /// Updates the stop below feature level 4, after a trade at the price `cancelled` was cancelled in the order's
+    /// market. `seen` has the market's last price afterwards.
+    fn forget_trade(&mut self, cancelled: Price, seen: Option<SeenPrice>) {
+        let last = seen.map(|(price, _)| price);
+        let lost_best = self.best == Some(cancelled) && last != Some(cancelled);
+        if !lost_best && (self.reached.is_none() || last.is_some_and(|last| self.is_reached_by(last))) {
+            return;
+        }
+        self.wait_again();
         if self.trails() {
-            (self.terms.stop, self.best) = (None, None);
-            last.into_iter().for_each(|last| self.trail(last));
+            (self.terms.stop, self.best, self.trails_since) = (None, None, None);
+            seen.into_iter().for_each(|seen| self.trail(seen));
+        }
+    }
+
+    fn stop(&self) -> Stop {
+        let (order, side, reached_at) = (self.id, self.new.side, self.reached.and(self.terms.stop));
+        Stop { order, side, reached_at, since: self.trails_since, best: self.best, activation: self.activation }
+    }
+
+    fn revise(&mut self, change: StopChange) {
+        self.wait_again();
+        match change {
+            StopChange::KeepsPrice => {}
+            StopChange::TrailsFrom(best) => {
+                (self.terms.stop, self.best) = (None, None);
+                best.zip(self.trails_since).into_iter().for_each(|seen| self.trail(seen));
+            }
+            StopChange::AwaitsActivation(price) => {
+                (self.terms.stop, self.best, self.trails_since) = (None, None, None);
+                self.terms.activation = Some(price);
+            }
         }
     }
 }
 
 impl Model {
+    pub(super) fn with_newest_trade(&self, market: MarketId, price: Price) -> SeenPrice {
+        (price, newest_trade(self.trades.iter(), market))
+    }
+
+    /// Returns the price that a market's stops see.
+    pub(super) fn live_price(&self, market: MarketId) -> Option<SeenPrice> {
+        let last = self.last_prices.get(&market).filter(|_| self.level < 4 || self.control(market).reference.is_none());
+        last.map(|last| self.with_newest_trade(market, *last))
+    }
+
     pub(super) fn check_enter_order(&self, enter: &EnterOrder, rejections: &mut Vec<Rejection>) {
         let terms = OrderTerms::of(&enter.terms);
         let (mut stops, display) = ([terms.stop, terms.trail, terms.activation].into_iter().flatten(), terms.display);
@@ -75,15 +116,16 @@ impl Model {
         let terms = OrderTerms::of(&enter.terms);
         let new = self.dated(&enter.order);
         let display = terms.display.map(|it| it.0.into());
-        let mut order = Order { terms, display, session: terms.session, ..self.draft(id, &new) };
+        let mut order =
+            Order { terms, display, session: terms.session, activation: terms.activation, ..self.draft(id, &new) };
         let NewOrder { account, market, .. } = enter.order;
         let set = OrderTermsSet { order: order.id, account, market, terms: enter.terms.clone() };
         let accepted = OrderAccepted { id, order: new };
         let mut events = vec![EventBody::OrderAccepted(accepted), EventBody::OrderTermsSet(Box::new(set))];
         self.hold(&mut order);
-        let last = self.last_prices.get(&market).copied();
+        let last = self.live_price(market);
         last.into_iter().for_each(|last| order.trail(last));
-        if last.is_some_and(|last| order.is_reached_by(last)) && self.trades(market) {
+        if last.is_some_and(|(last, _)| order.is_reached_by(last)) && self.trades(market) {
             self.trigger(order, &mut events);
         } else if terms.waits() {
             self.orders.push(order);
@@ -97,6 +139,7 @@ impl Model {
         order.priority = Sequence(self.sequence + events.len() as u64 + 1);
         order.new.pricing = order.terms.stop_leg.unwrap_or(order.new.pricing);
         (order.terms, order.reached, order.reached_trail) = (OrderTerms::default(), None, None);
+        order.trails_since = None;
         self.hold(&mut order);
         let NewOrder { account, market, side, time_in_force, .. } = order.new;
         let (price, open) = (order.limit().expect("a stop order has no budget"), Quantity(order.open as u64));
@@ -137,19 +180,43 @@ impl Model {
         true
     }
 
-    /// Applies the last trade price to a market's stops as if it had just traded.
+    /// Applies the live price to a market's stops as if it had just traded.
     pub(super) fn recheck_stops(&mut self, market: MarketId, events: &[EventBody]) {
-        let Some(last) = self.last_prices.get(&market) else { return };
+        let Some(last) = self.live_price(market) else { return };
         let (orders, at) = (self.orders.iter_mut(), self.sequence as usize + events.len());
-        orders.filter(|it| it.new.market == market).for_each(|order| order.see_trade(*last, at, self.level));
+        orders.filter(|it| it.new.market == market).for_each(|order| order.see_trade(last, at, self.level));
     }
 
-    /// Updates a market's stops after its last price has changed without a trade. In an auction, they only trail.
-    pub(super) fn apply_last_price(&mut self, market: MarketId, events: &[EventBody]) {
-        let (Some((_, Phase::Auction)), Some(&last)) = (self.market(market), self.last_prices.get(&market)) else {
-            return self.recheck_stops(market, events);
+    /// Updates a market's stops after one of its trades has lost its price.
+    pub(super) fn revise_stops(&mut self, old: &SettledTrade) {
+        let market = old.terms.market;
+        let revision = Revision {
+            old,
+            trades: self.trades.iter().collect(),
+            cancelled: &self.cancelled_trades,
+            last_price: self.last_prices.get(&market).copied(),
+            horizon: Sequence(0),
+            tick: self.market(market).expect("a trade's market exists").0.tick,
         };
-        self.orders.iter_mut().filter(|it| it.new.market == market).for_each(|order| order.trail(last));
+        let stops: Vec<Stop> = self.orders.iter().filter(|it| it.new.market == market).map(Order::stop).collect();
+        for (id, change) in revision.changes(&stops) {
+            self.orders.iter_mut().find(|order| order.id == id).expect("the order is open").revise(change);
+        }
+    }
+
+    /// Like [`Self::revise_stops`], below feature level 4. A new last price counts like a trade, except that stops only
+    /// trail during an auction.
+    pub(super) fn restart_stops(&mut self, old: &SettledTrade, before: Option<Price>, events: &[EventBody]) {
+        let market = old.terms.market;
+        let (seen, is_auction) = (self.live_price(market), matches!(self.market(market), Some((_, Phase::Auction))));
+        let new = seen.filter(|(price, _)| Some(*price) != before);
+        for order in self.orders.iter_mut().filter(|order| order.new.market == market) {
+            order.forget_trade(old.terms.price, seen);
+            new.filter(|_| is_auction).into_iter().for_each(|new| order.trail(new));
+        }
+        if new.is_some() && !is_auction {
+            self.recheck_stops(market, events);
+        }
     }
 
     /// Returns the event that shows where a trailing stop ended.
@@ -160,7 +227,8 @@ impl Model {
 
     /// Returns the price near which an order's stop is expected to trigger.
     pub(super) fn expected_stop_price(&self, order: &Order) -> Option<Price> {
-        let last = self.last_prices.get(&order.new.market).copied();
+        let market = order.new.market;
+        let last = if self.level >= 4 { self.reference_price(market) } else { self.last_prices.get(&market).copied() };
         if order.trails() { order.terms.activation.max(last) } else { order.terms.stop }
             .filter(|_| self.level >= VENUE_RULES)
     }

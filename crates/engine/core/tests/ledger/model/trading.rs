@@ -3,10 +3,11 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{CreateMarket, FeeRates, NewOrder, OrderTerms, Pricing, TradeFees};
 use counterfoil_core::event::{
-    EventBody, OrderAccepted, OrderCancelled, OrderDisplayed, OrderReduced, SettledTrade, Trade, TradeTerms,
+    EventBody, FeeBasis, OrderAccepted, OrderCancelled, OrderDisplayed, OrderReduced, SettledTrade, Trade, TradeRates,
+    TradeTerms,
 };
 use counterfoil_core::types::{
-    FeeRate, Phase, Price, PrincipalId, PurchaseId, SelfTradePrevention, SessionId, Side, TimeInForce,
+    FeeRate, Price, PrincipalId, PurchaseId, SelfTradePrevention, SessionId, Side, TimeInForce,
 };
 
 use super::{
@@ -46,6 +47,10 @@ pub struct Order {
     pub reached_trail: Option<(Option<Price>, Option<u32>)>,
     /// The best price that a trailing stop has seen.
     pub best: Option<Price>,
+    /// The first trade that counts for a trailing stop.
+    pub trails_since: Option<Sequence>,
+    /// The activation price with which the order was entered.
+    pub activation: Option<Price>,
     pub session: Option<SessionId>,
 }
 
@@ -212,6 +217,8 @@ impl Model {
             reached: None,
             reached_trail: None,
             best: None,
+            trails_since: None,
+            activation: None,
             session: None,
         }
     }
@@ -227,7 +234,7 @@ impl Model {
         };
         self.check_listed(new.market, rejections);
         self.check_not_suspended(new.market, rejections);
-        rejections.extend(phase_rejection(new, *phase, terms.has_stop()));
+        rejections.extend(self.phase_rejection(new, *phase, terms.has_stop()));
         let order = Order { terms, ..self.draft(CommandId(0), new) };
         let never_closes = new.time_in_force == TimeInForce::Day && self.closing_time(new.market).is_none();
         rejections.extend(never_closes.then_some(Rejection::NoClosingTime));
@@ -491,6 +498,7 @@ impl Model {
         self.change(buyer.0.new.account, market.base, quantity, 0);
         self.change(seller.0.new.account, market.quote, paid - seller.1, 0);
         self.change(market.fee_account, market.quote, taker_fee + maker_fee, 0);
+        let rates = (self.level >= 4).then_some(FeeRates { maker: maker_rate, taker: taker_rate });
         let trade = EventBody::Trade(Trade {
             market: market.market,
             price,
@@ -505,6 +513,7 @@ impl Model {
             taker_fee: Amount(taker_fee as i64),
             maker_open: Quantity(maker.open as u64),
             taker_open: Quantity(taker.open as u64),
+            rates,
         });
         let bought_by = (buyer.0.new.account, buyer.0.client_id);
         let terms = TradeTerms {
@@ -515,15 +524,17 @@ impl Model {
             quantity: Quantity(quantity as u64),
             notional: Amount(paid as i64),
             fees: TradeFees { buyer: Amount(buyer.1 as i64), seller: Amount(seller.1 as i64) },
+            fee_basis: rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, taker.new.side))),
         };
         let (buy_order, sell_order, taker_side) = (buyer.0.id, seller.0.id, Some(taker.new.side));
         self.trades.push(SettledTrade { buy_order, sell_order, taker_side, ..self.new_trade(terms, events) });
         self.emit(events, trade);
         self.control_mut(market.market).reference = None;
         self.last_prices.insert(market.market, price);
+        let seen = self.with_newest_trade(market.market, price);
         let others = self.orders.iter_mut().filter(|it| it.new.market == market.market);
         let at = self.sequence as usize + events.len();
-        others.chain([taker, &mut maker]).for_each(|order| order.see_trade(price, at, self.level));
+        others.chain([taker, &mut maker]).for_each(|order| order.see_trade(seen, at, self.level));
         let (account, order) = bought_by;
         events.extend(self.bought(account, order, market.base, Quantity(quantity as u64)));
         maker.shown -= quantity;
@@ -570,16 +581,4 @@ pub(super) fn display_rejection(display: Quantity, quantity: Quantity, lot: Quan
     let is_small = u128::from(display.0) * 100 < u128::from(quantity.0);
     let not_in_lots = !display.0.is_multiple_of(lot.0);
     if not_in_lots { Some(Rejection::QuantityNotInLots) } else { is_small.then_some(Rejection::DisplayTooSmall) }
-}
-
-pub(super) fn phase_rejection(order: &NewOrder, phase: Phase, waits: bool) -> Option<Rejection> {
-    let is_now = matches!(order.time_in_force, TimeInForce::ImmediateOrCancel | TimeInForce::FillOrKill);
-    let is_for_auction = order.time_in_force == TimeInForce::GoodForAuction;
-    let fits = match phase {
-        Phase::Halted => return Some(Rejection::MarketHalted),
-        Phase::Closed => return Some(Rejection::MarketClosed),
-        Phase::Continuous => !is_for_auction,
-        Phase::Auction => waits != is_for_auction || !(is_now || waits),
-    };
-    (!fits || (is_for_auction && waits)).then_some(Rejection::OrderNotForPhase)
 }

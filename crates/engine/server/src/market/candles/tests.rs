@@ -7,6 +7,7 @@ use crate::limits::LIST_EVENTS_MAX;
 use crate::market::candle_queries::CandleFeed;
 use crate::market::statistics::{LiveStatistics, PreviousCloses, complete_within};
 use crate::market::testing::{MARKETS, Venue};
+use counterfoil_core::command::TradingPeriod;
 use counterfoil_core::event::SettledTrade;
 
 /// The market that rounds its notionals.
@@ -134,6 +135,51 @@ async fn statistics_match_the_trades_at_any_later_time() {
             check_statistics(&venue, &caches, now).await;
         }
     }
+}
+
+/// The market closes at 17:00 UTC and reopens at once, on Monday to Friday. Day 20,000 is a Friday.
+#[tokio::test]
+async fn statistics_follow_the_recorded_trading_day() {
+    const MINUTE: u64 = 60 * SECOND;
+    let (mut venue, caches) = (Venue::new(1), (Minutes::default(), PreviousCloses::default()));
+    let at = |day: u64, minute: u64| Timestamp(day * DAY + minute * MINUTE);
+    let trade = |venue: &mut Venue, quantity, price| {
+        for (account_id, side) in [(1, pb::Side::Buy), (2, pb::Side::Sell)] {
+            let (side, pricing) = (side.into(), Some(pb::new_order::Pricing::LimitPrice(price)));
+            let order = pb::NewOrder { account_id, market_id: MARKET.0, side, quantity, pricing, ..Default::default() };
+            venue.send(pb::command::Body::NewOrder(order));
+        }
+        venue.last().0
+    };
+    let statistics = async |venue: &Venue| {
+        let (ledger, caches, last, now) = (venue.store.ledger(), caches.clone(), venue.last(), venue.now);
+        let live = LiveStatistics::of(ledger, ledger.market(MARKET).expect("the market exists"));
+        let found = venue.read(move |reading| live.complete(&caches, reading, now, last)).await;
+        let day = found.day.map(|day| (day.open, day.quantity));
+        (found.previous_close, day, Timestamp(found.day_starts_at))
+    };
+    venue.now = at(20_006, 600);
+    venue.follow_calendar(MARKET, TradingPeriod { open: -420, close: 1_020 }, 5);
+    trade(&mut venue, 1, 100);
+    venue.now = at(20_006, 1_016);
+    trade(&mut venue, 500, 105);
+    venue.now = at(20_006, 1_020);
+    let first = trade(&mut venue, 1, 106);
+    assert_eq!(statistics(&venue).await, (105, Some((106, 1)), at(20_006, 1_020)), "the auction ends Thursday");
+
+    trade(&mut venue, 2, 107);
+    venue.now = at(20_006, 1_100);
+    trade(&mut venue, 4, 108);
+    assert_eq!(statistics(&venue).await, (105, Some((106, 7)), at(20_006, 1_020)));
+    venue.send(pb::command::Body::CancelTrade(pb::CancelTrade { trade_id: first, allow_overdraft: false }));
+    let friday = (105, Some((107, 6)), at(20_006, 1_020));
+    assert_eq!(statistics(&venue).await, friday);
+
+    venue.follow_calendar(MARKET, TradingPeriod { open: -360, close: 1_020 }, 5);
+    assert_eq!(statistics(&venue).await, friday, "new hours continue the day");
+    venue.now = at(20_009, 600);
+    venue.follow_calendar(MARKET, TradingPeriod { open: -360, close: 1_020 }, 5);
+    assert_eq!(statistics(&venue).await, friday, "Sunday morning still shows Friday");
 }
 
 async fn check_statistics(venue: &Venue, caches: &(Minutes, PreviousCloses), now: u64) {

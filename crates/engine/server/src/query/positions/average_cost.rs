@@ -45,7 +45,7 @@ impl Position {
         self.weighted_prices = self.weighted_prices.saturating_add(quantity.saturating_mul(trade.price.0.into()));
     }
 
-    /// Values the position at the market's last price, or at the account's last fill if there is none.
+    /// Values the position at the market's price, or at the account's last fill if there is none.
     pub fn valued(&self, market: MarketId, last_price: Option<Price>, base_scale: u8) -> pb::MarketPosition {
         let mark = last_price.unwrap_or(self.last_fill_price);
         let value = scaled(self.quantity, mark.0.into(), 10_i128.pow(base_scale.into()));

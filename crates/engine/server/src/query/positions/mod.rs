@@ -58,7 +58,7 @@ impl Default for PositionCache {
     }
 }
 
-/// A position and its market's last price.
+/// A position and, for a past time, its market's last price.
 type MarkedPosition = (MarketId, Position, Option<Price>);
 
 /// A query for an account's positions.
@@ -68,8 +68,8 @@ struct PositionQuery {
     market: Option<MarketId>,
     /// The account has no trade before this event.
     first: Sequence,
-    /// The first event in which to look for a market's last price.
-    prices_from: Sequence,
+    /// Whether the query is for a past time. Current positions get their prices from the state instead of the history.
+    is_past: bool,
     last: Sequence,
 }
 
@@ -78,7 +78,7 @@ impl PositionCache {
     fn positions(
         &self,
         reading: &HistoryReader,
-        PositionQuery { account, market, first, prices_from, last }: PositionQuery,
+        PositionQuery { account, market, first, is_past, last }: PositionQuery,
         events_max: usize,
     ) -> Result<Option<Vec<MarkedPosition>>, ReadFault> {
         let mut revisions = Revisions::new(reading, HistoryKey::CancellationsOf(account), last);
@@ -115,8 +115,8 @@ impl PositionCache {
         }
         self.save(account, &state);
         let wanted = state.positions.iter().filter(|(id, _)| market.is_none_or(|market| market == **id));
-        let marked =
-            wanted.map(|(id, position)| Ok((*id, *position, last_price(reading, *id, prices_from..=last, last)?)));
+        let past_price = |id| if is_past { last_price(reading, id, Sequence(1)..=last, last) } else { Ok(None) };
+        let marked = wanted.map(|(id, position)| Ok((*id, *position, past_price(*id)?)));
         marked.collect::<Result<_, _>>().map(Some)
     }
 
@@ -156,18 +156,14 @@ impl Queries {
         let exists = self.reads.inspect(consistency, move |ledger| creation(ledger, Some(account), market)).await?;
         let (created, at_time, now) = (exists.value?, req.at_time, exists.sequence);
         let mut permit = None;
-        let (marked, uses_state_prices) = loop {
+        let marked = loop {
             let cache = self.positions.clone();
             let events_max = if permit.is_some() { usize::MAX } else { EVENTS_WITHOUT_PERMIT_MAX };
             let read = move |reading: &HistoryReader| {
-                // For current positions, search only local events for a market's last price. If the last trade is
-                // archived, the price comes from the state instead.
-                let (prices_from, last) = match at_time {
-                    0 => (reading.first_local(), now),
-                    time => (Sequence(1), reading.last_before(Timestamp(time), now)?),
-                };
-                let query = PositionQuery { account, market, first: reading.first_since(created), prices_from, last };
-                Ok(cache.positions(reading, query, events_max)?.map(|marked| (marked, prices_from > Sequence(1))))
+                let is_past = at_time != 0;
+                let last = if is_past { reading.last_before(Timestamp(at_time), now)? } else { now };
+                let query = PositionQuery { account, market, first: reading.first_since(created), is_past, last };
+                cache.positions(reading, query, events_max)
             };
             if let Some(found) = self.history.calculate(permit, read).await? {
                 break found;
@@ -177,9 +173,9 @@ impl Queries {
         // Assets and markets are never removed, and their scales never change.
         let value = move |ledger: &Ledger| {
             let scale = |market| Some(ledger.asset(ledger.market(market)?.base)?.scale);
-            let current = |market| ledger.market(market)?.last_price.filter(|_| uses_state_prices);
-            let valued = |&(id, position, price): &MarkedPosition| {
-                Some(position.valued(id, price.or_else(|| current(id)), scale(id)?))
+            let valued = |&(id, position, past_price): &MarkedPosition| {
+                let price = if at_time == 0 { ledger.reference_price(id) } else { past_price };
+                Some(position.valued(id, price, scale(id)?))
             };
             marked.iter().filter_map(valued).collect()
         };

@@ -18,7 +18,7 @@ async fn query(
     events_max: usize,
 ) -> Option<Vec<pb::MarketPosition>> {
     let cache = cache.clone();
-    let query = PositionQuery { account, market: None, first: Sequence(1), prices_from: Sequence(1), last };
+    let query = PositionQuery { account, market: None, first: Sequence(1), is_past: true, last };
     let marked = venue.read(move |reading| cache.positions(reading, query, events_max)).await?;
     Some(
         marked.iter().map(|(id, position, price)| position.valued(*id, *price, MARKETS[id.0 as usize - 1].1)).collect(),
@@ -120,7 +120,8 @@ fn position_after(trades: &[(i64, u64, i64)], mark: u64, base_scale: u8) -> pb::
         let (buyer, seller) = if quantity > 0 { (TRADERS[0], TRADERS[1]) } else { (TRADERS[1], TRADERS[0]) };
         let (price, quantity, notional) = (Price(price), Quantity(quantity.unsigned_abs()), Amount(notional));
         let fees = TradeFees::default();
-        position.apply(TRADERS[0], &TradeTerms { market, buyer, seller, price, quantity, notional, fees });
+        position
+            .apply(TRADERS[0], &TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis: None });
     }
     position.valued(market, Some(Price(mark)), base_scale)
 }

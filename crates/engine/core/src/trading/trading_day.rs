@@ -1,0 +1,119 @@
+//! The trading day: its date, its opening and closing auctions, and the orders that depend on them.
+//!
+//! The ledger records these facts when they happen, so that a later change of the hours does not reinterpret them.
+//! Below feature level 4 it records nothing.
+
+use super::control::TradingDay;
+use super::markets::MarketEntry;
+use crate::ledger::Ledger;
+use crate::ledger::records::Order;
+use crate::rules::Rule;
+use crate::state::Table;
+use crate::table::Slot;
+use crate::types::{AuctionKind, Phase, Sequence, TimeInForce, Timestamp};
+
+impl MarketEntry {
+    /// Returns whether the current auction accepts an order with this time in force. Without a calendar, only the
+    /// operator knows how an auction that the operator started will end, so that auction accepts both kinds.
+    pub(super) fn auction_admits(&self, time_in_force: TimeInForce) -> bool {
+        let wanted = match time_in_force {
+            TimeInForce::AtTheOpen => AuctionKind::Opening,
+            TimeInForce::AtTheClose => AuctionKind::Closing,
+            _ => return true,
+        };
+        let is_undecided = self.control.calendar.is_none() && self.market.reopens_at.is_none();
+        self.market.phase == Phase::Auction && self.control.state.auction.map_or(is_undecided, |kind| kind == wanted)
+    }
+
+    /// Returns whether an order must not trade in the auction that has led to the market's current phase.
+    pub(super) fn is_for_other_auction(&self, order: &Order) -> bool {
+        matches!(
+            (order.time_in_force, self.market.phase),
+            (TimeInForce::AtTheOpen, Phase::Closed) | (TimeInForce::AtTheClose, Phase::Continuous)
+        )
+    }
+}
+
+impl Ledger {
+    /// Changes the recorded kind of a market's auction.
+    pub(super) fn record_auction_kind(
+        &mut self,
+        market: Slot,
+        change: impl FnOnce(Option<AuctionKind>) -> Option<AuctionKind>,
+    ) {
+        if self.has(Rule::TradingDays) {
+            self.update_control(market, |state| state.auction = change(state.auction));
+        }
+    }
+
+    /// Records the kind of auction for the phase that is scheduled now. If a halt delays the opening auction past its
+    /// scheduled end, the next auction is still the opening auction.
+    pub(super) fn record_scheduled_auction(&mut self, market: Slot, phase: Phase) {
+        let next = self.schedule.of(self.markets[market].market.id).next().map(|change| change.phase);
+        self.record_auction_kind(market, |kind| match phase {
+            Phase::Auction if next == Some(Phase::Closed) => Some(AuctionKind::Closing),
+            Phase::Auction => Some(AuctionKind::Opening),
+            Phase::Continuous | Phase::Halted => kind.filter(|kind| *kind == AuctionKind::Opening),
+            Phase::Closed => kind,
+        });
+    }
+
+    /// Records that an operator opens a closed market.
+    pub(super) fn open_manually(&mut self, market: Slot) {
+        if self.markets[market].control.calendar.is_some() {
+            self.record_auction_kind(market, |_| Some(AuctionKind::Opening));
+        }
+        self.open_trading_day(market, self.time());
+    }
+
+    /// Starts a new trading day if the market follows a calendar, and opens on another trading date than before.
+    pub(super) fn open_trading_day(&mut self, market: Slot, at: Timestamp) {
+        let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
+        let (date, starts_at) = calendar.trading_date_at(at);
+        let new = TradingDay { date, starts_at, opened_at: self.time(), after: self.sequence() };
+        self.update_control(market, |state| state.day = state.day.filter(|day| day.date == date).or(Some(new)));
+    }
+
+    /// Fits the current trading day to a market's new hours, before the market enters the phase that they give for now.
+    /// `scheduled` is that phase, if the hours state it.
+    pub(super) fn adjust_trading_day(&mut self, market: Slot, scheduled: Option<Phase>) {
+        if !self.has(Rule::TradingDays) {
+            return;
+        }
+        let entry = &self.markets[market];
+        let is_closed = entry.underlying_phase() == Phase::Closed;
+        let today = self.running_calendar(entry.market.id).map(|calendar| calendar.trading_date_at(self.time()));
+        let day = match (today, entry.control.state.day) {
+            (None, _) => None,
+            (Some(_), day) if is_closed => day,
+            // The market has not closed, so its day continues, even if the new hours give it another date.
+            (Some((date, _)), Some(day)) if scheduled != Some(Phase::Closed) => Some(TradingDay { date, ..day }),
+            (Some(_), Some(day)) => Some(day),
+            (Some((date, starts_at)), None) => {
+                Some(TradingDay { date, starts_at, opened_at: starts_at, after: Sequence(0) })
+            }
+        };
+        let close = self.schedule.next_close(entry.market.id);
+        self.update_control(market, |state| state.day = day);
+        // If the hours say that the market is closed now, their next close belongs to another day.
+        if let Some(close) = close.filter(|_| scheduled != Some(Phase::Closed)) {
+            self.move_day_orders(market, close);
+        }
+    }
+
+    /// Sets the expiry time of a market's day orders. Emits no events.
+    fn move_day_orders(&mut self, market: Slot, close: Timestamp) {
+        let orders = self.market_open_orders(self.markets[market].market.id);
+        let moved = orders.filter(|order| order.time_in_force == TimeInForce::Day && order.expires_at != Some(close));
+        let slots: Vec<Slot> = moved.map(|order| self.orders.slot(order.id).expect("the order is open")).collect();
+        for slot in slots {
+            self.touch(Table::Order, slot);
+            let entry = &mut self.orders.entries[slot];
+            if let Some(deadline) = entry.deadline() {
+                self.deadlines.remove(&deadline);
+            }
+            entry.order.expires_at = Some(close);
+            self.deadlines.extend(entry.deadline());
+        }
+    }
+}
