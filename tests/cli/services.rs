@@ -157,6 +157,23 @@ fn revoking_a_certificate_ends_its_open_connections() {
 }
 
 #[test]
+fn a_failed_handshake_does_not_reset_the_connection() {
+    use std::io::{Read as _, Write as _};
+    let (dir, port) = (tempfile::tempdir().expect("a temporary directory"), free_ports());
+    let _dev = Dev::start_with(dir.path(), port, &["--nodes", "1", "--secure", "--bare"]);
+    let mut socket = std::net::TcpStream::connect(("127.0.0.1", port)).expect("a connection");
+    socket.write_all(b"not a TLS record").expect("the first write");
+    let mut alert = Vec::new();
+    socket.read_to_end(&mut alert).expect("an alert and the end of the stream");
+    assert_eq!(alert.first(), Some(&0x15));
+    // A closed socket responds to a write with a reset, which fails the next write.
+    for _ in 0..3 {
+        socket.write_all(b"a request").expect("the connection is still open");
+        std::thread::sleep(std::time::Duration::from_millis(20));
+    }
+}
+
+#[test]
 fn tools_do_not_write_to_another_cluster() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let port = free_ports();

@@ -15,7 +15,7 @@ const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 /// The metadata key of the ledger id, in requests and responses.
 const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
-/// The metadata key of the node whose status a request asks for.
+/// The metadata key of the node whose status is requested.
 const NODE_METADATA: &str = "counterfoil-node-id";
 
 /// The metadata key of the timeline, in the requests and responses of resumable streams.

@@ -36,7 +36,7 @@ pub const FORWARDED_METADATA: &str = "counterfoil-forwarded";
 /// The metadata key for the address of an administrative request's caller, which the leader audits.
 pub const CALLER_ADDRESS_METADATA: &str = "counterfoil-caller-address";
 
-/// The metadata key of the node whose status a request asks for.
+/// The metadata key of the node whose status is requested.
 const NODE_METADATA: &str = "counterfoil-node-id";
 
 /// The feature level from which every leader audits forwarded administration.

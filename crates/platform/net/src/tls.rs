@@ -25,8 +25,8 @@ use std::time::Duration;
 use hyper_util::rt::TokioIo;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::time::{Timeout, timeout};
+use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, ReadBuf};
+use tokio::time::{Instant, timeout, timeout_at};
 use tokio_rustls::server::TlsStream;
 use tokio_rustls::{Accept, TlsAcceptor, TlsConnector};
 use tonic::transport::Uri;
@@ -41,6 +41,9 @@ pub use self::refusals::OutgoingStream;
 use self::refusals::{HandshakeLog, log_failure};
 use self::revocation::{Revocable, Revocations};
 use crate::{Coalescing, Dial, Listener, Peer, tcp};
+
+/// The most bytes that are read from a client after its handshake has failed: more than HTTP/2 sends without a response.
+const DISCARDED_BYTES_MAX: u64 = 1 << 17;
 
 /// Timeout of a TLS handshake on an incoming connection, and on an outgoing one without a connect timeout.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(5);
@@ -146,7 +149,7 @@ impl<L: Listener> Listener for TlsListener<L> {
             Some(credentials) => {
                 let server = if self.is_web { credentials.web_server() } else { credentials.server() };
                 let acceptor = TlsAcceptor::from(server);
-                let handshake = timeout(HANDSHAKE_MAX, acceptor.accept(L::without_coalescing(stream)));
+                let handshake = accept(acceptor.accept(L::without_coalescing(stream)));
                 State::Handshake(Box::pin(handshake), credentials.revocations())
             }
         };
@@ -156,6 +159,25 @@ impl<L: Listener> Listener for TlsListener<L> {
     fn peer(stream: &Self::Stream) -> Peer {
         stream.peer.clone()
     }
+}
+
+/// Runs the handshake of an incoming connection. If it fails, waits for the client to close the connection.
+///
+/// A client already sends its first request while the server verifies its certificate. A closed socket would reset the
+/// connection, and the client would then report a broken pipe instead of the alert that gives the reason.
+async fn accept<S: AsyncRead + AsyncWrite + Unpin>(handshake: Accept<S>) -> io::Result<TlsStream<S>> {
+    let deadline = Instant::now() + HANDSHAKE_MAX;
+    let (error, mut stream) = match timeout_at(deadline, handshake.into_fallible()).await? {
+        Ok(stream) => return Ok(stream),
+        Err(failure) => failure,
+    };
+    let discard = async {
+        stream.shutdown().await?;
+        tokio::io::copy(&mut stream.take(DISCARDED_BYTES_MAX), &mut tokio::io::sink()).await
+    };
+    // The handshake's error is the one to report, however the connection ends.
+    _ = timeout_at(deadline, discard).await;
+    Err(error)
 }
 
 /// An incoming connection. The handshake runs during the first read or write, on the connection's own task, so that a
@@ -176,7 +198,7 @@ fn from(info: &(impl std::fmt::Debug + 'static)) -> String {
 
 enum State<S> {
     Plain(S),
-    Handshake(Pin<Box<Timeout<Accept<S>>>>, Revocations),
+    Handshake(Pin<Box<dyn Future<Output = io::Result<TlsStream<S>>> + Send>>, Revocations),
     Open(Box<Coalescing<Revocable<TlsStream<S>>>>),
     Failed,
 }
@@ -188,7 +210,7 @@ where
     /// Drives the handshake to completion.
     fn poll_open(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let State::Handshake(handshake, revocations) = &mut self.state else { return Poll::Ready(Ok(())) };
-        let outcome = ready!(handshake.as_mut().poll(context)).unwrap_or_else(|late| Err(late.into()));
+        let outcome = ready!(handshake.as_mut().poll(context));
         let outcome = outcome.and_then(|stream| {
             let presented = stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec();
             Ok((revocations.watch(&presented, stream)?, presented))
