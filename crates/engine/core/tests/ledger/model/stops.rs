@@ -148,7 +148,7 @@ impl Model {
         if self.is_too_good_for_limit(&order, self.best_bid(market), order.open) {
             return self.end(&mut order, CancelReason::PositionLimit, events);
         }
-        if time_in_force == TimeInForce::FillOrKill && !self.can_fill(&order) {
+        if time_in_force == TimeInForce::FillOrKill && !self.can_fill(&order, events) {
             return self.end(&mut order, CancelReason::NotFilled, events);
         }
         self.execute(&mut order, events);

@@ -260,15 +260,17 @@ impl Model {
         }
         // Skip the fill-or-kill check for a waiting stop order, because it is not known yet whether the order can be
         // filled.
-        if order.new.time_in_force == TimeInForce::FillOrKill && !order.terms.waits() && !self.can_fill(order) {
+        if order.new.time_in_force == TimeInForce::FillOrKill && !order.terms.waits() && !self.can_fill(order, &[]) {
             rejections.push(Rejection::NotFillable);
         }
     }
 
     /// Returns whether an order would be filled completely, by executing it on a copy of the model. It would not if any
     /// quantity is left open or removed, or if a seller's position limit cancels an order during the matching.
-    pub(super) fn can_fill(&self, order: &Order) -> bool {
+    /// `earlier` has the record's events so far, which a requeued iceberg order's priority must follow.
+    pub(super) fn can_fill(&self, order: &Order, earlier: &[EventBody]) -> bool {
         let (mut copy, mut tried, mut events) = (self.clone(), order.clone(), Vec::new());
+        copy.sequence += earlier.len() as u64;
         copy.hold(&mut tried);
         copy.execute(&mut tried, &mut events);
         let reason = CancelReason::PositionLimit;
