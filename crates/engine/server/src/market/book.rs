@@ -201,7 +201,9 @@ impl BookProjection {
     fn set_open(&mut self, id: OrderId, open: Quantity) {
         let Some(resting) = self.orders.get_mut(&id) else { return };
         let before = *resting;
-        resting.open = Quantity(open.0.saturating_sub(resting.hidden.0));
+        // An open order always displays something. During a replay, the hidden quantity may come from a later record,
+        // and exceed this open quantity; that record then corrects the display.
+        resting.open = Quantity(open.0.saturating_sub(resting.hidden.0).max(open.0.min(1)));
         self.touch(id, Some(before));
     }
 
@@ -464,6 +466,21 @@ mod tests {
                 prop_assert_eq!(&book.levels(side).collect::<Vec<_>>(), &levels_of(&exchange.ledger, side));
             }
         }
+    }
+
+    #[test]
+    fn replay_keeps_an_iceberg_whose_snapshot_hides_more_than_it_had_open() {
+        let mut exchange = Exchange::new();
+        let order = NewOrder::limit(ANN, BOLT_USD, Side::Sell, Quantity(1), Price(95));
+        let enter = EnterOrder { order, terms: vec![OrderTerm::Display(Quantity(1))] };
+        let order = OrderRef::OrderId(OrderId(exchange.send(Body::EnterOrder(Box::new(enter))).sequence.0));
+        let replace = |quantity| ReplaceOrder { account: ANN, order, quantity: Quantity(quantity), price: None };
+        let records = [1, 2].map(|quantity| exchange.send(replace(quantity).into()));
+        let snapshot = exchange.ledger.market_orders(BOLT_USD).map(|order| (order.id, RestingOrder::of(order)));
+        let snapshot: Vec<_> = snapshot.collect();
+        let mut book = BookProjection::new(BOLT_USD, snapshot.clone());
+        records.iter().for_each(|record| drop(book.take(record.view())));
+        assert_eq!(book.queue(Side::Sell), snapshot);
     }
 
     /// One record can end all of an account's orders. A linear search for each of them would take hours.
