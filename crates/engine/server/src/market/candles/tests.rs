@@ -164,6 +164,7 @@ async fn statistics_follow_the_recorded_trading_day() {
     venue.now = at(20_006, 1_016);
     trade(&mut venue, 500, 105);
     venue.now = at(20_006, 1_020);
+    venue.now.0 += 1;
     let first = trade(&mut venue, 1, 106);
     assert_eq!(statistics(&venue).await, (105, Some((106, 1)), at(20_006, 1_020)), "the auction ends Thursday");
 

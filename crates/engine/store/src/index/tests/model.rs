@@ -193,6 +193,7 @@ impl World {
             }
         };
         self.writer.replace_runs(&disk, Path::new(INDEX), runs, keys).expect("replaced");
+        disk.sync_dir(scratch).expect("synced");
         self.coverage.insert("replaced");
         self.index_remaining();
     }
