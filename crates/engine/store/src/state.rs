@@ -299,11 +299,8 @@ fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
         .cache_capacity(CACHE_BYTES)
         .flush_every_ms(Some(CLEAN_EVERY_MS))
         .mode(sled::Mode::HighThroughput);
-    let db = config.open().map_err(|error| match error {
-        // sled reports this condition only in the message text.
-        sled::Error::Io(error) if error.to_string().contains("acquire lock") => {
-            StoreError::Locked { path: database.to_owned() }
-        }
+    let db = open_when_unlocked(&config).map_err(|error| match error {
+        error if is_locked(&error) => StoreError::Locked { path: database.to_owned() },
         sled::Error::Io(error) if !is_unreadable(&error) => StoreError::io("open", database, error),
         other => StoreError::corrupt(database, 0, other.to_string()),
     })?;
@@ -312,6 +309,25 @@ fn open_sled(disk: &Disk, database: &Path) -> Result<sled::Db, StoreError> {
         disk.sync_dir(parent)?;
     }
     Ok(db)
+}
+
+/// sled reports a locked database only in the message text.
+fn is_locked(error: &sled::Error) -> bool {
+    matches!(error, sled::Error::Io(error) if error.to_string().contains("acquire lock"))
+}
+
+/// Opens a database, and waits a few seconds for its lock. sled's background threads can keep the lock of a database
+/// for a moment after this process has closed it, and a restore reopens its database at once.
+fn open_when_unlocked(config: &sled::Config) -> sled::Result<sled::Db> {
+    const RETRIES_MAX: u32 = 500;
+    const RETRY_INTERVAL: std::time::Duration = std::time::Duration::from_millis(10);
+    for _ in 0..RETRIES_MAX {
+        match config.open() {
+            Err(error) if is_locked(&error) => std::thread::sleep(RETRY_INTERVAL),
+            opened => return opened,
+        }
+    }
+    config.open()
 }
 
 /// Converts a panic in sled into an error, in builds where panics unwind.
@@ -404,6 +420,20 @@ mod tests {
     fn reopen(directory: &Path) -> Result<Option<OpenedState>, StoreError> {
         wait_for_databases(directory);
         StateStore::open(&Disk::real(), directory)
+    }
+
+    #[test]
+    fn opening_waits_for_a_database_that_is_closing() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        let (disk, database) = (Disk::real(), dir.path().join("database"));
+        let closing = open_sled(&disk, &database).expect("opened");
+        std::thread::scope(|scope| {
+            scope.spawn(move || {
+                std::thread::sleep(std::time::Duration::from_millis(50));
+                drop(closing);
+            });
+            open_sled(&disk, &database).expect("opened once the lock is free");
+        });
     }
 
     fn image_of(pages: &[Page]) -> Image {
