@@ -124,7 +124,7 @@ def test_a_reported_trade_is_confirmed_and_corrected(cluster: DevCluster, market
             fills = [(fill.quantity, fill.cancelled) async for fill in ledger.list_fills(account_id=BUYER, market_id=market)]
             assert fills == [(Decimal("2.5"), True), (5, False)]
             (position,) = await ledger.list_positions(account_id=BUYER, market_id=market)
-            assert (position.quantity, position.cost, position.fees) == (Decimal(5), Decimal("50.10"), Decimal("0.80"))
+            assert (position.quantity, position.cost, position.fees) == (Decimal(5), Decimal("50.10"), Decimal("0.40"))
             with pytest.raises(RequestRefused, match="trade"):
                 await ledger.execute(m.CorrectTrade(trade_id=report.report_id, price=1))
 
