@@ -24,5 +24,6 @@ mod replay;
 mod replenishment;
 mod returns;
 mod services;
+mod strict_settings;
 mod user_input;
 mod venue;

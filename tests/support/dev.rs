@@ -29,7 +29,13 @@ impl Dev {
 
     /// Like [`Self::start`], with additional arguments for `dev`.
     pub fn start_with(dir: &Path, port: u16, arguments: &[&str]) -> Self {
+        Self::start_with_environment(dir, port, arguments, &[])
+    }
+
+    /// Like [`Self::start_with`], with environment variables that the nodes inherit.
+    pub fn start_with_environment(dir: &Path, port: u16, arguments: &[&str], environment: &[(&str, &str)]) -> Self {
         let mut process = Command::new(env!("CARGO_BIN_EXE_counterfoil"))
+            .envs(environment.iter().copied())
             .args(["dev", "--port", &port.to_string(), "--dir"])
             .arg(dir)
             .args(arguments)

@@ -4534,6 +4534,8 @@ class GetCallerResponse:
     inherited_rights: Sequence[Right] = ()
     # The name prefixes that `rights` and `inherited_rights` refer to.
     prefixes: Sequence[NamePrefix] = ()
+    # Whether `server.strict_command_ids` restricts the ids of principals that have no role over everything.
+    strict_command_ids: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

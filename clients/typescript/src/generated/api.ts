@@ -5505,6 +5505,8 @@ export interface GetCallerResponse {
   inheritedRights: Right[];
   /** The name prefixes that `rights` and `inherited_rights` refer to. */
   prefixes: NamePrefix[];
+  /** Whether `server.strict_command_ids` restricts the ids of principals that have no role over everything. */
+  strictCommandIds: boolean;
 }
 
 export interface ListPrincipalsRequestInput {

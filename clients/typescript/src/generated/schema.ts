@@ -285,7 +285,7 @@ export const MESSAGES: Readonly<Record<string, string>> = {
   GetCommandResultRequest: "scope:string:optional accountId:bigint id:string consistency:Consistency:optional",
   GetCommandResultResponse: "result:CommandResult:optional position:Position:optional principalId:number transferId:string transactionId:string",
   GetCallerRequest: "",
-  GetCallerResponse: "principal:string principalId:number enabled:boolean rights:Right:list suspended:boolean inheritedRights:Right:list prefixes:NamePrefix:list",
+  GetCallerResponse: "principal:string principalId:number enabled:boolean rights:Right:list suspended:boolean inheritedRights:Right:list prefixes:NamePrefix:list strictCommandIds:boolean",
   ListPrincipalsRequest: "page:Page:optional",
   ListPrincipalsResponse: "principals:Principal:list nextPageToken:string position:Position:optional",
   Principal: "principalId:number name:string suspended:boolean rights:Right:list tokens:Token:list prefixes:NamePrefix:list",

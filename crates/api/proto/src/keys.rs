@@ -61,6 +61,16 @@ pub fn is_private_to(given: &[u8], principal: &str) -> bool {
     text.rsplit_once('/').is_some_and(|(owner, _)| owner == principal)
 }
 
+/// Returns whether this is the key of an imported transaction: `import:...`, or `import.N:...` for a further attempt.
+/// All principals share these keys, so that concurrent imports of one file post each transaction once. An import skips
+/// a key that other books have used.
+#[must_use]
+pub fn is_import_key(given: &[u8]) -> bool {
+    let Some((head, _)) = as_text(given).and_then(|text| text.split_once(':')) else { return false };
+    let is_attempt = |attempt: &str| attempt.parse::<u32>().is_ok();
+    head == "import" || head.strip_prefix("import.").is_some_and(is_attempt)
+}
+
 /// Encodes a client's 128-bit id as 16 big-endian bytes.
 #[must_use]
 pub fn id_bytes(id: CommandId) -> Bytes {

@@ -19,7 +19,7 @@ use futures::{StreamExt as _, TryStreamExt as _};
 use crate::catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
 use crate::codes::{self, written};
 use crate::error::ImportError;
-use crate::ids::{DERIVED, number, retry_id};
+use crate::ids::{DERIVED, number, retry_id, unrestricted};
 use crate::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 
 /// The number of derived ids probed for each part. Fewer than about 1 in 10,000 parts needs its second id.
@@ -110,14 +110,19 @@ pub async fn find(client: &Client, catalogue: &Catalogue, known: &LedgerState) -
     search.finish()
 }
 
-/// Returns whether the command with this id, or one of its retries, was applied successfully.
+/// Returns whether the command with this id, or one of its retries, was applied successfully. Each id has two forms,
+/// because `server.strict_command_ids` may have changed since.
 pub async fn was_applied(client: &Client, scope: api::CommandScope, mut id: CommandId) -> Result<bool, ImportError> {
-    loop {
+    let rejection = async |id| {
         let request = api::GetCommandResultRequest { scope: scope.into(), id: id_to_bytes(id), ..Default::default() };
-        match found(client.get_command_result(request).await)? {
-            Some(response) if response.result.as_ref().is_some_and(|result| result.rejection == 0) => return Ok(true),
-            Some(_) => id = retry_id(id),
-            None => return Ok(false),
+        let response = found(client.get_command_result(request).await)?;
+        Ok::<_, ImportError>(response.and_then(|response| response.result).map(|result| result.rejection))
+    };
+    loop {
+        match futures::try_join!(rejection(id), rejection(unrestricted(id)))? {
+            (Some(0), _) | (_, Some(0)) => return Ok(true),
+            (None, None) => return Ok(false),
+            _ => id = retry_id(id),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use counterfoil_client::derived_id;
 use counterfoil_core::types::CommandId;
+use counterfoil_proto::keys;
 
 /// The bit that is set in every derived id. Ids that users choose rarely have it.
 pub const DERIVED: u32 = 1 << 30;
@@ -9,6 +10,12 @@ pub const DERIVED: u32 = 1 << 30;
 /// Returns the id under which to retry a command that was rejected under `id`.
 pub fn retry_id(id: CommandId) -> CommandId {
     derived_id(&[b"anew", &id.0.to_le_bytes()])
+}
+
+/// Returns the form of a derived id that every principal may use with `server.strict_command_ids`. It is as hard to guess
+/// as a random id for anyone who does not have the imported files.
+pub const fn unrestricted(id: CommandId) -> CommandId {
+    keys::generated_id(id.0)
 }
 
 /// Derives a numeric id from the parts of a name.

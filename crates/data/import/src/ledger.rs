@@ -68,7 +68,8 @@ pub async fn plan(
         Step::new(code.clone(), Body::CreateAsset(api::CreateAsset { asset_id, code, scale, kind }))
     });
     let basics = currencies.chain(accounts.steps).chain(site.step()).collect();
-    let work = Work { basics, assets, items: changes, boms, stock, counts };
+    let has_strict_ids = known.caller.strict_command_ids;
+    let work = Work { basics, assets, items: changes, boms, stock, counts, has_strict_ids };
     Ok(PreparedImport { catalogue, parts, known, site, work })
 }
 

@@ -8,7 +8,7 @@ use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id};
 use counterfoil_core::types::CommandId;
 
 use crate::error::ImportError;
-use crate::ids::retry_id;
+use crate::ids::{retry_id, unrestricted};
 use crate::items::ItemChange;
 use crate::stock::Count;
 
@@ -91,6 +91,8 @@ pub struct Work {
     pub stock: Vec<Count>,
     /// The plant, the default location and the number of unchanged objects.
     pub counts: Counts,
+    /// Whether the cluster sets `server.strict_command_ids`.
+    pub has_strict_ids: bool,
 }
 
 impl Work {
@@ -118,26 +120,42 @@ impl Work {
         let (lots, stock): (Vec<Step>, Vec<Step>) = stock.partition(|step| matches!(step.body, Body::SetLot(_)));
         let (receipts, stock) = stock.into_iter().partition(|step| matches!(step.body, Body::ReceiveGoods(_)));
 
-        let mut counts = self.counts;
-        send(client, self.basics, &mut counts, |_, _| ()).await?;
-        send(client, self.assets, &mut counts, |counts, _| counts.assets += 1).await?;
-        send(client, items, &mut counts, |counts, _| counts.items += 1).await?;
-        send(client, details, &mut counts, |_, _| ()).await?;
-        send(client, self.boms, &mut counts, |counts, _| counts.boms += 1).await?;
-        send(client, lots, &mut counts, |_, _| ()).await?;
-        send(client, receipts, &mut counts, |counts, result| counts.quarantined += result.quarantined.len()).await?;
+        let (mut counts, sender) = (self.counts, Sender { client, has_strict_ids: self.has_strict_ids });
+        send(sender, self.basics, &mut counts, |_, _| ()).await?;
+        send(sender, self.assets, &mut counts, |counts, _| counts.assets += 1).await?;
+        send(sender, items, &mut counts, |counts, _| counts.items += 1).await?;
+        send(sender, details, &mut counts, |_, _| ()).await?;
+        send(sender, self.boms, &mut counts, |counts, _| counts.boms += 1).await?;
+        send(sender, lots, &mut counts, |_, _| ()).await?;
+        send(sender, receipts, &mut counts, |counts, result| counts.quarantined += result.quarantined.len()).await?;
         let count = |counts: &mut Counts, result: &api::CommandResult| {
             *(if result.duplicate { &mut counts.unchanged } else { &mut counts.counted }) += 1;
             counts.quarantined += result.quarantined.len();
         };
-        send(client, stock, &mut counts, count).await?;
+        send(sender, stock, &mut counts, count).await?;
         Ok(Counts { suppliers, ..counts })
+    }
+}
+
+/// A client, and the form of the ids that it sends.
+#[derive(Clone, Copy)]
+struct Sender<'a> {
+    client: &'a Client,
+    has_strict_ids: bool,
+}
+
+impl Sender<'_> {
+    /// Returns a step's command. All principals of a cluster use the same form of id, so that concurrent imports of the
+    /// same files apply each command once.
+    fn command(self, step: &Step) -> api::Command {
+        let id = if self.has_strict_ids { unrestricted(step.id) } else { step.id };
+        api::Command { id: id_to_bytes(id), linked: false, body: Some(step.body.clone()) }
     }
 }
 
 /// Sends commands in order. Calls `count` with the result of each applied command.
 async fn send(
-    client: &Client,
+    sender: Sender<'_>,
     mut steps: Vec<Step>,
     counts: &mut Counts,
     count: impl Fn(&mut Counts, &api::CommandResult),
@@ -145,7 +163,7 @@ async fn send(
     while !steps.is_empty() {
         let mut to_retry = Vec::new();
         for steps in steps.chunks(BATCH) {
-            to_retry.extend(send_once(client, steps, counts, &count).await?);
+            to_retry.extend(send_once(sender, steps, counts, &count).await?);
         }
         steps = to_retry;
     }
@@ -155,14 +173,13 @@ async fn send(
 /// Sends one batch. Returns the commands that were rejected during an earlier import, with new ids for a retry, because
 /// the cause may have been fixed since.
 async fn send_once(
-    client: &Client,
+    sender: Sender<'_>,
     steps: &[Step],
     counts: &mut Counts,
     count: impl Fn(&mut Counts, &api::CommandResult),
 ) -> Result<Vec<Step>, ImportError> {
-    let command = |step: &Step| api::Command { id: id_to_bytes(step.id), linked: false, body: Some(step.body.clone()) };
-    let commands = steps.iter().map(command).collect();
-    let results = client.submit(api::SubmitRequest { commands }).await;
+    let commands = steps.iter().map(|step| sender.command(step)).collect();
+    let results = sender.client.submit(api::SubmitRequest { commands }).await;
     let results = results.map_err(|error| interrupted(&error.to_string(), counts))?.results;
     if results.len() != steps.len() {
         return Err(ClientError::Protocol("the number of results does not match the request".to_owned()).into());

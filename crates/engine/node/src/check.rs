@@ -24,6 +24,12 @@ pub fn warnings(config: &Config) -> Vec<String> {
                 .to_owned(),
         );
     }
+    if config.tls.is_on() && !config.server.strict_currencies {
+        warnings.push(
+            "a currency that is created without a scale permanently has no cents; set server.strict_currencies = true"
+                .to_owned(),
+        );
+    }
     warnings
 }
 

@@ -12,7 +12,7 @@ use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
-use counterfoil_core::types::{AccountId, Over, PrincipalId, Role, Timestamp};
+use counterfoil_core::types::{AccountId, AssetKind, Over, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
 use counterfoil_proto::keys::is_session_id;
@@ -132,6 +132,7 @@ pub fn batch(
         let mut command = convert(&item, &now, in_list)?;
         admit_offsets(&mut command, level, &mut offsets)?;
         check_new_name(&command, caller).map_err(in_list)?;
+        check_new_currency(&command, caller).map_err(in_list)?;
         check_id(&item.id, &command, shared_ids).map_err(in_list)?;
         if chained && !command.body.is_linkable() {
             let message = "cannot be part of a linked chain: only transfers and their posts, voids and reversals can";
@@ -165,6 +166,7 @@ pub fn single(
     }
     admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
     check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
+    check_new_currency(&command, caller).map_err(|invalid| invalid.within("command"))?;
     check_id(&wire.id, &command, SharedIds::of(caller)).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
         return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
@@ -261,6 +263,26 @@ fn check_new_name(command: &Command, caller: &Caller) -> Result<(), Invalid> {
     let message = format!("contains the invisible or direction-changing character U+{:04X}", u32::from(hidden));
     let field = if set.prefix.is_some() { "set_prefix_role.principal" } else { "set_role.principal" };
     Err(Invalid::new(field, Reason::Malformed, message))
+}
+
+/// The currencies to which ISO 4217 gives no minor unit.
+const WHOLE_CURRENCIES: [&str; 17] = [
+    "BIF", "CLP", "DJF", "GNF", "ISK", "JPY", "KMF", "KRW", "PYG", "RWF", "UGX", "UYI", "VND", "VUV", "XAF", "XOF",
+    "XPF",
+];
+
+/// Refuses a currency without cents, if `server.strict_currencies` is set. The API cannot distinguish an omitted scale
+/// from 0, and a scale is permanent.
+#[inline]
+fn check_new_currency(command: &Command, caller: &Caller) -> Result<(), Invalid> {
+    let Body::CreateAsset(new) = &command.body else { return Ok(()) };
+    let lacks_cents = new.kind == AssetKind::Currency && new.scale == 0;
+    if !caller.has_strict_currencies() || !lacks_cents || WHOLE_CURRENCIES.contains(&new.code.as_str()) {
+        return Ok(());
+    }
+    let message = "must be above 0 for this currency, such as 2 for cents, because the cluster sets \
+                   \"server.strict_currencies\". Create an asset with only whole units as a security";
+    Err(Invalid::not_allowed("create_asset.scale", message))
 }
 
 /// Refuses commands that must not enter the log. The ledger checks all other permissions when it applies the command.

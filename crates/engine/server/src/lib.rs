@@ -311,6 +311,7 @@ impl Service {
             tickets: Tickets::new(replica.principals(), node_credentials),
             is_strict: config.strict_authorization,
             has_strict_command_ids: config.strict_command_ids,
+            has_strict_currencies: config.strict_currencies,
         };
         let (this, auth_parts) = ((cluster, ledger.clone()), (authenticator, freshness, audit.audit.clone()));
         let access =

@@ -31,7 +31,7 @@ class GetCallerRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetCallerResponse(_message.Message):
-    __slots__ = ("principal", "principal_id", "enabled", "rights", "suspended", "inherited_rights", "prefixes")
+    __slots__ = ("principal", "principal_id", "enabled", "rights", "suspended", "inherited_rights", "prefixes", "strict_command_ids")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     ENABLED_FIELD_NUMBER: _ClassVar[int]
@@ -39,6 +39,7 @@ class GetCallerResponse(_message.Message):
     SUSPENDED_FIELD_NUMBER: _ClassVar[int]
     INHERITED_RIGHTS_FIELD_NUMBER: _ClassVar[int]
     PREFIXES_FIELD_NUMBER: _ClassVar[int]
+    STRICT_COMMAND_IDS_FIELD_NUMBER: _ClassVar[int]
     principal: str
     principal_id: int
     enabled: bool
@@ -46,7 +47,8 @@ class GetCallerResponse(_message.Message):
     suspended: bool
     inherited_rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
     prefixes: _containers.RepeatedCompositeFieldContainer[_access_pb2.NamePrefix]
-    def __init__(self, principal: _Optional[str] = ..., principal_id: _Optional[int] = ..., enabled: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., suspended: bool = ..., inherited_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ...) -> None: ...
+    strict_command_ids: bool
+    def __init__(self, principal: _Optional[str] = ..., principal_id: _Optional[int] = ..., enabled: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., suspended: bool = ..., inherited_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ..., strict_command_ids: bool = ...) -> None: ...
 
 class ListPrincipalsRequest(_message.Message):
     __slots__ = ("page",)

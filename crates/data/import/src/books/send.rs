@@ -9,6 +9,7 @@ use prost::Message as _;
 
 use super::PreparedBooks;
 use crate::error::ImportError;
+use crate::known::found;
 
 /// The number of commands, and their size in bytes, at which a request is full.
 const REQUEST_COMMANDS: usize = 250;
@@ -56,10 +57,10 @@ impl<'a> Sender<'a> {
             let failures = self.send_until_failure(&mut steps).await?;
             let mut retries = Vec::new();
             for (step, result) in failures {
-                // Retry with a new key if an earlier import's rejection used up this key. Later rejections may be a
+                // Retry with a new key if a rejection or other books used up this key. Later rejections may be a
                 // consequence of that missing transaction, so retry those too.
                 let is_retryable = match result.rejection() {
-                    Rejection::IdReused => self.was_rejected(step).await?,
+                    Rejection::IdReused => self.is_unrelated(step).await?,
                     _ => result.duplicate || !retries.is_empty(),
                 };
                 match step {
@@ -128,15 +129,12 @@ impl<'a> Sender<'a> {
         api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) }
     }
 
-    /// Returns whether the command that already has a step's key was rejected. This happens when the user corrects a
-    /// rejected transaction in the file.
-    async fn was_rejected(&self, step: Step<'_>) -> Result<bool, ClientError> {
-        let (scope, id) = (api::CommandScope::Transfer.into(), self.command(step).id);
-        match self.client.get_command_result(api::GetCommandResultRequest { scope, id, ..Default::default() }).await {
-            Ok(response) => Ok(response.result.is_some_and(|result| result.rejection != 0)),
-            Err(ClientError::Refused(refusal)) if refusal.reason == "NOT_FOUND" => Ok(false),
-            Err(error) => Err(error),
-        }
+    /// Returns whether the command that already has a step's key is not a transaction of these books. It was rejected,
+    /// and the user has corrected the file, or it belongs to books that the user may not read.
+    async fn is_unrelated(&self, step: Step<'_>) -> Result<bool, ClientError> {
+        let request = api::GetTransactionRequest { transaction_id: self.command(step).id, ..Default::default() };
+        let earlier = found(self.client.get_transaction(request).await)?.and_then(|response| response.transaction);
+        Ok(earlier.is_none_or(|earlier| earlier.state() == api::TransactionState::Rejected))
     }
 
     fn rejected(&self, step: Step<'_>, result: &api::CommandResult) -> ImportError {

@@ -35,6 +35,8 @@ pub struct ServerConfig {
     pub strict_authorization: bool,
     /// Whether a principal without a role over everything may use only its own command ids.
     pub strict_command_ids: bool,
+    /// Whether a new currency requires decimal places, unless ISO 4217 gives it none.
+    pub strict_currencies: bool,
 }
 
 impl Default for ServerConfig {
@@ -54,6 +56,7 @@ impl Default for ServerConfig {
             principal_reads_per_second: 0,
             strict_authorization: false,
             strict_command_ids: false,
+            strict_currencies: false,
         }
     }
 }

@@ -43,6 +43,7 @@ pub fn server_config(config: &Config, open_files: usize) -> ServerConfig {
         call_timeout: Duration::from_millis(server.request_timeout_ms),
         strict_authorization: server.strict_authorization,
         strict_command_ids: server.strict_command_ids,
+        strict_currencies: server.strict_currencies,
         forward: server::limits::ForwardConfig {
             connect_timeout: config.raft.replication().connect_timeout,
             ..defaults.forward.clone()

@@ -42,6 +42,8 @@ pub struct Authenticator {
     pub is_strict: bool,
     /// Whether [`super::command_ids`] applies.
     pub has_strict_command_ids: bool,
+    /// Whether `server.strict_currencies` applies.
+    pub has_strict_currencies: bool,
 }
 
 /// The sender of a request.
@@ -58,6 +60,7 @@ pub struct Caller {
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
     has_strict_command_ids: bool,
+    has_strict_currencies: bool,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -115,7 +118,8 @@ impl Caller {
     /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
     /// its `Authorization` header is malformed while access control is enabled.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, authenticator: &Authenticator) -> Result<Self, ApiError> {
-        let Authenticator { principals, tickets, is_strict, has_strict_command_ids } = authenticator;
+        let Authenticator { principals, tickets, is_strict, has_strict_command_ids, has_strict_currencies } =
+            authenticator;
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
             if identity.is_none() {
@@ -157,6 +161,7 @@ impl Caller {
             has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_refused),
             is_node: false,
             has_strict_command_ids: *has_strict_command_ids,
+            has_strict_currencies: *has_strict_currencies,
             quota: None,
             within: None,
         };
@@ -184,6 +189,7 @@ impl Caller {
             has_malformed_authorization: false,
             is_node: true,
             has_strict_command_ids: false,
+            has_strict_currencies: false,
             quota: None,
             within: None,
         }
@@ -197,8 +203,14 @@ impl Caller {
 
     /// Returns whether [`super::command_ids`] applies.
     #[must_use]
-    pub const fn has_strict_command_ids(&self) -> bool {
-        self.has_strict_command_ids
+    pub fn has_strict_command_ids(&self) -> bool {
+        self.has_strict_command_ids && self.access_policy().enforced
+    }
+
+    /// Returns whether `server.strict_currencies` applies.
+    #[must_use]
+    pub const fn has_strict_currencies(&self) -> bool {
+        self.has_strict_currencies
     }
 
     /// Returns the caller for commands whose ids the node derives from an id that it has checked.

@@ -8,14 +8,14 @@ use crate::auth::authenticate::Caller;
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{Over, PrincipalName, Role};
 use counterfoil_proto::convert::Invalid;
-use counterfoil_proto::keys::is_private_to;
+use counterfoil_proto::keys::{is_import_key, is_private_to};
 
 /// The shared command ids that a caller may use.
 #[derive(Debug, Clone, Copy)]
 pub enum SharedIds {
     /// All of them.
     All,
-    /// Only those that are private to this principal.
+    /// Only those that are private to this principal, and the keys of imports.
     PrivateTo(PrincipalName),
 }
 
@@ -24,8 +24,7 @@ impl SharedIds {
     #[inline]
     #[must_use]
     pub fn of(caller: &Caller) -> Self {
-        let is_strict = caller.has_strict_command_ids() && caller.access_policy().enforced;
-        let Some(name) = is_strict.then(|| caller.name()).flatten() else { return Self::All };
+        let Some(name) = caller.has_strict_command_ids().then(|| caller.name()).flatten() else { return Self::All };
         let has_everywhere = |role| caller.principals().may(name, Right { role, over: Over::Everything });
         let is_trusted =
             [Role::Trader, Role::Operator, Role::Planner, Role::Administrator].into_iter().any(has_everywhere);
@@ -39,11 +38,10 @@ impl SharedIds {
     #[inline]
     pub fn check(self, id: &[u8]) -> Result<(), Invalid> {
         match self {
-            Self::PrivateTo(name) if !is_private_to(id, name.as_str()) => {
+            Self::PrivateTo(name) if !is_private_to(id, name.as_str()) && !is_import_key(id) => {
                 let message = format!(
                     "must be a text key of the form \"{name}/KEY\", with no slash in KEY, because the cluster sets \
-                     \"server.strict_command_ids\". If you sent this id before, check its result first. Imports use shared ids, so they \
-                     require a role over everything"
+                     \"server.strict_command_ids\". If you sent this id before, check its result first"
                 );
                 Err(Invalid::not_allowed("id", &message))
             }

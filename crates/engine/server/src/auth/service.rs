@@ -108,6 +108,7 @@ impl Access {
             inherited_rights,
             prefixes,
             suspended: entry.is_some_and(|entry| entry.principal.suspended),
+            strict_command_ids: caller.has_strict_command_ids(),
         });
         if caller.check(Permission::AnyRole).is_ok() {
             response.metadata_mut().insert(HAS_ACCESS_METADATA, MetadataValue::from_static("1"));

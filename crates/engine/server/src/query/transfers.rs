@@ -87,18 +87,22 @@ impl Queries {
     ) -> Result<pb::GetCommandResultResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let key = request::command_key(&req)?;
-        let state_read = self.reads.inspect(consistency, |ledger| ledger.horizons().keys).await?;
-        let (horizon, last) = (state_read.value, state_read.sequence);
+        let inspect = move |ledger: &Ledger| {
+            let mut viewer = Viewer::of(&caller)?;
+            viewer.find_locations(ledger);
+            Ok::<_, ApiError>((ledger.horizons().keys, viewer))
+        };
+        let state_read = self.reads.inspect(consistency, inspect).await?;
+        let ((horizon, viewer), last) = (state_read.value?, state_read.sequence);
         let record = self.history.read(move |reading| command_record(reading, &key, horizon, last)).await?;
         // Another principal's command is reported as not found, so that knowing its id reveals nothing.
-        let (viewer, sender) =
-            (Viewer::of(&caller)?, |record: &Record| record.origin.map(|it| it.by).unwrap_or_default());
-        let record = record.filter(|record| viewer.reads_principal(sender(record)));
+        let record = record.filter(|record| viewer.reads_result(record));
         let record = record.ok_or_else(|| not_found("command", &req.id))?;
         let mut result = result::result(&req.id, &Summary::of(record.view()), false);
         result.key = key_or_given(keys::key_of(record.view()), &req.id);
         redact_result(&mut result, |account| viewer.reads_account(account), |plant| viewer.reads_plant(plant));
-        let principal_id = sender(&record).0;
+        let sender = record.origin.map(|origin| origin.by).filter(|_| !viewer.hidden_origin(&record).principal);
+        let principal_id = sender.unwrap_or_default().0;
         // Only a command in the transfer scope reports a transfer id. A write-off reports none, even if it voided
         // pending transfers.
         let first = record.events.first().filter(|_| key.scope == Scope::Transfer);

@@ -27,6 +27,17 @@ impl Viewer {
         book_trade_market(body).is_none() && self.reads_event(record, body, postings)
     }
 
+    /// Returns whether the caller may look up the result of this record's command: its own command, or a stock count that
+    /// it may read. An import must know whether any principal has already booked its counts.
+    pub fn reads_result(&self, record: &Record) -> bool {
+        let reads_count = |body: &EventBody| match body {
+            EventBody::StockMoved(it) => it.counted.is_some() && self.reads(Owner::Location(it.location)),
+            _ => false,
+        };
+        self.reads_principal(record.origin.map(|origin| origin.by).unwrap_or_default())
+            || record.events.iter().any(|event| reads_count(&event.body))
+    }
+
     /// Returns the parts of a record's origin that the caller may not read.
     pub fn hidden_origin(&self, record: &Record) -> HiddenOrigin {
         let Some(origin) = record.origin else { return HiddenOrigin::default() };
