@@ -59,6 +59,12 @@ fn is_ours(target: &str) -> bool {
     target.starts_with("counterfoil") || target.starts_with("sim::")
 }
 
+/// Cuts a line at the place where sled found corruption. That place depends on sled's own threads, which the seed does
+/// not control.
+fn without_sled_offset(line: &str) -> &str {
+    line.split_once("Read corrupted data at").map_or(line, |(before, _)| before)
+}
+
 /// The run's temporary directory. It differs between processes, so it is removed from the trace.
 static TEMP_DIR: OnceLock<String> = OnceLock::new();
 
@@ -107,7 +113,8 @@ where
             return;
         }
         // Some of openraft's log lines contain the real time, so hash their source location instead of their text.
-        let hashed = if metadata.target().starts_with("openraft") { metadata.name() } else { &line.0 };
+        let hashed =
+            if metadata.target().starts_with("openraft") { metadata.name() } else { without_sled_offset(&line.0) };
         let mut hash = self.hash.lock().unwrap_or_else(PoisonError::into_inner);
         (ms, metadata.target(), hashed).hash(&mut hash.0);
         hash.1 += 1;
