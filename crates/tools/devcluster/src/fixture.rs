@@ -72,7 +72,8 @@ impl Fixture {
     fn assets(&self) -> impl Iterator<Item = api::Command> {
         let asset = |asset_id, code: String, kind: api::AssetKind| {
             let name = format!("asset {code}");
-            self.named(&name, Body::CreateAsset(api::CreateAsset { asset_id, code, scale: 0, kind: kind.into() }))
+            let scale = if kind == api::AssetKind::Currency { 2 } else { 0 };
+            self.named(&name, Body::CreateAsset(api::CreateAsset { asset_id, code, scale, kind: kind.into() }))
         };
         let symbol = self.purpose.to_uppercase();
         let money = asset(self.money, format!("{symbol}-MONEY"), api::AssetKind::Currency);
