@@ -66,7 +66,13 @@ async fn an_order_is_placed_amended_filled_and_cancelled() {
     let totals = ["Value 3,000.00 USD Fee (0.1%) 3.00 USD Total to pay 3,003.00 USD"];
     shows(&web, &format!("/enter/order?{ORDER}"), &totals).await;
     let rates = Some(pb::FeeRates { maker_fee: 0, taker_fee: 500 });
-    node.accept(command(Body::SetFeeTier(pb::SetFeeTier { tier: "gold".to_owned(), market_id: 0, rates }))).await;
+    node.accept(command(Body::SetFeeTier(pb::SetFeeTier {
+        tier: "gold".to_owned(),
+        market_id: 0,
+        rates,
+        unit_fees: None,
+    })))
+    .await;
     node.accept(command(Body::AssignFeeTier(pb::AssignFeeTier { account_id: ANN, tier: "gold".to_owned() }))).await;
     let sale = format!("/enter/order?{}&id=a1", ORDER.replace("buy", "sell"));
     shows(&web, &sale, &["Total to receive 2,998.50 USD", "000000a1\""]).await;
@@ -79,8 +85,12 @@ async fn an_order_is_placed_amended_filled_and_cancelled() {
     shows(&web, &format!("{SCREEN}?amend={id}"), &["name=\"quantity\" value=\"30\"", "10 already filled"]).await;
     shows(&web, &format!("/enter/amend?{amendment}"), &["Value 1,492.50 USD"]).await;
     let amended = enter(&web, "amend", &amendment, "a2").await;
-    shows(&web, &amended, &["buy 99.50 15 of 25", "Position 10 AAPL Average cost 100.00 USD", "buy 100.00 10 0.00"])
-        .await;
+    shows(
+        &web,
+        &amended,
+        &["buy 99.50 15 of 25", "Position 10,000,010 AAPL Average cost 100.00 USD", "buy 100.00 10 0.00"],
+    )
+    .await;
     let cancelled = enter(&web, "cancel", &format!("order={id}"), "a3").await;
     shows(&web, &cancelled, &["is cancelled", "No open orders."]).await;
     let (_, _, html) = web.read(0, form("/enter/cancel", "", "same-origin", &format!("order={id}&id=a4"))).await;

@@ -46,6 +46,7 @@ mod console_sessions;
 mod console_trading;
 mod end_reasons;
 mod fields;
+mod fine_prices;
 mod http;
 mod hung_node;
 mod input;

@@ -296,6 +296,7 @@ pub async fn set_up(node: &TestNode) {
         quantity_max: 1_000_000,
         notional_max: 1_000_000_000,
         phase: pb::Phase::Continuous.into(),
+        price_decimals: 0,
     })));
     // On a busy machine an election can interrupt the batch. Retrying is safe, because commands are idempotent.
     let deadline = Instant::now() + TIMEOUT;

@@ -102,7 +102,7 @@ async fn market_terms_and_fee_tiers_can_be_read_back() {
     });
     let bands = Some(pb::PriceBands { static_band: 100_000, ..Default::default() });
     let rates = Some(pb::FeeRates { maker_fee: 0, taker_fee: 500 });
-    let tier = pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates };
+    let tier = pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates, unit_fees: None };
     for body in [
         Body::SetTradingHours(Box::new(hours.clone())),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 7 }),

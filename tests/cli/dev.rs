@@ -202,7 +202,7 @@ fn demo_traders_survive_a_node_kill_and_run_only_on_request() {
     // Wait for a trade at least 20 events later, which skips the trades of this order: they directly follow it.
     wait_for_demo_trade(&dev, bought["position"]["sequence"].as_u64().expect("a sequence") + 20);
     let (_, orders, error) = dev.run(&["ctl", "--output", "json", "order", "list", "--account", "demo:maker-1"]);
-    assert!((1..=24).contains(&orders.matches("\"limit_price\"").count()), "{orders}{error}");
+    assert!((1..=40).contains(&orders.matches("\"limit_price\"").count()), "{orders}{error}");
     dev.stop();
     let config = std::fs::read_to_string(dir.path().join("node-1.toml")).expect("the configuration is readable");
     assert!(!config.contains("1001"), "the console must be read-only again in the next run: {config}");

@@ -310,7 +310,7 @@ fn trades_are_reported_corrected_and_cancelled() {
     venue.check(0, "--output csv trade fills --account 1001", &[",AAPL/USD,sell,120.00,4,480.00,1.50,reported,"]);
     venue.check(
         0,
-        "--output csv position list --account 1001",
+        "--output csv position list --account 1001 --by-market",
         &["AAPL/USD,6,110.00,110.00,660.00,40.00,0.00,1.72,38.28,USD"],
     );
 
@@ -347,4 +347,51 @@ fn stops_are_amended_and_trail_by_a_percentage() {
     venue.check(0, "market phase AAPL/USD auction", &[]);
     let reached = "Stop reached.";
     venue.check(3, &format!("order replace {stop} --account 1001 --stop 85"), &[reached]);
+}
+
+#[test]
+fn a_market_has_fine_prices_fees_per_unit_and_self_trade_groups() {
+    let venue = Venue::start();
+    let create = "market create --symbol PENNY --base AMZN --quote USD --tick 0.0001 --lot 1 --fee-account 2 \
+                  --quantity-max 10000 --notional-max 10000";
+    venue.check(2, create, &["set --price-decimals"]);
+    venue.check(0, &format!("{create} --price-decimals 2"), &[]);
+    venue.check(0, "market amend PENNY --taker-unit-fee 0.005 --minimum-fee 1 --maximum-fee 9", &[]);
+    venue.check(
+        0,
+        "market get PENNY",
+        &["0.0001", "taker unit fee 0.005 USD minimum fee 1.00 USD maximum fee 9.00 USD"],
+    );
+    venue.check(0, "order place --account 1002 --market PENNY --side sell --quantity 1000 --limit 0.4321", &[]);
+    let buy = "order place --account 1001 --market PENNY --side buy --quantity 400 --protection 5%";
+    venue.check(0, buy, &["notional 172.84 USD fees 2.00"]);
+    venue.check(0, "order list --account 1001 --all", &["market to 0.4537, protection 5%"]);
+    venue.check(0, "position list --account 1002 --market PENNY", &["PENNY 9600 0.4321 0.4321"]);
+    venue.check(0, "position list --account 1001 --by-market", &["PENNY 400 0.4321 0.4321 172.84 0.00 0.00 2.00"]);
+    venue.check(0, "account set-self-trade-group 1001 FIRM", &[]);
+    venue.check(0, "account set-self-trade-group 1002 FIRM", &[]);
+    venue.check(0, "account get 1001", &["FIRM"]);
+    venue.check(0, buy, &["self trade"]);
+    venue.check(0, "market amend PENNY --minimum-fee 2", &["--taker-unit-fee was omitted"]);
+    venue.check(2, "fee-tier set MM --maker-fee 0 --taker-fee 0 --minimum-fee 1", &["--market"]);
+    venue.check(
+        0,
+        "fee-tier set MM --market PENNY --maker-fee 0 --taker-fee 0 --maker-unit-fee -0.002 --taker-unit-fee 0.003",
+        &[],
+    );
+    venue.check(0, "fee-tier list", &["MM PENNY 0 0 -0.002 0.003"]);
+    venue.check_events(&["tick 0.0001 USD", "price 0.4321 USD, quantity 400 AMZN, notional 172.84 USD"]);
+    venue.check(1, "--output json book PENNY", &["--fine-prices"]);
+    assert_eq!(venue.number("--fine-prices book PENNY", "/asks/0/price"), 4_321);
+}
+
+#[test]
+fn a_one_off_session_is_added_and_removed() {
+    let venue = Venue::start();
+    let date = day(9);
+    venue.check(0, &format!("market hours AAPL/USD --open 09:00 --close 17:00 --holiday {date}"), &[]);
+    venue.check(0, &format!("market hours AAPL/USD --session {date}=18:00-19:00 --session {date}=10:00-11:00"), &[]);
+    venue.check(0, "market hours AAPL/USD", &[&format!("one-off sessions {date} 10:00-11:00, 18:00-19:00")]);
+    venue.check(0, &format!("market hours AAPL/USD --remove-session {date}"), &[]);
+    venue.check(2, &format!("market hours AAPL/USD --remove-session {date}"), &["has no one-off session"]);
 }

@@ -95,6 +95,20 @@ def check_place_across_a_lost_response(dev: DevCluster, page: "Page", pictures: 
     print(f"node {leader} was killed; a lost response, a double click and a second confirmation placed one order")
 
 
+def check_fits_a_laptop(page: "Page") -> None:
+    """Ten levels a side, the chart, the order form and the open orders need no scrolling."""
+    size = page.viewport_size
+    page.set_viewport_size({"width": 1440, "height": 800})
+    page.wait_for_function("document.querySelectorAll('#book [data-price]').length === 20", timeout=TIMEOUT_MS)
+    for part in ("#book table", "#chart svg", "#enter form", "#own-orders table"):
+        bottom = page.evaluate("(part) => document.querySelector(part).getBoundingClientRect().bottom + scrollY", part)
+        assert bottom <= 800, f"{part} ends at {bottom}"
+    assert page.locator("#chart svg g").count() >= 30, "the demo's chart is filled"
+    if size is not None:
+        page.set_viewport_size(size)
+    print("the trading screen fits into 1440 by 800")
+
+
 def check_amend_and_cancel(dev: DevCluster, page: "Page", pictures: Pictures) -> None:
     follow(page, "link", "Amend", ["Amend order"], "#own-orders")
     fill_in(page, {"Total quantity": "8", "Limit price": "240.50"})
@@ -113,9 +127,10 @@ def check_amend_and_cancel(dev: DevCluster, page: "Page", pictures: Pictures) ->
 
     fill_in(page, {"Quantity": "20", "Limit price": "200"})
     follow(page, "button", "Review", ["Total to pay 4,000.80 USD"])
-    confirm(page, ["is filled", "Position 20 AAPL"])
+    confirm(page, ["is filled", "Position 10,020 AAPL"])
     shows(page, ["buy"], "#own-fills")
     pictures.check_layout("trading", page)
+    check_fits_a_laptop(page)
 
     for remaining in ("sell 240.50 8 Amend", "No open orders."):
         follow(page, "link", "Cancel", ["will be cancelled"], "#own-orders")

@@ -185,3 +185,26 @@ fn a_mass_cancel_that_fails_for_one_account_counts_the_orders_of_the_others() {
     ann.send("q|11=b|530=7").expect("8|150=4|11=a");
     ann.expect("r|11=b|531=0|533=1|58=UNKNOWN_ACCOUNT");
 }
+
+#[test]
+fn prices_are_finer_than_amounts_and_the_ledger_protects_market_orders() {
+    let venue = Venue::start(&[]);
+    venue.ctl(
+        "--fine-prices market create --symbol PENNY --base AMZN --quote USD --tick 0.0001 --price-decimals 2 --lot 1 \
+         --fee-account 2 --quantity-max 10000 --notional-max 10000",
+    );
+    venue.ctl("--fine-prices market amend PENNY --taker-unit-fee 0.005 --minimum-fee 1");
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("D|11=a|55=PENNY|38=400|40=1").expect("8|150=8|40=1");
+    venue.ctl("--fine-prices order place --account 1002 --market PENNY --side sell --quantity 1000 --limit 0.4321");
+    ann.send("D|11=b|55=PENNY|38=400|40=1").expect("8|150=0|40=1|44=0.4537");
+    ann.expect("8|150=F|31=0.4321|6=0.4321|381=172.84|12=2.00");
+    ann.send("D|11=c|55=PENNY|38=10|40=3|99=0.5|59=1").expect("8|150=0|44=0.5250");
+    ann.send("G|11=d|41=c|55=PENNY|38=10|40=3|99=0.6|59=1").expect("8|150=5|44=0.6300");
+    for account in [1001, 1002] {
+        venue.ctl(&format!("account set-self-trade-group {account} FIRM"));
+    }
+    ann.send("D|11=e|55=PENNY|38=10|40=1|152=20.00").expect("8|150=0|152=20.00");
+    ann.expect("8|150=4|58=SELF_TRADE");
+}

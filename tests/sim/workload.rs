@@ -246,7 +246,7 @@ const RECENT_COMMANDS: usize = 32;
 pub fn client(nodes: &[u64]) -> Result<Client, ClientError> {
     let endpoints: Vec<String> = nodes.iter().map(|id| format!("http://{}:{CLIENT_PORT}", name(*id))).collect();
     let options = ClientOptions { deadline: Duration::from_secs(8), attempt: Duration::from_millis(1_200) };
-    Client::over(dial(), &endpoints, options)
+    Client::over(dial(), &endpoints, options).map(Client::with_fine_prices)
 }
 
 impl Trader {

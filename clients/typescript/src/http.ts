@@ -62,6 +62,7 @@ async function post(
   if (attempt.token) headers.authorization = `Bearer ${attempt.token}`;
   if (cluster.ledgerId) headers["counterfoil-ledger-id"] = cluster.ledgerId;
   if (cluster.options.clusterId) headers["counterfoil-cluster-id"] = cluster.options.clusterId;
+  if (cluster.options.finePrices) headers["counterfoil-fine-prices"] = "1";
   const send = cluster.options.fetch ?? fetch;
   const init: RequestInit = { method: "POST", headers, body, signal, redirect: "error" };
   const response = await send(`${attempt.endpoint}/v1/${path}`, init).catch((error: Error) => {

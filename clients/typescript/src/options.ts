@@ -26,6 +26,8 @@ export interface ClientOptions extends Omit<CallOptions, "signal"> {
   token?: string | (() => string);
   /** The id of the cluster, as `ctl cluster status` shows it. Nodes of any other cluster then refuse every request. */
   clusterId?: string;
+  /** Declares that the program adds a market's `priceDecimals` to the scale of its prices. Only then can it use such a market. */
+  finePrices?: boolean;
   /** The silence after which the client tries another node, in milliseconds. The default is 3,000. */
   failoverMs?: number;
   /** Replaces the global `fetch`, for example to present a client certificate. */

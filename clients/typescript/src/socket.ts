@@ -112,7 +112,9 @@ export class Socket {
 
   #authenticate(id: number, token: string | undefined): void {
     this.#token = token;
-    const params = { token, ledgerId: this.#cluster.ledgerId, clusterId: this.#cluster.options.clusterId };
+    const { clusterId, finePrices } = this.#cluster.options;
+    // An older node refuses a member that it does not know.
+    const params = { token, ledgerId: this.#cluster.ledgerId, clusterId, finePrices: finePrices || undefined };
     this.#send(JSON.stringify({ id, method: "Authenticate", params }));
   }
 

@@ -156,3 +156,19 @@ test("a saved position resumes only on its own timeline", async () => {
     await assert.rejects(read({ timeline: `${timeline}.3-ab` }), refusal);
   }
 });
+
+test("only a client that declares fine prices can use their market", async () => {
+  const fine = new Client({ endpoints, finePrices: true });
+  const limits = { tick: 1n, lot: 1n, quantityMax: 1000n, notionalMax: 1_000_000n };
+  const terms = { marketId: 70, symbol: "FINE", baseAssetId: 3, quoteAssetId: 1, feeAccountId: 2n, priceDecimals: 2 };
+  await fine.execute({ createMarket: { ...terms, ...limits } });
+  await fine.execute({ amendMarket: { marketId: 70, unitFees: { takerPerUnit: 500_000n, minimum: 25n } } });
+  await fine.execute({ assignSelfTradeGroup: { accountId: 1001n, group: "ALONE" } });
+  const session = fine.session();
+  await session.execute(order("SELL", 100n, 4321n, 70));
+  assert.equal((await fine.execute(order("BUY", 100n, 4321n, 70))).order.fees, 50n);
+  await assert.rejects(client.execute(order("BUY", 1n, 4321n, 70)), { reason: "FINE_PRICES" });
+  await assert.rejects(client.book(70).next(), { reason: "FINE_PRICES" });
+  await session.close();
+  await fine.close();
+});

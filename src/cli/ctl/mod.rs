@@ -40,6 +40,10 @@ pub struct Args {
     /// Output format
     #[arg(long, ignore_case = true, value_enum, global = true, display_order = OUTPUT_ORDER, default_value_t)]
     output: Output,
+    /// With JSON output, include the markets that have --price-decimals. Your program must add a market's
+    /// `price_decimals` to the scale of its prices
+    #[arg(long, global = true, display_order = OUTPUT_ORDER)]
+    fine_prices: bool,
     #[command(subcommand)]
     noun: Option<Noun>,
 }
@@ -131,7 +135,8 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
         ));
     }
     block_on(async {
-        let context = &mut Context::new(args.connection, args.output)?;
+        let may_misread_prices = matches!(args.output, Output::Json | Output::Protojson) && !args.fine_prices;
+        let context = &mut Context::new(Connection { may_misread_prices, ..args.connection }, args.output)?;
         let done = match noun {
             Noun::Asset(verb) => asset::run(context, verb).await,
             Noun::Account(verb) => account::run(context, verb).await,

@@ -63,6 +63,7 @@ pub async fn open_books(node: &TestNode) {
         quantity_max: 1_000_000,
         notional_max: 1_000_000_000,
         phase: pb::Phase::Continuous.into(),
+        price_decimals: 0,
     })));
     accept_all(node, commands).await;
 }

@@ -104,7 +104,7 @@ async fn corrections_tiers_and_auction_rules_reveal_nothing_private() {
     let node = cluster.only();
     let [ann, public, fees] = principals(node, &pki).await;
     let (tier, rates) = (|| "GOLD".to_owned(), Some(pb::FeeRates { maker_fee: 500, taker_fee: 500 }));
-    act(node, Body::SetFeeTier(pb::SetFeeTier { tier: tier(), market_id: MARKET, rates })).await;
+    act(node, Body::SetFeeTier(pb::SetFeeTier { tier: tier(), market_id: MARKET, rates, unit_fees: None })).await;
     act(node, Body::AssignFeeTier(pb::AssignFeeTier { account_id: BOB, tier: tier() })).await;
     let rules = Some(pb::AuctionRules { random_end_seconds: 30, ..Default::default() });
     act(node, Body::SetAuctionRules(pb::SetAuctionRules { market_id: MARKET, rules, seed: 77 })).await;

@@ -111,6 +111,7 @@ impl Core {
             quantity_max: Quantity(1_000_000),
             notional_max: Amount(1_000_000_000),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }));
         core
     }

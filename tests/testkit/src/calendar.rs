@@ -1,21 +1,35 @@
 //! A reference for trading calendars, which evaluates the phase of every minute. Clocks must not change in a session.
 
-use counterfoil_core::command::{PhaseChange, TradingCalendar};
+use counterfoil_core::command::{PhaseChange, TradingCalendar, TradingPeriod};
 use counterfoil_core::types::{Day, Phase, Timestamp};
 
-/// Returns whether a date is a trading weekday and not a holiday.
+/// Returns whether a date has a one-off session, or is a trading weekday and not a holiday.
 #[must_use]
 pub fn trades_on(calendar: &TradingCalendar, day: Day) -> bool {
-    (calendar.weekdays >> day.weekday()) & 1 == 1 && !calendar.holidays.contains(&day)
+    let is_usual = (calendar.weekdays >> day.weekday()) & 1 == 1 && !calendar.holidays.contains(&day);
+    is_usual || calendar.one_off_sessions.iter().any(|session| session.day == day)
+}
+
+/// Returns the periods of a trading date.
+#[must_use]
+pub fn periods(calendar: &TradingCalendar, day: Day) -> &[TradingPeriod] {
+    calendar.one_off_sessions.iter().find(|session| session.day == day).map_or(&calendar.periods, |it| &it.periods)
+}
+
+/// Returns the trading date at a time, in a calendar of UTC. An overnight session starts its date early.
+#[must_use]
+pub fn date_at(calendar: &TradingCalendar, time: Timestamp) -> Day {
+    let minutes_early = (i32::from(calendar.opening_auction) - calendar.periods[0].open).max(0);
+    Day::of(Timestamp(time.0 + u64::from(minutes_early.unsigned_abs()) * 60_000_000_000))
 }
 
 /// Returns the phase changes of a trading date, in nanoseconds.
 fn session(calendar: &TradingCalendar, day: Day) -> Vec<(i64, Phase)> {
     let early = calendar.early_closes.iter().find(|early| early.day == day).map_or(i32::MAX, |early| early.close);
-    let trades =
-        |minute: &i32| *minute < early && calendar.periods.iter().any(|it| it.open <= *minute && *minute < it.close);
-    let open = calendar.periods[0].open;
-    let close = 1 + (open..calendar.periods[calendar.periods.len() - 1].close).rfind(trades).expect("the market opens");
+    let periods = periods(calendar, day);
+    let trades = |minute: &i32| *minute < early && periods.iter().any(|it| it.open <= *minute && *minute < it.close);
+    let open = periods[0].open;
+    let close = 1 + (open..periods[periods.len() - 1].close).rfind(trades).expect("the market opens");
     let mut changes: Vec<(i64, Phase)> = Vec::new();
     for minute in open - i32::from(calendar.opening_auction)..=close {
         let phase = match minute {

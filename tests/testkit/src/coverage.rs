@@ -33,7 +33,10 @@ impl Coverage {
                 EventBody::OrderDisplayed(_) => self.see("OrderDisplayed"),
                 EventBody::CancelAllSet(_) => self.see("CancelAllSet"),
                 EventBody::OrderReduced(_) => self.see("OrderReduced"),
-                EventBody::Trade(_) => self.see("Trade"),
+                EventBody::Trade(trade) => {
+                    self.see("Trade");
+                    self.see_if(trade.unit_fees.is_some(), "Trade with fees per unit");
+                }
                 EventBody::Transferred(_) => self.see("Transferred"),
                 EventBody::PendingPosted(_) => self.see("PendingPosted"),
                 EventBody::PendingVoided(_) => self.see("PendingVoided"),
@@ -143,6 +146,7 @@ impl Coverage {
                 | EventBody::MarketDelisted(_)
                 | EventBody::FeeTierSet(_)
                 | EventBody::FeeTierAssigned(_)
+                | EventBody::SelfTradeGroupAssigned(_)
                 | EventBody::MarketSuspended(_)
                 | EventBody::ReferencePriceSet(_)
                 | EventBody::AuctionRulesSet(_)
@@ -208,6 +212,7 @@ fn name_of(term: &OrderTerm) -> &'static str {
         OrderTerm::TrailRate(_) => "OrderTermsSet trail rate",
         OrderTerm::Activation(_) => "OrderTermsSet activation",
         OrderTerm::Session(_) => "OrderTermsSet session",
+        OrderTerm::Protection(_) => "OrderTermsSet protection",
     }
 }
 
@@ -334,6 +339,9 @@ pub fn interesting_in_venue() -> Vec<String> {
         "OrderTermsSet trail rate",
         "OrderTermsSet activation",
         "OrderTermsSet session",
+        "OrderTermsSet protection",
+        "SelfTradeGroupAssigned",
+        "Trade with fees per unit",
         "OrderCancelled MarketAmended",
         "OrderCancelled MarketDelisted",
     ];

@@ -138,6 +138,7 @@ fn market(number: u32) -> CreateMarket {
         quantity_max: Quantity(1 << 32),
         notional_max: Amount(1 << 56),
         phase: Phase::Continuous,
+        price_decimals: 0,
     }
 }
 

@@ -8,6 +8,7 @@ mod accounting;
 mod bills;
 mod lots;
 mod master_data;
+mod order;
 mod planning;
 mod production;
 mod stops;
@@ -19,17 +20,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::archive::Horizons;
 use counterfoil_core::command::{
-    Body, Command, CreateAsset, CreateMarket, FeeRates, OrderTerms, Pricing, SetMarketPhase, TradingLimits,
-    TransferMode,
+    Body, Command, CreateAsset, CreateMarket, SetMarketPhase, TradingLimits, TransferMode,
 };
 use counterfoil_core::event::{Event, EventBody, Posting, Record};
 use counterfoil_core::types::{
     AccountId, AccountState, Amount, AssetId, CommandId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side,
-    StockMoveKind, TimeInForce, Timestamp,
+    StockMoveKind, Timestamp,
 };
 
 pub use accounting::{Accounting, FoldLeg};
 pub use master_data::MasterData;
+pub use order::Order;
 pub use planning::Planning;
 pub use production::{OpenOrder, Production};
 pub use value::Values;
@@ -67,76 +68,6 @@ pub struct Account {
     pub cancel_all_at: Option<Timestamp>,
     /// Credit limit per asset, and whether a restricted account may hold it.
     pub terms: BTreeMap<AssetId, (i64, bool)>,
-}
-
-/// An order and its execution state.
-#[derive(Debug, Clone)]
-pub struct Order {
-    /// Its client order id.
-    pub id: CommandId,
-    /// The owning account.
-    pub account: AccountId,
-    /// The market.
-    pub market: MarketId,
-    /// The side.
-    pub side: Side,
-    /// Its limit, worst price or budget.
-    pub pricing: Pricing,
-    /// The total quantity ordered.
-    pub quantity: u64,
-    /// The quantity traded.
-    pub filled: u64,
-    /// The quantity removed by self-trade prevention.
-    pub reduced: u64,
-    /// The quantity cancelled, expired, or dropped by a replace to less than the filled quantity.
-    pub cancelled: u64,
-    /// The open quantity.
-    pub open: u64,
-    /// The amount reserved.
-    pub held: i64,
-    /// Price × quantity of its fills, in the smallest units of both assets.
-    pub exact: i128,
-    /// The unrounded fees: the sum of rate × notional over the order's fills. For a sell, this also includes the amount
-    /// by which rounding made its proceeds less than the notional.
-    pub fee_exact: i128,
-    /// The fees paid.
-    pub fee_paid: i64,
-    /// The display quantity of an iceberg order. `shown` is the remainder of the current slice.
-    pub display: Option<u64>,
-    pub shown: Option<u64>,
-    /// The event that set its time priority; zero while it waits for its stop price.
-    pub priority: Sequence,
-    /// The order's additional terms. The stop and stop leg are cleared when the order is triggered. For a trailing
-    /// stop, the terms include the current stop price.
-    pub terms: OrderTerms,
-    /// The expiry time.
-    pub expires_at: Option<Timestamp>,
-    /// Whether it was accepted as post-only.
-    pub post_only: bool,
-    /// The time in force.
-    pub time_in_force: TimeInForce,
-    /// The fee rates from its entry, or from the last replace that changed its price or increased its quantity.
-    pub rates: FeeRates,
-    /// Whether a trade has reached its stop price. Cleared when the order is triggered.
-    pub is_reached: bool,
-    /// The trailing distance and rate of a stop that is reached but not triggered.
-    pub reached_trail: (Option<Price>, Option<u32>),
-    /// The best price that a trailing stop has seen. Cleared when the order is triggered.
-    pub best: Option<Price>,
-    /// The first trade that counts for a trailing stop.
-    pub trails_since: Option<Sequence>,
-    /// The activation price with which the order was entered.
-    pub activation: Option<Price>,
-}
-
-impl Order {
-    /// Returns the limit or worst price. Panics for a budget order, which never rests.
-    pub fn limit(&self) -> Price {
-        match self.pricing {
-            Pricing::Limit(price) | Pricing::MarketToPrice(price) => price,
-            Pricing::MarketForBudget(_) => panic!("{self:?} has a budget and must not rest in the book"),
-        }
-    }
 }
 
 /// The state rebuilt from the journal.
@@ -391,6 +322,7 @@ impl Fold {
             | EventBody::MarketDelisted(_)
             | EventBody::FeeTierSet(_)
             | EventBody::FeeTierAssigned(_)
+            | EventBody::SelfTradeGroupAssigned(_)
             | EventBody::MarketSuspended(_)
             | EventBody::ReferencePriceSet(_)
             | EventBody::AuctionRulesSet(_)

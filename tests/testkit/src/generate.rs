@@ -135,7 +135,7 @@ impl Generator {
             Kind::Schedule => self.schedule(rng),
             Kind::Bands => self.bands(rng),
             Kind::Limits => self.limits(rng),
-            Kind::Create => sometimes_without_id(self.create(rng), rng, fold),
+            Kind::Create => sometimes_without_id(self.create(rng, fold), rng, fold),
             Kind::Define => sometimes_without_id(self.define(rng), rng, fold),
             Kind::MasterData => self.vary_inventory(self.master_data(rng, fold), rng, fold),
             Kind::Stock => self.vary_inventory(self.stock(rng, fold), rng, fold),
@@ -505,7 +505,7 @@ impl Generator {
     }
 
     /// Creates an asset, account or market that may be new, a duplicate or invalid.
-    fn create(&self, rng: &mut Rng) -> Body {
+    fn create(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let number = rng.between(1, 12) as u32;
         let code = Code::new(&format!("X{number}")).expect("a code");
         match rng.below(3) {
@@ -532,6 +532,7 @@ impl Generator {
                     4 => market.fee_account = self.account(rng),
                     _ => (market.base, market.quote) = (self.asset(rng), self.asset(rng)),
                 }
+                market.price_decimals = if fold.level >= 4 { [0, 2, 12][number as usize % 3] } else { 0 };
                 Body::CreateMarket(market)
             }
         }

@@ -9,6 +9,7 @@ pub mod bench;
 pub mod calendar;
 pub mod cases;
 pub mod coverage;
+pub mod fees;
 pub mod firming;
 pub mod flow;
 pub mod fold;

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use counterfoil_core::Ledger;
+use counterfoil_core::command::FeeSchedule;
 use counterfoil_core::command::OrderTerms;
 use counterfoil_core::ledger::Hold;
 use counterfoil_core::types::{AccountId, AssetId, OrderId, Price, Quantity, Sequence, Side};
@@ -105,6 +106,18 @@ fn check_account(ledger: &Ledger, fold: &Fold, account: AccountId) {
     assert!(holds.values().all(|held| *held == 0), "holds without a balance: {holds:?}");
     let folded = fold.balances.iter().filter(|((owner, _), held)| *owner == account && held.posted != 0);
     assert_eq!(balances, folded.count(), "every balance of account {account} is listed");
+    if fold.level >= 4 {
+        check_positions(ledger, fold, account);
+    }
+}
+
+/// Checks that the positions are exactly the account's balances of the assets that have a market.
+fn check_positions(ledger: &Ledger, fold: &Fold, account: AccountId) {
+    let positions = ledger.asset_positions(account, &BTreeMap::new()).into_iter().map(|it| (it.asset, it.quantity));
+    let traded = |asset: &AssetId| fold.markets.values().any(|(market, ..)| market.base == *asset);
+    let own = fold.balances.iter().filter(|((owner, asset), _)| *owner == account && traded(asset));
+    let balances = own.map(|((_, asset), held)| (*asset, held.posted));
+    assert!(positions.filter(|it| it.1 != 0).eq(balances.filter(|it| it.1 != 0)), "positions of account {account}");
 }
 
 /// Compares suspensions, delistings, fee rates, session timers, reports and cancellations with the fold.
@@ -113,16 +126,20 @@ fn check_venue(ledger: &Ledger, fold: &Fold) {
     for &market in fold.markets.keys() {
         assert_eq!(ledger.is_suspended(market), venue.suspended.contains(&market));
         assert_eq!(ledger.is_delisted(market), venue.delisted.contains(&market));
-        assert!(fold.accounts.keys().all(|id| ledger.fee_rates(*id, market) == Some(fold.rates(*id, market))));
+        assert!(fold.accounts.keys().all(|id| ledger.fee_schedule(*id, market) == Some(fold.fees(*id, market))));
     }
     for &account in fold.accounts.keys() {
         assert_eq!(ledger.fee_tier(account), venue.assigned_tiers.get(&account).copied());
+        assert_eq!(ledger.self_trade_group(account), venue.groups.get(&account).copied());
         let timers = venue.timers.iter().filter(|(key, _)| key.0 == account).map(|(key, at)| (key.1, *at));
         assert!(ledger.session_timers(account).eq(timers), "account {account}");
         let reports = venue.reports.values().filter(|it| [it.terms.buyer, it.terms.seller].contains(&account));
         assert!(ledger.open_reports(Some(account), all.clone()).eq(reports), "account {account}");
     }
-    let tiers: BTreeMap<_, _> = ledger.fee_tiers().filter_map(|it| Some(((it.tier, it.market), it.rates?))).collect();
+    let tiers: BTreeMap<_, _> = ledger
+        .fee_tiers()
+        .filter_map(|it| Some(((it.tier, it.market), FeeSchedule { rates: it.rates?, unit_fees: it.unit_fees })))
+        .collect();
     assert_eq!(tiers, venue.tiers);
     assert!(ledger.open_reports(None, all).eq(venue.reports.values()));
     assert!(venue.trades.keys().all(|id| ledger.trade_cancellation(*id).is_some() == venue.cancelled.contains(id)));

@@ -215,6 +215,8 @@ impl Session {
                         );
                     }
                 }
+                // `reads` compares the positions with the balances.
+                Table::Position => {}
                 Table::TradingLimits => {
                     if let Some(row) = self.bench.row::<SetTradingLimits>(*key) {
                         assert_eq!(self.fold.limits[&(row.account, row.asset)], row.limits);

@@ -273,6 +273,7 @@ impl Swarm {
                 quantity_max: Quantity(quantity_max),
                 notional_max: Amount(notional_max),
                 phase: Phase::Continuous,
+                price_decimals: 0,
             }
         };
         // Use a separate random stream, so that this choice does not affect the others.

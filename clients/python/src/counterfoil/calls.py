@@ -1575,6 +1575,7 @@ class AsyncCalls:
         market_id: int = 0,
         at_time: Time = 0,
         consistency: m.Consistency | None = None,
+        by_asset: bool = False,
     ) -> Sequence[m.MarketPosition]:
         """Returns an account's position and its profit and loss in each market, now or at a past time."""
         return await self._ask(
@@ -1584,6 +1585,7 @@ class AsyncCalls:
             market_id=market_id,
             at_time=at_time,
             consistency=consistency,
+            by_asset=by_asset,
         )
 
     async def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
@@ -3173,6 +3175,7 @@ class Calls:
         market_id: int = 0,
         at_time: Time = 0,
         consistency: m.Consistency | None = None,
+        by_asset: bool = False,
     ) -> Sequence[m.MarketPosition]:
         """Returns an account's position and its profit and loss in each market, now or at a past time."""
         return self._ask(
@@ -3182,6 +3185,7 @@ class Calls:
             market_id=market_id,
             at_time=at_time,
             consistency=consistency,
+            by_asset=by_asset,
         )
 
     def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:

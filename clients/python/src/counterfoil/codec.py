@@ -47,12 +47,15 @@ class Scope:
 class Field:
     """A field that needs conversion: an amount, a date, an enum, a message or a list."""
 
-    __slots__ = ("enum", "inner", "is_date", "is_metadata", "many", "name", "path", "zero_means")
+    __slots__ = ("enum", "inner", "is_date", "is_metadata", "is_price", "many", "name", "path", "places", "zero_means")
 
     def __init__(self, descriptor: FieldDescriptor) -> None:
         message: Any = descriptor.containing_type
         self.name = f"{message.name}.{descriptor.name}"
         self.path = asset_path(message.name, descriptor)
+        self.is_price = bool(option(descriptor, "price_in"))
+        # The decimal places beyond those of the asset.
+        self.places = 6 if option(descriptor, "in_millionths") else 0
         self.zero_means: str = option(descriptor, "zero_means")
         self.inner: Descriptor | None = descriptor.message_type
         self.enum: Any = None if descriptor.enum_type is None else getattr(messages, descriptor.enum_type.name)
@@ -164,8 +167,12 @@ class Codec:
     def __init__(self, facts: Facts) -> None:
         self.facts = facts
 
-    def _scale(self, path: tuple[str, ...], scope: Scope) -> int:
-        scale: int = self.facts.get("scale", asset_of(path, scope.find, self.facts))
+    def _scale(self, field: Field, scope: Scope) -> int:
+        scale: int = self.facts.get("scale", asset_of(field.path, scope.find, self.facts)) + field.places
+        if field.is_price and field.path == ("quote_asset_id",):
+            scale += integer(scope.message.price_decimals, "price_decimals")
+        elif field.is_price and field.path[-1] == "quote":
+            scale += self.facts.get("price_decimals", asset_of(field.path[:-1], scope.find, self.facts))
         return scale
 
     def _leg_scales(self, field: Field, amounts: Sequence[Any], scope: Scope) -> Iterator[tuple[Any, int]]:
@@ -195,7 +202,7 @@ class Codec:
             elif field is not None and field.path:
                 amount = exact(given, field.name)
                 if amount or name in plan.optional:
-                    fields[name] = to_units(amount, self._scale(field.path, scope), field.name)
+                    fields[name] = to_units(amount, self._scale(field, scope), field.name)
                 elif field.zero_means:
                     check_zero(given, field.name, field.zero_means, strict=True)
             elif field is None or field.inner is None:
@@ -231,7 +238,7 @@ class Codec:
         if plan.type is messages.Event:
             return self._event(message, scope)
         values = plan.defaults.copy()
-        path, scale = None, 0
+        unit, scale = None, 0
         for descriptor, value in message.ListFields():
             name = descriptor.name
             field = plan.fields.get(name)
@@ -240,9 +247,9 @@ class Codec:
             elif field.many:
                 values[name] = self._decode_list(field, value, scope)
             elif field.path:
-                if field.path != path and value:
+                if (field.path, field.is_price, field.places) != unit and value:
                     # Consecutive amounts usually have the same asset, so keep the scale.
-                    path, scale = field.path, self._scale(field.path, scope)
+                    unit, scale = (field.path, field.is_price, field.places), self._scale(field, scope)
                 values[name] = from_units(value, scale) if value else ZERO
             elif field.enum:
                 values[name] = field.enum(value)

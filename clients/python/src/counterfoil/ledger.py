@@ -11,6 +11,8 @@ from typing import Any
 
 _METADATA = "counterfoil-ledger-id"
 _CLUSTER_METADATA = "counterfoil-cluster-id"
+# Declares that the client applies a market's `price_decimals`.
+_FINE_PRICES = ("counterfoil-fine-prices", "1")
 _CLUSTER_ID = re.compile(r"[0-9A-Fa-f]{32}")
 # The characters are those of RFC 6750, section 2.1. A node may ignore a token without the prefix, and authenticate the
 # client by its certificate instead.
@@ -28,7 +30,7 @@ class Ledger:
         self.id = ""
         authorization = () if token is None else (("authorization", f"Bearer {token}"),)
         cluster = () if cluster_id is None else ((_CLUSTER_METADATA, cluster_id),)
-        self._fixed = (*authorization, *cluster)
+        self._fixed = (*authorization, *cluster, _FINE_PRICES)
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
         """Returns the request metadata that identifies the caller and the ledger."""

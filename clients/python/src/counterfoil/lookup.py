@@ -47,10 +47,11 @@ async def look_up(unknown: MissingFact, stubs: Stubs, facts: Facts, event_at: Ca
         except RequestRefused as error:
             if error.reason != "NOT_FOUND" or not legs.assume(key, facts):
                 raise
-    elif kind in ("base", "quote"):
+    elif kind in ("base", "quote", "price_decimals"):
         response = await stubs.query.GetMarket(queries_pb2.GetMarketRequest(market_id=key))
         facts.learn("base", key, response.market.base_asset_id)
         facts.learn("quote", key, response.market.quote_asset_id)
+        facts.learn("price_decimals", key, response.market.price_decimals)
     elif kind == "currency":
         response = await stubs.production.GetItem(production_queries_pb2.GetItemRequest(asset_id=key))
         facts.learn(kind, key, response.item.currency_asset_id)

@@ -526,6 +526,14 @@ class Rejection(OpenEnum):
     LOT_NOT_FROM_ORDER = 176
     # The history does not determine the parts. Specify the work order, the date of the BOM, or the parts.
     PARTS_UNKNOWN = 177
+    # The market has neither a reference price nor an opposite order, so a protected market order has no worst price.
+    # Give the order a worst price instead.
+    NO_MARKET_PRICE = 178
+    # The further decimal places of prices, added to the scale of the base or the quote asset, exceed 12.
+    PRICE_DECIMALS_ABOVE_MAX = 179
+    # The order or the trade is in a market with `price_decimals`, and the request has no header `counterfoil-fine-
+    # prices: 1`.
+    FINE_PRICES = 180
 
 
 class Source(OpenEnum):
@@ -643,6 +651,18 @@ class StockCause(OpenEnum):
     OPENED = 14
     # A correction to the cost of goods that had already left the stock.
     CORRECTED = 15
+
+
+class PhaseSetter(OpenEnum):
+    """The cause of a market's phase."""
+
+    UNSPECIFIED = 0
+    # The market's hours.
+    SCHEDULE = 1
+    # An operator's command.
+    OPERATOR = 2
+    # An order that would have traded outside the price bands.
+    PRICE_BAND = 3
 
 
 class ReportState(OpenEnum):
@@ -2961,6 +2981,21 @@ class FeeRates:
 
 
 @dataclass(frozen=True, kw_only=True)
+class UnitFees:
+    """The fees that an order pays in addition to its rates, and the bounds of its total fee."""
+
+    # The fee as the resting order, for one whole unit of the base asset, in millionths of the quote asset's smallest
+    # unit. A negative fee is a rebate, which must not exceed `taker_per_unit`.
+    maker_per_unit: Exact = Exact()
+    # The fee as the incoming order.
+    taker_per_unit: Exact = Exact()
+    # The lowest total fee of an order that has a fill; 0 for none.
+    minimum: Exact = Exact()
+    # The highest total fee of an order; 0 for none.
+    maximum: Exact = Exact()
+
+
+@dataclass(frozen=True, kw_only=True)
 class AmendMarket:
     """Changes the terms of a market.
 
@@ -2975,6 +3010,8 @@ class AmendMarket:
     notional_max: ExactOrNone = ExactOrNone()
     maker_fee: int | None = None
     taker_fee: int | None = None
+    # Replaces the fees per unit and the bounds of an order's fee. An empty message removes them.
+    unit_fees: UnitFees | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2994,6 +3031,9 @@ class SetFeeTier:
     market_id: int = 0
     # The new rates. Leave unset to remove them.
     rates: FeeRates | None = None
+    # The fees per unit that replace the market's. They require `rates` and `market_id`. Without them, the tier has
+    # none.
+    unit_fees: UnitFees | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3003,6 +3043,18 @@ class AssignFeeTier:
     account_id: Reference = Reference()
     # The tier's name; empty for each market's own rates.
     tier: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class AssignSelfTradeGroup:
+    """Assigns an account to a self-trade group.
+
+    Self-trade prevention treats the accounts of a group as one, also for the orders that are already open.
+    """
+
+    account_id: Reference = Reference()
+    # The group's name: 1 to 24 printable ASCII characters without spaces. Empty removes the account from its group.
+    group: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3069,6 +3121,8 @@ class TradingCalendar:
     early_closes: Sequence[EarlyClose] = ()
     # The last trading date, as YYYY-MM-DD, after which the market stays closed. Empty for none.
     last_date: Date = Date()
+    # Up to 512 dates that have hours of their own.
+    one_off_sessions: Sequence[OneOffSession] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3096,6 +3150,23 @@ class EditTradingCalendar:
     # The calendar's time zone. If set, the zone's rules are reloaded from the leader's time zone database. Required if
     # the calendar was set with a fixed schedule, which the edit replaces.
     zone: str = ""
+    # The dates that get hours of their own.
+    one_off_sessions: Sequence[OneOffSession] = ()
+    # The dates that follow the usual hours again.
+    remove_one_off_sessions: Sequence[str] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class OneOffSession:
+    """The hours of one date, which replace its usual hours.
+
+    It applies on any weekday and on a holiday, and has the calendar's auctions.
+    """
+
+    # The trading date, as YYYY-MM-DD.
+    date: Date = Date()
+    # As in TradingCalendar.
+    periods: Sequence[TradingPeriod] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3419,6 +3490,7 @@ class Command:
     set_key_window: SetKeyWindow | None = None
     edit_trading_calendar: EditTradingCalendar | None = None
     cancel_market_orders: CancelMarketOrders | None = None
+    assign_self_trade_group: AssignSelfTradeGroup | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3511,6 +3583,10 @@ class CreateMarket:
     notional_max: Exact = Exact()
     # The initial trading phase. Defaults to continuous trading.
     phase: Phase = Phase.UNSPECIFIED
+    # The decimal places that prices have beyond those of the quote asset. With 3 and dollars in cents, 108345 is the
+    # price 1.08345. It is permanent, and adds to each asset's scale to at most 12. Only a client that sends the header
+    # `counterfoil-fine-prices: 1` can send or receive the prices of such a market.
+    price_decimals: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3731,6 +3807,10 @@ class NewOrder:
     # Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
     # expiry time. Events and queries report only `expires_at`.
     expires_after_seconds: Lifetime = Lifetime()
+    # Makes this a protected market order, in place of `pricing`. The ledger sets its worst price this far from the
+    # price at which the order starts to execute: the best opposite price, an auction's reference price, or the stop
+    # price. In millionths, up to 1,000,000. Events and queries also report the resulting `worst_price`.
+    protection_rate: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4085,6 +4165,7 @@ class OrderTermsSet:
     trail_rate: int = 0
     activation_price: Copyable = Copyable()
     session_id: int = 0
+    protection_rate: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4329,6 +4410,12 @@ class Market:
     auction_kind: AuctionKind = AuctionKind.UNSPECIFIED
     # The date of the current or last trading day, as YYYY-MM-DD; empty if the market does not follow a calendar.
     trading_date: Date = Date()
+    # The decimal places that prices have beyond those of the quote asset, as in CreateMarket.
+    price_decimals: int = 0
+    # The fees per unit and the bounds of an order's fee; unset if the market has none.
+    unit_fees: UnitFees | None = None
+    # The cause of the current phase; unspecified if the phase has not been set at feature level 4.
+    phase_set_by: PhaseSetter = PhaseSetter.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4347,6 +4434,8 @@ class Account:
     normal_side: EntrySide = EntrySide.UNSPECIFIED
     # The entries, in key order.
     metadata: Metadata = Metadata()
+    # The account's self-trade group; empty if it has none.
+    self_trade_group: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4405,6 +4494,8 @@ class Order:
     # The order is open, but part of its history is archived and could not be read in time. `accepted_at`,
     # `client_order_key`, the terms that are no longer in force and the order's fills may be missing.
     details_unavailable: bool = False
+    # For a protected market order: the rate, as in NewOrder.
+    protection_rate: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5536,7 +5627,8 @@ class Candle:
     its corrected price and quantity, but keeps its original time and its place in the order of trades.
     """
 
-    # The start of the interval, in nanoseconds since the Unix epoch. Days and weeks start at midnight UTC.
+    # The start of the interval, in nanoseconds since the Unix epoch. Days and weeks start at midnight UTC. In a market
+    # that follows a calendar, they have the trades of those trading dates instead.
     time: Timestamp = Timestamp()
     # The price of the first trade.
     open: Exact = Exact()
@@ -5553,7 +5645,7 @@ class Candle:
     trades: int = 0
     # The last trade included in the candle. For a correction, this is the id of its original.
     last_trade_id: int = 0
-    # The volume-weighted average price (VWAP), rounded to the nearest quote unit. It is between `low` and `high`.
+    # The volume-weighted average price (VWAP), rounded to the nearest price. It is between `low` and `high`.
     average_price: Exact = Exact()
 
 
@@ -6317,17 +6409,19 @@ class Fill:
 
 @dataclass(frozen=True, kw_only=True)
 class MarketPosition:
-    """The result of an account's settled trades in one market, by the average cost method.
-
-    Deposits and transfers do not count. Amounts are in the quote asset.
+    """
+    A position by the average cost method: an account's balance of an asset if the request sets `by_asset`, and
+    otherwise the result of its trades in one market. Amounts are in the quote asset.
     """
 
+    # By asset: the market that gives the asset's mark and currency.
     market_id: int = 0
-    # The quantity bought minus the quantity sold. A negative quantity is a short position.
+    # By asset: the posted balance. By market: the quantity bought minus the quantity sold. A negative quantity is a
+    # short position.
     quantity: Exact = Exact()
     # The cost of the open quantity, before fees. Negative for a short position.
     cost: Exact = Exact()
-    # The average cost as a price, rounded to the nearest quote unit; 0 if the quantity is 0.
+    # The average cost, rounded to the nearest price; 0 if the quantity is 0.
     average_price: Exact = Exact()
     # The profit on the quantity that was closed, before fees.
     realised: Exact = Exact()
@@ -6335,9 +6429,11 @@ class MarketPosition:
     unrealised: Exact = Exact()
     # The fees paid, minus rebates.
     fees: Exact = Exact()
-    # The market's reference price, or its last trade price at a requested past time. If the market has no such price,
-    # the price of the account's last fill.
+    # The market's reference price, or else the price of its newest reported trade; at a past time, its last trade
+    # price. If the market has no such price, it is 0 by asset, and the price of the account's last fill by market.
     mark_price: Exact = Exact()
+    # The market's base asset.
+    asset_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6360,6 +6456,8 @@ class GetFeeRatesResponse:
     # The account's fee tier; empty if it has none.
     tier: str = ""
     position: Position | None = None
+    # The fees per unit and the bounds of an order's fee; unset if there are none.
+    unit_fees: UnitFees | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6467,6 +6565,7 @@ EventKind: TypeAlias = Literal[
     "market_delisted",
     "fee_tier_set",
     "fee_tier_assigned",
+    "self_trade_group_assigned",
     "market_suspended",
     "reference_price_set",
     "auction_rules_set",
@@ -6572,6 +6671,7 @@ EventBody: TypeAlias = (
     | DelistMarket
     | SetFeeTier
     | AssignFeeTier
+    | AssignSelfTradeGroup
     | SuspendMarket
     | SetReferencePrice
     | SetAuctionRules
@@ -6690,4 +6790,5 @@ CommandBody: TypeAlias = (
     | SetKeyWindow
     | EditTradingCalendar
     | CancelMarketOrders
+    | AssignSelfTradeGroup
 )

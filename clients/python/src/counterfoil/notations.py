@@ -31,8 +31,8 @@ def is_repeated(field: Any) -> bool:
 def asset_path(message: str, field: Any) -> tuple[str, ...]:
     """Returns the steps from a decimal field to its asset. The path of any other field is empty."""
     path = option(field, "amount_of") or option(field, "price_in")
-    # `ExactPrice` was released with the API's integers.
-    if not path or option(field, "in_millionths") or message == "ExactPrice":
+    # These were released with the API's integers.
+    if not path or field.name == "fine_cost" or message == "ExactPrice":
         return ()
     return tuple(path.split("."))
 

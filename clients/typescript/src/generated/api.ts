@@ -295,7 +295,10 @@ export type Rejection =
   | "REJECTION_DATE_NOT_IN_CALENDAR"
   | "REJECTION_LOT_REQUIRED"
   | "REJECTION_LOT_NOT_FROM_ORDER"
-  | "REJECTION_PARTS_UNKNOWN";
+  | "REJECTION_PARTS_UNKNOWN"
+  | "REJECTION_NO_MARKET_PRICE"
+  | "REJECTION_PRICE_DECIMALS_ABOVE_MAX"
+  | "REJECTION_FINE_PRICES";
 
 /** How an item is procured. */
 export type Source =
@@ -357,6 +360,12 @@ export type StockCause =
   | "STOCK_CAUSE_REVALUED"
   | "STOCK_CAUSE_OPENED"
   | "STOCK_CAUSE_CORRECTED";
+
+/** The cause of a market's phase. */
+export type PhaseSetter =
+  | "PHASE_SETTER_SCHEDULE"
+  | "PHASE_SETTER_OPERATOR"
+  | "PHASE_SETTER_PRICE_BAND";
 
 export type ReportState =
   | "REPORT_STATE_UNCONFIRMED"
@@ -3153,6 +3162,32 @@ export interface FeeRatesInput {
   takerFee?: number;
 }
 
+/** The fees that an order pays in addition to its rates, and the bounds of its total fee. */
+export interface UnitFees {
+  /** The fee as the resting order, for one whole unit of the base asset, in millionths of the quote asset's smallest
+   * unit. A negative fee is a rebate, which must not exceed `taker_per_unit`. */
+  makerPerUnit: bigint;
+  /** The fee as the incoming order. */
+  takerPerUnit: bigint;
+  /** The lowest total fee of an order that has a fill; 0 for none. */
+  minimum: bigint;
+  /** The highest total fee of an order; 0 for none. */
+  maximum: bigint;
+}
+
+/** The fees that an order pays in addition to its rates, and the bounds of its total fee. */
+export interface UnitFeesInput {
+  /** The fee as the resting order, for one whole unit of the base asset, in millionths of the quote asset's smallest
+   * unit. A negative fee is a rebate, which must not exceed `taker_per_unit`. */
+  makerPerUnit?: bigint;
+  /** The fee as the incoming order. */
+  takerPerUnit?: bigint;
+  /** The lowest total fee of an order that has a fill; 0 for none. */
+  minimum?: bigint;
+  /** The highest total fee of an order; 0 for none. */
+  maximum?: bigint;
+}
+
 /** Changes the terms of a market. Unset fields keep their values. Open orders that do not fit a new tick or lot size are
  * cancelled. All other open orders keep their priority, fee rates and reservations. */
 export interface AmendMarket {
@@ -3163,6 +3198,8 @@ export interface AmendMarket {
   notionalMax?: bigint;
   makerFee?: number;
   takerFee?: number;
+  /** Replaces the fees per unit and the bounds of an order's fee. An empty message removes them. */
+  unitFees?: UnitFees;
 }
 
 /** Changes the terms of a market. Unset fields keep their values. Open orders that do not fit a new tick or lot size are
@@ -3175,6 +3212,8 @@ export interface AmendMarketInput {
   notionalMax?: bigint;
   makerFee?: number;
   takerFee?: number;
+  /** Replaces the fees per unit and the bounds of an order's fee. An empty message removes them. */
+  unitFees?: UnitFeesInput;
 }
 
 /** Closes a market permanently and cancels its open orders. Confirmed trade reports still settle. */
@@ -3195,6 +3234,8 @@ export interface SetFeeTier {
   marketId: number;
   /** The new rates. Leave unset to remove them. */
   rates?: FeeRates;
+  /** The fees per unit that replace the market's. They require `rates` and `market_id`. Without them, the tier has none. */
+  unitFees?: UnitFees;
 }
 
 /** Sets or removes the rates of a fee tier. They apply to the orders that the tier's accounts enter from now on. */
@@ -3205,6 +3246,8 @@ export interface SetFeeTierInput {
   marketId?: number | string;
   /** The new rates. Leave unset to remove them. */
   rates?: FeeRatesInput;
+  /** The fees per unit that replace the market's. They require `rates` and `market_id`. Without them, the tier has none. */
+  unitFees?: UnitFeesInput;
 }
 
 /** Assigns an account to a fee tier. */
@@ -3219,6 +3262,22 @@ export interface AssignFeeTierInput {
   accountId?: bigint | string;
   /** The tier's name; empty for each market's own rates. */
   tier?: string;
+}
+
+/** Assigns an account to a self-trade group. Self-trade prevention treats the accounts of a group as one, also for the
+ * orders that are already open. */
+export interface AssignSelfTradeGroup {
+  accountId: bigint;
+  /** The group's name: 1 to 24 printable ASCII characters without spaces. Empty removes the account from its group. */
+  group: string;
+}
+
+/** Assigns an account to a self-trade group. Self-trade prevention treats the accounts of a group as one, also for the
+ * orders that are already open. */
+export interface AssignSelfTradeGroupInput {
+  accountId?: bigint | string;
+  /** The group's name: 1 to 24 printable ASCII characters without spaces. Empty removes the account from its group. */
+  group?: string;
 }
 
 /** Suspends a market, or lifts its suspension. A suspended market stays halted, whatever its schedule. */
@@ -3305,6 +3364,8 @@ export interface TradingCalendar {
   earlyCloses: EarlyClose[];
   /** The last trading date, as YYYY-MM-DD, after which the market stays closed. Empty for none. */
   lastDate: string;
+  /** Up to 512 dates that have hours of their own. */
+  oneOffSessions: OneOffSession[];
 }
 
 /** A market's trading hours in local time. Times are minutes after the midnight that starts the trading date. */
@@ -3323,6 +3384,8 @@ export interface TradingCalendarInput {
   earlyCloses?: ReadonlyArray<EarlyCloseInput>;
   /** The last trading date, as YYYY-MM-DD, after which the market stays closed. Empty for none. */
   lastDate?: string;
+  /** Up to 512 dates that have hours of their own. */
+  oneOffSessions?: ReadonlyArray<OneOffSessionInput>;
 }
 
 /** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
@@ -3345,6 +3408,10 @@ export interface EditTradingCalendar {
   /** The calendar's time zone. If set, the zone's rules are reloaded from the leader's time zone database. Required if
    * the calendar was set with a fixed schedule, which the edit replaces. */
   zone: string;
+  /** The dates that get hours of their own. */
+  oneOffSessions: OneOffSession[];
+  /** The dates that follow the usual hours again. */
+  removeOneOffSessions: string[];
 }
 
 /** Changes the dates of a market's calendar atomically. Dates are YYYY-MM-DD. The market changes its phase only if the
@@ -3367,6 +3434,28 @@ export interface EditTradingCalendarInput {
   /** The calendar's time zone. If set, the zone's rules are reloaded from the leader's time zone database. Required if
    * the calendar was set with a fixed schedule, which the edit replaces. */
   zone?: string;
+  /** The dates that get hours of their own. */
+  oneOffSessions?: ReadonlyArray<OneOffSessionInput>;
+  /** The dates that follow the usual hours again. */
+  removeOneOffSessions?: ReadonlyArray<string>;
+}
+
+/** The hours of one date, which replace its usual hours. It applies on any weekday and on a holiday, and has the
+ * calendar's auctions. */
+export interface OneOffSession {
+  /** The trading date, as YYYY-MM-DD. */
+  date: string;
+  /** As in TradingCalendar. */
+  periods: TradingPeriod[];
+}
+
+/** The hours of one date, which replace its usual hours. It applies on any weekday and on a holiday, and has the
+ * calendar's auctions. */
+export interface OneOffSessionInput {
+  /** The trading date, as YYYY-MM-DD. */
+  date?: string;
+  /** As in TradingCalendar. */
+  periods?: ReadonlyArray<TradingPeriodInput>;
 }
 
 export interface TradingPeriod {
@@ -3779,6 +3868,7 @@ export interface Command {
   setKeyWindow?: SetKeyWindow;
   editTradingCalendar?: EditTradingCalendar;
   cancelMarketOrders?: CancelMarketOrders;
+  assignSelfTradeGroup?: AssignSelfTradeGroup;
 }
 
 /** A command and its idempotency key. */
@@ -3893,6 +3983,7 @@ export interface CommandInput {
   setKeyWindow?: SetKeyWindowInput;
   editTradingCalendar?: EditTradingCalendarInput;
   cancelMarketOrders?: CancelMarketOrdersInput;
+  assignSelfTradeGroup?: AssignSelfTradeGroupInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -4018,6 +4109,10 @@ export interface CreateMarket {
   notionalMax: bigint;
   /** The initial trading phase. Defaults to continuous trading. */
   phase?: Phase;
+  /** The decimal places that prices have beyond those of the quote asset. With 3 and dollars in cents, 108345 is the
+   * price 1.08345. It is permanent, and adds to each asset's scale to at most 12. Only a client that sends the header
+   * `counterfoil-fine-prices: 1` can send or receive the prices of such a market. */
+  priceDecimals: number;
 }
 
 /** Creates a market. */
@@ -4047,6 +4142,10 @@ export interface CreateMarketInput {
   notionalMax?: bigint;
   /** The initial trading phase. Defaults to continuous trading. */
   phase?: Short<Phase, "PHASE_">;
+  /** The decimal places that prices have beyond those of the quote asset. With 3 and dollars in cents, 108345 is the
+   * price 1.08345. It is permanent, and adds to each asset's scale to at most 12. Only a client that sends the header
+   * `counterfoil-fine-prices: 1` can send or receive the prices of such a market. */
+  priceDecimals?: number;
 }
 
 /** Changes a market's trading phase. */
@@ -4341,6 +4440,10 @@ export interface NewOrder {
   /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
    * expiry time. Events and queries report only `expires_at`. */
   expiresAfterSeconds: number;
+  /** Makes this a protected market order, in place of `pricing`. The ledger sets its worst price this far from the price
+   * at which the order starts to execute: the best opposite price, an auction's reference price, or the stop price. In
+   * millionths, up to 1,000,000. Events and queries also report the resulting `worst_price`. */
+  protectionRate?: number;
 }
 
 /** Enters an order (FIX NewOrderSingle). The command id is the client order id. */
@@ -4395,6 +4498,10 @@ export interface NewOrderInput {
   /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
    * expiry time. Events and queries report only `expires_at`. */
   expiresAfterSeconds?: number;
+  /** Makes this a protected market order, in place of `pricing`. The ledger sets its worst price this far from the price
+   * at which the order starts to execute: the best opposite price, an auction's reference price, or the stop price. In
+   * millionths, up to 1,000,000. Events and queries also report the resulting `worst_price`. */
+  protectionRate?: number;
 }
 
 /** Sets a dead man's switch: all open orders of the account are cancelled after a timeout, unless a new CancelAllAfter
@@ -4865,6 +4972,7 @@ export interface Event {
   valueCarriedOver?: CarryOverValue;
   keyWindowSet?: SetKeyWindow;
   lotsResolved?: LotResolution;
+  selfTradeGroupAssigned?: AssignSelfTradeGroup;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -4916,6 +5024,7 @@ export interface OrderTermsSet {
   trailRate: number;
   activationPrice: bigint;
   sessionId: bigint;
+  protectionRate?: number;
 }
 
 /** The hidden quantity of an iceberg order changed. A trade changes only the displayed quantity, so it does not by
@@ -5137,6 +5246,12 @@ export interface Market {
   auctionKind?: AuctionKind;
   /** The date of the current or last trading day, as YYYY-MM-DD; empty if the market does not follow a calendar. */
   tradingDate: string;
+  /** The decimal places that prices have beyond those of the quote asset, as in CreateMarket. */
+  priceDecimals: number;
+  /** The fees per unit and the bounds of an order's fee; unset if the market has none. */
+  unitFees?: UnitFees;
+  /** The cause of the current phase; unspecified if the phase has not been set at feature level 4. */
+  phaseSetBy?: PhaseSetter;
 }
 
 export interface Account {
@@ -5152,6 +5267,8 @@ export interface Account {
   normalSide?: EntrySide;
   /** The entries, in key order. */
   metadata: MetadataEntry[];
+  /** The account's self-trade group; empty if it has none. */
+  selfTradeGroup: string;
 }
 
 export interface Order {
@@ -5207,6 +5324,8 @@ export interface Order {
   /** The order is open, but part of its history is archived and could not be read in time. `accepted_at`,
    * `client_order_key`, the terms that are no longer in force and the order's fills may be missing. */
   detailsUnavailable: boolean;
+  /** For a protected market order: the rate, as in NewOrder. */
+  protectionRate?: number;
 }
 
 export interface PendingTransfer {
@@ -6811,7 +6930,8 @@ export interface StreamStatisticsResponse {
  * trades do not count. A corrected trade counts with its corrected price and quantity, but keeps its original time and
  * its place in the order of trades. */
 export interface Candle {
-  /** The start of the interval, in nanoseconds since the Unix epoch. Days and weeks start at midnight UTC. */
+  /** The start of the interval, in nanoseconds since the Unix epoch. Days and weeks start at midnight UTC. In a market
+   * that follows a calendar, they have the trades of those trading dates instead. */
   time: bigint;
   /** The price of the first trade. */
   open: bigint;
@@ -6828,7 +6948,7 @@ export interface Candle {
   trades: bigint;
   /** The last trade included in the candle. For a correction, this is the id of its original. */
   lastTradeId: bigint;
-  /** The volume-weighted average price (VWAP), rounded to the nearest quote unit. It is between `low` and `high`. */
+  /** The volume-weighted average price (VWAP), rounded to the nearest price. It is between `low` and `high`. */
   averagePrice: bigint;
 }
 
@@ -8067,15 +8187,16 @@ export interface ListFillsResponse {
   position?: Position;
 }
 
-/** The result of an account's settled trades in one market, by the average cost method. Deposits and transfers do not
- * count. Amounts are in quote units. */
+/** A position by the average cost method: an account's balance of an asset if the request sets `by_asset`, and otherwise
+ * the result of its trades in one market. Amounts are in quote units. */
 export interface MarketPosition {
+  /** By asset: the market that gives the asset's mark and currency. */
   marketId: number;
-  /** The quantity bought minus the quantity sold. A negative quantity is a short position. */
+  /** By asset: the posted balance. By market: the quantity bought minus the quantity sold. A negative quantity is a short position. */
   quantity: bigint;
   /** The cost of the open quantity, before fees. Negative for a short position. */
   cost: bigint;
-  /** The average cost as a price, rounded to the nearest quote unit; 0 if the quantity is 0. */
+  /** The average cost, rounded to the nearest price; 0 if the quantity is 0. */
   averagePrice: bigint;
   /** The profit on the quantity that was closed, before fees. */
   realised: bigint;
@@ -8083,9 +8204,11 @@ export interface MarketPosition {
   unrealised: bigint;
   /** The fees paid, minus rebates. */
   fees: bigint;
-  /** The market's reference price, or its last trade price at a requested past time. If the market has no such price,
-   * the price of the account's last fill. */
+  /** The market's reference price, or else the price of its newest reported trade; at a past time, its last trade price.
+   * If the market has no such price, it is 0 by asset, and the price of the account's last fill by market. */
   markPrice: bigint;
+  /** The market's base asset. */
+  assetId: number;
 }
 
 export interface ListPositionsRequestInput {
@@ -8095,10 +8218,13 @@ export interface ListPositionsRequestInput {
   /** Returns the positions as they were just before this time, in nanoseconds since the Unix epoch; 0 means now. */
   atTime?: bigint | Date | string;
   consistency?: ConsistencyInput;
+  /** Lists the balances of all assets that have a market, or of the base asset of `market_id`. Transfers then count, at
+   * the mark. It cannot be combined with `at_time`. */
+  byAsset?: boolean;
 }
 
 export interface ListPositionsResponse {
-  /** The positions, in market id order. */
+  /** The positions, in asset or market id order. */
   positions: MarketPosition[];
   position?: Position;
 }
@@ -8161,6 +8287,8 @@ export interface GetFeeRatesResponse {
   /** The account's fee tier; empty if it has none. */
   tier: string;
   position?: Position;
+  /** The fees per unit and the bounds of an order's fee; unset if there are none. */
+  unitFees?: UnitFees;
 }
 
 export interface GetCancelTimersRequestInput {

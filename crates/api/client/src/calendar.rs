@@ -12,7 +12,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use counterfoil_core::command::TradingCalendar;
+use counterfoil_core::command::{TradingCalendar, TradingPeriod};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
@@ -20,13 +20,12 @@ use jiff::tz::TimeZone;
 pub use self::edit::{CalendarEdit, HoursBasis};
 pub use self::error::CalendarError;
 pub use self::schedule::schedule_end;
-use self::schedule::{find_zone, fixed_schedule, minutes, to_core};
+use self::schedule::{DAY_MINUTES, find_zone, fixed_schedule, minutes, to_core};
 use crate::api;
 use crate::format::duration;
 
 /// The number of days before the end of a schedule from which [`expiry_warning`] reports it.
 pub const WARNING_DAYS: u64 = 30;
-const DAY_MINUTES: i32 = 24 * 60;
 pub(crate) const WEEKDAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
 /// A market's recurring trading hours.
@@ -67,8 +66,7 @@ impl TradingHours {
     /// # Errors
     /// Returns a [`CalendarError`] if a break is outside the hours or overlaps another, or if there are too many.
     pub fn calendar(&self, breaks: &[(Time, Time)]) -> Result<api::TradingCalendar, CalendarError> {
-        let close = if self.close == Time::midnight() { DAY_MINUTES } else { minutes(self.close) };
-        let open = minutes(self.open) - if minutes(self.open) >= close { DAY_MINUTES } else { 0 };
+        let TradingPeriod { open, close } = schedule::period(self.open, self.close);
         let in_session = |time| open + (minutes(time) - open).rem_euclid(DAY_MINUTES);
         let mut breaks: Vec<_> = breaks.iter().map(|&(start, end)| [start, end].map(in_session)).collect();
         breaks.sort_unstable();
@@ -133,10 +131,20 @@ fn clock(minute: i32) -> String {
 pub fn describe(calendar: &api::TradingCalendar) -> String {
     let days = (1..).zip(WEEKDAYS).filter(|(number, _)| calendar.weekdays.contains(number));
     let days = days.map(|(_, name)| name).collect::<Vec<_>>().join(" ");
-    let period = |it: &api::TradingPeriod| format!("{}-{}", clock(it.open_minute), clock(it.close_minute));
-    let periods = calendar.periods.iter().map(period).collect::<Vec<_>>().join(", ");
+    let periods = describe_periods(&calendar.periods);
     let is_overnight = calendar.periods.first().is_some_and(|period| period.open_minute < 0);
     format!("{days} {periods} {}{}", calendar.zone, if is_overnight { ", opening on the day before" } else { "" })
+}
+
+fn describe_periods(periods: &[api::TradingPeriod]) -> String {
+    let period = |it: &api::TradingPeriod| format!("{}-{}", clock(it.open_minute), clock(it.close_minute));
+    periods.iter().map(period).collect::<Vec<_>>().join(", ")
+}
+
+/// Describes a one-off session, such as `2027-11-06 18:00-19:00`.
+#[must_use]
+pub fn describe_one_off_session(session: &api::OneOffSession) -> String {
+    format!("{} {}", session.date, describe_periods(&session.periods))
 }
 
 /// Describes an early close, such as `2027-12-24 at 13:00`.

@@ -121,6 +121,14 @@ impl Client {
         Self { metadata: self.metadata.with_cluster_id(id), ..self }
     }
 
+    /// Returns a client that can use markets with `price_decimals`. The program must add those to the quote asset's scale
+    /// in every price, as [`Market::price_scale`](crate::names::Market::price_scale) does. Otherwise, nodes omit such markets
+    /// from lists, and refuse to send or accept their prices with `FINE_PRICES`.
+    #[must_use]
+    pub fn with_fine_prices(self) -> Self {
+        Self { metadata: self.metadata.with_fine_prices(), ..self }
+    }
+
     /// Like [`Self::with_cluster_id`], for the ledger id, which also differs between clusters of the same name. A node
     /// of another ledger returns the retryable error `WRONG_LEDGER`.
     #[must_use]

@@ -1,4 +1,5 @@
-//! The metadata that the client attaches to every request: the cluster id, the ledger id and the bearer token.
+//! The metadata that the client attaches to every request: the cluster id, the ledger id, the bearer token, and
+//! whether the caller reads fine prices.
 //!
 //! Clusters that were formed separately under the same name look identical, and a client may be given nodes of several
 //! by mistake. The first response therefore pins the ledger id. Later requests carry that id, and a node with a
@@ -6,6 +7,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use counterfoil_proto::fine_prices;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response, Status};
 
@@ -31,6 +33,7 @@ pub(crate) struct RequestMetadata {
     ledger: Arc<OnceLock<MetadataValue<Ascii>>>,
     node: Option<MetadataValue<Ascii>>,
     token: Option<MetadataValue<Ascii>>,
+    reads_fine_prices: bool,
 }
 
 impl RequestMetadata {
@@ -54,6 +57,10 @@ impl RequestMetadata {
         Self { node: Some(id.into()), ..self }
     }
 
+    pub fn with_fine_prices(self) -> Self {
+        Self { reads_fine_prices: true, ..self }
+    }
+
     /// Adds the ids and the token to a request.
     pub fn attach<T>(&self, mut request: Request<T>) -> Request<T> {
         let (cluster, ledger, token) = (self.cluster.clone(), self.ledger.get().cloned(), self.token.clone());
@@ -62,6 +69,9 @@ impl RequestMetadata {
             [(CLUSTER_METADATA, cluster), (LEDGER_METADATA, ledger), (NODE_METADATA, node), (TOKEN_METADATA, token)]
         {
             value.map(|value| request.metadata_mut().insert(name, value));
+        }
+        if self.reads_fine_prices {
+            request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
         }
         request
     }

@@ -421,9 +421,14 @@ impl Market {
         self.market.delisted.then_some("delisted").or(self.market.suspended.then_some("suspended"))
     }
 
-    /// Formats a price, which is in quote units per whole base unit.
+    /// Returns the number of decimal places of the market's prices.
+    pub const fn price_scale(&self) -> u32 {
+        self.quote.scale + self.market.price_decimals
+    }
+
+    /// Formats the price of one whole base unit.
     pub fn price(&self, price: u64) -> String {
-        amounts::format(price, self.quote.scale)
+        amounts::format(price, self.price_scale())
     }
 
     /// Formats a quantity of the base asset.

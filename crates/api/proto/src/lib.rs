@@ -10,6 +10,7 @@ mod codec;
 pub mod convert;
 mod edits;
 mod encoded;
+pub mod fine_prices;
 pub mod gateway;
 pub mod invalid;
 pub mod keys;

@@ -33,6 +33,8 @@ pub struct Market {
     pub symbol: String,
     pub base: u32,
     pub quote: u32,
+    /// The number by which the quote asset's factor is divided for prices.
+    pub price_divisor: i128,
 }
 
 /// The ids that a conversion did not find in the catalog.
@@ -66,8 +68,7 @@ impl Catalog {
             match body {
                 Body::AssetCreated(it) => self.add_asset(it.asset_id, &it.code, it.scale)?,
                 Body::MarketCreated(it) => {
-                    let market = Market { symbol: it.symbol.clone(), base: it.base_asset_id, quote: it.quote_asset_id };
-                    self.markets.insert(it.market_id, market);
+                    self.add_market(it.market_id, &it.symbol, [it.base_asset_id, it.quote_asset_id], it.price_decimals);
                 }
                 Body::AccountCreated(it) => _ = self.accounts.entry(it.account_id).or_default(),
                 Body::AccountDescribed(it) if !it.name.is_empty() => {
@@ -101,7 +102,7 @@ impl Catalog {
         let responses = query_all(requests.collect()).await?;
         for (id, response) in missing.markets.iter().zip(responses) {
             let it = response.market.ok_or_else(|| absent("market"))?;
-            self.markets.insert(*id, Market { symbol: it.symbol, base: it.base_asset_id, quote: it.quote_asset_id });
+            self.add_market(*id, &it.symbol, [it.base_asset_id, it.quote_asset_id], it.price_decimals);
         }
 
         let requests = missing.assets.iter().map(|id| {
@@ -114,6 +115,12 @@ impl Catalog {
             self.add_asset(*id, &asset.code, asset.scale)?;
         }
         Ok(())
+    }
+
+    /// The ledger limits the decimal places of prices like those of assets, so the division is exact.
+    fn add_market(&mut self, id: u32, symbol: &str, [base, quote]: [u32; 2], price_decimals: u32) {
+        let price_divisor = 10_i128.saturating_pow(price_decimals);
+        self.markets.insert(id, Market { symbol: symbol.to_owned(), base, quote, price_divisor });
     }
 
     fn add_asset(&mut self, id: u32, code: &str, scale: u32) -> Result<(), ClientError> {

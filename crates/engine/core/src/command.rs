@@ -47,7 +47,7 @@ pub use orders::*;
 pub use plan::*;
 pub use production::*;
 pub(crate) use proposal::Callers;
-pub use proposal::{Proposal, Ticket, append_attached, append_callers, append_resolved};
+pub use proposal::{Proposal, Ticket, append_attached, append_callers, append_coarse, append_resolved};
 pub use receipts::*;
 pub use resolution::*;
 pub use rework::*;
@@ -192,6 +192,11 @@ record! {
         pub notional_max: Amount,
         /// The initial phase.
         pub phase: Phase,
+    }
+    optional {
+        /// The decimal places that prices have beyond those of the quote asset. Added to the scale of either asset, it
+        /// must not exceed [`CreateAsset::SCALE_MAX`].
+        1 => pub price_decimals: u8,
     }
 }
 

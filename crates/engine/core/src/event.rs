@@ -24,16 +24,16 @@ mod venue;
 
 use crate::codec::{record, tagged};
 use crate::command::{
-    AddAuditEntry, AmendMarket, Annotations, AssignFeeTier, CarryOverValue, CreateAccount, CreateAsset, CreateMarket,
-    DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, FeeRates, LotResolution, NewOrder, OrderTerm,
-    ReceiptTerms, ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar, SetFeeTier,
-    SetKeyWindow, SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice, SetStockPolicy,
-    SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
+    AddAuditEntry, AmendMarket, Annotations, AssignFeeTier, AssignSelfTradeGroup, CarryOverValue, CreateAccount,
+    CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, FeeRates, LotResolution,
+    NewOrder, OrderTerm, ReceiptTerms, ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar,
+    SetFeeTier, SetKeyWindow, SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice,
+    SetStockPolicy, SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
 };
 use crate::figures::Rejected;
 use crate::rejection::Rejection;
 use crate::types::{
-    AccountId, Amount, AssetId, CancelReason, Code, CommandId, MarketId, OrderId, Price, Quantity, Side, Timestamp,
+    AccountId, Amount, AssetId, CancelReason, Code, CommandId, Day, MarketId, OrderId, Price, Quantity, Side, Timestamp,
 };
 
 pub use access::{AccessSet, CommandDenied, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved};
@@ -59,8 +59,8 @@ pub use subjects::Subjects;
 pub use supply::{PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned};
 pub use value::{StockValued, Valuation, ValueChange};
 pub use venue::{
-    AuctionExtended, AuctionRulesSet, FeeBasis, ReportState, SessionTimerSet, SettledTrade, StopAmended,
-    TradeCancelled, TradeRates, TradeReport, TradeTerms,
+    AuctionExtended, AuctionRulesSet, FeeBasis, OrderFees, ReportState, SessionTimerSet, SettledTrade, StopAmended,
+    TradeCancelled, TradeRates, TradeReport, TradeTerms, TradeUnitFees,
 };
 
 record! {
@@ -256,6 +256,8 @@ tagged! {
         98 => FeeTierSet(Box<SetFeeTier>),
         /// An account was assigned to a fee tier.
         99 => FeeTierAssigned(Box<AssignFeeTier>),
+        /// An account was assigned to a self-trade group, or removed from it.
+        121 => SelfTradeGroupAssigned(Box<AssignSelfTradeGroup>),
         /// A market was suspended, or its suspension was lifted.
         100 => MarketSuspended(SuspendMarket),
         /// A market's reference price was set.
@@ -440,6 +442,10 @@ record! {
     optional {
         /// The rates from which the fees were computed. `None` below feature level 4.
         1 => pub rates: Option<FeeRates>,
+        /// The further terms of the orders that have fees per unit.
+        2 => pub unit_fees: Option<Box<TradeUnitFees>>,
+        /// The date of the trading day, if the market follows a calendar.
+        3 => pub trading_date: Option<Day>,
     }
 }
 

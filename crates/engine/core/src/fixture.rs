@@ -81,6 +81,7 @@ impl Exchange {
             quantity_max: Quantity(u64::MAX),
             notional_max: Amount(i64::MAX),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }));
         exchange
     }

@@ -17,7 +17,7 @@ use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;
 use crate::state::{History, HistoryEntry};
-use crate::types::{CommandId, MarketId, PrincipalId, Sequence};
+use crate::types::{CommandId, MarketId, OrderId, PrincipalId, Sequence};
 
 /// A list of events that the ledger looks up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,6 +32,8 @@ pub enum Topic {
     ReversalsOfTransaction(CommandId),
     /// A market's [trade history](EventBody::book_trade_market).
     TradesIn(MarketId),
+    /// The events that change an order after the record that accepted it. Only its fills with fees per unit are required.
+    ChangesOf(OrderId),
 }
 
 impl Topic {
@@ -210,6 +212,31 @@ impl<'a, H: History> HistoryView<'a, H> {
             let until = Some(Sequence(before.0.saturating_sub(1))).filter(|until| *until > self.horizons.records)?;
             self.history.last_event(Topic::TradesIn(market), self.horizons.records, until)
         })
+    }
+
+    /// Returns an order's newest `Trade` event, given one of them. The order must have fees per unit.
+    pub fn last_fill(
+        &self,
+        order: OrderId,
+        known: Sequence,
+        effects: &Effects,
+    ) -> Result<SettledTrade, RecordArchived> {
+        let is_fill = |body: &EventBody| matches!(body, EventBody::Trade(it) if it.maker == order || it.taker == order);
+        let last_in = |record: RecordView<'_>| {
+            let fill = record.events().filter(|(_, body, _)| is_fill(body)).last();
+            fill.and_then(|(sequence, ..)| record.settled_trade(sequence))
+        };
+        let change_until = |until| self.history.last_event(Topic::ChangesOf(order), known, until);
+        let changes = std::iter::successors(change_until(Sequence(u64::MAX)), |later| {
+            Some(Sequence(later.0 - 1)).filter(|until| *until > known).and_then(change_until)
+        });
+        for event in effects.last_sequence_before(Sequence(u64::MAX), is_fill).into_iter().chain(changes).chain([known])
+        {
+            if let Some(fill) = self.read_record(event, effects, last_in)?.flatten() {
+                return Ok(fill);
+            }
+        }
+        unreachable!("the known event is a fill")
     }
 
     /// Returns whether this event exists and is at or before the archive horizon.

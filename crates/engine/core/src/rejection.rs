@@ -297,6 +297,12 @@ numbered! {
         LotNotFromOrder = 176,
         /// The history does not determine the parts. Specify the work order, the date of the BOM, or the parts.
         PartsUnknown = 177,
+        /// The market has no price from which to derive the worst price of a protected market order.
+        NoMarketPrice = 178,
+        /// Prices would have too many decimal places.
+        PriceDecimalsAboveMax = 179,
+        /// The market has fine prices, and the sender has not declared that it applies them.
+        FinePrices = 180,
     }
 }
 

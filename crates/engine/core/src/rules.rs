@@ -45,6 +45,9 @@ pub const SIGNED_TICKETS_SINCE: u32 = 4;
 /// The first level that has at-the-open and at-the-close orders.
 pub const AUCTION_KINDS_SINCE: u32 = Rule::TradingDays.since();
 
+/// The first level that has positions per asset.
+pub const POSITIONS_SINCE: u32 = Rule::Positions.since();
+
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {
@@ -117,6 +120,8 @@ pub(crate) enum Rule {
     CorrectionsRepriced,
     /// The state records the trading day and the kind of auction, and day orders follow a close that is moved.
     TradingDays,
+    /// The state holds each account's position in every asset that has had a price.
+    Positions,
 }
 
 impl Rule {
@@ -152,7 +157,8 @@ impl Rule {
             | Self::RunningCalendars
             | Self::StandingPrices
             | Self::CorrectionsRepriced
-            | Self::TradingDays => 4,
+            | Self::TradingDays
+            | Self::Positions => 4,
         }
     }
 }
@@ -167,6 +173,12 @@ impl Ledger {
             self.emit(EventBody::FeatureLevelRaised(FeatureLevelRaised { from, to }), effects);
             if (from + 1..=to).contains(&Rule::StockValued.since()) {
                 self.begin_valuation(stamp, effects);
+            }
+            if (from + 1..=to).contains(&Rule::Positions.since()) {
+                self.begin_positions();
+            }
+            if (from + 1..=to).contains(&Rule::TradingDays.since()) {
+                self.begin_trading_days();
             }
         }
     }

@@ -122,6 +122,7 @@ impl Shop {
             quantity_max: Quantity(u64::MAX),
             notional_max: Amount(i64::MAX),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }));
         self.accept(Body::Transfer(transfer(ISSUER, ANN, USD, 1)));
         MARKET

@@ -74,6 +74,8 @@ numbered! {
         TradingLimits = 28,
         /// Chunks of variable-length values. Slots are reused when a value is removed or shrinks.
         Piece = 29,
+        /// Positions, in the order in which their balances first changed after their assets got a price.
+        Position = 30,
     }
 }
 
@@ -121,6 +123,7 @@ impl Table {
             Self::PurchaseTerms => 80,
             Self::CustomerOrder => 32,
             Self::Piece => 128,
+            Self::Position => 128,
         }
     }
 }
@@ -173,7 +176,9 @@ impl MemoryHistory {
     /// Drops everything that a node may drop at these horizons. Reading a dropped record then panics.
     pub fn prune(&mut self, Horizons { records, keys }: Horizons) {
         self.used.retain(|_, used| used.sequence > keys);
-        self.topics.retain(|(topic, event)| *event > if matches!(topic, Topic::TradesIn(_)) { records } else { keys });
+        self.topics.retain(|(topic, event)| {
+            *event > if matches!(topic, Topic::TradesIn(_) | Topic::ChangesOf(_)) { records } else { keys }
+        });
         self.records.retain(|last, _| *last > records);
         self.pruned = records;
     }
@@ -202,6 +207,13 @@ impl History for MemoryHistory {
     fn applied(&mut self, effects: &Effects) {
         for record in effects.records() {
             self.topics.extend(record.events().filter_map(|(event, body, _)| Some((Topic::of(body)?, event))));
+            for (event, body, _) in record.events() {
+                if let crate::event::EventBody::Trade(trade) = body
+                    && trade.unit_fees.is_some()
+                {
+                    self.topics.extend([trade.maker, trade.taker].map(|order| (Topic::ChangesOf(order), event)));
+                }
+            }
             self.records.insert(record.last_sequence(), record.to_bytes().into());
         }
     }

@@ -4,6 +4,7 @@ use bytes::Bytes;
 
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::command_ids::SharedIds;
+use crate::auth::fine_prices::would_misread;
 use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
@@ -59,6 +60,8 @@ impl RequestMeta {
     fn push(&mut self, id: Bytes, command: &Command, batch: &mut Batch, caller: &Caller) {
         let start = batch.bytes().len();
         batch.push(command);
+        batch.is_coarse |=
+            matches!(command.body, Body::AmendOrder(_) | Body::CancelTrade(_)) && caller.would_misread_prices();
         if let Some(original) = Original::of(&command.body).filter(|_| may_reverse(&command.body, caller)) {
             batch.request_records(original);
         }
@@ -133,6 +136,7 @@ pub fn batch(
         admit_offsets(&mut command, level, &mut offsets)?;
         check_new_name(&command, caller).map_err(in_list)?;
         check_new_currency(&command, caller).map_err(in_list)?;
+        check_prices(&command, caller)?;
         check_id(&item.id, &command, shared_ids).map_err(in_list)?;
         if chained && !command.body.is_linkable() {
             let message = "cannot be part of a linked chain: only transfers and their posts, voids and reversals can";
@@ -167,6 +171,7 @@ pub fn single(
     admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
     check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
     check_new_currency(&command, caller).map_err(|invalid| invalid.within("command"))?;
+    check_prices(&command, caller)?;
     check_id(&wire.id, &command, SharedIds::of(caller)).map_err(|invalid| invalid.within("command"))?;
     if command.linked {
         return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
@@ -263,6 +268,25 @@ fn check_new_name(command: &Command, caller: &Caller) -> Result<(), Invalid> {
     let message = format!("contains the invisible or direction-changing character U+{:04X}", u32::from(hidden));
     let field = if set.prefix.is_some() { "set_prefix_role.principal" } else { "set_role.principal" };
     Err(Invalid::new(field, Reason::Malformed, message))
+}
+
+/// Refuses a command with a price that its sender may have written at the wrong scale, and an order whose fills it would
+/// misread. A replace and a correction name no market, so the ledger checks those.
+#[inline]
+fn check_prices(command: &Command, caller: &Caller) -> Result<(), ApiError> {
+    if !caller.would_misread_prices() {
+        return Ok(());
+    }
+    let market = match &command.body {
+        Body::NewOrder(it) => it.market,
+        Body::EnterOrder(it) => it.order.market,
+        Body::BuyPurchase(it) => it.order.market,
+        Body::ReportTrade(it) => it.market,
+        Body::SetReferencePrice(it) => it.market,
+        Body::AmendMarket(it) if it.tick.is_some() => it.market,
+        _ => return Ok(()),
+    };
+    if would_misread(caller, market) { Err(ApiError::FinePrices(market.0)) } else { Ok(()) }
 }
 
 /// The currencies to which ISO 4217 gives no minor unit.

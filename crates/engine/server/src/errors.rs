@@ -128,6 +128,13 @@ pub enum ApiError {
         /// The cluster's current level.
         level: u32,
     },
+    /// The request or its response has a price of this market, which the caller would misread.
+    #[error(
+        "the prices of market {0} have more decimal places than its quote asset, and the client has not declared that it \
+         applies the market's price_decimals: upgrade the client, or send the header \"counterfoil-fine-prices: 1\" \
+         (with `ctl --output json`, add --fine-prices)"
+    )]
+    FinePrices(u32),
     /// The client reads a stream too slowly.
     #[error("the client reads the stream too slowly; resume from sequence {resume_from}")]
     SlowReader {
@@ -227,6 +234,7 @@ impl ApiError {
             | Self::NotInSync(_)
             | Self::BackupRefused(_)
             | Self::LevelTooLow { .. }
+            | Self::FinePrices(_)
             | Self::HistoryLost(_)
             | Self::ResultsLost { .. }
             | Self::TimelineDiverged { .. }
@@ -260,6 +268,7 @@ impl ApiError {
             Self::Suspended(_) => "SUSPENDED",
             Self::AccessUnconfirmed(_) => "ACCESS_UNCONFIRMED",
             Self::LevelTooLow { .. } => "LEVEL_TOO_LOW",
+            Self::FinePrices(_) => "FINE_PRICES",
             Self::NotAllowed(_) => "NOT_ALLOWED",
             Self::SlowReader { .. } => "SLOW_READER",
             Self::NoCandidate => "NO_CANDIDATE",

@@ -44,6 +44,7 @@ const fn history_key(topic: Topic) -> HistoryKey {
         Topic::ChangesOfTransaction(id) => HistoryKey::ChangesOfTransaction(id),
         Topic::ReversalsOfTransaction(id) => HistoryKey::ReversalsOfTransaction(id),
         Topic::TradesIn(market) => HistoryKey::TradesIn(market),
+        Topic::ChangesOf(order) => HistoryKey::ChangesOf(order),
     }
 }
 

@@ -17,7 +17,8 @@ use crate::store::{Commit, StoredMessage, record};
 pub fn messages(bytes: &[u8]) {
     let mut session = Session::new(&DICTIONARY, Outbox::new("S", "C", 1, SessionMetrics::default()), 1);
     let (symbol, currency, base_code) = Default::default();
-    let instrument = Instrument { market_id: 1, symbol, quantity_scale: 0, price_scale: 12, currency, base_code };
+    let instrument =
+        Instrument { market_id: 1, symbol, quantity_scale: 0, price_scale: 12, money_scale: 9, currency, base_code };
     let mut receive = |message: Message| {
         let _ = (DICTIONARY.validate(&message), terms::parse(&message, &instrument));
         crate::market_data::parse_request(&message);

@@ -16,6 +16,8 @@ pub struct Instrument {
     pub symbol: String,
     pub quantity_scale: u32,
     pub price_scale: u32,
+    /// The scale of amounts of the quote asset.
+    pub money_scale: u32,
     /// The code of the quote asset.
     pub currency: String,
     /// The code of the base asset.
@@ -23,7 +25,11 @@ pub struct Instrument {
 }
 
 impl Instrument {
-    /// Formats a price or an amount of the quote asset.
+    /// Formats an amount of the quote asset.
+    pub fn money(&self, units: impl Into<i128>) -> Decimal {
+        Decimal(units.into(), self.money_scale)
+    }
+
     pub fn price(&self, units: u64) -> Decimal {
         Decimal(units.into(), self.price_scale)
     }
@@ -87,7 +93,8 @@ impl Instruments {
             market_id: market.market_id,
             symbol: market.symbol.clone(),
             quantity_scale: base.scale,
-            price_scale: quote.scale,
+            price_scale: quote.scale + market.price_decimals,
+            money_scale: quote.scale,
             currency: quote.code,
             base_code: base.code,
         });

@@ -130,6 +130,7 @@ impl Handler {
     ) -> Result<Response<Body>, HttpError> {
         let mut metadata = request::metadata(request.headers());
         ticket::pass_on(&request, self.cors.is_enabled(), &mut metadata, &mut connection_info)?;
+        crate::query::pass_on_fine_prices(request.uri().query(), &mut metadata);
         let last = EventId::of(&request)?;
         let id_style = IdStyle::of(&request);
         if let Some(timeline) = last.as_ref().and_then(|last| last.timeline.clone()) {

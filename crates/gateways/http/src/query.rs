@@ -1,11 +1,15 @@
 //! Converts the query parameters of a GET to a JSON request: `accountId=7&page.size=10&consistency.stale=true`.
 
+use counterfoil_proto::fine_prices;
+use hyper::header::{HeaderMap, HeaderValue};
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
 
 use crate::decode::{Member, Notation};
 use crate::error::HttpError;
 use crate::{event_id, ticket};
+
+const FINE_PRICES: &str = "finePrices";
 
 /// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///
@@ -19,10 +23,20 @@ pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, HttpEr
     }
     let mut request = Map::new();
     let parameters = form_urlencoded::parse(query.as_bytes());
-    for (name, value) in parameters.filter(|(name, _)| name != ticket::PARAMETER && name != event_id::PARAMETER) {
+    for (name, value) in
+        parameters.filter(|(name, _)| ![ticket::PARAMETER, event_id::PARAMETER, FINE_PRICES].contains(&name.as_ref()))
+    {
         put(descriptor, &mut request, &name, &value)?;
     }
     Ok(Value::Object(request))
+}
+
+/// Passes on the query parameter that stands for the header of fine prices, which an `EventSource` cannot set.
+pub fn pass_on_fine_prices(query: Option<&str>, metadata: &mut HeaderMap) {
+    let mut parameters = form_urlencoded::parse(query.unwrap_or_default().as_bytes());
+    if parameters.any(|(name, value)| name == FINE_PRICES && value == fine_prices::DECLARED) {
+        metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
+    }
 }
 
 /// Sets the field at `path` within `message` to `value`.

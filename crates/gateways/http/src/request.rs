@@ -36,8 +36,14 @@ const DRAIN_FACTOR: usize = 4;
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.
-pub const FORWARDED_HEADERS: [&str; 5] =
-    ["authorization", "grpc-timeout", "traceparent", "counterfoil-cluster-id", "counterfoil-ledger-id"];
+pub const FORWARDED_HEADERS: [&str; 6] = [
+    "authorization",
+    "grpc-timeout",
+    "traceparent",
+    "counterfoil-cluster-id",
+    "counterfoil-ledger-id",
+    counterfoil_proto::fine_prices::METADATA,
+];
 
 /// The request field that sets where a stream starts.
 const FROM: &str = "from_sequence";

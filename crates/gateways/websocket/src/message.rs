@@ -3,6 +3,7 @@
 use std::io::Write as _;
 
 use counterfoil_http::{HttpError, shortened};
+use counterfoil_proto::fine_prices;
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -56,6 +57,8 @@ struct Credentials {
     token: Option<Option<String>>,
     ledger_id: Option<String>,
     cluster_id: Option<String>,
+    #[serde(default)]
+    fine_prices: bool,
 }
 
 fn present<'de, D: serde::Deserializer<'de>, T: Deserialize<'de>>(member: D) -> Result<Option<T>, D::Error> {
@@ -102,7 +105,7 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     if params.len() > CREDENTIALS_BYTES_MAX || !params.starts_with('{') {
         return None;
     }
-    let Credentials { token, ledger_id, cluster_id } = serde_json::from_str(params).ok()?;
+    let Credentials { token, ledger_id, cluster_id, fine_prices } = serde_json::from_str(params).ok()?;
     let mut metadata = HeaderMap::new();
     if let Some(token) = token {
         // Null is a header without a token. The services refuse it if `server.strict_authorization` is set.
@@ -116,6 +119,9 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     }
     if let Some(cluster_id) = cluster_id {
         metadata.insert(CLUSTER_METADATA, cluster_id.try_into().ok()?);
+    }
+    if fine_prices {
+        metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
     }
     Some(metadata)
 }

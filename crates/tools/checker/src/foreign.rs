@@ -197,6 +197,7 @@ fn from_event(event: &Event) -> Option<Body> {
         | Event::MarketDelisted(_)
         | Event::FeeTierSet(_)
         | Event::FeeTierAssigned(_)
+        | Event::SelfTradeGroupAssigned(_)
         | Event::MarketSuspended(_)
         | Event::ReferencePriceSet(_)
         | Event::AuctionRulesSet(_)
@@ -282,6 +283,8 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
                 trail_rate: it.trail_rate,
                 activation_price: it.activation_price,
                 session_id: it.session_id,
+                protection_rate: it.protection_rate,
+                pricing: order.pricing.filter(|_| it.protection_rate.is_none()),
                 ..order
             }))
         }

@@ -348,6 +348,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::MarketDelisted(_) => "market_delisted",
         EventBody::FeeTierSet(_) => "fee_tier_set",
         EventBody::FeeTierAssigned(_) => "fee_tier_assigned",
+        EventBody::SelfTradeGroupAssigned(_) => "self_trade_group_assigned",
         EventBody::MarketSuspended(_) => "market_suspended",
         EventBody::ReferencePriceSet(_) => "reference_price_set",
         EventBody::AuctionRulesSet(_) => "auction_rules_set",

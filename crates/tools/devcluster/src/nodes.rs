@@ -166,7 +166,7 @@ impl Layout {
                 ..TlsFiles::default()
             })?),
         };
-        Ok(Client::over(dial, endpoints, options)?.with_cluster_id(self.cluster_id()?))
+        Ok(Client::over(dial, endpoints, options)?.with_fine_prices().with_cluster_id(self.cluster_id()?))
     }
 
     /// Issues any certificates that are missing.

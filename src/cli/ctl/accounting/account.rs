@@ -73,6 +73,19 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
+    /// Put an account into a self-trade group. Self-trade prevention treats the accounts of a group as one
+    SetSelfTradeGroup {
+        /// Account name or number
+        account: Account,
+        /// Group name: up to 24 ASCII characters without spaces
+        #[arg(required_unless_present = "none", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+        group: Option<String>,
+        /// Remove the account from its group
+        #[arg(long, conflicts_with = "group")]
+        none: bool,
+        #[command(flatten)]
+        key: Key,
+    },
     /// Set an account's credit limit for an asset, and whether it may receive the asset. An omitted option resets its
     /// setting to the default
     SetAsset {
@@ -139,6 +152,11 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 limits: Some(limits),
             };
             context.execute(key, api::command::Body::SetTradingLimits(set)).await
+        }
+        Verb::SetSelfTradeGroup { account, group, none: _, key } => {
+            let account_id = context.account(&account).await?;
+            let assign = api::AssignSelfTradeGroup { account_id, group: group.unwrap_or_default() };
+            context.execute(key, api::command::Body::AssignSelfTradeGroup(assign)).await
         }
         Verb::SetAsset { account, asset, forbid, credit_limit, key } => {
             let asset = context.names.asset(&asset).await?;
@@ -207,6 +225,8 @@ async fn print_accounts(context: &mut Context, accounts: &[api::Account]) -> Res
         .text("user data", |it| it.user_data.iter().any(|&byte| byte != 0).then(|| id_to_hex(&it.user_data)))
         .export("name", |account| &account.name)
         .export("type", |account| accounting::account_type(account.r#type))
-        .export("metadata", |account| accounting::metadata(&account.metadata));
+        .export("metadata", |account| accounting::metadata(&account.metadata))
+        .text("self-trade group", |account| &account.self_trade_group)
+        .only_if(context.is_for_spreadsheet() || accounts.iter().any(|account| !account.self_trade_group.is_empty()));
     context.print(table).await
 }

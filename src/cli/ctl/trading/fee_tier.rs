@@ -1,9 +1,11 @@
 //! `ctl fee-tier`: manages fee tiers and the accounts that are assigned to them.
 
+use super::unit_fees::{self, UnitFeeOptions};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, words};
 use crate::cli::table::{Facts, Table};
 use crate::client::amounts::format_percent;
 use crate::client::api::{self, command::Body};
+use crate::client::names::Market;
 use crate::client::notation::{self, NotationError};
 
 #[derive(Debug, clap::Subcommand)]
@@ -19,6 +21,8 @@ pub enum Verb {
         /// Fee rate for the incoming order, such as 0.1% or 10bp; a bare number is in millionths
         #[arg(long, value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
         taker_fee: i32,
+        #[command(flatten)]
+        unit_fees: UnitFeeOptions,
         #[command(flatten)]
         key: Key,
     },
@@ -79,10 +83,10 @@ pub fn fee_rate(text: &str) -> Result<i32, NotationError> {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
-        Verb::Set { entry, maker_fee, taker_fee, key } => {
-            set(context, key, entry, Some(api::FeeRates { maker_fee, taker_fee })).await
+        Verb::Set { entry, maker_fee, taker_fee, unit_fees, key } => {
+            set(context, key, entry, Some(api::FeeRates { maker_fee, taker_fee }), &unit_fees).await
         }
-        Verb::Remove { entry, key } => set(context, key, entry, None).await,
+        Verb::Remove { entry, key } => set(context, key, entry, None, &UnitFeeOptions::default()).await,
         Verb::List { fresh } => {
             context.show_table(api::ListFeeTiersRequest { consistency: fresh.consistency() }, print_tiers).await
         }
@@ -93,42 +97,64 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Rates { account, market, fresh } => {
             let account_id = context.account(&account).await?;
-            let market_id = context.market_id(Some(&market)).await?;
+            let market = context.names.market(&market).await?;
+            let market_id = market.market.market_id;
             let request = api::GetFeeRatesRequest { account_id, market_id, consistency: fresh.consistency() };
-            context.show(request, async |_, response| print_rates(response)).await
+            context.show(request, async |_, response| print_rates(response, &market)).await
         }
     }
 }
 
-async fn set(context: &mut Context, key: Key, entry: Entry, rates: Option<api::FeeRates>) -> Result<(), CliError> {
-    let market_id = context.market_id(entry.market.as_deref()).await?;
-    context.execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates })).await
+async fn set(
+    context: &mut Context,
+    key: Key,
+    entry: Entry,
+    rates: Option<api::FeeRates>,
+    unit_fees: &UnitFeeOptions,
+) -> Result<(), CliError> {
+    let (market_id, unit_fees) = match &entry.market {
+        Some(market) => {
+            let market = context.names.market(market).await?;
+            (market.market.market_id, unit_fees.parse(&market)?)
+        }
+        None if *unit_fees == UnitFeeOptions::default() => (0, None),
+        None => return Err(CliError::usage("--market", "is required for fees that are amounts of its quote asset")),
+    };
+    context.execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates, unit_fees })).await
 }
 
-fn print_rates(response: &api::GetFeeRatesResponse) -> Result<(), CliError> {
+fn print_rates(response: &api::GetFeeRatesResponse, market: &Market) -> Result<(), CliError> {
     let rates = response.rates.unwrap_or_default();
     let mut facts = Facts::default();
     facts.add("tier", words::or_none(&response.tier));
     for (name, rate) in [("maker fee", rates.maker_fee), ("taker fee", rates.taker_fee)] {
         facts.add(name, format!("{rate} ({})", format_percent(rate)));
     }
+    unit_fees::add_facts(&mut facts, response.unit_fees, market);
     facts.print()
 }
 
 async fn print_tiers(context: &mut Context, response: &api::ListFeeTiersResponse) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for entry in &response.tiers {
-        let market = match entry.market_id {
-            0 if context.is_for_spreadsheet() => String::new(),
-            0 => "(all)".to_owned(),
-            id => context.names.market_by_id(id).await?.market.symbol,
+        let (market, terms) = match entry.market_id {
+            0 if context.is_for_spreadsheet() => (String::new(), Default::default()),
+            0 => ("(all)".to_owned(), Default::default()),
+            id => {
+                let market = context.names.market_by_id(id).await?;
+                (market.market.symbol.clone(), unit_fees::terms(entry.unit_fees, &market))
+            }
         };
-        rows.push((entry, market));
+        rows.push((entry, market, terms));
     }
-    let table = Table::of(&rows)
-        .text("tier", |(entry, _)| &entry.tier)
-        .text("market", |(_, market)| market)
-        .number("maker fee", |(entry, _)| entry.rates.map(|rates| rates.maker_fee))
-        .number("taker fee", |(entry, _)| entry.rates.map(|rates| rates.taker_fee));
+    let mut table = Table::of(&rows)
+        .text("tier", |(entry, ..)| &entry.tier)
+        .text("market", |(_, market, _)| market)
+        .number("maker fee", |(entry, ..)| entry.rates.map(|rates| rates.maker_fee))
+        .number("taker fee", |(entry, ..)| entry.rates.map(|rates| rates.taker_fee));
+    let has_unit_fees = context.is_for_spreadsheet() || response.tiers.iter().any(|entry| entry.unit_fees.is_some());
+    for (index, name) in unit_fees::NAMES.into_iter().enumerate() {
+        table = table.number(name, |(.., terms)| terms[index].clone()).only_if(has_unit_fees);
+    }
     context.print(table).await
 }

@@ -18,7 +18,7 @@ use crate::core::rules::RUNNING_CALENDARS_SINCE;
     group = clap::ArgGroup::new("new_hours")
         .args(["close", "breaks", "zone", "opening_auction", "closing_auction", "days", "holiday"])
         .multiple(true)
-        .conflicts_with_all(["add_holiday", "remove_holiday", "remove_early_close", "renew"])
+        .conflicts_with_all(["add_holiday", "remove_holiday", "remove_early_close", "remove_session", "renew"])
 )]
 pub struct Args {
     /// Market symbol or id. With no options, the command shows the market's calendar (its hours and holidays) and its
@@ -65,6 +65,13 @@ pub struct Args {
     /// Remove the early close on this date (YYYY-MM-DD) from the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     remove_early_close: Vec<Date>,
+    /// One-off session that replaces the usual hours of a date, even on a weekend or a holiday, such as
+    /// 2027-11-06=18:00-19:00. Without --open, it is added to the stored calendar (repeatable, also for one date)
+    #[arg(long, value_name = "DATE=HH:MM-HH:MM", value_parser = session, value_delimiter = ',', conflicts_with = "none")]
+    session: Vec<(Date, Time, Time)>,
+    /// Remove the one-off session on this date (YYYY-MM-DD) from the stored calendar (repeatable)
+    #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
+    remove_session: Vec<Date>,
     /// Remove the stored calendar's last date, and reload its time zone's rules
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
@@ -99,6 +106,12 @@ fn early_close(text: &str) -> Result<(Date, Time), String> {
     Ok((date(day).map_err(|error| error.to_string())?, clock(close)?))
 }
 
+fn session(text: &str) -> Result<(Date, Time, Time), String> {
+    let (day, hours) = text.split_once('=').ok_or("expected a date and hours such as 2027-11-06=18:00-19:00")?;
+    let (open, close) = pause(hours)?;
+    Ok((date(day).map_err(|error| error.to_string())?, open, close))
+}
+
 fn date(text: &str) -> Result<Date, DateError> {
     // The month and the day may have one digit, but the year must have four.
     let text = text.trim().split('-').map(|part| format!("{part:0>2}")).collect::<Vec<_>>().join("-");
@@ -115,8 +128,9 @@ fn weekday(text: &str) -> Result<Weekday, String> {
 }
 
 pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
-    let dates = [&args.add_holiday, &args.remove_holiday, &args.remove_early_close];
-    let has_dates = dates.iter().any(|dates| !dates.is_empty()) || !args.early_close.is_empty();
+    let dates = [&args.add_holiday, &args.remove_holiday, &args.remove_early_close, &args.remove_session];
+    let has_dates =
+        dates.iter().any(|dates| !dates.is_empty()) || !args.early_close.is_empty() || !args.session.is_empty();
     if !(has_dates || args.open.is_some() || args.until.is_some() || args.renew || args.none) {
         return show(context, &args.market, args.fresh.consistency(), print_hours).await;
     }
@@ -177,10 +191,13 @@ fn command(args: &Args, basis: &HoursBasis, level: u32) -> Result<Body, Calendar
     edit.remove_holidays.clone_from(&args.remove_holiday);
     edit.early_closes.clone_from(&args.early_close);
     edit.remove_early_closes.clone_from(&args.remove_early_close);
+    edit.one_off_sessions.clone_from(&args.session);
+    edit.remove_one_off_sessions.clone_from(&args.remove_session);
     edit.last_day = args.until;
     edit.renew = args.renew;
     let new = hours.map(|hours| hours.calendar(&args.breaks)).transpose()?;
-    if level < RUNNING_CALENDARS_SINCE || basis.retries_fixed_schedule() {
+    // A fixed schedule has no one-off sessions, so an older cluster must get the command that it refuses.
+    if (level < RUNNING_CALENDARS_SINCE && args.session.is_empty()) || basis.retries_fixed_schedule() {
         return Ok(Body::SetTradingHours(Box::new(basis.command(new, &edit)?)));
     }
     basis.running_command(new, &edit)
@@ -197,6 +214,8 @@ fn usage_error(error: CalendarError) -> CliError {
         CalendarError::TooManyDates => "--holiday",
         CalendarError::NotAHoliday(_) => "--remove-holiday",
         CalendarError::NotAnEarlyClose(_) => "--remove-early-close",
+        CalendarError::InvalidOneOffSession(_) => "--session",
+        CalendarError::NotAOneOffSession(_) => "--remove-session",
         _ => "--until",
     };
     CliError::usage(option, error)

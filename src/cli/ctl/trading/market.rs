@@ -7,7 +7,8 @@ use crate::cli::ctl::base::values::{new_id, positive};
 use crate::cli::ctl::base::words::Phase;
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn};
 use crate::client::{api, notation};
-use crate::core::command::PriceBands;
+use crate::core::command::{CreateAsset, PriceBands};
+use crate::core::decimal::DecimalError;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -94,6 +95,11 @@ pub struct Create {
     /// Tick size in the quote asset, such as 0.01: prices must be multiples of it
     #[arg(long)]
     tick: String,
+    /// Decimal places that prices have beyond those of the quote asset, such as 3 for 1.08345 with dollars in cents.
+    /// This is permanent, and clients before version 0.3.0 cannot use such a market
+    #[arg(long, value_name = "COUNT", default_value_t = 0)]
+    #[arg(value_parser = clap::value_parser!(u32).range(..=i64::from(CreateAsset::SCALE_MAX)))]
+    price_decimals: u32,
     /// Lot size in the base asset, such as 1 or 0.001: quantities must be multiples of it
     #[arg(long)]
     lot: String,
@@ -181,6 +187,15 @@ fn band_width(text: &str) -> Result<u32, String> {
     if width <= PriceBands::UNIT { Ok(width) } else { Err("a band cannot exceed 100%".to_owned()) }
 }
 
+fn tick(text: &str, scale: u32) -> Result<u64, CliError> {
+    positive("--tick", text, scale).map_err(|error| match error {
+        CliError::Decimal { source: source @ DecimalError::ExcessDigits { .. }, .. } => {
+            CliError::usage("--tick", format!("{text:?}: {source}. For finer prices, set --price-decimals"))
+        }
+        error => error,
+    })
+}
+
 async fn create_market(context: &mut Context, create: Create) -> Result<(), CliError> {
     let base = context.names.asset(&create.base).await?;
     let quote = context.names.asset(&create.quote).await?;
@@ -189,7 +204,7 @@ async fn create_market(context: &mut Context, create: Create) -> Result<(), CliE
         symbol: create.symbol,
         base_asset_id: base.asset_id,
         quote_asset_id: quote.asset_id,
-        tick: positive("--tick", &create.tick, quote.scale)?,
+        tick: tick(&create.tick, quote.scale + create.price_decimals)?,
         lot: positive("--lot", &create.lot, base.scale)?,
         maker_fee: create.maker_fee,
         taker_fee: create.taker_fee,
@@ -197,6 +212,7 @@ async fn create_market(context: &mut Context, create: Create) -> Result<(), CliE
         quantity_max: positive("--quantity-max", &create.quantity_max, base.scale)?,
         notional_max: positive("--notional-max", &create.notional_max, quote.scale)?,
         phase: create.phase.into(),
+        price_decimals: create.price_decimals,
     };
     context.execute(create.key, api::command::Body::CreateMarket(market)).await
 }

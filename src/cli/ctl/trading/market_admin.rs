@@ -2,6 +2,7 @@
 
 use super::fee_tier::fee_rate;
 use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
+use super::unit_fees::{self, UnitFeeOptions};
 use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::{optional, positive};
 use crate::cli::ctl::base::{CliError, Context, Key, warn};
@@ -50,7 +51,7 @@ pub struct Target {
 }
 
 #[derive(Debug, clap::Args)]
-#[command(group = clap::ArgGroup::new("terms").required(true).multiple(true))]
+#[command(group = clap::ArgGroup::new("terms").args(UnitFeeOptions::IDS).required(true).multiple(true))]
 pub struct Amend {
     /// New tick size (price increment) in the quote asset, such as 0.01
     #[arg(long, group = "terms")]
@@ -71,6 +72,8 @@ pub struct Amend {
     /// New fee rate for the incoming order, such as 0.1% or 10bp; a bare number is in millionths
     #[arg(long, group = "terms", value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
     taker_fee: Option<i32>,
+    #[command(flatten)]
+    unit_fees: UnitFeeOptions,
     #[command(flatten)]
     target: Target,
 }
@@ -123,7 +126,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Reference { target, price } => {
             let market = context.names.market(&target.market).await?;
-            let price = positive("PRICE", &price, market.quote.scale)?;
+            let price = positive("PRICE", &price, market.price_scale())?;
             let set = api::SetReferencePrice { market_id: market.market.market_id, price };
             context.execute(target.key, Body::SetReferencePrice(set)).await
         }
@@ -135,14 +138,18 @@ async fn amend(context: &mut Context, args: Amend) -> Result<(), CliError> {
     let market = context.names.market(&args.target.market).await?;
     let amend = api::AmendMarket {
         market_id: market.market.market_id,
-        tick: optional("--tick", args.tick.as_deref(), market.quote.scale)?,
+        tick: optional("--tick", args.tick.as_deref(), market.price_scale())?,
         lot: optional("--lot", args.lot.as_deref(), market.base.scale)?,
         quantity_max: optional("--quantity-max", args.quantity_max.as_deref(), market.base.scale)?,
         notional_max: optional("--notional-max", args.notional_max.as_deref(), market.quote.scale)?,
         maker_fee: args.maker_fee,
         taker_fee: args.taker_fee,
+        unit_fees: args.unit_fees.parse(&market)?,
     };
     context.execute(args.target.key, Body::AmendMarket(amend)).await?;
+    for (name, old) in unit_fees::NAMES.into_iter().zip(unit_fees::terms(market.market.unit_fees, &market)) {
+        warn_of_reset(&format!("--{}", name.replace(' ', "-")), old.is_some() && amend.unit_fees.is_some());
+    }
     // The amendment has succeeded, so a failure of this read is not an error.
     let response = context.names.get_market(&args.target.market, None).await.ok();
     if let Some(market) = response.and_then(|it| it.market).filter(|it| it.band_low > it.band_high) {

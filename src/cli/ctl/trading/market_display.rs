@@ -1,5 +1,6 @@
 //! Prints markets, with their price bands, auction rules and hours.
 
+use super::unit_fees;
 use crate::cli::ctl::base::{CliError, Context, print, warn, words};
 use crate::cli::table::{Facts, Table, list, nonzero, time};
 use crate::client::names::Market;
@@ -63,9 +64,12 @@ pub async fn print_details(context: &mut Context, named: &Market) -> Result<(), 
     let mut facts = Facts::default();
     facts.add("maximum quantity", named.quantity(market.quantity_max));
     facts.add("maximum notional", named.money(market.notional_max));
+    facts.add("price decimals", nonzero(market.price_decimals));
+    unit_fees::add_facts(&mut facts, market.unit_fees, named);
     let reference = nonzero(market.reference_price).filter(|price| *price != market.last_price);
     facts.add("reference price", reference.map(|price| named.price(price)));
     facts.add("band range", band_range(named));
+    facts.add("phase set by", phase_setter(market.phase_set_by()));
     facts.add("trading date", nonzero(market.trading_date.as_str()));
     facts.add("auction", nonzero(market.auction_kind).map(|_| format!("{:?}", market.auction_kind()).to_lowercase()));
     facts.add("auction ends by", nonzero(market.reopens_at).map(time));
@@ -75,6 +79,15 @@ pub async fn print_details(context: &mut Context, named: &Market) -> Result<(), 
     facts.add("hours", market.calendar.as_ref().map(calendar::describe));
     facts.add("scheduled through", nonzero(calendar::schedule_end(market)).map(time));
     facts.print()
+}
+
+const fn phase_setter(setter: api::PhaseSetter) -> Option<&'static str> {
+    match setter {
+        api::PhaseSetter::Unspecified => None,
+        api::PhaseSetter::Schedule => Some("the schedule"),
+        api::PhaseSetter::Operator => Some("an operator"),
+        api::PhaseSetter::PriceBand => Some("a price band"),
+    }
 }
 
 /// Returns the prices at which the market can trade now, if a band applies.
@@ -144,6 +157,8 @@ pub async fn print_hours(context: &mut Context, Market { market, .. }: &Market) 
     facts.add("closing auction", nonzero(stored.closing_auction_minutes).map(|minutes| format!("{minutes} min")));
     facts.add("holidays", nonzero(stored.holidays.join(", ")));
     facts.add("early closes", nonzero(early_closes.join(", ")));
+    let sessions: Vec<_> = stored.one_off_sessions.iter().map(calendar::describe_one_off_session).collect();
+    facts.add("one-off sessions", nonzero(sessions.join("; ")));
     facts.add("last date", nonzero(stored.last_date.as_str()));
     facts.print()
 }

@@ -11,3 +11,4 @@ pub mod order;
 pub mod position;
 pub mod trade;
 mod trade_capture;
+mod unit_fees;

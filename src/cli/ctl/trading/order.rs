@@ -128,6 +128,10 @@ pub struct Place {
     /// Market order: trade at this price or better, and cancel the remainder
     #[arg(long, group = "pricing")]
     worst: Option<String>,
+    /// Protected market order: the ledger sets the worst price this far, such as 5%, from the price at which the order
+    /// starts to execute
+    #[arg(long, group = "pricing", value_name = "RATE", value_parser = notation::rate::<u32>)]
+    protection: Option<u32>,
     /// Market buy order: spend at most this amount of the quote asset, including fees
     #[arg(long, group = "pricing")]
     budget: Option<String>,
@@ -159,8 +163,8 @@ pub struct Place {
     /// Reject the order if it would trade immediately
     #[arg(long)]
     post_only: bool,
-    /// Self-trade prevention: the action taken when the order would match an order of the same account
-    /// [default: cancel-newest]
+    /// Self-trade prevention: the action taken when the order would match an order of the same account or
+    /// self-trade group [default: cancel-newest]
     #[arg(long, ignore_case = true, value_enum)]
     stp: Option<SelfTradePrevention>,
     /// Tag the order with a number of your choice, so that `order cancel-all-after --session` with the same number
@@ -263,11 +267,15 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     use api::new_order::Pricing;
     let market = context.names.market(&place.market).await?;
     let pricing = match (&place.limit, &place.worst, &place.budget) {
-        (Some(limit), _, _) => Pricing::LimitPrice(positive("--limit", limit, market.quote.scale)?),
-        (_, Some(worst), _) => Pricing::WorstPrice(positive("--worst", worst, market.quote.scale)?),
-        (_, _, Some(budget)) => Pricing::QuoteBudget(positive("--budget", budget, market.quote.scale)?),
+        (Some(limit), _, _) => Some(Pricing::LimitPrice(positive("--limit", limit, market.price_scale())?)),
+        (_, Some(worst), _) => Some(Pricing::WorstPrice(positive("--worst", worst, market.price_scale())?)),
+        (_, _, Some(budget)) => Some(Pricing::QuoteBudget(positive("--budget", budget, market.quote.scale)?)),
+        _ if place.protection.is_some() => None,
         (None, None, None) => {
-            return Err(CliError::usage("--limit", "an order requires one of --limit, --worst or --budget"));
+            return Err(CliError::usage(
+                "--limit",
+                "an order requires one of --limit, --worst, --protection or --budget",
+            ));
         }
     };
     // An expiry time makes good-till-date the default time in force of a limit or stop order. This does not apply to a
@@ -276,7 +284,7 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     let ends = (expires_at != 0 || expires_after_seconds != 0)
         && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
-    let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.quote.scale));
+    let price = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, market.price_scale()));
     let (trail, trail_rate) = match place.trail {
         Some(text) if notation::is_rate(&text) => (0, trail_rate(&text)?),
         distance => (price("--trail", distance)?, 0),
@@ -286,7 +294,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         market_id: market.market.market_id,
         side: place.side.into(),
         quantity: positive("--quantity", &place.quantity, market.base.scale)?,
-        pricing: Some(pricing),
+        pricing,
+        protection_rate: place.protection,
         time_in_force: time_in_force.map_or(0, Into::into),
         expires_at,
         expires_after_seconds,
@@ -326,8 +335,8 @@ async fn replace(
     let now = context.client.get_order(request).await?.order.unwrap_or_default();
     let market = context.names.market_by_id(now.market_id).await?;
     let quantity = optional("--quantity", quantity, market.base.scale)?;
-    let (order, limit_price) = (Some(named), optional("--limit", limit, market.quote.scale)?.unwrap_or(0));
-    if let Some(stop_price) = optional("--stop", stop, market.quote.scale)? {
+    let (order, limit_price) = (Some(named), optional("--limit", limit, market.price_scale())?.unwrap_or(0));
+    if let Some(stop_price) = optional("--stop", stop, market.price_scale())? {
         let amend = api::AmendOrder { account_id, order, quantity: quantity.unwrap_or(0), limit_price, stop_price };
         return context.execute(key, Body::AmendOrder(amend)).await;
     }
@@ -392,6 +401,7 @@ fn terms(order: &api::Order, market: &Market) -> String {
         Some(Pricing::QuoteBudget(budget)) => format!("market for {}", market.money(budget)),
         None => String::new(),
     }];
+    parts.extend(order.protection_rate.map(|rate| format!("protection {}", format_percent(rate))));
     parts.extend(nonzero(order.trail_rate).map(|rate| format!("trail {}", format_percent(rate))));
     for (name, price) in [
         ("stop", order.stop_price),

@@ -159,7 +159,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let market = context.names.market_by_id(terms.market_id).await?;
             let correct = api::CorrectTrade {
                 trade_id: trade,
-                price: optional("--price", price.as_deref(), market.quote.scale)?.unwrap_or(0),
+                price: optional("--price", price.as_deref(), market.price_scale())?.unwrap_or(0),
                 quantity: optional("--quantity", quantity.as_deref(), market.base.scale)?.unwrap_or(0),
                 allow_overdraft,
             };
@@ -186,7 +186,7 @@ async fn report(context: &mut Context, args: Report) -> Result<(), CliError> {
         market_id: market.market.market_id,
         buyer_account_id: context.account(&args.buyer).await?,
         seller_account_id: context.account(&args.seller).await?,
-        price: positive("--price", &args.price, market.quote.scale)?,
+        price: positive("--price", &args.price, market.price_scale())?,
         quantity: positive("--quantity", &args.quantity, market.base.scale)?,
         reporter: reporter.into(),
         settles_at: args.settles_at.unwrap_or(0),

@@ -5,6 +5,7 @@ use counterfoil_core::event::{EventBody, FeeBasis, Posting, SettledTrade, Trade,
 use counterfoil_core::types::{AccountId, AssetId, CancelReason, FeeRate, OrderId, Phase, Quantity, Sequence, Side};
 
 use super::{Fold, FoldBalance, Order, expect};
+use crate::fees::{self, Fill};
 
 impl Fold {
     pub(super) fn trading(&mut self, sequence: Sequence, body: &EventBody, postings: &[Posting]) {
@@ -25,6 +26,7 @@ impl Fold {
                     exact: 0,
                     fee_exact: 0,
                     fee_paid: 0,
+                    revised: (0, 0),
                     priority: sequence,
                     display: None,
                     shown: None,
@@ -32,7 +34,7 @@ impl Fold {
                     expires_at: accepted.order.expires_at,
                     post_only: accepted.order.post_only,
                     time_in_force: accepted.order.time_in_force,
-                    rates: self.rates(accepted.order.account, accepted.order.market),
+                    fees: self.fees(accepted.order.account, accepted.order.market),
                     is_reached: false,
                     reached_trail: (None, None),
                     best: None,
@@ -93,12 +95,19 @@ impl Fold {
                 );
                 (order.priority, order.shown, order.best, order.trails_since) = (sequence, None, None, None);
                 order.pricing = terms.stop_leg.unwrap_or(order.pricing);
-                assert!(postings.iter().all(|posting| posting.hold.0 < 0 && terms.stop_leg.is_some()));
+                if terms.protection.is_some() {
+                    let is_tighter =
+                        if it.side == Side::Buy { it.price <= order.limit() } else { it.price >= order.limit() };
+                    assert!(is_tighter, "{it:?} loosens {order:?}");
+                    order.pricing = Pricing::MarketToPrice(it.price);
+                }
+                let is_repriced = terms.stop_leg.is_some() || terms.protection.is_some();
+                assert!(postings.iter().all(|posting| posting.hold.0 < 0 && is_repriced));
                 self.hold_only(it.order, postings);
             }
             EventBody::Trade(trade) => self.trade(sequence, trade, postings),
             EventBody::OrderReplaced(replaced) => {
-                let rates = self.rates(replaced.account, replaced.market);
+                let current = self.fees(replaced.account, replaced.market);
                 let order = self.orders.get_mut(&replaced.order).expect("known");
                 assert_eq!(
                     (order.account, order.market, order.side),
@@ -113,7 +122,7 @@ impl Fold {
                 let kept = waits || shrinks;
                 assert_eq!(replaced.priority_kept, kept, "only a quantity reduction keeps priority");
                 if !shrinks {
-                    order.rates = rates;
+                    order.fees = order.payer().terms_after_replace(current, order.filled > 0);
                 }
                 // The new total includes the filled quantity, but not the quantity removed by self-trade prevention.
                 order.reduced = 0;
@@ -181,7 +190,8 @@ impl Fold {
         let [(buy_order, buyer, buyer_fee), (sell_order, seller, seller_fee)] = sides;
         let Trade { market, price, quantity, notional, .. } = *trade;
         let fees = TradeFees { buyer: buyer_fee, seller: seller_fee };
-        let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, trade.taker_side)));
+        let unit_fees = trade.unit_fees.as_deref().copied().unwrap_or_default();
+        let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, unit_fees, trade.taker_side)));
         let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis };
         let (time, corrects, report, taker_side) = (self.time, Sequence(0), Sequence(0), Some(trade.taker_side));
         let settled =
@@ -209,26 +219,39 @@ impl Fold {
         let earned = ((sold + exact) / unit - sold / unit) as i64;
         let rounds = self.rounds(&market);
         assert!(rounds || (exact == i128::from(paid) * unit && earned == paid), "exact: {trade:?}");
-        let rounding_refund = i64::from(rounds && self.could_spend_one(market.fee_account, market.quote, postings));
+        let refund = i128::from(rounds && self.could_spend_one(market.fee_account, market.quote, postings));
+        let whole = 10_i128.pow(self.assets[&market.base].scale.into());
+        let fill = Fill {
+            notional: paid.into(),
+            quantity: trade.quantity.0.into(),
+            whole,
+            withheld: (paid - earned).into(),
+            refund,
+        };
+        let [taker, maker] = [trade.taker, trade.maker].map(|id| self.orders[&id].payer());
+        let [charged_taker, charged_maker] = fill.charge(taker, maker);
         let mut expected = Vec::new();
-        let taker_rate = self.orders[&trade.taker].rates.taker;
         let ends = [
             (
                 trade.maker,
                 trade.maker_account,
                 trade.taker_side.opposite(),
                 trade.maker_fee,
-                self.orders[&trade.maker].rates.maker.max(FeeRate(-taker_rate.0)),
+                charged_maker,
                 trade.maker_open,
             ),
-            (trade.taker, trade.taker_account, trade.taker_side, trade.taker_fee, taker_rate, trade.taker_open),
+            (trade.taker, trade.taker_account, trade.taker_side, trade.taker_fee, charged_taker, trade.taker_open),
         ];
-        let rates = FeeRates { maker: ends[0].4, taker: taker_rate };
+        let taker_rate = taker.schedule.rates.taker;
+        let rates = FeeRates { maker: maker.schedule.rates.maker.max(FeeRate(-taker_rate.0)), taker: taker_rate };
         assert_eq!(trade.rates, Some(rates).filter(|_| self.level >= 4));
+        assert_eq!(trade.unit_fees.as_deref().copied().unwrap_or_default(), fees::recorded(taker, maker));
         assert_ne!(trade.maker_account, trade.taker_account, "self-trade");
+        let groups = [trade.maker_account, trade.taker_account].map(|account| self.venue.groups.get(&account));
+        assert!(groups[0].is_none() || groups[0] != groups[1], "self-trade in a group: {trade:?}");
         assert_eq!(trade.notional.0, paid);
         assert!(trade.quantity.0 > 0);
-        for (id, account, side, fee, FeeRate(rate), open) in ends {
+        for (id, account, side, fee, charged, open) in ends {
             let order = self.orders.get_mut(&id).expect("known");
             assert_eq!((order.account, order.market, order.side), (account, trade.market, side));
             match (order.pricing, side) {
@@ -241,21 +264,9 @@ impl Fold {
             order.shown =
                 order.shown.map(|shown| shown.checked_sub(trade.quantity.0).expect("a fill must not exceed the slice"));
             assert_eq!(Quantity(order.open), open);
-            // Fees are rounded up on the order's cumulative fills, so splitting into many fills never costs more. A
-            // rebate is capped at the taker's fee in the same trade, and the remainder stays due.
             order.exact += exact;
-            order.fee_exact += i128::from(paid) * i128::from(rate);
-            let mut least = if id == trade.taker { 0 } else { -trade.taker_fee.0.max(0) };
-            let mut most = i64::MAX;
-            if side == Side::Sell {
-                order.fee_exact += i128::from(paid - earned) * i128::from(FeeRate::UNIT);
-                // If rounding withheld one unit from the seller in an earlier fill, the fee account refunds it if it
-                // can. A sell's fee never exceeds its proceeds.
-                (least, most) = (least - rounding_refund, paid);
-            }
-            let rounded = (order.fee_exact + i128::from(FeeRate::UNIT) - 1).div_euclid(i128::from(FeeRate::UNIT));
-            let due = (rounded - i128::from(order.fee_paid)).clamp(i128::from(least), i128::from(most));
-            assert_eq!(i128::from(fee.0), due, "fees round up: {trade:?}");
+            order.fee_exact = charged.exact;
+            assert_eq!(i128::from(order.fee_paid) + i128::from(fee.0), charged.paid, "the fees of {trade:?}");
             order.fee_paid += fee.0;
             let (asset, hold) = if side == Side::Buy {
                 (market.quote, -paid - fee.0)
@@ -286,9 +297,9 @@ impl Fold {
         self.bought(account, order, market.base, trade.quantity.0);
     }
 
-    /// Returns the number of smallest units in one whole unit of a market's base asset.
+    /// Returns the number by which a market's price × quantity is divided to give quote units.
     pub fn base_unit(&self, market: &CreateMarket) -> i128 {
-        10_i128.pow(self.assets[&market.base].scale.into())
+        10_i128.pow((self.assets[&market.base].scale + market.price_decimals).into())
     }
 
     /// Returns whether price × quantity can be a fraction of a quote unit.

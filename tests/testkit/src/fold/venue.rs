@@ -2,13 +2,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_core::command::{Body, Command, FeeRates, PhaseChange, SetTradingHours, TradingCalendar};
+use counterfoil_core::command::{
+    Body, Command, FeeRates, FeeSchedule, PhaseChange, SetTradingHours, TradingCalendar, UnitFees,
+};
 use counterfoil_core::event::{EventBody, Posting, Record, ReportState, SettledTrade, TradeReport, TradeTerms};
 use counterfoil_core::types::{
     AccountId, AssetId, Code, MarketId, Phase, Sequence, SessionId, Side, TimeInForce, Timestamp,
 };
 
 use super::{Change, Fold, expect};
+use crate::fees;
 
 /// The time that the other side has to confirm a report, in nanoseconds.
 const CONFIRMATION_TIME: u64 = 24 * 60 * 60 * 1_000_000_000;
@@ -17,7 +20,11 @@ const CONFIRMATION_TIME: u64 = 24 * 60 * 60 * 1_000_000_000;
 #[derive(Debug, Clone, Default)]
 pub struct Venue {
     /// The rates of each fee tier, for one market or for all.
-    pub tiers: BTreeMap<(Code, Option<MarketId>), FeeRates>,
+    pub tiers: BTreeMap<(Code, Option<MarketId>), FeeSchedule>,
+    /// The fees per unit of each market that has had any.
+    pub unit_fees: BTreeMap<MarketId, UnitFees>,
+    /// The self-trade group of each account that has one.
+    pub groups: BTreeMap<AccountId, Code>,
     /// The fee tier of each account that has one.
     pub assigned_tiers: BTreeMap<AccountId, Code>,
     /// The calendars from which the ledger computes schedules.
@@ -116,11 +123,13 @@ impl Fold {
         }
     }
 
-    /// Returns the fee rates that a new order gets.
-    pub fn rates(&self, account: AccountId, market: MarketId) -> FeeRates {
+    /// Returns the fees that a new order gets.
+    pub fn fees(&self, account: AccountId, market: MarketId) -> FeeSchedule {
         let of_tier = |market| self.venue.tiers.get(&(*self.venue.assigned_tiers.get(&account)?, market)).copied();
         let terms = &self.markets[&market].0;
-        of_tier(Some(market)).or(of_tier(None)).unwrap_or(FeeRates { maker: terms.maker_fee, taker: terms.taker_fee })
+        let rates = FeeRates { maker: terms.maker_fee, taker: terms.taker_fee };
+        let unit_fees = self.venue.unit_fees.get(&market).copied().unwrap_or_default();
+        of_tier(Some(market)).or(of_tier(None)).unwrap_or(FeeSchedule { rates, unit_fees })
     }
 
     /// Returns the reservations of a report.
@@ -158,6 +167,7 @@ impl Fold {
                 terms.notional_max = amend.notional_max.unwrap_or(terms.notional_max);
                 terms.maker_fee = amend.maker_fee.unwrap_or(terms.maker_fee);
                 terms.taker_fee = amend.taker_fee.unwrap_or(terms.taker_fee);
+                venue.unit_fees.extend(amend.unit_fees.map(|fees| (amend.market, fees)));
             }
             EventBody::MarketDelisted(it) => {
                 assert!(venue.delisted.insert(it.market));
@@ -166,7 +176,13 @@ impl Fold {
             }
             EventBody::FeeTierSet(set) => {
                 venue.tiers.remove(&(set.tier, set.market));
-                venue.tiers.extend(set.rates.map(|rates| ((set.tier, set.market), rates)));
+                venue.tiers.extend(
+                    set.rates.map(|rates| ((set.tier, set.market), FeeSchedule { rates, unit_fees: set.unit_fees })),
+                );
+            }
+            EventBody::SelfTradeGroupAssigned(set) => {
+                venue.groups.remove(&set.account);
+                venue.groups.extend(set.group.map(|group| (set.account, group)));
             }
             EventBody::FeeTierAssigned(set) => {
                 venue.assigned_tiers.remove(&set.account);
@@ -244,13 +260,16 @@ impl Fold {
         };
         let mut changes: Vec<Change> = negated(self.exchange(&cancelled.trade.terms)).collect();
         let (mut postings, mut loses_price) = (Vec::new(), cancelled.trade.taker_side.is_some());
+        let mut corrected = None;
         for (body, own) in events {
             if let EventBody::TradeSettled(correction) = body {
+                corrected = Some(&correction.terms);
                 changes.extend(self.exchange(&correction.terms));
                 loses_price &= correction.terms.price != cancelled.trade.terms.price;
             }
             postings.extend_from_slice(own);
         }
+        changes.extend(self.revise_fees(&cancelled.trade, corrected, &postings));
         expect(&postings, &changes);
         let market = cancelled.trade.terms.market;
         let remaining = self.venue.trades.values().filter(|trade| !self.venue.cancelled.contains(&trade.id));
@@ -263,6 +282,20 @@ impl Fold {
         if loses_price {
             self.revise_stops(&cancelled.trade, before);
         }
+    }
+
+    /// Updates the fees of a revised trade's orders. Returns the change of the buy order's reservation, if it may change.
+    fn revise_fees(&mut self, old: &SettledTrade, new: Option<&TradeTerms>, postings: &[Posting]) -> Option<Change> {
+        let market = &self.markets[&old.terms.market].0;
+        let whole = 10_i128.pow(self.assets[&market.base].scale.into());
+        for (side, id) in [(Side::Buy, old.buy_order), (Side::Sell, old.sell_order)] {
+            let order = self.orders.get_mut(&id)?;
+            order.revised = fees::revised(order.revised, old, new, side, whole);
+        }
+        fees::share(&old.terms, Side::Buy, whole).filter(|_| self.open.contains(&old.buy_order))?;
+        let hold = postings.iter().map(|posting| posting.hold.0).sum();
+        self.orders.get_mut(&old.buy_order)?.held += hold;
+        Some((old.terms.buyer, market.quote, 0, hold))
     }
 
     /// Notes the balances that a cancellation was allowed to overdraw.

@@ -1,7 +1,7 @@
 //! Generates trading calendars and their edits. The zone is UTC, because this crate has no time zone database.
 
 use counterfoil_core::command::{
-    Body, EarlyClose, EditTradingCalendar, SetTradingHours, TradingCalendar, TradingPeriod, UtcOffset,
+    Body, EarlyClose, EditTradingCalendar, OneOffSession, SetTradingHours, TradingCalendar, TradingPeriod, UtcOffset,
 };
 use counterfoil_core::types::{Day, MarketId, Text};
 use counterfoil_rng::Rng;
@@ -11,6 +11,8 @@ use crate::fold::Fold;
 
 /// The periods of a day. The generator's clock stays just after midnight, when all of these are open.
 const PERIODS: [&[(i32, i32)]; 3] = [&[(0, 1_440)], &[(-60, 120)], &[(0, 30), (60, 120)]];
+/// The hours of a one-off session. They overlap no other session, even with an opening auction.
+const ONE_OFF: TradingPeriod = TradingPeriod { open: 10, close: 100 };
 
 impl Generator {
     /// Sets a market's calendar, or edits it.
@@ -28,6 +30,7 @@ impl Generator {
             early_closes: Vec::new(),
             last_day: self.near_day(rng, 10),
             offsets: vec![UtcOffset::default()],
+            one_off_sessions: Vec::new(),
         };
         Body::SetTradingHours(Box::new(SetTradingHours {
             market,
@@ -50,6 +53,10 @@ impl Generator {
             remove_last_day: rng.chance(20),
             zone: has_zone.then(|| Text::cut("UTC")),
             offsets: Vec::from_iter(has_zone.then(UtcOffset::default)),
+            one_off_sessions: Vec::from_iter(
+                self.near_day(rng, 25).map(|day| OneOffSession { day, periods: vec![ONE_OFF] }),
+            ),
+            remove_one_off_sessions: Vec::from_iter(self.near_day(rng, 8)),
         }))
     }
 

@@ -2,10 +2,10 @@
 //! sessions, trailing rates and activation prices.
 
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelMarketOrders, CancelSessionAfter, CancelTrade,
-    ConfirmTrade, Correction, CreateMarket, DelistMarket, EnterOrder, FeeRates, OrderRef, OrderTerm, PhaseChange,
-    ReportTrade, SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket, TradeFees,
-    TradingCalendar, TradingPeriod, WithdrawTrade,
+    AmendMarket, AmendOrder, AssignFeeTier, AssignSelfTradeGroup, AuctionRules, Body, CancelMarketOrders,
+    CancelSessionAfter, CancelTrade, ConfirmTrade, Correction, CreateMarket, DelistMarket, EnterOrder, FeeRates,
+    OrderRef, OrderTerm, PhaseChange, Pricing, ReportTrade, SetAuctionRules, SetFeeTier, SetReferencePrice,
+    SetTradingHours, SuspendMarket, TradeFees, TradingCalendar, TradingPeriod, UnitFees, WithdrawTrade,
 };
 use counterfoil_core::event::{ReportState, TradeReport};
 use counterfoil_core::types::{
@@ -41,8 +41,13 @@ impl Generator {
             VenueKind::AmendMarket if fold.level >= 4 && rng.chance(20) => {
                 Body::CancelMarketOrders(CancelMarketOrders { market })
             }
-            VenueKind::AmendMarket => Self::amend_market(rng, &terms),
+            VenueKind::AmendMarket => Self::amend_market(rng, fold, &terms),
             VenueKind::Delist if market.0 <= DELISTED_MAX => Body::DelistMarket(DelistMarket { market }),
+            VenueKind::FeeTier if fold.level >= 4 && rng.chance(25) => {
+                let group =
+                    rng.chance(80).then(|| Code::new(rng.pick::<&str>(&["DESK", "DESK", "FUND"])).expect("a code"));
+                Body::AssignSelfTradeGroup(Box::new(AssignSelfTradeGroup { account: self.account(rng), group }))
+            }
             VenueKind::FeeTier => self.fee_tier(rng, fold),
             VenueKind::Suspend => Body::SuspendMarket(SuspendMarket { market, suspended: rng.chance(85) }),
             VenueKind::Reference => {
@@ -100,12 +105,18 @@ impl Generator {
             }
             _ => None,
         };
-        self.swarm.markets.iter().find_map(reopen).filter(|_| rng.chance(20))
+        let mut body = self.swarm.markets.iter().find_map(reopen).filter(|_| rng.chance(20))?;
+        if let Body::CreateMarket(new) = &mut body
+            && fold.level >= 4
+        {
+            new.price_decimals = *rng.pick(&[0, 0, 1, 1, 12]);
+        }
+        Some(body)
     }
 
-    /// Sometimes gives an order a session, and gives its trailing stop a rate or an activation price.
+    /// Sometimes gives an order a session or a protection, and gives its trailing stop a rate or an activation price.
     pub(super) fn with_venue_terms(&self, rng: &mut Rng, fold: &Fold, body: Body) -> Body {
-        let (order, mut terms) = match body {
+        let (mut order, mut terms) = match body {
             Body::NewOrder(order) if self.uses_venue(fold) => (order, Vec::new()),
             Body::EnterOrder(enter) if self.uses_venue(fold) => (enter.order, enter.terms),
             other => return other,
@@ -119,12 +130,17 @@ impl Generator {
             terms.extend(rng.chance(40).then(|| OrderTerm::Activation(self.price(rng, &market))));
         }
         terms.extend(rng.chance(20).then(|| OrderTerm::Session(SessionId(rng.between(1, 2)))));
+        let has_leg = terms.iter().any(|term| matches!(term, OrderTerm::StopLeg(_)));
+        if fold.level >= 4 && matches!(order.pricing, Pricing::MarketToPrice(_)) && !has_leg && rng.chance(35) {
+            order.pricing = Pricing::MarketToPrice(Price(0));
+            terms.push(OrderTerm::Protection(*rng.pick(&[0, 50_000, 300_000, 1_000_000])));
+        }
         if terms.is_empty() { Body::NewOrder(order) } else { Body::EnterOrder(Box::new(EnterOrder { order, terms })) }
     }
 
     /// Returns an amendment that may halve or double the tick and lot size. Halving can make price × quantity
     /// fractional, and doubling cancels the open orders that no longer fit.
-    fn amend_market(rng: &mut Rng, terms: &CreateMarket) -> Body {
+    fn amend_market(rng: &mut Rng, fold: &Fold, terms: &CreateMarket) -> Body {
         let resize = |rng: &mut Rng, size: u64| (size * *rng.pick(&[1, 2, 2, 4])).div_ceil(2);
         let (maker, taker) = *rng.pick(&FEES);
         Body::AmendMarket(Box::new(AmendMarket {
@@ -135,6 +151,7 @@ impl Generator {
             notional_max: rng.chance(20).then(|| Amount(terms.notional_max.0 >> rng.below(9))),
             maker_fee: rng.chance(50).then_some(FeeRate(maker)),
             taker_fee: rng.chance(60).then_some(FeeRate(taker)),
+            unit_fees: (fold.level >= 4 && rng.chance(50)).then(|| unit_fees(rng)),
         }))
     }
 
@@ -147,7 +164,10 @@ impl Generator {
         let (maker, taker) = if rng.chance(5) { (0, 1_000_001) } else { *rng.pick(&FEES) };
         let keeps_rates = rng.chance(if fold.venue.assigned_tiers.is_empty() { 90 } else { 35 });
         let rates = keeps_rates.then_some(FeeRates { maker: FeeRate(maker), taker: FeeRate(taker) });
-        Body::SetFeeTier(Box::new(SetFeeTier { tier, market: rng.chance(30).then(|| self.market(rng).market), rates }))
+        let market = rng.chance(30).then(|| self.market(rng).market);
+        let has_unit_fees = fold.level >= 4 && market.is_some() && keeps_rates && rng.chance(60);
+        let unit_fees = if has_unit_fees { unit_fees(rng) } else { UnitFees::default() };
+        Body::SetFeeTier(Box::new(SetFeeTier { tier, market, rates, unit_fees }))
     }
 
     /// Returns a schedule for a trading day that has usually begun. Its phase changes are either nanoseconds apart,
@@ -244,6 +264,13 @@ impl Generator {
         let correction = rng.chance(50).then_some(Correction { price, quantity });
         Body::CancelTrade(Box::new(CancelTrade { trade, correction, allow_overdraft: rng.chance(30) }))
     }
+}
+
+/// Returns fees per unit, which are sometimes zero or invalid.
+fn unit_fees(rng: &mut Rng) -> UnitFees {
+    let taker = *rng.pick(&[0, 3, 300_000, 1_500_000]);
+    let maker = *rng.pick(&[0, -taker, -taker / 2, 700_000]);
+    UnitFees { maker, taker, minimum: Amount(*rng.pick(&[0, 0, 2, 30])), maximum: Amount(*rng.pick(&[0, 0, 5, 40])) }
 }
 
 /// Returns the market that replaces a delisted market.

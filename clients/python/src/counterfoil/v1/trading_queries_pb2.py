@@ -18,7 +18,7 @@ from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 from counterfoil.v1 import venue_pb2 as counterfoil_dot_v1_dot_venue__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$counterfoil/v1/trading_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\x1a\x1a\x63ounterfoil/v1/venue.proto\"\xfc\x02\n\x04\x46ill\x12\x16\n\x08trade_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\"\n\x04side\x18\x03 \x01(\x0e\x32\x14.counterfoil.v1.Side\x12\"\n\x05price\x18\x04 \x01(\x04\x42\x13\xda\xf3\x18\x0fmarket_id.quote\x12$\n\x08quantity\x18\x05 \x01(\x04\x42\x12\xd2\xf3\x18\x0emarket_id.base\x12%\n\x08notional\x18\x06 \x01(\x04\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12 \n\x03\x66\x65\x65\x18\x07 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12\x16\n\x08order_id\x18\x08 \x01(\x04\x42\x04\xe0\xf3\x18\x04\x12\r\n\x05maker\x18\t \x01(\x08\x12\x12\n\x04time\x18\n \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x17\n\treport_id\x18\x0b \x01(\x04\x42\x04\xe0\xf3\x18\x06\x12\x1f\n\x11\x63orrects_trade_id\x18\x0c \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12\x11\n\tcancelled\x18\r \x01(\x08:\x04\xc8\xf3\x18\x03\"\xd4\x01\n\x10ListFillsRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\x17\n\tfrom_time\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x18\n\nuntil_time\x18\x04 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\"\n\x04page\x18\x05 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x30\n\x0b\x63onsistency\x18\x06 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\x83\x01\n\x11ListFillsResponse\x12#\n\x05\x66ills\x18\x01 \x03(\x0b\x32\x14.counterfoil.v1.Fill\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"\xc0\x02\n\x0eMarketPosition\x12\x17\n\tmarket_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x03\x12$\n\x08quantity\x18\x02 \x01(\x03\x42\x12\xd2\xf3\x18\x0emarket_id.base\x12!\n\x04\x63ost\x18\x03 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12*\n\raverage_price\x18\x04 \x01(\x04\x42\x13\xda\xf3\x18\x0fmarket_id.quote\x12%\n\x08realised\x18\x05 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12\'\n\nunrealised\x18\x06 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12!\n\x04\x66\x65\x65s\x18\x07 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12\'\n\nmark_price\x18\x08 \x01(\x04\x42\x13\xda\xf3\x18\x0fmarket_id.quote:\x04\xc8\xf3\x18\x03\"\x98\x01\n\x14ListPositionsRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\x15\n\x07\x61t_time\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"|\n\x15ListPositionsResponse\x12\x31\n\tpositions\x18\x01 \x03(\x0b\x32\x1e.counterfoil.v1.MarketPosition\x12*\n\x08position\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"a\n\x0fGetTradeRequest\x12\x16\n\x08trade_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\xb6\x01\n\x10GetTradeResponse\x12+\n\x05trade\x18\x01 \x01(\x0b\x32\x1c.counterfoil.v1.SettledTrade\x12 \n\x12\x63\x61ncelled_sequence\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x03\x12!\n\x13\x63orrection_trade_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12*\n\x08position\x18\x04 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"h\n\x15GetTradeReportRequest\x12\x17\n\treport_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x06\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"w\n\x16GetTradeReportResponse\x12+\n\x06report\x18\x01 \x01(\x0b\x32\x1b.counterfoil.v1.TradeReport\x12*\n\x08position\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"\x8f\x01\n\x17ListTradeReportsRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\"\n\x04page\x18\x02 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\x93\x01\n\x18ListTradeReportsResponse\x12,\n\x07reports\x18\x01 \x03(\x0b\x32\x1b.counterfoil.v1.TradeReport\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"M\n\x13ListFeeTiersRequest\x12\x30\n\x0b\x63onsistency\x18\x01 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"s\n\x14ListFeeTiersResponse\x12)\n\x05tiers\x18\x01 \x03(\x0b\x32\x1a.counterfoil.v1.SetFeeTier\x12*\n\x08position\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"\x7f\n\x12GetFeeRatesRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"~\n\x13GetFeeRatesResponse\x12\'\n\x05rates\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.FeeRates\x12\x0c\n\x04tier\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"j\n\x16GetCancelTimersRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\x98\x01\n\x17GetCancelTimersResponse\x12\x1b\n\rcancel_all_at\x18\x01 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12.\n\x08sessions\x18\x02 \x03(\x0b\x32\x1c.counterfoil.v1.SessionTimer\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"G\n\x0cSessionTimer\x12\x18\n\nsession_id\x18\x01 \x01(\x04\x42\x04\xc8\xf3\x18\x02\x12\x17\n\tcancel_at\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x05:\x04\xc8\xf3\x18\x03\x32\xb6\x06\n\x0eTradingService\x12_\n\tListFills\x12 .counterfoil.v1.ListFillsRequest\x1a!.counterfoil.v1.ListFillsResponse\"\r\xc8\xf3\x18\x01\xd2\xf3\x18\x05\x66ills\x12\x66\n\rListPositions\x12$.counterfoil.v1.ListPositionsRequest\x1a%.counterfoil.v1.ListPositionsResponse\"\x08\xc8\xf3\x18\x01\xd8\xf3\x18\x01\x12S\n\x08GetTrade\x12\x1f.counterfoil.v1.GetTradeRequest\x1a .counterfoil.v1.GetTradeResponse\"\x04\xc8\xf3\x18\x01\x12\x65\n\x0eGetTradeReport\x12%.counterfoil.v1.GetTradeReportRequest\x1a&.counterfoil.v1.GetTradeReportResponse\"\x04\xc8\xf3\x18\x01\x12v\n\x10ListTradeReports\x12\'.counterfoil.v1.ListTradeReportsRequest\x1a(.counterfoil.v1.ListTradeReportsResponse\"\x0f\xc8\xf3\x18\x01\xd2\xf3\x18\x07reports\x12_\n\x0cListFeeTiers\x12#.counterfoil.v1.ListFeeTiersRequest\x1a$.counterfoil.v1.ListFeeTiersResponse\"\x04\xc8\xf3\x18\x01\x12\\\n\x0bGetFeeRates\x12\".counterfoil.v1.GetFeeRatesRequest\x1a#.counterfoil.v1.GetFeeRatesResponse\"\x04\xc8\xf3\x18\x01\x12h\n\x0fGetCancelTimers\x12&.counterfoil.v1.GetCancelTimersRequest\x1a\'.counterfoil.v1.GetCancelTimersResponse\"\x04\xc8\xf3\x18\x01\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n$counterfoil/v1/trading_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\x1a\x1a\x63ounterfoil/v1/venue.proto\"\xfc\x02\n\x04\x46ill\x12\x16\n\x08trade_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\"\n\x04side\x18\x03 \x01(\x0e\x32\x14.counterfoil.v1.Side\x12\"\n\x05price\x18\x04 \x01(\x04\x42\x13\xda\xf3\x18\x0fmarket_id.quote\x12$\n\x08quantity\x18\x05 \x01(\x04\x42\x12\xd2\xf3\x18\x0emarket_id.base\x12%\n\x08notional\x18\x06 \x01(\x04\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12 \n\x03\x66\x65\x65\x18\x07 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12\x16\n\x08order_id\x18\x08 \x01(\x04\x42\x04\xe0\xf3\x18\x04\x12\r\n\x05maker\x18\t \x01(\x08\x12\x12\n\x04time\x18\n \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x17\n\treport_id\x18\x0b \x01(\x04\x42\x04\xe0\xf3\x18\x06\x12\x1f\n\x11\x63orrects_trade_id\x18\x0c \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12\x11\n\tcancelled\x18\r \x01(\x08:\x04\xc8\xf3\x18\x03\"\xd4\x01\n\x10ListFillsRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\x17\n\tfrom_time\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x18\n\nuntil_time\x18\x04 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\"\n\x04page\x18\x05 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x30\n\x0b\x63onsistency\x18\x06 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\x83\x01\n\x11ListFillsResponse\x12#\n\x05\x66ills\x18\x01 \x03(\x0b\x32\x14.counterfoil.v1.Fill\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"\xdc\x02\n\x0eMarketPosition\x12\x17\n\tmarket_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x03\x12$\n\x08quantity\x18\x02 \x01(\x03\x42\x12\xd2\xf3\x18\x0emarket_id.base\x12!\n\x04\x63ost\x18\x03 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12*\n\raverage_price\x18\x04 \x01(\x04\x42\x13\xda\xf3\x18\x0fmarket_id.quote\x12%\n\x08realised\x18\x05 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12\'\n\nunrealised\x18\x06 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12!\n\x04\x66\x65\x65s\x18\x07 \x01(\x03\x42\x13\xd2\xf3\x18\x0fmarket_id.quote\x12\'\n\nmark_price\x18\x08 \x01(\x04\x42\x13\xda\xf3\x18\x0fmarket_id.quote\x12\x1a\n\x08\x61sset_id\x18\t \x01(\rB\x08\xe0\xf3\x18\x02\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x03\"\xb0\x01\n\x14ListPositionsRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\x15\n\x07\x61t_time\x18\x03 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12\x30\n\x0b\x63onsistency\x18\x04 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency\x12\x16\n\x08\x62y_asset\x18\x05 \x01(\x08\x42\x04\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x03\"|\n\x15ListPositionsResponse\x12\x31\n\tpositions\x18\x01 \x03(\x0b\x32\x1e.counterfoil.v1.MarketPosition\x12*\n\x08position\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"a\n\x0fGetTradeRequest\x12\x16\n\x08trade_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\xb6\x01\n\x10GetTradeResponse\x12+\n\x05trade\x18\x01 \x01(\x0b\x32\x1c.counterfoil.v1.SettledTrade\x12 \n\x12\x63\x61ncelled_sequence\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x03\x12!\n\x13\x63orrection_trade_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x05\x12*\n\x08position\x18\x04 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"h\n\x15GetTradeReportRequest\x12\x17\n\treport_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x06\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"w\n\x16GetTradeReportResponse\x12+\n\x06report\x18\x01 \x01(\x0b\x32\x1b.counterfoil.v1.TradeReport\x12*\n\x08position\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"\x8f\x01\n\x17ListTradeReportsRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\"\n\x04page\x18\x02 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\x93\x01\n\x18ListTradeReportsResponse\x12,\n\x07reports\x18\x01 \x03(\x0b\x32\x1b.counterfoil.v1.TradeReport\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"M\n\x13ListFeeTiersRequest\x12\x30\n\x0b\x63onsistency\x18\x01 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"s\n\x14ListFeeTiersResponse\x12)\n\x05tiers\x18\x01 \x03(\x0b\x32\x1a.counterfoil.v1.SetFeeTier\x12*\n\x08position\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"\x7f\n\x12GetFeeRatesRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tmarket_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x03\x12\x30\n\x0b\x63onsistency\x18\x03 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\xb1\x01\n\x13GetFeeRatesResponse\x12\'\n\x05rates\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.FeeRates\x12\x0c\n\x04tier\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\x12\x31\n\tunit_fees\x18\x04 \x01(\x0b\x32\x18.counterfoil.v1.UnitFeesB\x04\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x03\"j\n\x16GetCancelTimersRequest\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x30\n\x0b\x63onsistency\x18\x02 \x01(\x0b\x32\x1b.counterfoil.v1.Consistency:\x04\xc8\xf3\x18\x03\"\x98\x01\n\x17GetCancelTimersResponse\x12\x1b\n\rcancel_all_at\x18\x01 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12.\n\x08sessions\x18\x02 \x03(\x0b\x32\x1c.counterfoil.v1.SessionTimer\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x03\"G\n\x0cSessionTimer\x12\x18\n\nsession_id\x18\x01 \x01(\x04\x42\x04\xc8\xf3\x18\x02\x12\x17\n\tcancel_at\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x05:\x04\xc8\xf3\x18\x03\x32\xb6\x06\n\x0eTradingService\x12_\n\tListFills\x12 .counterfoil.v1.ListFillsRequest\x1a!.counterfoil.v1.ListFillsResponse\"\r\xc8\xf3\x18\x01\xd2\xf3\x18\x05\x66ills\x12\x66\n\rListPositions\x12$.counterfoil.v1.ListPositionsRequest\x1a%.counterfoil.v1.ListPositionsResponse\"\x08\xc8\xf3\x18\x01\xd8\xf3\x18\x01\x12S\n\x08GetTrade\x12\x1f.counterfoil.v1.GetTradeRequest\x1a .counterfoil.v1.GetTradeResponse\"\x04\xc8\xf3\x18\x01\x12\x65\n\x0eGetTradeReport\x12%.counterfoil.v1.GetTradeReportRequest\x1a&.counterfoil.v1.GetTradeReportResponse\"\x04\xc8\xf3\x18\x01\x12v\n\x10ListTradeReports\x12\'.counterfoil.v1.ListTradeReportsRequest\x1a(.counterfoil.v1.ListTradeReportsResponse\"\x0f\xc8\xf3\x18\x01\xd2\xf3\x18\x07reports\x12_\n\x0cListFeeTiers\x12#.counterfoil.v1.ListFeeTiersRequest\x1a$.counterfoil.v1.ListFeeTiersResponse\"\x04\xc8\xf3\x18\x01\x12\\\n\x0bGetFeeRates\x12\".counterfoil.v1.GetFeeRatesRequest\x1a#.counterfoil.v1.GetFeeRatesResponse\"\x04\xc8\xf3\x18\x01\x12h\n\x0fGetCancelTimers\x12&.counterfoil.v1.GetCancelTimersRequest\x1a\'.counterfoil.v1.GetCancelTimersResponse\"\x04\xc8\xf3\x18\x01\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -76,6 +76,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_MARKETPOSITION'].fields_by_name['fees']._serialized_options = b'\322\363\030\017market_id.quote'
   _globals['_MARKETPOSITION'].fields_by_name['mark_price']._options = None
   _globals['_MARKETPOSITION'].fields_by_name['mark_price']._serialized_options = b'\332\363\030\017market_id.quote'
+  _globals['_MARKETPOSITION'].fields_by_name['asset_id']._options = None
+  _globals['_MARKETPOSITION'].fields_by_name['asset_id']._serialized_options = b'\340\363\030\002\360\363\030\004'
   _globals['_MARKETPOSITION']._options = None
   _globals['_MARKETPOSITION']._serialized_options = b'\310\363\030\003'
   _globals['_LISTPOSITIONSREQUEST'].fields_by_name['account_id']._options = None
@@ -84,6 +86,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_LISTPOSITIONSREQUEST'].fields_by_name['market_id']._serialized_options = b'\340\363\030\003'
   _globals['_LISTPOSITIONSREQUEST'].fields_by_name['at_time']._options = None
   _globals['_LISTPOSITIONSREQUEST'].fields_by_name['at_time']._serialized_options = b'\310\363\030\005'
+  _globals['_LISTPOSITIONSREQUEST'].fields_by_name['by_asset']._options = None
+  _globals['_LISTPOSITIONSREQUEST'].fields_by_name['by_asset']._serialized_options = b'\360\363\030\004'
   _globals['_LISTPOSITIONSREQUEST']._options = None
   _globals['_LISTPOSITIONSREQUEST']._serialized_options = b'\310\363\030\003'
   _globals['_LISTPOSITIONSRESPONSE']._options = None
@@ -120,6 +124,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_GETFEERATESREQUEST'].fields_by_name['market_id']._serialized_options = b'\340\363\030\003'
   _globals['_GETFEERATESREQUEST']._options = None
   _globals['_GETFEERATESREQUEST']._serialized_options = b'\310\363\030\003'
+  _globals['_GETFEERATESRESPONSE'].fields_by_name['unit_fees']._options = None
+  _globals['_GETFEERATESRESPONSE'].fields_by_name['unit_fees']._serialized_options = b'\360\363\030\004'
   _globals['_GETFEERATESRESPONSE']._options = None
   _globals['_GETFEERATESRESPONSE']._serialized_options = b'\310\363\030\003'
   _globals['_GETCANCELTIMERSREQUEST'].fields_by_name['account_id']._options = None
@@ -159,37 +165,37 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_LISTFILLSRESPONSE']._serialized_start=771
   _globals['_LISTFILLSRESPONSE']._serialized_end=902
   _globals['_MARKETPOSITION']._serialized_start=905
-  _globals['_MARKETPOSITION']._serialized_end=1225
-  _globals['_LISTPOSITIONSREQUEST']._serialized_start=1228
-  _globals['_LISTPOSITIONSREQUEST']._serialized_end=1380
-  _globals['_LISTPOSITIONSRESPONSE']._serialized_start=1382
-  _globals['_LISTPOSITIONSRESPONSE']._serialized_end=1506
-  _globals['_GETTRADEREQUEST']._serialized_start=1508
-  _globals['_GETTRADEREQUEST']._serialized_end=1605
-  _globals['_GETTRADERESPONSE']._serialized_start=1608
-  _globals['_GETTRADERESPONSE']._serialized_end=1790
-  _globals['_GETTRADEREPORTREQUEST']._serialized_start=1792
-  _globals['_GETTRADEREPORTREQUEST']._serialized_end=1896
-  _globals['_GETTRADEREPORTRESPONSE']._serialized_start=1898
-  _globals['_GETTRADEREPORTRESPONSE']._serialized_end=2017
-  _globals['_LISTTRADEREPORTSREQUEST']._serialized_start=2020
-  _globals['_LISTTRADEREPORTSREQUEST']._serialized_end=2163
-  _globals['_LISTTRADEREPORTSRESPONSE']._serialized_start=2166
-  _globals['_LISTTRADEREPORTSRESPONSE']._serialized_end=2313
-  _globals['_LISTFEETIERSREQUEST']._serialized_start=2315
-  _globals['_LISTFEETIERSREQUEST']._serialized_end=2392
-  _globals['_LISTFEETIERSRESPONSE']._serialized_start=2394
-  _globals['_LISTFEETIERSRESPONSE']._serialized_end=2509
-  _globals['_GETFEERATESREQUEST']._serialized_start=2511
-  _globals['_GETFEERATESREQUEST']._serialized_end=2638
-  _globals['_GETFEERATESRESPONSE']._serialized_start=2640
-  _globals['_GETFEERATESRESPONSE']._serialized_end=2766
-  _globals['_GETCANCELTIMERSREQUEST']._serialized_start=2768
-  _globals['_GETCANCELTIMERSREQUEST']._serialized_end=2874
-  _globals['_GETCANCELTIMERSRESPONSE']._serialized_start=2877
-  _globals['_GETCANCELTIMERSRESPONSE']._serialized_end=3029
-  _globals['_SESSIONTIMER']._serialized_start=3031
-  _globals['_SESSIONTIMER']._serialized_end=3102
-  _globals['_TRADINGSERVICE']._serialized_start=3105
-  _globals['_TRADINGSERVICE']._serialized_end=3927
+  _globals['_MARKETPOSITION']._serialized_end=1253
+  _globals['_LISTPOSITIONSREQUEST']._serialized_start=1256
+  _globals['_LISTPOSITIONSREQUEST']._serialized_end=1432
+  _globals['_LISTPOSITIONSRESPONSE']._serialized_start=1434
+  _globals['_LISTPOSITIONSRESPONSE']._serialized_end=1558
+  _globals['_GETTRADEREQUEST']._serialized_start=1560
+  _globals['_GETTRADEREQUEST']._serialized_end=1657
+  _globals['_GETTRADERESPONSE']._serialized_start=1660
+  _globals['_GETTRADERESPONSE']._serialized_end=1842
+  _globals['_GETTRADEREPORTREQUEST']._serialized_start=1844
+  _globals['_GETTRADEREPORTREQUEST']._serialized_end=1948
+  _globals['_GETTRADEREPORTRESPONSE']._serialized_start=1950
+  _globals['_GETTRADEREPORTRESPONSE']._serialized_end=2069
+  _globals['_LISTTRADEREPORTSREQUEST']._serialized_start=2072
+  _globals['_LISTTRADEREPORTSREQUEST']._serialized_end=2215
+  _globals['_LISTTRADEREPORTSRESPONSE']._serialized_start=2218
+  _globals['_LISTTRADEREPORTSRESPONSE']._serialized_end=2365
+  _globals['_LISTFEETIERSREQUEST']._serialized_start=2367
+  _globals['_LISTFEETIERSREQUEST']._serialized_end=2444
+  _globals['_LISTFEETIERSRESPONSE']._serialized_start=2446
+  _globals['_LISTFEETIERSRESPONSE']._serialized_end=2561
+  _globals['_GETFEERATESREQUEST']._serialized_start=2563
+  _globals['_GETFEERATESREQUEST']._serialized_end=2690
+  _globals['_GETFEERATESRESPONSE']._serialized_start=2693
+  _globals['_GETFEERATESRESPONSE']._serialized_end=2870
+  _globals['_GETCANCELTIMERSREQUEST']._serialized_start=2872
+  _globals['_GETCANCELTIMERSREQUEST']._serialized_end=2978
+  _globals['_GETCANCELTIMERSRESPONSE']._serialized_start=2981
+  _globals['_GETCANCELTIMERSRESPONSE']._serialized_end=3133
+  _globals['_SESSIONTIMER']._serialized_start=3135
+  _globals['_SESSIONTIMER']._serialized_end=3206
+  _globals['_TRADINGSERVICE']._serialized_start=3209
+  _globals['_TRADINGSERVICE']._serialized_end=4031
 # @@protoc_insertion_point(module_scope)

@@ -66,7 +66,7 @@ class ListFillsResponse(_message.Message):
     def __init__(self, fills: _Optional[_Iterable[_Union[Fill, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class MarketPosition(_message.Message):
-    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price")
+    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     COST_FIELD_NUMBER: _ClassVar[int]
@@ -75,6 +75,7 @@ class MarketPosition(_message.Message):
     UNREALISED_FIELD_NUMBER: _ClassVar[int]
     FEES_FIELD_NUMBER: _ClassVar[int]
     MARK_PRICE_FIELD_NUMBER: _ClassVar[int]
+    ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     quantity: int
     cost: int
@@ -83,19 +84,22 @@ class MarketPosition(_message.Message):
     unrealised: int
     fees: int
     mark_price: int
-    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ...) -> None: ...
+    asset_id: int
+    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ...) -> None: ...
 
 class ListPositionsRequest(_message.Message):
-    __slots__ = ("account_id", "market_id", "at_time", "consistency")
+    __slots__ = ("account_id", "market_id", "at_time", "consistency", "by_asset")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     AT_TIME_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    BY_ASSET_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     market_id: int
     at_time: int
     consistency: _types_pb2.Consistency
-    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., at_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+    by_asset: bool
+    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., at_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., by_asset: bool = ...) -> None: ...
 
 class ListPositionsResponse(_message.Message):
     __slots__ = ("positions", "position")
@@ -186,14 +190,16 @@ class GetFeeRatesRequest(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
 
 class GetFeeRatesResponse(_message.Message):
-    __slots__ = ("rates", "tier", "position")
+    __slots__ = ("rates", "tier", "position", "unit_fees")
     RATES_FIELD_NUMBER: _ClassVar[int]
     TIER_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
+    UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
     rates: _venue_pb2.FeeRates
     tier: str
     position: _types_pb2.Position
-    def __init__(self, rates: _Optional[_Union[_venue_pb2.FeeRates, _Mapping]] = ..., tier: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+    unit_fees: _venue_pb2.UnitFees
+    def __init__(self, rates: _Optional[_Union[_venue_pb2.FeeRates, _Mapping]] = ..., tier: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., unit_fees: _Optional[_Union[_venue_pb2.UnitFees, _Mapping]] = ...) -> None: ...
 
 class GetCancelTimersRequest(_message.Message):
     __slots__ = ("account_id", "consistency")

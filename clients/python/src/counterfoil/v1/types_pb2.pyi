@@ -226,6 +226,9 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_LOT_REQUIRED: _ClassVar[Rejection]
     REJECTION_LOT_NOT_FROM_ORDER: _ClassVar[Rejection]
     REJECTION_PARTS_UNKNOWN: _ClassVar[Rejection]
+    REJECTION_NO_MARKET_PRICE: _ClassVar[Rejection]
+    REJECTION_PRICE_DECIMALS_ABOVE_MAX: _ClassVar[Rejection]
+    REJECTION_FINE_PRICES: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -417,6 +420,9 @@ REJECTION_DATE_NOT_IN_CALENDAR: Rejection
 REJECTION_LOT_REQUIRED: Rejection
 REJECTION_LOT_NOT_FROM_ORDER: Rejection
 REJECTION_PARTS_UNKNOWN: Rejection
+REJECTION_NO_MARKET_PRICE: Rejection
+REJECTION_PRICE_DECIMALS_ABOVE_MAX: Rejection
+REJECTION_FINE_PRICES: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

@@ -8,6 +8,13 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
+class PhaseSetter(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    PHASE_SETTER_UNSPECIFIED: _ClassVar[PhaseSetter]
+    PHASE_SETTER_SCHEDULE: _ClassVar[PhaseSetter]
+    PHASE_SETTER_OPERATOR: _ClassVar[PhaseSetter]
+    PHASE_SETTER_PRICE_BAND: _ClassVar[PhaseSetter]
+
 class ReportState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
     REPORT_STATE_UNSPECIFIED: _ClassVar[ReportState]
@@ -17,6 +24,10 @@ class ReportState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REPORT_STATE_WITHDRAWN: _ClassVar[ReportState]
     REPORT_STATE_EXPIRED: _ClassVar[ReportState]
     REPORT_STATE_FAILED: _ClassVar[ReportState]
+PHASE_SETTER_UNSPECIFIED: PhaseSetter
+PHASE_SETTER_SCHEDULE: PhaseSetter
+PHASE_SETTER_OPERATOR: PhaseSetter
+PHASE_SETTER_PRICE_BAND: PhaseSetter
 REPORT_STATE_UNSPECIFIED: ReportState
 REPORT_STATE_UNCONFIRMED: ReportState
 REPORT_STATE_CONFIRMED: ReportState
@@ -33,8 +44,20 @@ class FeeRates(_message.Message):
     taker_fee: int
     def __init__(self, maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ...) -> None: ...
 
+class UnitFees(_message.Message):
+    __slots__ = ("maker_per_unit", "taker_per_unit", "minimum", "maximum")
+    MAKER_PER_UNIT_FIELD_NUMBER: _ClassVar[int]
+    TAKER_PER_UNIT_FIELD_NUMBER: _ClassVar[int]
+    MINIMUM_FIELD_NUMBER: _ClassVar[int]
+    MAXIMUM_FIELD_NUMBER: _ClassVar[int]
+    maker_per_unit: int
+    taker_per_unit: int
+    minimum: int
+    maximum: int
+    def __init__(self, maker_per_unit: _Optional[int] = ..., taker_per_unit: _Optional[int] = ..., minimum: _Optional[int] = ..., maximum: _Optional[int] = ...) -> None: ...
+
 class AmendMarket(_message.Message):
-    __slots__ = ("market_id", "tick", "lot", "quantity_max", "notional_max", "maker_fee", "taker_fee")
+    __slots__ = ("market_id", "tick", "lot", "quantity_max", "notional_max", "maker_fee", "taker_fee", "unit_fees")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     TICK_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
@@ -42,6 +65,7 @@ class AmendMarket(_message.Message):
     NOTIONAL_MAX_FIELD_NUMBER: _ClassVar[int]
     MAKER_FEE_FIELD_NUMBER: _ClassVar[int]
     TAKER_FEE_FIELD_NUMBER: _ClassVar[int]
+    UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     tick: int
     lot: int
@@ -49,7 +73,8 @@ class AmendMarket(_message.Message):
     notional_max: int
     maker_fee: int
     taker_fee: int
-    def __init__(self, market_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ...) -> None: ...
+    unit_fees: UnitFees
+    def __init__(self, market_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., unit_fees: _Optional[_Union[UnitFees, _Mapping]] = ...) -> None: ...
 
 class DelistMarket(_message.Message):
     __slots__ = ("market_id",)
@@ -58,14 +83,16 @@ class DelistMarket(_message.Message):
     def __init__(self, market_id: _Optional[int] = ...) -> None: ...
 
 class SetFeeTier(_message.Message):
-    __slots__ = ("tier", "market_id", "rates")
+    __slots__ = ("tier", "market_id", "rates", "unit_fees")
     TIER_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     RATES_FIELD_NUMBER: _ClassVar[int]
+    UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
     tier: str
     market_id: int
     rates: FeeRates
-    def __init__(self, tier: _Optional[str] = ..., market_id: _Optional[int] = ..., rates: _Optional[_Union[FeeRates, _Mapping]] = ...) -> None: ...
+    unit_fees: UnitFees
+    def __init__(self, tier: _Optional[str] = ..., market_id: _Optional[int] = ..., rates: _Optional[_Union[FeeRates, _Mapping]] = ..., unit_fees: _Optional[_Union[UnitFees, _Mapping]] = ...) -> None: ...
 
 class AssignFeeTier(_message.Message):
     __slots__ = ("account_id", "tier")
@@ -74,6 +101,14 @@ class AssignFeeTier(_message.Message):
     account_id: int
     tier: str
     def __init__(self, account_id: _Optional[int] = ..., tier: _Optional[str] = ...) -> None: ...
+
+class AssignSelfTradeGroup(_message.Message):
+    __slots__ = ("account_id", "group")
+    ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    GROUP_FIELD_NUMBER: _ClassVar[int]
+    account_id: int
+    group: str
+    def __init__(self, account_id: _Optional[int] = ..., group: _Optional[str] = ...) -> None: ...
 
 class SuspendMarket(_message.Message):
     __slots__ = ("market_id", "suspended")
@@ -114,7 +149,7 @@ class AuctionRules(_message.Message):
     def __init__(self, extension_seconds: _Optional[int] = ..., extensions_max: _Optional[int] = ..., random_end_seconds: _Optional[int] = ..., nearest_limit: bool = ...) -> None: ...
 
 class TradingCalendar(_message.Message):
-    __slots__ = ("zone", "weekdays", "periods", "opening_auction_minutes", "closing_auction_minutes", "holidays", "early_closes", "last_date")
+    __slots__ = ("zone", "weekdays", "periods", "opening_auction_minutes", "closing_auction_minutes", "holidays", "early_closes", "last_date", "one_off_sessions")
     ZONE_FIELD_NUMBER: _ClassVar[int]
     WEEKDAYS_FIELD_NUMBER: _ClassVar[int]
     PERIODS_FIELD_NUMBER: _ClassVar[int]
@@ -123,6 +158,7 @@ class TradingCalendar(_message.Message):
     HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
     EARLY_CLOSES_FIELD_NUMBER: _ClassVar[int]
     LAST_DATE_FIELD_NUMBER: _ClassVar[int]
+    ONE_OFF_SESSIONS_FIELD_NUMBER: _ClassVar[int]
     zone: str
     weekdays: _containers.RepeatedScalarFieldContainer[int]
     periods: _containers.RepeatedCompositeFieldContainer[TradingPeriod]
@@ -131,10 +167,11 @@ class TradingCalendar(_message.Message):
     holidays: _containers.RepeatedScalarFieldContainer[str]
     early_closes: _containers.RepeatedCompositeFieldContainer[EarlyClose]
     last_date: str
-    def __init__(self, zone: _Optional[str] = ..., weekdays: _Optional[_Iterable[int]] = ..., periods: _Optional[_Iterable[_Union[TradingPeriod, _Mapping]]] = ..., opening_auction_minutes: _Optional[int] = ..., closing_auction_minutes: _Optional[int] = ..., holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ..., last_date: _Optional[str] = ...) -> None: ...
+    one_off_sessions: _containers.RepeatedCompositeFieldContainer[OneOffSession]
+    def __init__(self, zone: _Optional[str] = ..., weekdays: _Optional[_Iterable[int]] = ..., periods: _Optional[_Iterable[_Union[TradingPeriod, _Mapping]]] = ..., opening_auction_minutes: _Optional[int] = ..., closing_auction_minutes: _Optional[int] = ..., holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ..., last_date: _Optional[str] = ..., one_off_sessions: _Optional[_Iterable[_Union[OneOffSession, _Mapping]]] = ...) -> None: ...
 
 class EditTradingCalendar(_message.Message):
-    __slots__ = ("market_id", "add_holidays", "remove_holidays", "early_closes", "remove_early_closes", "last_date", "remove_last_date", "zone")
+    __slots__ = ("market_id", "add_holidays", "remove_holidays", "early_closes", "remove_early_closes", "last_date", "remove_last_date", "zone", "one_off_sessions", "remove_one_off_sessions")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     ADD_HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
     REMOVE_HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
@@ -143,6 +180,8 @@ class EditTradingCalendar(_message.Message):
     LAST_DATE_FIELD_NUMBER: _ClassVar[int]
     REMOVE_LAST_DATE_FIELD_NUMBER: _ClassVar[int]
     ZONE_FIELD_NUMBER: _ClassVar[int]
+    ONE_OFF_SESSIONS_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_ONE_OFF_SESSIONS_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     add_holidays: _containers.RepeatedScalarFieldContainer[str]
     remove_holidays: _containers.RepeatedScalarFieldContainer[str]
@@ -151,7 +190,17 @@ class EditTradingCalendar(_message.Message):
     last_date: str
     remove_last_date: bool
     zone: str
-    def __init__(self, market_id: _Optional[int] = ..., add_holidays: _Optional[_Iterable[str]] = ..., remove_holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ..., remove_early_closes: _Optional[_Iterable[str]] = ..., last_date: _Optional[str] = ..., remove_last_date: bool = ..., zone: _Optional[str] = ...) -> None: ...
+    one_off_sessions: _containers.RepeatedCompositeFieldContainer[OneOffSession]
+    remove_one_off_sessions: _containers.RepeatedScalarFieldContainer[str]
+    def __init__(self, market_id: _Optional[int] = ..., add_holidays: _Optional[_Iterable[str]] = ..., remove_holidays: _Optional[_Iterable[str]] = ..., early_closes: _Optional[_Iterable[_Union[EarlyClose, _Mapping]]] = ..., remove_early_closes: _Optional[_Iterable[str]] = ..., last_date: _Optional[str] = ..., remove_last_date: bool = ..., zone: _Optional[str] = ..., one_off_sessions: _Optional[_Iterable[_Union[OneOffSession, _Mapping]]] = ..., remove_one_off_sessions: _Optional[_Iterable[str]] = ...) -> None: ...
+
+class OneOffSession(_message.Message):
+    __slots__ = ("date", "periods")
+    DATE_FIELD_NUMBER: _ClassVar[int]
+    PERIODS_FIELD_NUMBER: _ClassVar[int]
+    date: str
+    periods: _containers.RepeatedCompositeFieldContainer[TradingPeriod]
+    def __init__(self, date: _Optional[str] = ..., periods: _Optional[_Iterable[_Union[TradingPeriod, _Mapping]]] = ...) -> None: ...
 
 class TradingPeriod(_message.Message):
     __slots__ = ("open_minute", "close_minute")

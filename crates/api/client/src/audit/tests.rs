@@ -92,7 +92,8 @@ fn accounting_changes_have_sentences() {
 #[test]
 fn market_administration_has_sentences() {
     let amend = api::AmendMarket { market_id: 5, maker_fee: Some(0), taker_fee: Some(250), ..Default::default() };
-    let tier = |rates| Body::FeeTierSet(api::SetFeeTier { tier: "MM".to_owned(), market_id: 0, rates });
+    let tier =
+        |rates| Body::FeeTierSet(api::SetFeeTier { tier: "MM".to_owned(), market_id: 0, rates, unit_fees: None });
     let rebate = api::FeeRates { maker_fee: -100, taker_fee: 300 };
     let rules =
         api::AuctionRules { extension_seconds: 60, extensions_max: 1, random_end_seconds: 30, nearest_limit: false };

@@ -26,6 +26,13 @@ pub struct CalendarEdit {
     pub last_day: Option<Date>,
     /// Whether to remove a stored calendar's last date, unless `last_day` is set.
     pub renew: bool,
+    /// The dates that get hours of their own, each with its local opening and closing time. A date that is listed several
+    /// times has several periods.
+    #[cfg(feature = "api-4")]
+    pub one_off_sessions: Vec<(Date, Time, Time)>,
+    /// The dates that follow the usual hours again.
+    #[cfg(feature = "api-4")]
+    pub remove_one_off_sessions: Vec<Date>,
 }
 
 impl CalendarEdit {
@@ -39,8 +46,26 @@ impl CalendarEdit {
             remove_early_closes: days(&self.remove_early_closes),
             last_day: self.last_day.map(day),
             remove_last_day: self.renew,
+            #[cfg(feature = "api-4")]
+            one_off_sessions: self.sessions_by_date(),
+            #[cfg(feature = "api-4")]
+            remove_one_off_sessions: days(&self.remove_one_off_sessions),
             ..EditTradingCalendar::default()
         }
+    }
+
+    #[cfg(feature = "api-4")]
+    fn sessions_by_date(&self) -> Vec<counterfoil_core::command::OneOffSession> {
+        let dated =
+            self.one_off_sessions.iter().map(|&(date, open, close)| (day(date), super::schedule::period(open, close)));
+        let mut periods: Vec<_> = dated.collect();
+        periods.sort_by_key(|(day, period)| (*day, period.open));
+        let of_each_date = periods.chunk_by(|one, next| one.0 == next.0);
+        let sessions = of_each_date.map(|all| counterfoil_core::command::OneOffSession {
+            day: all[0].0,
+            periods: all.iter().map(|(_, period)| period.clone()).collect(),
+        });
+        sessions.collect()
     }
 }
 
@@ -182,6 +207,13 @@ fn with_dates(mut calendar: api::TradingCalendar, edited: &TradingCalendar) -> a
     calendar.early_closes.retain(|early| early.date.parse::<Date>().is_err());
     for early in &edited.early_closes {
         calendar.early_closes.push(api::EarlyClose { date: date(early.day).to_string(), close_minute: early.close });
+    }
+    #[cfg(feature = "api-4")]
+    {
+        calendar.one_off_sessions.retain(|session| session.date.parse::<Date>().is_err());
+        calendar
+            .one_off_sessions
+            .extend(edited.one_off_sessions.iter().map(counterfoil_proto::convert::ToWire::to_wire));
     }
     calendar
 }

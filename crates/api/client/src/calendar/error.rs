@@ -40,8 +40,11 @@ pub enum CalendarError {
     /// An early close is on a date without a session.
     #[error("{0} cannot close early, because it is a holiday or not one of the trading days")]
     NotATradingDay(Date),
-    /// The calendar has more holidays or early closes than the ledger stores.
-    #[error("a calendar holds at most {} holidays and as many early closes", TradingCalendar::DATES_MAX)]
+    /// The calendar has more holidays, early closes or one-off sessions than the ledger stores.
+    #[error(
+        "a calendar holds at most {} holidays, and as many early closes and one-off sessions",
+        TradingCalendar::DATES_MAX
+    )]
     TooManyDates,
     /// The date to remove is not a holiday.
     #[error("{0} is not a holiday in the market's calendar")]
@@ -49,6 +52,15 @@ pub enum CalendarError {
     /// The date to remove has no early close.
     #[error("{0} has no early close in the market's calendar")]
     NotAnEarlyClose(Date),
+    /// A one-off session overlaps another session, has no time for its auctions, or is outside its trading date.
+    #[error(
+        "the session on {0} must lie within its trading date, must not overlap another session or follow the last \
+         date, and needs enough time for its auctions"
+    )]
+    InvalidOneOffSession(Date),
+    /// The date to remove has no one-off session.
+    #[error("{0} has no one-off session in the market's calendar")]
+    NotAOneOffSession(Date),
     /// The calendar's time zone is not in the time zone database.
     #[error("the time zone {0:?} is unknown")]
     UnknownZone(String),

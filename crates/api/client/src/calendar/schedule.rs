@@ -10,6 +10,7 @@ use jiff::{SignedDuration, Timestamp};
 use super::error::CalendarError;
 use crate::{api, time_zones};
 
+pub const DAY_MINUTES: i32 = 24 * 60;
 const EPOCH: Date = Date::constant(1970, 1, 1);
 const MINUTE_NANOS: u64 = 60_000_000_000;
 
@@ -23,6 +24,13 @@ pub fn date(day: Day) -> Date {
 
 pub fn minutes(time: Time) -> i32 {
     i32::from(time.hour()) * 60 + i32::from(time.minute())
+}
+
+/// Returns the minutes of a trading date at which hours open and close. Hours that do not open before they close start on
+/// the day before.
+pub fn period(open: Time, close: Time) -> TradingPeriod {
+    let close = if close == Time::midnight() { DAY_MINUTES } else { minutes(close) };
+    TradingPeriod { open: minutes(open) - if minutes(open) >= close { DAY_MINUTES } else { 0 }, close }
 }
 
 pub fn ledger_time(at: Timestamp) -> Result<types::Timestamp, CalendarError> {
@@ -49,7 +57,16 @@ pub fn to_core(calendar: &api::TradingCalendar, zone: &TimeZone, last_day: Optio
         early_closes: calendar.early_closes.iter().filter_map(early_close).collect(),
         last_day: last_day.map(day),
         offsets: time_zones::offsets(zone),
+        one_off_sessions: Vec::new(),
     };
+    #[cfg(feature = "api-4")]
+    for session in &calendar.one_off_sessions {
+        let periods = session.periods.iter().map(period).collect();
+        let session =
+            session.date.parse().map(|date| counterfoil_core::command::OneOffSession { day: day(date), periods });
+        core.one_off_sessions.extend(session);
+    }
+    core.one_off_sessions.sort_by_key(|session| session.day);
     core.holidays.sort_unstable();
     core.early_closes.sort_by_key(|early| early.day);
     core
@@ -99,6 +116,8 @@ impl From<InvalidCalendar> for CalendarError {
             InvalidCalendar::TooManyDates => Self::TooManyDates,
             InvalidCalendar::NotAHoliday(day) => Self::NotAHoliday(date(day)),
             InvalidCalendar::NotAnEarlyClose(day) => Self::NotAnEarlyClose(date(day)),
+            InvalidCalendar::OneOffSession(day) => Self::InvalidOneOffSession(date(day)),
+            InvalidCalendar::NotAOneOffSession(day) => Self::NotAOneOffSession(date(day)),
         }
     }
 }

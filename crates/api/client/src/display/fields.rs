@@ -5,9 +5,9 @@ use counterfoil_proto::schema::{self, Entity, FieldUnit, Meaning};
 use prost_reflect::{DynamicMessage, EnumDescriptor, FieldDescriptor, ReflectMessage as _, Value};
 
 use super::labels::{Labels, Reference};
-use super::paths::AssetPath;
+use super::paths::{AssetPath, PriceDecimals};
 use crate::calendar::WEEKDAYS;
-use crate::{amounts, dates, id_to_hex};
+use crate::{amounts, api, dates, id_to_hex};
 
 /// The text of a value that is absent.
 const NONE: &str = "none";
@@ -116,13 +116,16 @@ impl<'a> Formatter<'a> {
             Meaning::Unit(unit) => in_unit(number, unit),
             Meaning::Reference(entity) => self.name(entity, number),
             Meaning::NewId(_) => None,
-            Meaning::Amount(path) | Meaning::Price(path) => {
-                let asset = AssetPath::new(scopes, &path, index).and_then(|path| self.labels.asset_at(path));
-                let (scale, unit) = asset.map_or((0, "smallest units"), |asset| (asset.scale, asset.code.as_str()));
-                let format = if schema::is_in_millionths(field) { amounts::format_fine } else { amounts::format };
-                Some(format!("{} {unit}", format(number, scale)))
+            Meaning::Amount(path) => Some(amount(field, number, self.asset(scopes, &path, index).zip(Some(0)))),
+            Meaning::Price(path) => {
+                let decimals = PriceDecimals::new(scopes, &path, index).and_then(|it| self.labels.price_decimals(it));
+                Some(amount(field, number, self.asset(scopes, &path, index).zip(decimals)))
             }
         }
+    }
+
+    fn asset(self, scopes: &[&DynamicMessage], path: &str, index: usize) -> Option<&'a api::Asset> {
+        self.labels.asset_at(AssetPath::new(scopes, path, index)?)
     }
 
     fn name(self, entity: Entity, id: i128) -> Option<String> {
@@ -136,6 +139,13 @@ impl<'a> Formatter<'a> {
         };
         self.labels.name(reference(id.try_into().ok()?))
     }
+}
+
+/// Formats an amount of an asset that has further decimal places, or of an unknown one.
+fn amount(field: &FieldDescriptor, number: i128, asset: Option<(&api::Asset, u32)>) -> String {
+    let (scale, unit) = asset.map_or((0, "smallest units"), |(asset, more)| (asset.scale + more, asset.code.as_str()));
+    let format = if schema::is_in_millionths(field) { amounts::format_fine } else { amounts::format };
+    format!("{} {unit}", format(number, scale))
 }
 
 /// Quotes a text that could be mistaken for further fields or lines.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Mutex, PoisonError};
 
-use super::paths::AssetPath;
+use super::paths::{AssetPath, PriceDecimals};
 use super::source::{self, STALE, Source};
 use crate::api;
 
@@ -131,14 +131,29 @@ impl Labels {
         self.or_miss(self.accounts.get(&id), Miss::Account(id)).filter(|name| !name.is_empty())
     }
 
+    fn market(&self, id: u32) -> Option<&api::Market> {
+        self.or_miss(self.markets.get(&id), Miss::Entity(Reference::Market(id)))
+    }
+
+    /// Returns the id of the asset or the market at a path.
+    fn id_at(&self, path: AssetPath) -> Option<u32> {
+        match path.facts.as_slice() {
+            [] => path.start.short(),
+            [fact] if fact == "base" => Some(self.market(path.start.short()?)?.base_asset_id),
+            [fact] if fact == "quote" => Some(self.market(path.start.short()?)?.quote_asset_id),
+            _ => self.or_miss(self.paths.get(&path), Miss::Path(path)).copied(),
+        }
+    }
+
     pub(super) fn asset_at(&self, path: AssetPath) -> Option<&api::Asset> {
-        let market = |id| self.or_miss(self.markets.get(&id), Miss::Entity(Reference::Market(id)));
-        let id = match path.facts.as_slice() {
-            [] => path.start.short()?,
-            [fact] if fact == "base" => market(path.start.short()?)?.base_asset_id,
-            [fact] if fact == "quote" => market(path.start.short()?)?.quote_asset_id,
-            _ => *self.or_miss(self.paths.get(&path), Miss::Path(path))?,
-        };
+        let id = self.id_at(path)?;
         self.or_miss(self.assets.get(&id), Miss::Entity(Reference::Asset(id)))
+    }
+
+    pub(super) fn price_decimals(&self, decimals: PriceDecimals) -> Option<u32> {
+        match decimals {
+            PriceDecimals::Known(decimals) => Some(decimals),
+            PriceDecimals::OfMarket(path) => Some(self.market(self.id_at(path)?)?.price_decimals),
+        }
     }
 }

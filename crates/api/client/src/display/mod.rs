@@ -15,7 +15,7 @@ use prost_reflect::DynamicMessage;
 
 pub use self::fields::{Formatter, label};
 pub use self::labels::{Labels, Reference};
-pub use self::paths::asset_id;
+pub use self::paths::{asset_id, price_decimals};
 pub(crate) use self::source::STALE;
 pub use self::source::Source;
 use crate::api;

@@ -1,6 +1,7 @@
 //! Resolves the path of an `amount_of` or `price_in` option to an asset. options.proto defines paths.
 
 use bytes::Bytes;
+use counterfoil_proto::fine_prices::Decimals;
 use prost_reflect::{DynamicMessage, ReflectMessage as _, Value};
 
 use super::source::{self, Source};
@@ -13,6 +14,35 @@ use crate::api::order_reference::Reference;
 /// filled. `index` is the value's position in a repeated field, and otherwise 0.
 pub async fn asset_id(source: &impl Source, scopes: &[&DynamicMessage], path: &str, index: usize) -> Option<u32> {
     AssetPath::new(scopes, path, index)?.resolve(source).await
+}
+
+/// Returns the decimal places that a price has beyond those of its asset. The parameters and `None` are as in
+/// [`asset_id`].
+pub async fn price_decimals(source: &impl Source, scopes: &[&DynamicMessage], path: &str, index: usize) -> Option<u32> {
+    match PriceDecimals::new(scopes, path, index)? {
+        PriceDecimals::Known(decimals) => Some(decimals),
+        PriceDecimals::OfMarket(path) => {
+            Some(source::market(source, path.resolve(source).await?).await?.price_decimals)
+        }
+    }
+}
+
+/// The further decimal places of a price, or the market that has them.
+pub(super) enum PriceDecimals {
+    Known(u32),
+    OfMarket(AssetPath),
+}
+
+impl PriceDecimals {
+    pub fn new(scopes: &[&DynamicMessage], path: &str, index: usize) -> Option<Self> {
+        Some(match Decimals::of(path) {
+            None => Self::Known(0),
+            Some(Decimals::Sibling) => {
+                Self::Known(nearest(scopes, "price_decimals").and_then(Value::as_u32).unwrap_or(0))
+            }
+            Some(Decimals::OfMarket(path)) => Self::OfMarket(AssetPath::new(scopes, path, index)?),
+        })
+    }
 }
 
 /// The part of a path that remains after its fields were followed.

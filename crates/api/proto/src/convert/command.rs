@@ -129,6 +129,7 @@ bodies! {
     DelistMarket,
     SetFeeTier,
     AssignFeeTier,
+    AssignSelfTradeGroup,
     SuspendMarket,
     SetReferencePrice,
     SetAuctionRules,

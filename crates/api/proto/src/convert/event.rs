@@ -106,6 +106,7 @@ bodies! {
     MarketDelisted,
     FeeTierSet,
     FeeTierAssigned,
+    SelfTradeGroupAssigned,
     MarketSuspended,
     ReferencePriceSet,
     AuctionRulesSet,

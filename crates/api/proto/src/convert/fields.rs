@@ -13,6 +13,7 @@ use super::{Invalid, Reason, id_bytes};
 use counterfoil_core::Rejection;
 use counterfoil_core::command::Scope;
 use counterfoil_core::event::{LegChange, ReportState};
+use counterfoil_core::trading::PhaseSetter;
 use counterfoil_core::types::*;
 
 /// Implements both directions for each listed type, given the expression for each direction.
@@ -63,6 +64,7 @@ scalars!(u32: BomVersion, PlanLineId; |wire, _| Ok(Self(*wire)); |it| it.0);
 scalars!(u64: Timestamp; |wire, _| Ok(Self(*wire)); |it| it.0);
 scalars!(bool: bool; |wire, _| Ok(*wire); |it| *it);
 scalars!(i32: i32; |wire, _| Ok(*wire); |it| *it);
+scalars!(i64: i64; |wire, _| Ok(*wire); |it| *it);
 scalars!(u32: u32; |wire, _| Ok(*wire); |it| *it);
 scalars!(u64: u64; |wire, _| Ok(*wire); |it| *it);
 scalars!(u32: Attrition; |it| it.0);
@@ -70,7 +72,7 @@ scalars!(u32: u8, u16; |it| u32::from(*it));
 
 // An enum's protobuf number equals its number on disk. Zero is reserved for "unspecified".
 scalars! {
-    i32: AccountState, AccountType, AssetKind, AuctionKind, AuditAct, CancelReason, LegChange, OrderStatus, OverIssue, Phase,
+    i32: AccountState, AccountType, AssetKind, AuctionKind, AuditAct, CancelReason, LegChange, OrderStatus, OverIssue, Phase, PhaseSetter,
         PlanState, Rejection, ReportState, Role, Scope, SelfTradePrevention, Side, Source, StockCause, StockMoveKind,
         TimeInForce, WorkOrderChange, WorkOrderState;
     |wire, field| enum_value(*wire, field, Self::from_number);

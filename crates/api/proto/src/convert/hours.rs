@@ -15,6 +15,7 @@ two_way! {
     EditTradingCalendar {
         market_id: market, add_holidays = dates, remove_holidays = dates, early_closes = early_closes,
         remove_early_closes = dates, last_date: last_day, remove_last_date: remove_last_day, zone,
+        one_off_sessions = one_off_sessions, remove_one_off_sessions = dates,
     }
     incoming { offsets: if wire.zone.is_empty() { Vec::new() } else { offsets(&wire.zone, "zone")? } };
 
@@ -23,12 +24,13 @@ two_way! {
     TradingCalendar {
         zone = zone, periods = periods, opening_auction_minutes: opening_auction = at_most(MINUTES_PER_DAY),
         closing_auction_minutes: closing_auction = at_most(MINUTES_PER_DAY), holidays = dates,
-        early_closes = early_closes, last_date: last_day,
+        early_closes = early_closes, last_date: last_day, one_off_sessions = one_off_sessions,
     }
     incoming { weekdays: weekdays(&wire.weekdays)?, offsets: Vec::new() }
     outgoing { weekdays: (1..=u8::BITS).filter(|weekday| it.weekdays & 1 << (weekday - 1) != 0).collect() };
 
     TradingPeriod { open_minute: open = minute, close_minute: close = minute } check closes_after_opening;
+    OneOffSession { date: day, periods = periods };
     EarlyClose { date: day, close_minute: close = minute };
 }
 
@@ -61,6 +63,7 @@ fn calendar(wire: &pb::SetTradingHours) -> Validated<Option<TradingCalendar>> {
         calendar.offsets = offsets(&given.zone, "calendar.zone")?;
     } else {
         forbid(calendar.last_day.is_some(), "calendar.last_date", "cannot be combined with changes")?;
+        forbid(!calendar.one_off_sessions.is_empty(), "calendar.one_off_sessions", "cannot be combined with changes")?;
     }
     Ok(Some(calendar))
 }
@@ -95,6 +98,13 @@ fn early_closes(wire: &[pb::EarlyClose], field: &str) -> Validated<Vec<EarlyClos
     closes.sort_unstable_by_key(|close| close.day);
     forbid(!closes.is_sorted_by(|one, next| one.day < next.day), field, "has two entries with the same date")?;
     Ok(closes)
+}
+
+fn one_off_sessions(wire: &[pb::OneOffSession], field: &str) -> Validated<Vec<OneOffSession>> {
+    let mut sessions: Vec<OneOffSession> = counted_list(wire, field, TradingCalendar::DATES_MAX)?;
+    sessions.sort_unstable_by_key(|session| session.day);
+    forbid(!sessions.is_sorted_by(|one, next| one.day < next.day), field, "has two entries with the same date")?;
+    Ok(sessions)
 }
 
 fn minute(minute: &i32, field: &str) -> Validated<i32> {

@@ -17,8 +17,9 @@ two_way! {
         quantity_max,
         notional_max,
         phase = or(Phase::Continuous),
+        price_decimals = at_most(CreateAsset::SCALE_MAX),
     };
-    AmendMarket { market_id: market, tick, lot, quantity_max, notional_max, maker_fee, taker_fee }
+    AmendMarket { market_id: market, tick, lot, quantity_max, notional_max, maker_fee, taker_fee, unit_fees }
     check amends_something;
 
     SetMarketPhase { market_id: market, phase };
@@ -26,9 +27,14 @@ two_way! {
     DelistMarket { market_id: market };
     SetReferencePrice { market_id: market, price };
 
-    SetFeeTier { tier, market_id: market, rates };
+    SetFeeTier { tier, market_id: market, rates }
+    incoming { unit_fees: or(&wire.unit_fees, "unit_fees", UnitFees::default())? }
+    outgoing { unit_fees: unless_default(&it.unit_fees) }
+    check unit_fees_have_a_unit;
+    UnitFees { maker_per_unit: maker, taker_per_unit: taker, minimum = or_zero, maximum = or_zero };
     FeeRates { maker_fee: maker, taker_fee: taker };
     AssignFeeTier { account_id: account, tier };
+    AssignSelfTradeGroup { account_id: account, group };
 
     SetAuctionRules { market_id: market, rules = or(AuctionRules::default()), seed } check random_end_has_seed;
     AuctionRules {
@@ -70,6 +76,11 @@ pub(super) fn unless_default<W, T: ToWire<W> + Default + PartialEq>(settings: &T
 fn amends_something(it: &AmendMarket) -> Validated<()> {
     let unchanged = AmendMarket { market: it.market, ..AmendMarket::default() };
     ensure(*it != unchanged, "tick", Reason::Missing, "or at least one other market setting must be given")
+}
+
+fn unit_fees_have_a_unit(it: &SetFeeTier) -> Validated<()> {
+    let is_complete = it.unit_fees == UnitFees::default() || (it.market.is_some() && it.rates.is_some());
+    forbid(!is_complete, "unit_fees", "requires rates, and a market_id whose quote asset is the unit")
 }
 
 fn random_end_has_seed(it: &SetAuctionRules) -> Validated<()> {

@@ -41,6 +41,7 @@ pub use crate::keys::{self, id_bytes};
 #[cfg(test)]
 mod enum_tests {
     use crate::v1 as pb;
+    use counterfoil_core::trading::PhaseSetter;
     use counterfoil_core::types::{
         AccountState, AccountType, AssetKind, AuctionKind, CancelReason, OrderStatus, OverIssue, Phase, PlanState,
         Role, SelfTradePrevention, Side, Source, StockMoveKind, TimeInForce, WorkOrderChange, WorkOrderState,
@@ -92,6 +93,7 @@ mod enum_tests {
         same!(AccountType, pb::AccountType, "ACCOUNT_TYPE");
         same!(LegChange, pb::LegChange, "LEG_CHANGE");
         same!(AuctionKind, pb::AuctionKind, "AUCTION_KIND");
+        same!(PhaseSetter, pb::PhaseSetter, "PHASE_SETTER");
         same!(ReportState, pb::ReportState, "REPORT_STATE");
     }
 }

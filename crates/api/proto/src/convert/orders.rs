@@ -5,13 +5,15 @@ use super::prelude::*;
 /// The largest trailing rate, in millionths. At 100%, the stop price of a sell would be zero.
 const TRAIL_RATE_MAX: u32 = 999_999;
 
+/// The largest protection, in millionths.
+const PROTECTION_MAX: u32 = 1_000_000;
+
 const RESTING_ONLY: &str = "is allowed only for limit orders that can rest (not IOC or FOK)";
 
 two_way! {
     |wire, it|
     NewOrder {
         side,
-        pricing,
         time_in_force = time_in_force(wire),
         expires_at,
         post_only,
@@ -20,10 +22,12 @@ two_way! {
         market_id: market,
         quantity,
     }
+    incoming { pricing: pricing(wire)? }
+    outgoing { pricing: it.pricing.to_wire() }
     // These are the order's terms (see `order_body`) and its lifetime (see `lifetime.rs`).
     unmapped {
         stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, trail_rate, activation_price,
-        session_id, expires_after_seconds,
+        session_id, expires_after_seconds, protection_rate,
     }
     check order_is_consistent;
 
@@ -80,7 +84,7 @@ one_way! {
 /// Builds a message that has the fields of an order's terms, given its other fields.
 macro_rules! with_terms {
     ($terms:expr, $message:ident { $($other_fields:tt)* }) => {{
-        let OrderTerms { stop, display, trail, stop_leg, trail_rate, activation, session } = $terms;
+        let OrderTerms { stop, display, trail, stop_leg, trail_rate, activation, session, protection } = $terms;
         pb::$message {
             stop_price: stop.to_wire(),
             display_quantity: display.to_wire(),
@@ -90,6 +94,7 @@ macro_rules! with_terms {
             trail_rate: trail_rate.to_wire(),
             activation_price: activation.to_wire(),
             session_id: session.to_wire(),
+            protection_rate: protection,
             $($other_fields)*
         }
     }};
@@ -98,7 +103,8 @@ pub(super) use with_terms;
 
 impl ToWire<pb::NewOrder> for EnterOrder {
     fn to_wire(&self) -> pb::NewOrder {
-        with_terms!(OrderTerms::of(&self.terms), NewOrder { ..self.order.to_wire() })
+        let (terms, order): (_, pb::NewOrder) = (OrderTerms::of(&self.terms), self.order.to_wire());
+        with_terms!(terms, NewOrder { pricing: order.pricing.filter(|_| terms.protection.is_none()), ..order })
     }
 }
 
@@ -138,7 +144,7 @@ fn order_without_terms(wire: &Option<pb::NewOrder>, field: &str) -> Validated<Ne
     }
 }
 
-/// Returns the name of the first stop, trailing, iceberg or session field that is set, if any.
+/// Returns the name of the first stop, trailing, iceberg, session or protection field that is set, if any.
 const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
     match wire {
         pb::NewOrder { stop_price: 1.., .. } => Some("stop_price"),
@@ -149,6 +155,7 @@ const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
         pb::NewOrder { trail_rate: 1.., .. } => Some("trail_rate"),
         pb::NewOrder { activation_price: 1.., .. } => Some("activation_price"),
         pb::NewOrder { session_id: 1.., .. } => Some("session_id"),
+        pb::NewOrder { protection_rate: Some(_), .. } => Some("protection_rate"),
         _ => None,
     }
 }
@@ -180,6 +187,10 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Vec<OrderTerm>> {
         (trail_rate != 0).then_some(OrderTerm::TrailRate(trail_rate)),
         Option::from_wire(&wire.activation_price, "activation_price")?.map(OrderTerm::Activation),
         Option::from_wire(&wire.session_id, "session_id")?.map(OrderTerm::Session),
+        wire.protection_rate
+            .map(|rate| at_most(&rate, "protection_rate", PROTECTION_MAX))
+            .transpose()?
+            .map(OrderTerm::Protection),
     ];
     Ok(terms.into_iter().flatten().collect())
 }
@@ -194,6 +205,17 @@ fn stop_leg(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Option<Pricing>>
     let message = "requires a limit order that can rest (not IOC or FOK), and one of stop_price, trail or trail_rate";
     forbid(!(has_stop(wire) && rests(order)), field, message)?;
     Ok(Some(pricing))
+}
+
+/// Converts the order type. A protected market order has no price until the ledger gives it one.
+#[inline]
+fn pricing(wire: &pb::NewOrder) -> Validated<Pricing> {
+    if wire.protection_rate.is_none() {
+        return FromWire::from_wire(&wire.pricing, "pricing");
+    }
+    let message = "cannot be combined with limit_price, worst_price or quote_budget";
+    forbid(wire.pricing.is_some(), "protection_rate", message)?;
+    Ok(Pricing::MarketToPrice(Price(0)))
 }
 
 /// Returns whether the order's unfilled remainder stays in the book.
@@ -216,7 +238,8 @@ fn time_in_force(number: &i32, field: &str, order: &pb::NewOrder) -> Validated<T
         return Ok(requested);
     }
     let requested = or(number, field, TimeInForce::ImmediateOrCancel)?;
-    let joins_auction = requested.is_for_auction() && matches!(order.pricing, Some(WorstPrice(_)));
+    let joins_auction =
+        requested.is_for_auction() && (matches!(order.pricing, Some(WorstPrice(_))) || order.protection_rate.is_some());
     let message = "of a market order must be immediate-or-cancel or fill-or-kill, or good-for-auction with worst_price";
     forbid(rests_in_book(requested) && !joins_auction, field, message)?;
     Ok(requested)

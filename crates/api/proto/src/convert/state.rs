@@ -42,6 +42,9 @@ pub fn market(ledger: &Ledger, market: &Market) -> pb::Market {
         reference_price: ledger.reference_price(market.id).to_wire(),
         auction_kind: ledger.auction_kind(market.id).to_wire(),
         trading_date: ledger.trading_day(market.id).map(|day| date_text(day.date)).unwrap_or_default(),
+        price_decimals: ledger.price_decimals(market.id).into(),
+        unit_fees: unless_default(&ledger.unit_fees(market.id)),
+        phase_set_by: ledger.phase_set_by(market.id).to_wire(),
     }
 }
 
@@ -61,6 +64,7 @@ pub fn account(ledger: &Ledger, account: &Account) -> pb::Account {
         r#type: kind.to_wire(),
         normal_side: if is_debit_normal { pb::EntrySide::Debit } else { pb::EntrySide::Credit }.into(),
         metadata: description.map(|it| it.metadata.to_wire()).unwrap_or_default(),
+        self_trade_group: ledger.self_trade_group(account.id).to_wire(),
     }
 }
 

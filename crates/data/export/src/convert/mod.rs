@@ -63,7 +63,7 @@ impl<'a> Converter<'a> {
         let command = Command::of(record);
         let day = command.annotations.and_then(|it| dates::parse(&it.effective_date).ok());
         let date = Date(day.unwrap_or((record.time / NANOSECONDS_PER_DAY) as i32));
-        for event in &record.events {
+        for (index, event) in record.events.iter().enumerate() {
             let name = event.body.as_ref().and_then(|body| self.catalog.event_names.get(&discriminant(body)));
             self.event = name.map_or("unknown", String::as_str);
             self.sequence = event.sequence;
@@ -74,7 +74,7 @@ impl<'a> Converter<'a> {
             if let Some(body) = &event.body {
                 self.definition(body);
                 self.payment(body, &event.postings, &command, date);
-                self.trading(body);
+                self.trading(body, record.events.get(index + 1).and_then(|next| next.body.as_ref()));
                 self.stock(body, &event.postings);
             }
         }

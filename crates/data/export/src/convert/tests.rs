@@ -175,3 +175,40 @@ fn a_work_order_moves_what_its_postings_move() {
         ["work_order 2 - USD 1 7", "work_order 1 2 BOLT 4 7", "work_order 1 3 BOLT 1 7"]
     );
 }
+
+#[test]
+fn prices_have_the_further_decimal_places_of_their_market() {
+    let market = api::CreateMarket {
+        market_id: 2,
+        base_asset_id: BOLT,
+        quote_asset_id: USD,
+        price_decimals: 3,
+        ..Default::default()
+    };
+    let trade = api::Trade {
+        market_id: 2,
+        price: 108_345,
+        quantity: 100,
+        notional: 10_835,
+        taker_side: Side::Buy.into(),
+        maker_account_id: 2,
+        taker_account_id: 3,
+        taker_fee: 50,
+        ..Default::default()
+    };
+    let replaced = api::OrderReplaced { account_id: 2, market_id: 2, limit_price: 108_346, ..Default::default() };
+    let events = |body| vec![(Body::MarketCreated(market.clone()), Vec::new()), (body, Vec::new())];
+    assert_eq!(rows(events(Body::Trade(trade)), Table::Trades, "price notional buyer_fee"), ["1.08345 108.35 0.5"]);
+    assert_eq!(rows(events(Body::OrderReplaced(replaced)), Table::Orders, "price"), ["1.08346"]);
+}
+
+#[test]
+fn a_new_order_has_the_terms_of_the_following_event() {
+    let order = Some(api::NewOrder { account_id: 2, market_id: 1, quantity: 50, ..Default::default() });
+    let terms = api::OrderTermsSet { stop_price: 9_000, display_quantity: 5, ..Default::default() };
+    let events = [Body::OrderAccepted(api::OrderAccepted { order, ..Default::default() }), Body::OrderTermsSet(terms)];
+    assert_eq!(
+        rows(events.map(|body| (body, Vec::new())).into(), Table::Orders, "stop_price display_quantity"),
+        ["90 5"]
+    );
+}

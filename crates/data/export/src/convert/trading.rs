@@ -38,9 +38,13 @@ fn side(side: Side) -> Value<'static> {
 }
 
 impl<'a> Converter<'a> {
-    pub(super) fn trading(&mut self, body: &Body) {
+    /// `next` is the following event of the record, which has the further terms of a new order.
+    pub(super) fn trading(&mut self, body: &Body, next: Option<&Body>) {
         match body {
             Body::OrderAccepted(api::OrderAccepted { client_order_id, order: Some(it) }) => {
+                let terms = if let Some(Body::OrderTermsSet(terms)) = next { *terms } else { Default::default() };
+                let it =
+                    &api::NewOrder { stop_price: terms.stop_price, display_quantity: terms.display_quantity, ..*it };
                 let change = OrderChange {
                     open: Some(it.quantity),
                     side: it.side(),
@@ -89,6 +93,11 @@ impl<'a> Converter<'a> {
         (&market.symbol, self.asset(market.base), self.asset(market.quote))
     }
 
+    fn price(&self, market_id: u32, quote: &Asset, price: u64) -> Value<'static> {
+        let divisor = self.catalog.markets.get(&market_id).map_or(1, |market| market.price_divisor);
+        Value::Decimal(i128::from(price) * (quote.factor / divisor))
+    }
+
     fn order(&mut self, order_id: u64, account_id: u64, market_id: u32, it: &OrderChange<'_>) {
         let ((account_id, account), (symbol, base, quote)) = (self.account(account_id), self.market(market_id));
         let reason = ShortText::word(it.reason.as_str_name(), "CANCEL_REASON_");
@@ -111,8 +120,8 @@ impl<'a> Converter<'a> {
             it.open.map_or(Null, |open| decimal(base, open)),
             side(it.side),
             unless_zero(it.quantity, |quantity| decimal(base, quantity)),
-            unless_zero(it.price, |price| decimal(quote, price)),
-            unless_zero(it.stop_price, |price| decimal(quote, price)),
+            unless_zero(it.price, |price| self.price(market_id, quote, price)),
+            unless_zero(it.stop_price, |price| self.price(market_id, quote, price)),
             reason.optional(),
             client_order_id.optional(),
             order_type,
@@ -171,7 +180,7 @@ impl<'a> Converter<'a> {
             Integer(it.trade_id.cast_signed()),
             Integer(terms.market_id.into()),
             Text(symbol),
-            decimal(quote, terms.price),
+            self.price(terms.market_id, quote, terms.price),
             decimal(base, sign * i128::from(terms.quantity)),
             decimal(quote, sign * i128::from(terms.notional)),
             buyer.0,

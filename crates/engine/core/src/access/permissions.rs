@@ -110,9 +110,12 @@ impl Ledger {
     fn required(&self, body: &Body) -> RequiredPermissions {
         let one = |right| [right, None, None];
         match body {
-            Body::CreateAsset(_) | Body::CreateMarket(_) | Body::DefinePlant(_) | Body::ClosePeriod(_) => {
-                operator(Over::Everything)
-            }
+            // An account can cancel the orders of the others in its self-trade group.
+            Body::CreateAsset(_)
+            | Body::CreateMarket(_)
+            | Body::DefinePlant(_)
+            | Body::ClosePeriod(_)
+            | Body::AssignSelfTradeGroup(_) => operator(Over::Everything),
             Body::CreateAccount(_)
             | Body::DescribeAccount(_)
             | Body::Transaction(_)

@@ -5,7 +5,7 @@
 use super::cancellations::{BookPosition, Cancellation};
 use super::postings::{Movement, Movements};
 use super::{BalanceKey, CaptureKey};
-use crate::command::CancelTrade;
+use crate::command::{CancelTrade, Correction};
 use crate::event::{Effects, EventBody, SettledTrade, TradeCancelled, TradeTerms};
 use crate::figures::Figure;
 use crate::history::{HistoryView, RecordArchived};
@@ -37,24 +37,34 @@ impl Ledger {
             return Err(Rejection::AccountClosed);
         }
         let market = self.markets.slot(trade.terms.market).ok_or(Rejection::UnknownMarket)?;
-        let correct = |new| {
+        let correct = |new: Correction| {
+            self.check_price_is_understood(market, new.price)?;
+            let trade = self.with_other_fills(&self.markets[market], trade, history, effects)?;
             let first = history.trade(trade.original, effects).ok().flatten();
             self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new)
         };
         let corrected = cancel.correction.map(correct).transpose()?;
         let (reversal, settlement) = self.reversal_and_settlement(market, &trade.terms, corrected.as_ref());
-        let overdrawn = self.check_affordable(&[reversal, settlement].concat(), cancel.allow_overdraft)?;
+        let reserved = self.reservation_after_revision(&self.markets[market], &trade, corrected.as_ref())?;
+        let buyer = self.accounts.slot(trade.terms.buyer).expect("accounts are never removed");
+        let reservation =
+            Movement { owner: buyer, asset: self.markets[market].quote, amount: -reserved.max(0), hold: 0 };
+        let overdrawn =
+            self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
 
         let position = self.book_position(&trade, corrected.map(|terms| terms.price), history, effects);
         let newest = position.map(|it| self.newest_trade_after(market, &it, history, effects));
         let last_price = newest.map_or(self.markets[market].market.last_price, |(_, price)| price);
         let mut cancellation = Cancellation { at: self.next_sequence(), correction: None, position };
-        self.post_movements(reversal, effects);
+        let traded =
+            self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.markets[market].base);
+        self.post_movements(reversal, traded, effects);
+        self.revise_fees(market, &trade, corrected.as_ref(), effects);
         self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), effects);
         if let Some(terms) = corrected {
             let correction = SettledTrade { id: self.next_sequence(), terms, corrects: trade.id, ..trade };
             cancellation.correction = Some(correction.id);
-            self.post_movements(settlement, effects);
+            self.post_movements(settlement, traded, effects);
             self.emit(EventBody::TradeSettled(Box::new(correction)), effects);
         }
         self.capture.cancellations.insert(trade.id, cancellation);
@@ -68,6 +78,7 @@ impl Ledger {
             let revision = PriceRevision { original, old_price, new_price, newest, last_price };
             self.revise_prices(market, &revision, history, effects);
         }
+        self.revise_opening(market, &trade, corrected.map(|new| new.price));
         Ok(())
     }
 

@@ -2,16 +2,16 @@
 //!
 //! A correction has the terms that the trade would have had as the only fill of its orders, at the rates that applied
 //! when it was made. A correction back to the first price and quantity restores the first terms exactly, including any
-//! rounding that the orders' other fills caused.
+//! rounding that the orders' other fills caused. An order's other fills do count towards its minimum and maximum fee.
 
 use super::postings::notional;
 use crate::command::{Correction, FeeRates, TradeFees};
-use crate::event::{FeeBasis, SettledTrade, TradeRates, TradeTerms};
+use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeRates, TradeTerms, TradeUnitFees};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::trading::MarketEntry;
-use crate::types::{AccountId, Amount, FeeRate, MarketId, Side};
+use crate::trading::{Fill, MarketEntry, Party};
+use crate::types::{AccountId, Amount, MarketId, Quantity, Side};
 
 /// The most by which an order's other fills usually change the fee of one fill: one unit for rounding the fee, and one
 /// for rounding the notional.
@@ -24,26 +24,56 @@ fn scaled(amount: Amount, numerator: i64, denominator: i64) -> Result<Amount, Re
 }
 
 impl FeeBasis {
-    /// Returns the fees for a notional. Fees are rounded up, and rebates down.
-    pub(super) fn fees(self, notional: Amount) -> Result<TradeFees, Rejection> {
-        let fee = |FeeRate(rate)| scaled(notional, rate.into(), FeeRate::UNIT);
-        match self {
-            Self::Rates(rates) => Ok(TradeFees { buyer: fee(rates.buyer)?, seller: fee(rates.seller)? }),
-            Self::Fixed(fees) => Ok(fees),
+    /// Returns the fees of a trade. `taker` is `None` for a reported trade. `withheld` is the part of the notional that
+    /// rounding withholds from the seller.
+    pub(super) fn fees(self, fill: Fill<'_>, taker: Option<Side>, withheld: i128) -> TradeFees {
+        let rates = match self {
+            Self::Rates(rates) => rates,
+            Self::Fixed(fees) => return fees,
+        };
+        let TradeUnitFees { buyer, seller } = rates.unit_fees;
+        let buyer = Party { side: Side::Buy, rate: rates.buyer, order: buyer.unwrap_or_default(), withheld: 0 };
+        let seller = Party { side: Side::Sell, rate: rates.seller, order: seller.unwrap_or_default(), withheld };
+        match taker {
+            None => TradeFees { buyer: fill.fee_alone(buyer), seller: fill.fee_alone(seller) },
+            Some(Side::Buy) => {
+                let [buyer, seller] = fill.fees(buyer, seller, 0);
+                TradeFees { buyer: buyer.paid, seller: seller.paid }
+            }
+            Some(Side::Sell) => {
+                let [seller, buyer] = fill.fees(seller, buyer, 0);
+                TradeFees { buyer: buyer.paid, seller: seller.paid }
+            }
         }
     }
 }
 
-/// Returns the fees that a trade with these terms has by itself. In the book, the seller receives the exact value
-/// rounded down, and the difference from the notional is part of its fee.
-fn fees_alone(market: &MarketEntry, trade: &SettledTrade, basis: FeeBasis) -> Result<TradeFees, Rejection> {
-    let TradeTerms { price, quantity, notional, .. } = trade.terms;
-    let mut fees = basis.fees(notional)?;
-    let exact = u128::from(price.0) * u128::from(quantity.0);
-    if trade.is_from_book() && !exact.is_multiple_of(market.base_unit.into()) && fees.seller < notional {
-        fees.seller.0 += 1;
+impl TradeTerms {
+    /// Returns whether these fees, with those of the orders' other fills, are within the orders' maximum fees.
+    fn has_room_for(&self, fees: TradeFees) -> bool {
+        let Some(FeeBasis::Rates(TradeRates { unit_fees, .. })) = self.fee_basis else { return true };
+        let fits = |order: Option<OrderFees>, Amount(fee)| {
+            order.is_none_or(|it| it.maximum == Amount(0) || it.paid.0.saturating_add(fee) <= it.maximum.0)
+        };
+        fits(unit_fees.buyer, fees.buyer) && fits(unit_fees.seller, fees.seller)
     }
-    Ok(fees)
+
+    /// Checks the amounts of a trade whose fees have this basis.
+    pub(super) fn check_fees(&self, basis: FeeBasis) -> Result<(), Rejection> {
+        match basis {
+            FeeBasis::Fixed(_) => self.check_reportable(),
+            FeeBasis::Rates(_) => self.check_range(),
+        }
+    }
+}
+
+/// Returns the fees that a trade has with these terms. In the book, the seller receives the exact value rounded down,
+/// and the difference from the notional is part of its fee.
+fn fees_of(market: &MarketEntry, trade: &SettledTrade, basis: FeeBasis) -> TradeFees {
+    let TradeTerms { price, quantity, notional, .. } = trade.terms;
+    let exact = u128::from(price.0) * u128::from(quantity.0);
+    let is_rounded = trade.is_from_book() && !exact.is_multiple_of(market.base_unit.into());
+    basis.fees(Fill { market, notional: notional.0, quantity }, trade.taker_side, is_rounded.into())
 }
 
 /// Returns the old fees in proportion to a new notional. They stay the same if the old notional is zero, which happens
@@ -54,14 +84,32 @@ fn fees_in_proportion(old: &TradeTerms, notional: Amount) -> Result<TradeFees, R
 }
 
 impl Ledger {
+    /// Returns the fees that a report of this trade would get now if it stated none.
+    #[must_use]
+    pub fn default_report_fees(
+        &self,
+        market: MarketId,
+        sides: [AccountId; 2],
+        quantity: Quantity,
+        notional: Amount,
+    ) -> Option<TradeFees> {
+        let fill = Fill { market: self.markets.find(market)?, notional: notional.0, quantity };
+        Some(FeeBasis::Rates(self.current_rates(market, sides, None)).fees(fill, None, 0))
+    }
+
     /// Returns the rates that a buyer and a seller would pay now. In a reported trade, which has no taker, both pay
     /// their taker rates.
     pub(super) fn current_rates(&self, market: MarketId, accounts: [AccountId; 2], taker: Option<Side>) -> TradeRates {
-        let [buyer, seller] = accounts.map(|it| self.fee_rates(it, market).expect("markets are never removed"));
+        let [buyer, seller] = accounts.map(|it| self.fee_schedule(it, market).expect("markets are never removed"));
+        let unit_fees = TradeUnitFees {
+            buyer: buyer.unit_fees.of_new_order(taker != Some(Side::Sell)),
+            seller: seller.unit_fees.of_new_order(taker != Some(Side::Buy)),
+        };
+        let (buyer, seller) = (buyer.rates, seller.rates);
         match taker {
-            None => TradeRates { buyer: buyer.taker, seller: seller.taker },
-            Some(Side::Buy) => TradeRates::of(FeeRates::between(buyer, seller), Side::Buy),
-            Some(Side::Sell) => TradeRates::of(FeeRates::between(seller, buyer), Side::Sell),
+            None => TradeRates { buyer: buyer.taker, seller: seller.taker, unit_fees },
+            Some(Side::Buy) => TradeRates::of(FeeRates::between(buyer, seller), unit_fees, Side::Buy),
+            Some(Side::Sell) => TradeRates::of(FeeRates::between(seller, buyer), unit_fees, Side::Sell),
         }
     }
 
@@ -83,19 +131,19 @@ impl Ledger {
             return Err(self.price_not_on_tick(&market.market, price));
         }
         let reprices = self.has(Rule::CorrectionsRepriced);
-        if let Some(first) = first.filter(|first| reprices && (first.price, first.quantity) == (price, quantity)) {
+        let is_restored = |first: &TradeTerms| {
+            (first.price, first.quantity) == (price, quantity) && trade.terms.has_room_for(first.fees)
+        };
+        if let Some(first) = first.filter(|first| reprices && is_restored(first)) {
             return Ok(first);
         }
         let fee_basis = if reprices { self.fee_basis(market, trade) } else { None };
         let mut terms = TradeTerms { price, quantity, notional, fee_basis, ..trade.terms };
         terms.fees = match fee_basis {
-            Some(basis) => fees_alone(market, &SettledTrade { terms, ..*trade }, basis)?,
+            Some(basis) => fees_of(market, &SettledTrade { terms, ..*trade }, basis),
             None => fees_in_proportion(&trade.terms, notional)?,
         };
-        match fee_basis {
-            Some(FeeBasis::Fixed(_)) => terms.check_reportable()?,
-            _ => terms.check_range()?,
-        }
+        fee_basis.map_or_else(|| terms.check_range(), |basis| terms.check_fees(basis))?;
         Ok(terms)
     }
 
@@ -104,8 +152,9 @@ impl Ledger {
     fn fee_basis(&self, market: &MarketEntry, trade: &SettledTrade) -> Option<FeeBasis> {
         let TradeTerms { buyer, seller, fees, fee_basis, .. } = trade.terms;
         fee_basis.or_else(|| {
-            let current = FeeBasis::Rates(self.current_rates(trade.terms.market, [buyer, seller], trade.taker_side));
-            let expected = fees_alone(market, trade, current).ok()?;
+            let rates = self.current_rates(trade.terms.market, [buyer, seller], trade.taker_side);
+            let current = FeeBasis::Rates(TradeRates { unit_fees: TradeUnitFees::default(), ..rates });
+            let expected = fees_of(market, trade, current);
             let difference = expected.buyer.0.abs_diff(fees.buyer.0).max(expected.seller.0.abs_diff(fees.seller.0));
             (difference <= CARRIED_ROUNDING_MAX).then_some(current)
         })

@@ -90,12 +90,16 @@ impl Ledger {
     }
 
     /// Posts the movements. Debits go first, because lot tracking and the overflow bounds on balances both rely on that
-    /// order.
-    pub(super) fn post_movements(&mut self, mut movements: Movements, effects: &mut Effects) {
+    /// order. `traded` is the base asset, if the accounts' positions already include its movements.
+    pub(super) fn post_movements(&mut self, mut movements: Movements, traded: Option<Slot>, effects: &mut Effects) {
         movements.sort_by_key(|movement| movement.amount >= 0);
         for Movement { owner, asset, amount, hold } in movements.into_iter().filter(|it| it.amount != 0) {
             let balance = self.balance_slot(owner, asset);
-            self.post(balance, amount, hold, effects);
+            if traded == Some(asset) {
+                self.post_without_position(balance, amount, hold, effects);
+            } else {
+                self.post(balance, amount, hold, effects);
+            }
         }
     }
 }

@@ -10,7 +10,7 @@ use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::trading::MarketEntry;
+use crate::trading::{Fill, MarketEntry};
 use crate::types::{AccountId, AssetId, MarketId, OrderId, Sequence, Side};
 
 /// The maximum number of open reports to which one account has agreed. It also limits the number of reports that are
@@ -33,10 +33,10 @@ impl Ledger {
         settles_at.map_or(Ok(()), |at| self.check_future(at))?;
         let basis =
             fees.map_or_else(|| FeeBasis::Rates(self.current_rates(market, [buyer, seller], None)), FeeBasis::Fixed);
-        let fees = basis.fees(notional)?;
+        let fees = basis.fees(Fill { market: entry, notional: notional.0, quantity }, None, 0);
         let fee_basis = self.has(Rule::CorrectionsRepriced).then_some(basis);
         let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis };
-        terms.check_reportable()?;
+        terms.check_fees(basis)?;
         let state = if reporter.is_some() { ReportState::Unconfirmed } else { ReportState::Confirmed };
         let (id, reported_at) = (self.next_sequence(), self.header.time);
         let report = TradeReport { id, state, terms, reporter, reported_at, settles_at };
@@ -176,7 +176,9 @@ impl Ledger {
         for given in &mut movements[..2] {
             given.hold = given.amount;
         }
-        self.post_movements(movements, effects);
+        let market = self.markets.slot(report.terms.market).expect("markets are never removed");
+        let traded = self.position_reported_trade(market, &report.terms).then_some(self.markets[market].base);
+        self.post_movements(movements, traded, effects);
         let id = self.next_sequence();
         let trade = SettledTrade {
             id,

@@ -44,6 +44,12 @@ record! {
         /// The new [`TradingCalendar::offsets`], if `zone` is set.
         pub offsets: Vec<UtcOffset>,
     }
+    optional {
+        /// The dates that get hours of their own.
+        1 => pub one_off_sessions: Vec<OneOffSession>,
+        /// The dates that follow the usual hours again.
+        2 => pub remove_one_off_sessions: Vec<Day>,
+    }
 }
 
 record! {
@@ -71,13 +77,15 @@ record! {
         /// The zone's offsets, in time order. The leader copies them from its time zone database into the command, so
         /// all replicas use the same ones. Empty if the calendar only describes a fixed schedule.
         2 => pub offsets: Vec<UtcOffset>,
+        /// The dates that have hours of their own, in date order. At most [`Self::DATES_MAX`].
+        3 => pub one_off_sessions: Vec<OneOffSession>,
     }
 }
 
 impl TradingCalendar {
     /// The maximum number of trading periods per day.
     pub const PERIODS_MAX: usize = 8;
-    /// The maximum number of holidays, and of early closes.
+    /// The maximum number of holidays, of early closes, and of one-off sessions.
     pub const DATES_MAX: usize = 512;
 }
 
@@ -90,6 +98,16 @@ record! {
         pub open: i32,
         /// The end.
         pub close: i32,
+    }
+}
+
+record! {
+    /// The hours of one date, which replace its usual hours. It applies on any weekday, and on a holiday.
+    pub struct OneOffSession {
+        /// The trading date.
+        pub day: Day,
+        /// The periods of trading, as in [`TradingCalendar::periods`].
+        pub periods: Vec<TradingPeriod>,
     }
 }
 

@@ -1,8 +1,8 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
 use super::{
-    AddToken, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder, OrderTerm,
-    SetRole, SetTradingHours,
+    AddToken, AmendMarket, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder,
+    OrderTerm, SetFeeTier, SetRole, SetTradingHours, TradingCalendar, UnitFees,
 };
 use crate::rules::{AUCTION_KINDS_SINCE, SESSIONS_SINCE};
 use crate::types::{Over, Phase, TimeInForce};
@@ -18,7 +18,23 @@ impl CreateAsset {
 
 impl CreateMarket {
     pub(super) const fn since(&self) -> u32 {
-        if self.market.0 == 0 { ASSIGNED_IDS_SINCE } else { self.phase.since() }
+        match self.price_decimals {
+            1.. => 4,
+            0 if self.market.0 == 0 => ASSIGNED_IDS_SINCE,
+            0 => self.phase.since(),
+        }
+    }
+}
+
+impl AmendMarket {
+    pub(super) const fn since(&self) -> u32 {
+        if self.unit_fees.is_some() { 4 } else { 3 }
+    }
+}
+
+impl SetFeeTier {
+    pub(super) fn since(&self) -> u32 {
+        if self.unit_fees == UnitFees::default() { 3 } else { 4 }
     }
 }
 
@@ -41,7 +57,8 @@ impl CreateAccount {
 impl SetTradingHours {
     /// The offsets do not count: below level 4 the leader omits them, and the command has its released meaning.
     pub(super) fn since(&self) -> u32 {
-        if self.calendar.as_ref().is_some_and(|calendar| calendar.last_day.is_some()) { 4 } else { 3 }
+        let has_new_dates = |it: &TradingCalendar| it.last_day.is_some() || !it.one_off_sessions.is_empty();
+        if self.calendar.as_ref().is_some_and(has_new_dates) { 4 } else { 3 }
     }
 }
 
@@ -65,6 +82,7 @@ impl EnterOrder {
     pub(super) fn since(&self) -> u32 {
         // The terms are sorted by tag, so the last one is the newest kind.
         let terms = match self.terms.as_slice() {
+            [.., OrderTerm::Protection(_)] => 4,
             [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,
             _ => 2,
         };

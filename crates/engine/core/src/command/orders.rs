@@ -40,7 +40,7 @@ record! {
         pub expires_at: Option<Timestamp>,
         /// Whether the order is rejected if it would trade on entry.
         pub post_only: bool,
-        /// The action to take if the order would trade with another order of the same account.
+        /// The action to take if the order would trade with another order of the same account or self-trade group.
         pub self_trade_prevention: SelfTradePrevention,
     }
 }
@@ -97,6 +97,9 @@ tagged! {
         6 => Activation(Price),
         /// The session whose cancel-on-disconnect timer covers the order. Never zero.
         7 => Session(SessionId),
+        /// The protection of a market order, in millionths of the price at which it starts to execute. The ledger derives
+        /// the order's worst price from it, and ignores the price in the command.
+        8 => Protection(u32),
     }
 }
 
@@ -117,6 +120,8 @@ pub struct OrderTerms {
     pub activation: Option<Price>,
     /// See [`OrderTerm::Session`].
     pub session: Option<SessionId>,
+    /// See [`OrderTerm::Protection`].
+    pub protection: Option<u32>,
 }
 
 impl OrderTerms {
@@ -133,6 +138,7 @@ impl OrderTerms {
                 OrderTerm::TrailRate(rate) => terms.trail_rate = Some(rate),
                 OrderTerm::Activation(price) => terms.activation = Some(price),
                 OrderTerm::Session(session) => terms.session = Some(session),
+                OrderTerm::Protection(rate) => terms.protection = Some(rate),
             }
         }
         terms

@@ -29,6 +29,8 @@ pub struct Proposal {
     pub attached: Vec<Record>,
     /// The lots that the leader derived for one of the commands. Requires feature level 4.
     pub resolved: Option<Box<ResolvedCommand>>,
+    /// The indexes of the commands whose senders do not know fine prices, in ascending order. Requires feature level 4.
+    pub coarse: Vec<u32>,
 }
 
 /// The bits of the flags byte. The flags indicate which optional fields are encoded between a proposal's time and its
@@ -40,8 +42,10 @@ const HAS_CALLERS: u8 = 4;
 const HAS_ARCHIVE: u8 = 8;
 /// The flag that indicates that a list of attached records follows the callers.
 const HAS_ATTACHED: u8 = 16;
-/// The flag that indicates that a resolved command ends the proposal.
+/// The flag that indicates that a resolved command follows the attached records.
 const HAS_RESOLVED: u8 = 32;
+/// The flag that indicates that [`Proposal::coarse`] ends the proposal.
+const HAS_COARSE: u8 = 64;
 
 impl Encode for Proposal {
     fn encode<O: Output>(&self, out: &mut O) {
@@ -52,7 +56,8 @@ impl Encode for Proposal {
             | bit(!self.callers.is_empty(), HAS_CALLERS)
             | bit(self.archive.is_some(), HAS_ARCHIVE)
             | bit(!self.attached.is_empty(), HAS_ATTACHED)
-            | bit(self.resolved.is_some(), HAS_RESOLVED)]);
+            | bit(self.resolved.is_some(), HAS_RESOLVED)
+            | bit(!self.coarse.is_empty(), HAS_COARSE)]);
         self.ticket.iter().for_each(|ticket| ticket.encode(out));
         self.level.iter().for_each(|level| level.encode(out));
         self.archive.iter().for_each(|step| step.encode(out));
@@ -64,6 +69,9 @@ impl Encode for Proposal {
             self.attached.iter().map(|record| record.view().to_bytes()).collect::<Vec<_>>().encode(out);
         }
         self.resolved.iter().for_each(|resolved| resolved.encode(out));
+        if !self.coarse.is_empty() {
+            self.coarse.encode(out);
+        }
     }
 }
 
@@ -90,6 +98,7 @@ impl Proposal {
             callers: Vec::new(),
             attached: Vec::new(),
             resolved: None,
+            coarse: Vec::new(),
         }
     }
 
@@ -97,7 +106,7 @@ impl Proposal {
     fn decode_head<I: Input>(input: &mut I) -> Result<(Self, u8), DecodeError> {
         let time = Timestamp::decode(input)?;
         let has = u8::decode(input)?;
-        if has & !(HAS_TICKET | HAS_LEVEL | HAS_CALLERS | HAS_ARCHIVE | HAS_ATTACHED | HAS_RESOLVED) != 0 {
+        if has & !(HAS_TICKET | HAS_LEVEL | HAS_CALLERS | HAS_ARCHIVE | HAS_ATTACHED | HAS_RESOLVED | HAS_COARSE) != 0 {
             return Err(DecodeError::UnknownTag("Proposal", has));
         }
         let ticket = (has & HAS_TICKET != 0).then(|| Ticket::decode(input)).transpose()?;
@@ -118,6 +127,9 @@ impl Proposal {
         }
         if has & HAS_RESOLVED != 0 {
             self.resolved = Some(Box::new(ResolvedCommand::decode(input)?));
+        }
+        if has & HAS_COARSE != 0 {
+            self.coarse = Vec::decode(input)?;
         }
         Ok(self)
     }
@@ -187,6 +199,16 @@ pub fn append_attached<'a>(proposal: &mut Vec<u8>, records: impl ExactSizeIterat
 pub fn append_resolved(proposal: &mut Vec<u8>, resolved: &ResolvedCommand) {
     proposal[Timestamp::BYTES_MIN] |= HAS_RESOLVED;
     resolved.encode(proposal);
+}
+
+/// Appends [`Proposal::coarse`] to an encoded proposal. Call it after [`append_resolved`].
+///
+/// # Panics
+/// Panics if `proposal` is too short to be an encoded proposal.
+pub fn append_coarse(proposal: &mut Vec<u8>, indexes: &[u32]) {
+    proposal[Timestamp::BYTES_MIN] |= HAS_COARSE;
+    (indexes.len() as u32).encode(proposal);
+    indexes.iter().for_each(|index| index.encode(proposal));
 }
 
 /// A cursor that yields the caller of each command in a proposal.
@@ -278,8 +300,8 @@ mod tests {
         Vec::<Command>::new().encode(&mut expected);
         assert_eq!(Proposal { ticket: Some(ticket), ..Proposal::new(Timestamp(4), Vec::new()) }.to_bytes(), expected);
         let mut unknown = expected;
-        unknown[size_of::<u64>()] = 64;
-        assert_eq!(Proposal::from_bytes(&unknown), Err(DecodeError::UnknownTag("Proposal", 64)));
+        unknown[size_of::<u64>()] = 128;
+        assert_eq!(Proposal::from_bytes(&unknown), Err(DecodeError::UnknownTag("Proposal", 128)));
     }
 
     #[test]

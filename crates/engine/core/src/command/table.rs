@@ -207,11 +207,11 @@ commands! {
     /// Closes or reopens accounting periods.
     96 => ClosePeriod(ClosePeriod), 3, ADMIN, close_period(it);
     /// Changes a market's tick, lot, size limits or fees.
-    100 => AmendMarket(Box<AmendMarket>), 3, ADMIN, amend_market(it);
+    100 => AmendMarket(Box<AmendMarket>), it.since(), ADMIN, amend_market(it);
     /// Closes a market permanently.
     101 => DelistMarket(DelistMarket), 3, ADMIN, delist_market(it);
     /// Sets or removes the rates of a fee tier.
-    102 => SetFeeTier(Box<SetFeeTier>), 3, ADMIN, set_fee_tier(it);
+    102 => SetFeeTier(Box<SetFeeTier>), it.since(), ADMIN, set_fee_tier(it);
     /// Assigns an account to a fee tier.
     103 => AssignFeeTier(Box<AssignFeeTier>), 3, ADMIN, assign_fee_tier(it);
     /// Suspends a market, or lifts its suspension.
@@ -240,6 +240,8 @@ commands! {
     116 => EditTradingCalendar(Box<EditTradingCalendar>), 4, ADMIN, edit_trading_calendar(it);
     /// Cancels all orders of a market.
     117 => CancelMarketOrders(CancelMarketOrders), 4, ADMIN, cancel_market_orders(it);
+    /// Assigns an account to a self-trade group.
+    118 => AssignSelfTradeGroup(Box<AssignSelfTradeGroup>), 4, ADMIN, assign_self_trade_group(it);
 }
 
 // A proposal holds hundreds of bodies, each as large as the largest variant.

@@ -15,6 +15,34 @@ record! {
 }
 
 record! {
+    /// The fees that an order pays in addition to its rates, and the bounds of its total fee.
+    #[derive(Copy, Default)]
+    pub struct UnitFees {
+        /// The fee as the resting order, in 10⁻⁶ quote units per whole base unit. A negative fee is a rebate.
+        pub maker: i64,
+        /// The fee as the incoming order.
+        pub taker: i64,
+        /// The lowest total fee of an order that has a fill. Zero means no minimum.
+        pub minimum: Amount,
+        /// The highest total fee of an order. Zero means no maximum.
+        pub maximum: Amount,
+    }
+}
+
+record! {
+    /// All fee terms of an order.
+    #[derive(Copy, Default)]
+    pub struct FeeSchedule {
+        /// The rates of the notional.
+        pub rates: FeeRates,
+    }
+    optional {
+        /// The other terms. They are all zero in a schedule that has only rates.
+        1 => pub unit_fees: UnitFees,
+    }
+}
+
+record! {
     /// Changes the terms of a market. A term that is `None` keeps its value.
     #[derive(Default)]
     pub struct AmendMarket {
@@ -32,6 +60,10 @@ record! {
         pub maker_fee: Option<FeeRate>,
         /// The new taker fee rate.
         pub taker_fee: Option<FeeRate>,
+    }
+    optional {
+        /// The new fees per unit.
+        1 => pub unit_fees: Option<UnitFees>,
     }
 }
 
@@ -61,6 +93,10 @@ record! {
         /// The new rates, or `None` to remove them.
         pub rates: Option<FeeRates>,
     }
+    optional {
+        /// The fees per unit that go with the new rates. They require a market, whose quote asset is their unit.
+        1 => pub unit_fees: UnitFees,
+    }
 }
 
 record! {
@@ -70,6 +106,16 @@ record! {
         pub account: AccountId,
         /// The tier, or `None` for each market's own rates.
         pub tier: Option<Code>,
+    }
+}
+
+record! {
+    /// Assigns an account to a self-trade group. Self-trade prevention treats the accounts of a group as one.
+    pub struct AssignSelfTradeGroup {
+        /// The account.
+        pub account: AccountId,
+        /// The group, or `None` to remove the account from its group.
+        pub group: Option<Code>,
     }
 }
 

@@ -86,6 +86,7 @@ impl EventBody {
             Self::MarketAmended(it) => Subjects::of_market(it.market),
             Self::FeeTierSet(it) => Subjects { market: it.market, ..Subjects::default() },
             Self::FeeTierAssigned(it) => Subjects::of_account(it.account),
+            Self::SelfTradeGroupAssigned(it) => Subjects::of_account(it.account),
             Self::SessionTimerSet(it) => Subjects::of_account(it.account),
             Self::StopAmended(it) => Subjects { market: Some(it.market), ..Subjects::of_account(it.account) },
             Self::TradeReported(it) => Subjects::of_trade(&it.terms),

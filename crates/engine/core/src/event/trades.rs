@@ -1,16 +1,16 @@
 //! A uniform view of the events that settle and cancel trades.
 
-use super::{EventBody, FeeBasis, RecordView, SettledTrade, TradeRates, TradeTerms};
+use super::{EventBody, FeeBasis, RecordView, SettledTrade, TradeRates, TradeTerms, TradeUnitFees};
 use crate::command::{FeeRates, TradeFees};
 use crate::types::{MarketId, Sequence, Side, Timestamp};
 
 impl TradeRates {
     /// Returns the rates of a trade from the book whose taker is on this side.
     #[must_use]
-    pub const fn of(FeeRates { maker, taker }: FeeRates, taker_side: Side) -> Self {
+    pub const fn of(FeeRates { maker, taker }: FeeRates, unit_fees: TradeUnitFees, taker_side: Side) -> Self {
         match taker_side {
-            Side::Buy => Self { buyer: taker, seller: maker },
-            Side::Sell => Self { buyer: maker, seller: taker },
+            Side::Buy => Self { buyer: taker, seller: maker, unit_fees },
+            Side::Sell => Self { buyer: maker, seller: taker, unit_fees },
         }
     }
 }
@@ -30,7 +30,8 @@ impl SettledTrade {
             if trade.taker_side == Side::Buy { (taker, maker) } else { (maker, taker) };
         let (market, price, quantity, notional) = (trade.market, trade.price, trade.quantity, trade.notional);
         let fees = TradeFees { buyer: buyer_fee, seller: seller_fee };
-        let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, trade.taker_side)));
+        let unit_fees = trade.unit_fees.as_deref().copied().unwrap_or_default();
+        let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, unit_fees, trade.taker_side)));
         Some(Self {
             id: sequence,
             terms: TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis },

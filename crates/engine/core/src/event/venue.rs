@@ -101,6 +101,38 @@ record! {
         /// The seller's rate.
         pub seller: FeeRate,
     }
+    optional {
+        /// The further terms of the sides that have fees per unit.
+        1 => pub unit_fees: TradeUnitFees,
+    }
+}
+
+record! {
+    /// The fees per unit of the two sides of a trade.
+    #[derive(Copy, Default)]
+    pub struct TradeUnitFees {
+        /// The buyer's terms, if it has fees per unit.
+        pub buyer: Option<OrderFees>,
+        /// The seller's terms.
+        pub seller: Option<OrderFees>,
+    }
+}
+
+record! {
+    /// One order's fees per unit in a trade, and the totals of its earlier fills, to which its bounds apply too.
+    #[derive(Copy, Default)]
+    pub struct OrderFees {
+        /// The fee in 10⁻⁶ quote units per whole base unit.
+        pub per_unit: i64,
+        /// The order's lowest total fee, or zero.
+        pub minimum: Amount,
+        /// The order's highest total fee, or zero.
+        pub maximum: Amount,
+        /// The unrounded and unbounded fees of the earlier fills, in 10⁻⁶ quote units.
+        pub accrued: i128,
+        /// The fees that the earlier fills paid.
+        pub paid: Amount,
+    }
 }
 
 numbered! {

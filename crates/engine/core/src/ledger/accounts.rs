@@ -248,6 +248,15 @@ impl Ledger {
     /// Changes a balance, and adds the posting to the next emitted event.
     #[inline]
     pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
+        if amount != 0 && self.positions.is_valued(self.balances.entries[balance].asset) {
+            self.transfer_position(balance, amount);
+        }
+        self.post_without_position(balance, amount, hold, effects);
+    }
+
+    /// Like [`Self::post`], for the base asset of a trade that the account's position already includes.
+    #[inline]
+    pub(crate) fn post_without_position(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
         self.touch(Table::Balance, balance);
         let posting = self.balances.post(balance, amount, hold, self.next_sequence());
         effects.push_posting(posting);

@@ -14,6 +14,7 @@ use crate::production::records::Lot;
 use crate::rejection::Rejection;
 use crate::state::{History, Table};
 use crate::table::Slot;
+use crate::trading::Position;
 use crate::types::{CommandId, Quantity, Stamp};
 
 /// The maximum number of undo log entries per linked chain. A chain needs a limit because it is applied, reported and
@@ -26,6 +27,8 @@ const STEPS_MAX: usize = 1 << 17;
 pub struct Undo {
     active: bool,
     steps: Vec<Step>,
+    /// The earlier records of the changed positions. There is at most one per posting, so they have no limit of their own.
+    positions: Vec<(Slot, Option<Position>)>,
 }
 
 #[derive(Debug)]
@@ -63,6 +66,14 @@ impl Undo {
     /// Records that a balance was added to this account.
     pub fn balance_added(&mut self, owner: Slot) {
         self.push(Step::BalanceAdded { owner });
+    }
+
+    /// Records that a position is about to change, or was added.
+    #[inline]
+    pub fn position_changed(&mut self, slot: Slot, before: Option<&Position>) {
+        if self.active {
+            self.positions.push((slot, before.copied()));
+        }
     }
 
     /// Records that a pending transfer was added.
@@ -181,6 +192,7 @@ impl Ledger {
             self.header.sequence = sequence;
         }
         self.undo.steps.clear();
+        self.undo.positions.clear();
         applied
     }
 
@@ -213,6 +225,13 @@ impl Ledger {
             self.balances.roll_back(slot, posting);
         }
         effects.rewind(mark);
+        while let Some((slot, before)) = self.undo.positions.pop() {
+            self.touch(Table::Position, slot);
+            match before {
+                Some(position) => self.positions.entries[slot] = position,
+                None => _ = self.positions.entries.pop(),
+            }
+        }
         while let Some(step) = self.undo.steps.pop() {
             match step {
                 Step::BalanceAdded { owner } => {

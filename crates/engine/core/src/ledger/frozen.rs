@@ -31,8 +31,16 @@ fn bit_position(slot: Slot) -> (usize, u64) {
 
 impl Frozen {
     /// The tables whose records can be frozen.
-    pub const TABLES: [Table; 7] =
-        [Table::Account, Table::Balance, Table::Order, Table::Stop, Table::Pending, Table::Lot, Table::Piece];
+    pub const TABLES: [Table; 8] = [
+        Table::Account,
+        Table::Balance,
+        Table::Order,
+        Table::Stop,
+        Table::Pending,
+        Table::Lot,
+        Table::Piece,
+        Table::Position,
+    ];
 
     /// Returns whether the record must be copied before it changes.
     #[inline]

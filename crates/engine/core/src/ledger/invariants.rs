@@ -6,7 +6,7 @@ use super::{Deadline, Due, HEADER_SLOT, Ledger};
 use crate::command::Pricing;
 use crate::state::{RecordKey, Table};
 use crate::table::Slot;
-use crate::trading::{OrderEntry, reservation};
+use crate::trading::{ACCRUED_MAX, OrderEntry, reservation};
 use crate::types::{AccountState, Amount, Day, FeeRate, Phase, Quantity, Sequence, Side};
 
 /// A violated invariant. The ledger could not have produced such a state.
@@ -71,6 +71,7 @@ impl Ledger {
         self.check_accounts()?;
         self.check_books()?;
         self.check_market_controls()?;
+        self.check_positions()?;
         self.check_archive()?;
         let is_past = self.header.closed_through.is_none_or(|day| day < Day::of(self.header.time));
         ensure!(is_past, Header, HEADER_SLOT, "the last closed day has not ended yet");
@@ -124,6 +125,9 @@ impl Ledger {
             // Rounding can change each trade by up to one quote unit, and the order has at most one trade per filled
             // base unit.
             accrued_max += u128::from(order.filled.0) * u128::from(FeeRate::UNIT.unsigned_abs());
+        }
+        if market.unit_fees(order).is_some() {
+            accrued_max = ACCRUED_MAX.unsigned_abs();
         }
         ensure!(
             market.accrued(order).unsigned_abs() <= accrued_max,

@@ -50,7 +50,7 @@ use crate::rejection::Rejection;
 use crate::rules::LEVEL_FIRST;
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::trading::{Limits, MarketEntry, Orders, PeakSearches, ReachedStop, Schedule, TradingTerms};
+use crate::trading::{Limits, MarketEntry, Orders, PeakSearches, Positions, ReachedStop, Schedule, TradingTerms};
 use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
 
 pub(crate) use chain::PartFailure;
@@ -84,6 +84,8 @@ pub struct Ledger {
     /// The number of the leg that caused the current command to be rejected.
     pub(crate) rejected_leg: Option<u16>,
     pub(crate) explanation: Explanation,
+    /// Whether the current command is one of [`Proposal::coarse`].
+    pub(crate) is_coarse: bool,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
@@ -93,6 +95,7 @@ pub struct Ledger {
     pub(crate) schedule: Schedule,
     pub(crate) limits: Limits,
     pub(crate) terms: TradingTerms,
+    pub(crate) positions: Positions,
     pub(crate) capture: Capture,
     archive: ArchiveState,
     pub(crate) changes: Changes,
@@ -142,6 +145,7 @@ impl Ledger {
             caller: PrincipalId(0),
             rejected_leg: None,
             explanation: Explanation::default(),
+            is_coarse: false,
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
@@ -149,6 +153,7 @@ impl Ledger {
             schedule: Schedule::default(),
             limits: Limits::default(),
             terms: TradingTerms::default(),
+            positions: Positions::new(seed),
             capture: Capture::default(),
             archive: ArchiveState::default(),
             changes: Changes::default(),
@@ -231,6 +236,7 @@ impl Ledger {
         let mut callers = Callers::new(&proposal.callers);
         while let Some(first) = proposal.commands.get(index) {
             self.advance_prefetch(&proposal.commands, index, view);
+            self.is_coarse = proposal.coarse.binary_search(&(index as u32)).is_ok();
             if !first.linked {
                 let origin = origin_of(first, fingerprints[index], callers.next());
                 self.apply_command(stamp, first, origin, view, effects);

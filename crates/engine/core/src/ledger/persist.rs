@@ -12,7 +12,7 @@ use crate::codec::{Decode, Encode, Reader, optional};
 use crate::command::{Pricing, SetTradingLimits};
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::{HashSeed, Slot};
-use crate::trading::{Limits, OrderEntry, Orders, Schedule};
+use crate::trading::{Limits, OrderEntry, Orders, Position, Schedule};
 use crate::types::Quantity;
 use crate::{access, production};
 
@@ -36,6 +36,7 @@ impl Ledger {
             Table::PhaseChange => put(self.schedule.entries.get(slot), out),
             Table::TradingLimits => put(self.limits.entries.get(slot), out),
             Table::Pending => put(self.pendings.entries.get(slot).map(|entry| &entry.pending), out),
+            Table::Position => put(self.positions.entries.get(slot), out),
             Table::Piece => put(self.pieces.entries.get(slot), out),
             Table::Principal | Table::Grant | Table::Token => self.encode_access(key, out),
             _ => self.encode_production(key, out),
@@ -66,6 +67,7 @@ impl Ledger {
             .chain(self.production_records())
             .chain(self.pieces.entries.iter().map(|(slot, _)| slot).map(in_table(Table::Piece)))
             .chain(self.access_records())
+            .chain((0..self.positions.entries.len()).map(in_table(Table::Position)))
     }
 
     /// Rebuilds the state from its records, which may be in any order. Empty slots may be omitted. The header is
@@ -95,6 +97,9 @@ impl Ledger {
         ledger.restore_stops(rows.stops)?;
         ledger.restore_pendings(rows.pendings, seed)?;
         ledger.restore_pieces(rows.pieces)?;
+        for (_, position) in dense(Table::Position, rows.positions)? {
+            ledger.positions.entries.push(position);
+        }
         while ledger.defer_expiry() {}
         ledger.restore_production(rows.production)?;
         ledger.restore_access(rows.access)?;
@@ -297,6 +302,7 @@ struct Rows {
     limits: Vec<(Slot, SetTradingLimits)>,
     pendings: Vec<(Slot, Pending)>,
     pieces: Vec<(Slot, Piece)>,
+    positions: Vec<(Slot, Position)>,
     production: production::Rows,
     access: access::Rows,
 }
@@ -314,6 +320,7 @@ impl Rows {
             Table::PhaseChange => read_into(&mut self.phases, key, bytes),
             Table::TradingLimits => read_into(&mut self.limits, key, bytes),
             Table::Pending => read_into(&mut self.pendings, key, bytes),
+            Table::Position => read_into(&mut self.positions, key, bytes),
             Table::Piece => read_into(&mut self.pieces, key, bytes),
             Table::Principal | Table::Grant | Table::Token => self.access.read(key, bytes),
             _ => self.production.read(key, bytes),

@@ -72,6 +72,7 @@ mod tests {
             early_closes: Vec::new(),
             last_day: None,
             offsets: vec![UtcOffset::default()],
+            one_off_sessions: Vec::new(),
         });
         let hours = SetTradingHours { market: BOLT_USD, changes: Vec::new(), calendar, older_form: false };
         exchange.accept(Body::SetTradingHours(Box::new(hours)));

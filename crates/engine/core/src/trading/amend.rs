@@ -4,11 +4,10 @@
 //! proposal, before any other work, and the market accepts no orders or phase changes in between. A new tick or lot
 //! size takes effect when the bulk cancellation finishes, so every open order always fits its market.
 
-use super::fees::check_rates;
 use super::markets::MarketEntry;
 use super::terms::TermsKey;
 use crate::codec::record;
-use crate::command::{AmendMarket, CancelMarketOrders, DelistMarket, FeeRates};
+use crate::command::{AmendMarket, CancelMarketOrders, DelistMarket, FeeRates, FeeSchedule, UnitFees};
 use crate::event::{Effects, EventBody, MassCancelled};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
@@ -116,7 +115,8 @@ impl Ledger {
             return Err(Rejection::TickLotInexact);
         }
         let (maker, taker) = (amend.maker_fee.unwrap_or(old.maker_fee), amend.taker_fee.unwrap_or(old.taker_fee));
-        check_rates(FeeRates { maker, taker })?;
+        let unit_fees = amend.unit_fees.unwrap_or(self.markets[slot].unit_fees);
+        FeeSchedule { rates: FeeRates { maker, taker }, unit_fees }.check()?;
 
         self.touch(Table::Market, slot);
         let market = &mut self.markets[slot].market;
@@ -124,6 +124,8 @@ impl Ledger {
         market.quantity_max = amend.quantity_max.unwrap_or(old.quantity_max);
         market.notional_max = amend.notional_max.unwrap_or(old.notional_max);
         self.store_original_rates(slot);
+        self.markets[slot].unit_fees = unit_fees;
+        self.store_term(TermsKey::UnitFees(old.id), Some(unit_fees).filter(|fees| *fees != UnitFees::default()));
         self.emit(EventBody::MarketAmended(Box::new(amend.clone())), effects);
         if (steps.tick, steps.lot) != (old.tick, old.lot) {
             self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: false });

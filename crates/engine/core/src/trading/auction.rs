@@ -90,6 +90,7 @@ impl Ledger {
         let mut matches = 0;
         if trades {
             matches = self.cancel_orders_for_other_auction(market, effects);
+            matches += self.cancel_unprotected(market, MATCHES_MAX - matches, effects);
             self.determine_price(market, effects);
         }
         self.uncross_after(id, matches, effects);
@@ -208,7 +209,7 @@ impl Ledger {
         let misplaced = sides.into_iter().find(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
         if let Some(slot) = misplaced {
             self.cancel_resting(slot, CancelReason::NotFilled, effects);
-        } else if buyer.account == seller.account {
+        } else if self.is_self_trade(buyer, seller) {
             self.prevent_auction_self_trade(market, sides, effects);
         } else if let Some(price) = plan.price.filter(|price| prices.contains(price)) {
             return self.cross(market, sides, price, effects);
@@ -242,7 +243,7 @@ impl Ledger {
             self.cancel_resting(sell, reason, effects);
             return 0;
         }
-        if buyer.owner == seller.owner {
+        if self.is_self_trade(&buyer.order, &seller.order) {
             self.prevent_auction_self_trade(market, sides, effects);
             return 0;
         }

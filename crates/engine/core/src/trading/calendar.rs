@@ -1,6 +1,6 @@
 //! Converts a trading calendar into phase changes, and edits its dates. `hours.rs` applies the result to a market.
 
-use crate::command::{EarlyClose, EditTradingCalendar, PhaseChange, TradingCalendar};
+use crate::command::{EarlyClose, EditTradingCalendar, OneOffSession, PhaseChange, TradingCalendar, TradingPeriod};
 use crate::rejection::Rejection;
 use crate::types::{Day, Phase, Timestamp};
 
@@ -23,23 +23,30 @@ pub enum InvalidCalendar {
     EarlyClose(Day),
     /// A new early close is on a date without a session.
     NotATradingDay(Day),
-    /// There are more than [`TradingCalendar::DATES_MAX`] holidays or early closes.
+    /// There are more than [`TradingCalendar::DATES_MAX`] holidays, early closes or one-off sessions.
     TooManyDates,
     /// The date to remove is not a holiday.
     NotAHoliday(Day),
     /// The date to remove has no early close.
     NotAnEarlyClose(Day),
+    /// A one-off session overlaps another session, has no time for its auctions, or is not within its trading date.
+    OneOffSession(Day),
+    /// The date to remove has no one-off session.
+    NotAOneOffSession(Day),
 }
 
 impl From<InvalidCalendar> for Rejection {
     fn from(invalid: InvalidCalendar) -> Self {
         match invalid {
             InvalidCalendar::EarlyClose(_) | InvalidCalendar::NotATradingDay(_) => Self::InvalidEarlyClose,
-            InvalidCalendar::NotAHoliday(_) | InvalidCalendar::NotAnEarlyClose(_) => Self::DateNotInCalendar,
+            InvalidCalendar::NotAHoliday(_)
+            | InvalidCalendar::NotAnEarlyClose(_)
+            | InvalidCalendar::NotAOneOffSession(_) => Self::DateNotInCalendar,
             InvalidCalendar::ClosesTooEarly
             | InvalidCalendar::SkippedTime(..)
             | InvalidCalendar::AuctionOverlaps
             | InvalidCalendar::NeverOpens
+            | InvalidCalendar::OneOffSession(_)
             | InvalidCalendar::TooManyDates => Self::InvalidCalendar,
         }
     }
@@ -81,11 +88,16 @@ impl TradingCalendar {
         Day(i32::try_from(local.div_euclid(DAY_SECONDS)).expect("2^64 nanoseconds are 213,503 days"))
     }
 
+    /// Returns the minute at which a trading date with the usual hours starts.
+    fn first_minute(&self) -> i32 {
+        let open = self.periods.first().map_or(0, |period| period.open);
+        (open - i32::from(self.opening_auction)).min(0)
+    }
+
     /// Returns the trading date at a time, and the time at which that date starts. A date starts at midnight, or with
     /// its session if that begins on the evening before.
     pub(super) fn trading_date_at(&self, time: Timestamp) -> (Day, Timestamp) {
-        let open = self.periods.first().map_or(0, |period| period.open);
-        let minute = (open - i32::from(self.opening_auction)).min(0);
+        let minute = self.first_minute();
         let start = |date| {
             let session = self.changes(date, date).next().map(|change| change.at);
             let (seconds, _) = self.first_occurrence(date, minute);
@@ -113,8 +125,24 @@ impl TradingCalendar {
         (time_with(index), false)
     }
 
+    /// Like [`Self::trading_date_at`], for the last session that has started within a month.
+    pub(super) fn last_session(&self, now: Timestamp) -> Option<(Day, Timestamp)> {
+        let (today, _) = self.trading_date_at(now);
+        let mut starts = (today.0 - 31..=today.0).rev().filter_map(|date| self.changes(Day(date), Day(date)).next());
+        starts.find(|start| start.at <= now).map(|start| self.trading_date_at(start.at))
+    }
+
     fn is_trading_day(&self, day: Day) -> bool {
-        self.weekdays & (1 << day.weekday()) != 0 && self.holidays.binary_search(&day).is_err()
+        let is_usual = self.weekdays & (1 << day.weekday()) != 0 && self.holidays.binary_search(&day).is_err();
+        is_usual || self.one_off_index(day).is_ok()
+    }
+
+    fn one_off_index(&self, day: Day) -> Result<usize, usize> {
+        self.one_off_sessions.binary_search_by_key(&day, |session| session.day)
+    }
+
+    fn periods_on(&self, day: Day) -> &[TradingPeriod] {
+        self.one_off_index(day).map_or(&self.periods, |index| &self.one_off_sessions[index].periods)
     }
 
     fn trading_days(&self, first: Day, last: Day) -> impl DoubleEndedIterator<Item = Day> {
@@ -130,7 +158,7 @@ impl TradingCalendar {
     fn session(&self, day: Day) -> Session {
         let close = self.early_close_index(day).map_or(i32::MAX, |index| self.early_closes[index].close);
         let mut session = Session::default();
-        for period in self.periods.iter().filter(|period| period.open < close) {
+        for period in self.periods_on(day).iter().filter(|period| period.open < close) {
             for (minute, phase) in [(period.open, Phase::Continuous), (period.close.min(close), Phase::Halted)] {
                 let (at, is_skipped) = self.first_occurrence(day, minute);
                 session.changes.push((at, phase));
@@ -186,8 +214,11 @@ impl TradingCalendar {
     }
 
     /// Returns whether a fixed schedule that trades on `weekdays` ends before this calendar's last date. Holidays count
-    /// as trading dates, because an edit can remove them.
+    /// as trading dates, because an edit can remove them. A fixed schedule never has the one-off sessions.
     pub(crate) fn outlasts(&self, schedule: &[PhaseChange], weekdays: u8, now: Timestamp) -> bool {
+        if self.one_off_sessions.iter().any(|session| session.day >= self.date_at(now)) {
+            return true;
+        }
         let Some(last) = self.last_day else { return true };
         let end = schedule.last().map_or(now, |change| Timestamp(change.at.0.saturating_sub(1)));
         let first = self.date_at(now).0.max(self.date_at(end).0 + 1);
@@ -236,12 +267,29 @@ impl TradingCalendar {
     /// Returns the first inconsistency within the horizon, or on a date that closes early.
     pub fn check(&self, now: Timestamp) -> Result<(), InvalidCalendar> {
         let today = self.date_at(now);
+        self.one_off_sessions.iter().try_for_each(|session| self.check_one_off_session(session))?;
         self.check_sessions(today, Day(today.0 + Self::HORIZON_DAYS))?;
         for early in &self.early_closes {
             self.check_early_close(*early)?;
             self.check_sessions(early.day, early.day)?;
         }
         Ok(())
+    }
+
+    fn check_one_off_session(&self, session: &OneOffSession) -> Result<(), InvalidCalendar> {
+        let day = session.day;
+        let date_ends = i64::from(self.first_minute()) + DAY_MINUTES;
+        let usual_close = self.periods.last().map_or(0, |period| period.close);
+        let is_in_date =
+            session.periods.last().is_some_and(|it| it.close <= usual_close || i64::from(it.close) <= date_ends);
+        let is_listed = day <= self.last_day.unwrap_or(Self::DAY_MAX).min(Self::DAY_MAX);
+        if !is_in_date || !is_listed {
+            return Err(InvalidCalendar::OneOffSession(day));
+        }
+        self.check_sessions(Day(day.0 - 1), Day(day.0 + 1)).map_err(|invalid| match invalid {
+            InvalidCalendar::ClosesTooEarly | InvalidCalendar::AuctionOverlaps => InvalidCalendar::OneOffSession(day),
+            other => other,
+        })
     }
 
     /// Checks that a session ends after `now`. New hours and a new last date require one; a new holiday does not.
@@ -253,8 +301,9 @@ impl TradingCalendar {
     }
 
     fn check_early_close(&self, early: EarlyClose) -> Result<(), InvalidCalendar> {
-        let is_after_open = self.periods.first().is_some_and(|period| period.open < early.close);
-        let is_before_close = self.periods.last().is_some_and(|period| early.close < period.close);
+        let periods = self.periods_on(early.day);
+        let is_after_open = periods.first().is_some_and(|period| period.open < early.close);
+        let is_before_close = periods.last().is_some_and(|period| early.close < period.close);
         if is_after_open && is_before_close { Ok(()) } else { Err(InvalidCalendar::EarlyClose(early.day)) }
     }
 
@@ -267,6 +316,7 @@ impl TradingCalendar {
     pub(crate) fn past_dates(&self, now: Timestamp) -> Box<[Day]> {
         let yesterday = self.yesterday(now);
         let all = self.holidays.iter().copied().chain(self.early_closes.iter().map(|early| early.day));
+        let all = all.chain(self.one_off_sessions.iter().map(|session| session.day));
         let mut past: Vec<Day> = all.filter(|day| *day < yesterday).collect();
         past.sort_unstable();
         past.dedup();
@@ -281,7 +331,8 @@ impl TradingCalendar {
         let yesterday = self.yesterday(now);
         self.holidays.retain(|day| *day >= yesterday);
         self.early_closes.retain(|early| early.day >= yesterday);
-        let fits = self.holidays.len().max(self.early_closes.len()) <= Self::DATES_MAX;
+        self.one_off_sessions.retain(|session| session.day >= yesterday);
+        let fits = self.holidays.len().max(self.early_closes.len()).max(self.one_off_sessions.len()) <= Self::DATES_MAX;
         if fits { Ok(()) } else { Err(InvalidCalendar::TooManyDates) }
     }
 
@@ -299,6 +350,9 @@ impl TradingCalendar {
         if let Some(day) = edit.remove_holidays.iter().find(|day| !self.holidays.contains(day)) {
             return Err(InvalidCalendar::NotAHoliday(*day));
         }
+        if let Some(day) = edit.remove_one_off_sessions.iter().find(|day| self.one_off_index(**day).is_err()) {
+            return Err(InvalidCalendar::NotAOneOffSession(*day));
+        }
         let missing = edit.remove_early_closes.iter().find(|day| self.early_close_index(**day).is_err());
         missing.map_or(Ok(()), |day| Err(InvalidCalendar::NotAnEarlyClose(*day)))
     }
@@ -312,6 +366,13 @@ impl TradingCalendar {
         self.holidays.retain(|day| !edit.remove_holidays.contains(day));
         self.holidays.sort_unstable();
         self.holidays.dedup();
+        for session in &edit.one_off_sessions {
+            match self.one_off_index(session.day) {
+                Ok(index) => self.one_off_sessions[index].clone_from(session),
+                Err(index) => self.one_off_sessions.insert(index, session.clone()),
+            }
+        }
+        self.one_off_sessions.retain(|session| !edit.remove_one_off_sessions.contains(&session.day));
         for early in &edit.early_closes {
             self.add_early_close(*early)?;
         }
@@ -323,7 +384,7 @@ impl TradingCalendar {
     }
 
     fn add_early_close(&mut self, mut early: EarlyClose) -> Result<(), InvalidCalendar> {
-        let first = self.periods.first().filter(|_| self.is_trading_day(early.day));
+        let first = self.periods_on(early.day).first().filter(|_| self.is_trading_day(early.day));
         let open = first.ok_or(InvalidCalendar::NotATradingDay(early.day))?.open;
         let minutes_open = (i64::from(early.close) - i64::from(open)).rem_euclid(DAY_MINUTES);
         early.close = open.saturating_add(minutes_open as i32);

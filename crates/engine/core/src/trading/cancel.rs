@@ -226,6 +226,9 @@ impl Ledger {
             self.count_in_fee_class(&entry.order, -1);
             self.leave_session(entry.order.account, entry.order.id);
         }
+        if !self.terms.protections.is_empty() {
+            self.drop_protection(entry.order.id);
+        }
         entry
     }
 }

@@ -13,13 +13,14 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::auction::{is_auction_taker, self_trade_reductions};
+use super::groups::Trader;
 use super::markets::MarketEntry;
 use super::matching::MATCHES_MAX;
 use crate::command::Pricing;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rules::Rule;
-use crate::types::{AccountId, MarketId, OrderId, Price, Quantity, Sequence, Side};
+use crate::types::{MarketId, OrderId, Price, Quantity, Side};
 
 /// The price and quantity with which an auction would clear.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -109,16 +110,16 @@ impl Crossing {
 }
 
 /// Simulates the uncrossing of these orders, and returns the quantity that self-trade prevention removes from each.
-/// The pairs that meet do not depend on the auction price. `sequence` must be later than every order's priority.
+/// The pairs that meet do not depend on the auction price.
 ///
 /// The simulation ends after [`MATCHES_MAX`] pairs. If self-trades beyond those pairs invalidate the auction price,
 /// uncrossing computes a new price.
-fn self_trade_losses(bids: &[&Order], asks: &[&Order], mut sequence: Sequence) -> BTreeMap<OrderId, u64> {
-    let mut losses = BTreeMap::new();
-    // The numbers of buy orders and sell orders of each account that still has both.
-    let mut on_both_sides: BTreeMap<AccountId, [usize; 2]> = BTreeMap::new();
+fn self_trade_losses(ledger: &Ledger, bids: &[&Order], asks: &[&Order]) -> BTreeMap<OrderId, u64> {
+    let (mut losses, mut sequence) = (BTreeMap::new(), ledger.sequence());
+    // The numbers of buy orders and sell orders of each trader that still has both.
+    let mut on_both_sides: BTreeMap<Trader, [usize; 2]> = BTreeMap::new();
     for order in bids.iter().chain(asks) {
-        on_both_sides.entry(order.account).or_default()[usize::from(order.side == Side::Sell)] += 1;
+        on_both_sides.entry(ledger.trader(order)).or_default()[usize::from(order.side == Side::Sell)] += 1;
     }
     on_both_sides.retain(|_, counts| !counts.contains(&0));
     if on_both_sides.is_empty() {
@@ -138,7 +139,7 @@ fn self_trade_losses(bids: &[&Order], asks: &[&Order], mut sequence: Sequence) -
     {
         pairs += 1;
         let [maker, taker] = if is_auction_taker(&buy, &sell) { [sell, buy] } else { [buy, sell] };
-        let is_own = maker.account == taker.account;
+        let is_own = ledger.is_self_trade(&maker, &taker);
         let less = if is_own { self_trade_reductions(&maker, &taker) } else { [maker.shown().min(taker.shown()); 2] };
         for (mut order, Quantity(less)) in [maker, taker].into_iter().zip(less) {
             order.open.0 -= less;
@@ -152,10 +153,10 @@ fn self_trade_losses(bids: &[&Order], asks: &[&Order], mut sequence: Sequence) -
             }
             if order.open > Quantity(0) {
                 (if order.side == Side::Buy { &mut bids } else { &mut asks }).insert(position(&order), order);
-            } else if let Some(counts) = on_both_sides.get_mut(&order.account) {
+            } else if let Some(counts) = on_both_sides.get_mut(&ledger.trader(&order)) {
                 counts[usize::from(order.side == Side::Sell)] -= 1;
                 if counts.contains(&0) {
-                    on_both_sides.remove(&order.account);
+                    on_both_sides.remove(&ledger.trader(&order));
                 }
             }
         }
@@ -188,7 +189,7 @@ impl Ledger {
         };
         let (bids, asks) = (orders(Side::Buy)?, orders(Side::Sell)?);
         let losses = match self.has(Rule::BandsBoundAllTrades) {
-            true => self_trade_losses(&bids, &asks, self.sequence()),
+            true => self_trade_losses(self, &bids, &asks),
             false => BTreeMap::new(),
         };
         let interest = |order: &Order| Interest {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::codec::{Decode, record, tagged};
+use crate::codec::{Decode, numbered, record, tagged};
 use crate::command::{AuctionRules, TradingCalendar};
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Deadline, Due, Ledger, ensure};
@@ -95,6 +95,20 @@ record! {
         3 => pub auction: Option<AuctionKind>,
         /// The current or last trading day of a market that follows a calendar.
         4 => pub day: Option<TradingDay>,
+        /// Who last set the phase, apart from suspensions and price bands.
+        5 => pub phase_set_by: Option<PhaseSetter>,
+    }
+}
+
+numbered! {
+    /// The cause of a market's current phase.
+    pub enum PhaseSetter {
+        /// The market's hours.
+        Schedule = 1,
+        /// An operator's command.
+        Operator = 2,
+        /// An order that would have traded outside the price bands.
+        PriceBand = 3,
     }
 }
 
@@ -178,6 +192,21 @@ impl Ledger {
     #[must_use]
     pub fn trading_day(&self, market: MarketId) -> Option<TradingDay> {
         self.markets.find(market)?.control.state.day
+    }
+
+    /// Returns the cause of a market's phase, or `None` if the phase has not changed since the market's creation or since
+    /// feature level 4.
+    #[must_use]
+    pub fn phase_set_by(&self, market: MarketId) -> Option<PhaseSetter> {
+        let entry = self.markets.find(market)?;
+        match entry.control.state {
+            ControlState { resumes_in: Some(_), .. } => Some(PhaseSetter::Operator),
+            _ if self.is_delisted(market) => Some(PhaseSetter::Operator),
+            ControlState { breached: true, closes: false, .. } if entry.market.reopens_at.is_some() => {
+                Some(PhaseSetter::PriceBand)
+            }
+            state => state.phase_set_by,
+        }
     }
 
     /// Returns the slot of a market. Rejects a market that is unknown or delisted, or whose amendment still has orders

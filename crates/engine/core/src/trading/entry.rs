@@ -55,7 +55,8 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let terms = OrderTerms::of(&enter.terms);
-        let (market, mut taker) = self.admit(id, &enter.order, &terms)?;
+        let new = self.with_protection(&enter.order, &terms)?;
+        let (market, mut taker) = self.admit(id, &new, &terms)?;
         let entry = &self.markets[market];
         check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)))?;
         check_display(self, &taker.order, &entry.market)?;
@@ -63,10 +64,13 @@ impl Ledger {
         if is_now && !self.can_fill(entry, &taker.order, false) {
             return Err(self.explain_bands(Rejection::NotFillable, &entry.market));
         }
-        self.accept(id, &enter.order, &mut taker, effects);
+        self.accept(id, &new, &mut taker, effects);
         let Order { id: order, account, market: market_id, .. } = taker.order;
         let payload = OrderTermsSet { order, account, market: market_id, terms: enter.terms.clone() };
         self.emit(EventBody::OrderTermsSet(Box::new(payload)), effects);
+        if let Some(rate) = terms.protection.filter(|_| terms.has_stop() || new.time_in_force.is_for_auction()) {
+            self.keep_protection(order, rate);
+        }
         if terms.has_stop() {
             self.enter_stop(market, taker, &terms, effects);
         } else {
@@ -86,6 +90,7 @@ impl Ledger {
             stop: self.stop_price(id),
             display: self.order(id).map(|order| order.display).filter(|display| *display > Quantity(0)),
             session: self.terms.sessions.of_order.get(&id).copied(),
+            protection: self.terms.protections.get(&id).copied(),
             ..self.stop_of(id).map(Stop::terms).unwrap_or_default()
         }
     }
@@ -344,6 +349,7 @@ mod tests {
             quantity_max: Quantity(1_000),
             notional_max: Amount(5_000),
             phase: Phase::Continuous,
+            price_decimals: 0,
         })
     }
 

@@ -4,18 +4,25 @@
 //! fee rates. Class 0 holds the rates with which the market was created. Any other class exists, and is stored, only
 //! while an open order uses it, and is free for other rates afterwards.
 
+use std::collections::BTreeMap;
+
 use super::fees::check_rates;
 use super::markets::MarketEntry;
 use super::terms::{FeeClassKey, TermsKey};
-use crate::command::FeeRates;
+use super::unit_fees::FeeTotals;
+use crate::command::{FeeRates, FeeSchedule, UnitFees};
+use crate::event::{OrderFees, TradeUnitFees};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::table::Slot;
+use crate::types::{OrderId, Quantity, Side};
 
 /// The fee classes of one market.
 #[derive(Debug)]
 pub struct FeeClasses {
+    /// What cancellations and corrections have added to the totals of orders with bounds.
+    pub(super) revised: BTreeMap<OrderId, FeeTotals>,
     /// The rates of class 0.
     original: FeeRates,
     /// The classes from 1 on.
@@ -24,27 +31,27 @@ pub struct FeeClasses {
 
 #[derive(Debug, Clone, Copy, Default)]
 struct FeeClass {
-    rates: FeeRates,
+    schedule: FeeSchedule,
     /// The number of open orders in the class.
     orders: usize,
 }
 
 impl FeeClasses {
     pub(super) const fn new(original: FeeRates) -> Self {
-        Self { original, others: Vec::new() }
+        Self { original, others: Vec::new(), revised: BTreeMap::new() }
     }
 
     /// Returns the class for these rates, or `None` if all classes are in use for other rates. A class without orders
     /// is not stored, so assigning rates to it changes no record. The rates that such a class had before must not
     /// influence the choice, because a replica that has restarted no longer knows them and would choose differently.
-    fn class_for(&mut self, rates: FeeRates) -> Option<u8> {
-        if rates == self.original {
+    fn class_for(&mut self, schedule: FeeSchedule) -> Option<u8> {
+        if schedule == FeeSchedule::of(self.original) {
             return Some(0);
         }
-        let same = self.others.iter().position(|class| class.orders > 0 && class.rates == rates);
+        let same = self.others.iter().position(|class| class.orders > 0 && class.schedule == schedule);
         let index = same.or_else(|| self.others.iter().position(|class| class.orders == 0));
         let class = u8::try_from(index.unwrap_or(self.others.len()) + 1).ok()?;
-        self.other_mut(class).rates = rates;
+        self.other_mut(class).schedule = schedule;
         Some(class)
     }
 
@@ -64,31 +71,84 @@ impl FeeClasses {
     }
 }
 
+impl FeeSchedule {
+    /// Returns the schedule that has only these rates.
+    #[must_use]
+    pub fn of(rates: FeeRates) -> Self {
+        Self { rates, unit_fees: UnitFees::default() }
+    }
+
+    pub(super) fn check(self) -> Result<(), Rejection> {
+        check_rates(self.rates).and(self.unit_fees.check())
+    }
+}
+
 impl MarketEntry {
+    /// Returns an order's class, unless it is class 0. Only a corrupt record has an unknown class, and the invariants
+    /// report it.
+    #[inline]
+    fn other_class(&self, order: &Order) -> Option<&FeeClass> {
+        self.fees.others.get(usize::from(order.fee_class.checked_sub(1)?))
+    }
+
     /// Returns an order's fee rates.
     #[inline]
     pub(crate) fn rates(&self, order: &Order) -> FeeRates {
-        match order.fee_class {
-            0 => self.fees.original,
-            // Only a corrupt record has an unknown class, and the invariants report it.
-            class => self.fees.others.get(usize::from(class) - 1).map_or(self.fees.original, |class| class.rates),
-        }
+        self.other_class(order).map_or(self.fees.original, |class| class.schedule.rates)
+    }
+
+    /// Returns an order's fees per unit and its bounds, if it has any.
+    #[inline]
+    pub(crate) fn unit_fees(&self, order: &Order) -> Option<UnitFees> {
+        Some(self.other_class(order)?.schedule.unit_fees).filter(|fees| *fees != UnitFees::default())
+    }
+
+    #[inline]
+    pub(super) fn has_unit_fees(&self, orders: [&Order; 2]) -> bool {
+        orders.iter().any(|order| self.unit_fees(order).is_some())
+    }
+
+    pub(super) fn revised_fees(&self, order: OrderId) -> FeeTotals {
+        self.fees.revised.get(&order).copied().unwrap_or_default()
+    }
+
+    /// Returns an order's terms for its next fill, and the totals of its earlier fills as they were executed.
+    pub(super) fn order_fees(&self, order: &Order, is_taker: bool) -> OrderFees {
+        let terms = self.unit_fees(order).and_then(|fees| fees.of_new_order(is_taker)).unwrap_or_default();
+        OrderFees { accrued: self.accrued(order), paid: order.fee_paid, ..terms }
+    }
+
+    /// Returns what a trade records about its orders' fees per unit.
+    #[inline]
+    pub(super) fn unit_fees_of_trade(&self, [taker, maker]: [&Order; 2]) -> Option<Box<TradeUnitFees>> {
+        self.has_unit_fees([taker, maker]).then(|| {
+            let terms = |order, is_taker| self.unit_fees(order).map(|_| self.order_fees(order, is_taker));
+            let (of_taker, of_maker) = (terms(taker, true), terms(maker, false));
+            let (buyer, seller) = if taker.side == Side::Buy { (of_taker, of_maker) } else { (of_maker, of_taker) };
+            Box::new(TradeUnitFees { buyer, seller })
+        })
     }
 }
 
 impl Ledger {
-    /// Returns the class of the rates that the order's account now has in the market.
+    /// Returns the class of the rates that the order's account now has in the market. An order that has fills keeps its
+    /// class if either class has fees per unit, because their bounds apply to all of its fills.
     #[inline]
     pub(super) fn current_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
         let entry = &self.markets[market];
-        let is_plain = !self.terms.tiers.are_assigned() && entry.market.rates() == entry.fees.original;
-        if is_plain { Ok(0) } else { self.find_fee_class(market, order) }
+        let is_plain = !self.terms.tiers.are_assigned() && entry.schedule() == FeeSchedule::of(entry.fees.original);
+        if is_plain && order.fee_class == 0 { Ok(0) } else { self.find_fee_class(market, order) }
     }
 
     #[cold]
     fn find_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
-        let rates = self.fee_rates(order.account, order.market).expect("markets are never removed");
-        self.markets[market].fees.class_for(rates).ok_or(Rejection::FeeTiersAboveMax)
+        let schedule = self.fee_schedule(order.account, order.market).expect("markets are never removed");
+        let has_unit_fees =
+            schedule.unit_fees != UnitFees::default() || self.markets[market].unit_fees(order).is_some();
+        if has_unit_fees && order.filled > Quantity(0) {
+            return Ok(order.fee_class);
+        }
+        self.markets[market].fees.class_for(schedule).ok_or(Rejection::FeeTiersAboveMax)
     }
 
     /// Counts an order that joins (`change` is 1) or leaves (-1) its class.
@@ -103,8 +163,8 @@ impl Ledger {
         let before = entry.orders;
         entry.orders = before.checked_add_signed(change).expect("an order leaves only the class that it joined");
         if before == 0 || entry.orders == 0 {
-            let rates = (before == 0).then_some(entry.rates);
-            self.store_term(TermsKey::FeeClass(FeeClassKey { market, class }), rates);
+            let schedule = (before == 0).then_some(entry.schedule);
+            self.store_term(TermsKey::FeeClass(FeeClassKey { market, class }), schedule);
         }
     }
 
@@ -115,15 +175,15 @@ impl Ledger {
         self.store_term(TermsKey::FeeClass(FeeClassKey { market: market.id, class: 0 }), rates);
     }
 
-    pub(super) fn restore_fee_class(&mut self, market: Slot, class: u8, rates: FeeRates) -> Result<(), String> {
-        check_rates(rates).map_err(|reason| reason.code())?;
+    pub(super) fn restore_fee_class(&mut self, market: Slot, class: u8, schedule: FeeSchedule) -> Result<(), String> {
+        schedule.check().map_err(|reason| reason.code())?;
         if class == 0 {
-            self.markets[market].fees.original = rates;
+            self.markets[market].fees.original = schedule.rates;
             return Ok(());
         }
         let id = self.markets[market].market.id;
         let orders = self.market_open_orders(id).filter(|order| order.fee_class == class).count();
-        *self.markets[market].fees.other_mut(class) = FeeClass { rates, orders };
+        *self.markets[market].fees.other_mut(class) = FeeClass { schedule, orders };
         if orders > 0 { Ok(()) } else { Err("no open order uses the fee class".into()) }
     }
 }
@@ -145,7 +205,8 @@ mod tests {
         let mut exchange = Exchange::with_fees(1_000, 0);
         exchange.raise();
         let pieces = |it: &Exchange| it.ledger.records().filter(|key| key.table == crate::Table::Piece).count();
-        let pieces_before = pieces(&exchange);
+        // The first trade adds a piece for the first price of its asset.
+        let pieces_before = pieces(&exchange) + 1;
         let sell = || limit(ANN, Side::Sell, 1, 1_000);
         let mut orders = Vec::new();
         // Each order has a notional of 1,000, so its fee is `thousands` units.

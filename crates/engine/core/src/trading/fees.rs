@@ -8,10 +8,11 @@
 //! accrued and lowers the later fees of the maker's order. The fee account never pays a rebate from its own balance.
 
 use super::markets::MarketEntry;
+use super::unit_fees::{self, Role};
 use crate::command::FeeRates;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
-use crate::types::{Amount, FeeRate};
+use crate::types::{Amount, FeeRate, Quantity};
 
 /// The fee of one side of a trade, and the order's accrued fee afterwards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -45,7 +46,7 @@ pub fn rates_of_trade(market: &MarketEntry, taker: &Order, maker: &Order) -> Fee
     FeeRates::between(market.rates(taker), market.rates(maker))
 }
 
-/// Returns the taker's and the maker's fees for a trade with this notional.
+/// Returns the taker's and the maker's fees for a trade with an exact notional and without fees per unit.
 pub fn of_trade(market: &MarketEntry, taker: &Order, maker: &Order, notional: i64) -> (Fee, Fee) {
     let rates = rates_of_trade(market, taker, maker);
     let taker_fee = fee_of(taker, notional, rates.taker, 0);
@@ -60,9 +61,17 @@ fn fee_of(order: &Order, notional: i64, rate: FeeRate, paid_min: i64) -> Fee {
     Fee { paid: Amount(paid), accrued }
 }
 
-/// Returns the fee that an order would still owe after another fill. Negative if the order has overpaid.
-pub fn due_after(market: &MarketEntry, order: &Order, notional: i64, rate: i32) -> i128 {
-    rounded_up(market.accrued(order) + i128::from(notional) * i128::from(rate)) - i128::from(order.fee_paid.0)
+/// Returns the fee that an order would still owe after another fill: as the taker, or at the higher of its maker's and
+/// taker's fees. Negative if the order has overpaid.
+#[inline]
+pub fn due_after(market: &MarketEntry, order: &Order, notional: i64, quantity: Quantity, role: Role) -> i128 {
+    let FeeRates { maker, taker } = market.rates(order);
+    let rate = if role == Role::Taker { taker } else { taker.max(maker) };
+    let accrued = market.accrued(order) + i128::from(notional) * i128::from(rate.0);
+    let Some(fees) = market.unit_fees(order) else { return rounded_up(accrued) - i128::from(order.fee_paid.0) };
+    let revised = market.revised_fees(order.id);
+    let paid = i128::from(order.fee_paid.0) + i128::from(revised.paid.0);
+    unit_fees::owed_after(market, fees, accrued + revised.accrued, quantity, role) - paid
 }
 
 /// Converts an accrued fee to quote units, rounding up.

@@ -15,7 +15,7 @@ use crate::types::{AccountId, Quantity, SelfTradePrevention};
 const SPLIT_LOTS_PER_TRADE: u32 = 3;
 
 impl Ledger {
-    /// Simulates matching and returns whether the order would be filled. Reaching an order of the same account fails
+    /// Simulates matching and returns whether the order would be filled. Reaching an order of the same trader fails
     /// the check, unless self-trade prevention would cancel only the resting order.
     pub(super) fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool) -> bool {
         let others = market.book.side(order.side.opposite());
@@ -52,7 +52,7 @@ impl Ledger {
             let maker = &entry.order;
             let Some(limit) = maker.limit().filter(|price| taker.accepts(*price)) else { return false };
             let Some(price) = self.price_within(&within_bands, &taker, limit) else { return false };
-            if maker.account == taker.account {
+            if self.is_self_trade(maker, &taker) {
                 if taker.self_trade_prevention == SelfTradePrevention::CancelOldest {
                     continue;
                 }

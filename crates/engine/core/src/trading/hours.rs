@@ -116,7 +116,8 @@ impl Ledger {
     }
 
     /// Makes a market follow a calendar. An edit passes the phase that was scheduled for now. If that stays the same,
-    /// the market keeps its phase, which an operator may have set.
+    /// the market keeps its phase. A phase that an operator has set against the calendar stays, unless the new calendar
+    /// closes the market.
     fn run_calendar(
         &mut self,
         market: Slot,
@@ -131,13 +132,18 @@ impl Ledger {
         calendar.drop_past_dates(now)?;
         calendar.check(now)?;
         let phase = calendar.phase_at(now);
+        let scheduled_before = self.running_calendar(id).map(|running| running.phase_at(now));
+        let enters = match scheduled_before.filter(|scheduled| self.markets[market].is_overridden(*scheduled)) {
+            Some(scheduled) => phase == Phase::Closed && scheduled != Phase::Closed,
+            None => phase_before != Some(phase),
+        };
         let changes = calendar.next_session(now);
         self.set_trading_calendar(market, Some(&calendar));
         self.replace_schedule(market, &changes);
         let set = SetTradingHours { market: id, changes, calendar: Some(requested), older_form: false };
         self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
         self.adjust_trading_day(market, Some(phase));
-        if phase_before != Some(phase) {
+        if enters {
             self.enter_scheduled_phase(market, phase, effects);
         }
         Ok(())

@@ -8,8 +8,11 @@ use super::control::MarketControl;
 use super::fee_classes::FeeClasses;
 use super::fees::check_rates;
 use super::stops::Stops;
-use crate::command::{CreateMarket, PriceBands};
+use super::terms::TermsKey;
+use crate::codec::record;
+use crate::command::{CreateAsset, CreateMarket, FeeSchedule, PriceBands, UnitFees};
 use crate::event::{Effects, EventBody};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::{Market, Order};
 use crate::ledger::slots::Keyed;
@@ -17,7 +20,19 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
+use crate::types::Sequence;
 use crate::types::{AssetId, MarketId, OrderId, Phase, Price, Quantity, Side};
+
+record! {
+    /// The price of a reported trade.
+    #[derive(Copy)]
+    pub struct ReportedPrice {
+        /// The first trade in its chain of corrections.
+        pub original: Sequence,
+        /// The price.
+        pub price: Price,
+    }
+}
 
 /// A market in memory.
 #[derive(Debug)]
@@ -30,8 +45,14 @@ pub struct MarketEntry {
     pub quote: Slot,
     /// The fee account's slot.
     pub fee_account: Slot,
-    /// The number of smallest units in one whole base unit: 10^base-scale.
+    /// The divisor that converts price × quantity to quote units: 10^(base scale + `price_decimals`).
     pub base_unit: u64,
+    /// See [`CreateMarket::price_decimals`].
+    pub price_decimals: u8,
+    /// The fees per unit of new orders whose account has no tier.
+    pub unit_fees: UnitFees,
+    /// The newest reported trades that stand, oldest first. They mark positions if the market has no reference price.
+    pub(super) reported: Vec<ReportedPrice>,
     /// Whether price × quantity can be a fraction of a quote unit. See [`rounding`](super::rounding).
     pub fractions: bool,
     /// The resting orders.
@@ -57,6 +78,17 @@ impl Keyed for MarketEntry {
 }
 
 impl MarketEntry {
+    /// Returns the number of smallest units in one whole unit of the base asset.
+    pub fn whole_base_unit(&self) -> u64 {
+        self.base_unit / 10_u64.pow(self.price_decimals.into())
+    }
+
+    /// Returns the fees of new orders whose account has no tier.
+    #[inline]
+    pub fn schedule(&self) -> FeeSchedule {
+        FeeSchedule { rates: self.market.rates(), unit_fees: self.unit_fees }
+    }
+
     /// Returns price × quantity in quote units for a valid price and quantity, or `None` if it does not fit in 63 bits.
     /// The result is exact if `tick × lot` is divisible by the base unit, and rounded up otherwise.
     pub fn notional(&self, price: Price, quantity: Quantity) -> Option<i64> {
@@ -121,6 +153,7 @@ impl MarketEntry {
 impl Ledger {
     pub(crate) fn create_market(&mut self, new: &CreateMarket, effects: &mut Effects) -> Result<(), Rejection> {
         let new = CreateMarket { market: self.markets.id_or_unused(new.market.0, MarketId), ..*new };
+        self.check_price_decimals([new.base, new.quote], new.price_decimals)?;
         let slot = self.add_market(Market {
             id: new.market,
             symbol: new.symbol,
@@ -142,8 +175,62 @@ impl Ledger {
             scheduled: 0,
         })?;
         self.touch(Table::Market, slot);
+        if new.price_decimals > 0 {
+            self.set_price_decimals(slot, new.price_decimals);
+            self.store_term(TermsKey::PriceDecimals(new.market), Some(new.price_decimals));
+        }
         self.emit(EventBody::MarketCreated(new), effects);
         Ok(())
+    }
+
+    /// Rejects price decimals that give a price, or a price per smallest base unit, more places than an asset can have.
+    pub(super) fn check_price_decimals(&self, assets: [AssetId; 2], decimals: u8) -> Result<(), Rejection> {
+        let scale = assets.into_iter().filter_map(|id| self.asset(id)).map(|asset| asset.scale).max();
+        let most = CreateAsset::SCALE_MAX - scale.unwrap_or_default();
+        if decimals <= most {
+            return Ok(());
+        }
+        Err(self.explain(Rejection::PriceDecimalsAboveMax, [Figure::MaximumCount(most.into())]))
+    }
+
+    /// Rejects a new price for an order or a trade, if its sender does not know the market's decimal places.
+    #[inline]
+    pub(crate) fn check_price_is_understood(&self, market: Slot, price: Option<Price>) -> Result<(), Rejection> {
+        let is_misread = self.is_coarse && price.is_some() && self.markets[market].price_decimals > 0;
+        if is_misread { Err(Rejection::FinePrices) } else { Ok(()) }
+    }
+
+    /// Gives the prices of a market that was just added further decimal places, which must have been checked.
+    pub(super) fn set_price_decimals(&mut self, market: Slot, decimals: u8) {
+        let entry = &mut self.markets[market];
+        entry.price_decimals = decimals;
+        entry.base_unit *= 10_u64.pow(decimals.into());
+        entry.fractions = Steps { tick: entry.market.tick, lot: entry.market.lot }.give_fractions(entry.base_unit);
+        self.terms.fine_markets.push(entry.market.id);
+    }
+
+    /// Returns the decimal places that a market's prices have beyond those of its quote asset.
+    #[must_use]
+    pub fn price_decimals(&self, market: MarketId) -> u8 {
+        self.markets.find(market).map_or(0, |entry| entry.price_decimals)
+    }
+
+    /// Returns the markets that have [`Self::price_decimals`], in no particular order. The list only grows.
+    #[must_use]
+    pub fn fine_markets(&self) -> &[MarketId] {
+        &self.terms.fine_markets
+    }
+
+    /// Returns the number by which a market's price × quantity is divided to give quote units.
+    #[must_use]
+    pub fn notional_divisor(&self, market: MarketId) -> Option<u64> {
+        Some(self.markets.find(market)?.base_unit)
+    }
+
+    /// Returns the fees per unit of a market's new orders, unless their account has a tier.
+    #[must_use]
+    pub fn unit_fees(&self, market: MarketId) -> UnitFees {
+        self.markets.find(market).map(|entry| entry.unit_fees).unwrap_or_default()
     }
 
     /// Validates a market and adds it with an empty book.
@@ -173,6 +260,9 @@ impl Ledger {
             quote,
             fee_account,
             base_unit,
+            price_decimals: 0,
+            unit_fees: UnitFees::default(),
+            reported: Vec::new(),
             fractions,
             book,
             stops: Stops::default(),
@@ -184,6 +274,7 @@ impl Ledger {
         let slot = self.markets.push(entry);
         self.market_symbols.insert(symbol, slot);
         self.fees_paid.insert(paid);
+        self.positions.add_market(base, slot);
         Ok(slot)
     }
 

@@ -48,7 +48,7 @@ impl Ledger {
                 self.end_order(taker, CancelReason::MatchLimit, effects);
                 break;
             }
-            if maker.owner == taker.owner {
+            if self.is_self_trade(&maker.order, &taker.order) {
                 self.prevent_self_trade(market, taker, slot, effects);
                 continue;
             }
@@ -144,7 +144,7 @@ pub(super) fn fill_quantity(entry: &MarketEntry, taker: &Order, price: Price, of
     let left = i128::from(taker.budget_left(budget));
     let is_affordable = |quantity| {
         let notional = entry.cost(taker, price, quantity);
-        notional.is_some_and(|notional| taker.cost_of(notional, entry) <= left)
+        notional.is_some_and(|notional| taker.cost_of(notional, quantity, entry) <= left)
     };
     if is_affordable(most) {
         return most;

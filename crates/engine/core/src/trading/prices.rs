@@ -41,6 +41,13 @@ impl MarketEntry {
     pub(super) fn reference_price(&self) -> Option<Price> {
         self.control.state.reference.or(self.market.last_price)
     }
+
+    /// Returns whether the static centre is the revised price, and comes from an auction whose end was not recorded.
+    fn has_centre_of_earlier_level(&self, revision: &PriceRevision) -> bool {
+        let (state, centre) = (self.control.state, self.market.auction_price);
+        let is_of_auction = state.auction_ended_at == Sequence(0) && centre != state.last_reference;
+        is_of_auction && centre == Some(revision.old_price) && revision.original > state.reference_set_at
+    }
 }
 
 impl Ledger {
@@ -67,6 +74,7 @@ impl Ledger {
         if set.price == Price(0) || !set.price.0.is_multiple_of(self.markets[slot].market.tick.0) {
             return Err(self.price_not_on_tick(&self.markets[slot].market, set.price));
         }
+        self.note_price(slot, set.price);
         let at = self.next_sequence();
         self.update_control(slot, |state| (state.last_reference, state.reference_set_at) = (Some(set.price), at));
         self.apply_operator_price(slot);
@@ -124,6 +132,9 @@ impl Ledger {
         if (state.reference_set_at..=state.auction_ended_at).contains(&revision.original) {
             let centre = self.reference_price_at(market, state.auction_ended_at, history, effects);
             self.markets[market].market.auction_price = centre;
+        } else if self.markets[market].has_centre_of_earlier_level(revision) {
+            self.markets[market].market.auction_price =
+                self.reference_price_at(market, revision.original, history, effects);
         }
         self.revise_stops(market, revision, history, effects);
     }

@@ -2,6 +2,7 @@
 
 use super::fees;
 use super::markets::MarketEntry;
+use super::unit_fees::Role;
 use crate::command::Pricing;
 use crate::ledger::records::Order;
 use crate::types::{Amount, Quantity, Side};
@@ -22,7 +23,8 @@ use crate::types::{Amount, Quantity, Side};
 /// paid is then at most `max(F, C)`. The cost of the fill plus the new reservation is
 /// `n + F' - F + N' + max(0, C' - F') = n + N' - F + max(F', C')`. This is at most `N - F + max(F, C)`, the old
 /// reservation. In a fractional market, the same argument applies to the rounded notionals, because two fills cost the
-/// same as one combined fill (see [`rounding`](super::rounding)).
+/// same as one combined fill (see [`rounding`](super::rounding)). It also applies to fees per unit, which add to `Nw`, and to
+/// an order's minimum and maximum fee, which keep `C` monotonic.
 #[must_use]
 pub fn reservation(order: &Order, market: &MarketEntry) -> Option<Amount> {
     if order.open == Quantity(0) {
@@ -33,9 +35,7 @@ pub fn reservation(order: &Order, market: &MarketEntry) -> Option<Amount> {
         (Side::Buy, Pricing::MarketForBudget(budget)) => Some(Amount(order.budget_left(budget))),
         (Side::Buy, Pricing::Limit(limit) | Pricing::MarketToPrice(limit)) => {
             let open = market.cost(order, limit.max(order.leg_price), order.open)?;
-            let rates = market.rates(order);
-            let rate = rates.maker.0.max(rates.taker.0).max(0);
-            let fee = fees::due_after(market, order, open, rate).max(0);
+            let fee = fees::due_after(market, order, open, order.open, Role::Either).max(0);
             i64::try_from(i128::from(open) + fee).ok().map(Amount)
         }
     }

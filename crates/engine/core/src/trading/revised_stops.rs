@@ -210,7 +210,7 @@ impl Ledger {
     ) {
         let tick = self.markets[market].market.tick;
         if let Some(price) = entered_activation(stop.order, history, effects)
-            && stop.peak < height(side, price.0)
+            && stop.peak < height(side, price.0).max(1)
             && price.0.is_multiple_of(tick.0)
         {
             *stop = Stop { price, peak: 0, activated: Sequence(0), ..*stop };

@@ -1,5 +1,5 @@
 //! Rounding in fractional markets, where price × quantity can be a fraction of a quote unit. An example is bitcoin,
-//! counted in units of 10⁻⁸, traded for dollars, counted in cents.
+//! counted in units of 10⁻⁸, traded for dollars, counted in cents, and so is any market whose prices are finer than a cent.
 //!
 //! Fractions of a unit cannot be transferred. If each trade were rounded separately, a trader could exploit the
 //! rounding by splitting an order or by filling one in small pieces. Rounding is therefore done per order, across all
@@ -17,13 +17,15 @@
 //! account refunds that unit, and across all trades of a market the account never refunds more than it withheld. If the
 //! fee account has been emptied in the meantime, the unit remains owed, like a rebate.
 
-use super::fees::{Fee, rates_of_trade, rounded_up};
+use super::fees::{Fee, rates_of_trade};
 use super::markets::MarketEntry;
-use crate::command::{FeeRates, Pricing};
+use super::unit_fees::{FeeTotals, Fill, Party};
+use crate::command::Pricing;
+use crate::event::OrderFees;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::table::Slot;
-use crate::types::{Amount, FeeRate, Price, Quantity, Side};
+use crate::types::{Price, Quantity, Side};
 
 /// The maximum amount that the fee account refunds in one trade.
 const ROUNDING_REFUND_MAX: i64 = 1;
@@ -89,8 +91,8 @@ impl Ledger {
     }
 }
 
-/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account
-/// can refund.
+/// Returns a trade's notional and the taker's and maker's fees, in a fractional market or with fees per unit.
+/// `rounding_refund` is the amount that the fee account can refund.
 #[cold]
 #[inline(never)]
 pub(super) fn terms(
@@ -102,41 +104,31 @@ pub(super) fn terms(
 ) -> (i64, [Fee; 2]) {
     let buyer = if taker.side == Side::Buy { taker } else { maker };
     let notional = market.cost(buyer, price, quantity).expect("the cost is within the buyer's reservation");
-    let exact = u128::from(price.0) * u128::from(quantity.0);
-    let fill = Fill { market, exact, notional };
-    let FeeRates { taker: taker_rate, maker: maker_rate } = rates_of_trade(market, taker, maker);
-    let taker_fee = fill.fee(taker, taker_rate, if taker.side == Side::Sell { -rounding_refund } else { 0 });
-    let from_taker = taker_fee.paid.0;
-    let least = if maker.side == Side::Sell { -from_taker - rounding_refund } else { -from_taker.max(0) };
-    (notional, [taker_fee, fill.fee(maker, maker_rate, least)])
-}
-
-struct Fill<'a> {
-    market: &'a MarketEntry,
-    /// Price × quantity, in units of 1 / [`MarketEntry::base_unit`].
-    exact: u128,
-    notional: i64,
-}
-
-impl Fill<'_> {
-    /// Returns one side's fee, which is at least `least`. A sell's fee is capped at the trade's proceeds, and the rest
-    /// of the fee remains owed.
-    fn fee(&self, order: &Order, FeeRate(rate): FeeRate, least: i64) -> Fee {
-        let unit = u128::from(self.market.base_unit);
-        let (fees, part) = self.market.split(order);
-        let sum = part + self.exact;
-        let notional = i128::from(self.notional);
-        let mut accrued = fees + notional * i128::from(rate);
-        let mut most = i128::from(i64::MAX);
-        if order.side == Side::Sell {
-            let earned = (sum / unit).cast_signed();
-            accrued += (notional - earned) * i128::from(FeeRate::UNIT);
-            most = notional;
+    let unit = u128::from(market.base_unit);
+    // The exact value of this fill, plus the fraction of a quote unit that the order's earlier fills left.
+    let exact = |order| {
+        let earlier = if market.fractions { market.split(order).1 } else { 0 };
+        earlier + u128::from(price.0) * u128::from(quantity.0)
+    };
+    let party = |order: &Order, rate, is_taker, exact: u128| {
+        let withheld = if order.side == Side::Sell { i128::from(notional) - (exact / unit).cast_signed() } else { 0 };
+        let executed = market.order_fees(order, is_taker);
+        let FeeTotals { accrued, paid } =
+            market.revised_fees(order.id).plus(FeeTotals { accrued: executed.accrued, paid: executed.paid });
+        Party { side: order.side, rate, order: OrderFees { accrued, paid, ..executed }, withheld }
+    };
+    let rates = rates_of_trade(market, taker, maker);
+    let [taker_exact, maker_exact] = [taker, maker].map(exact);
+    let revised = [taker, maker].map(|order| market.revised_fees(order.id).accrued);
+    let (taker, maker) = (party(taker, rates.taker, true, taker_exact), party(maker, rates.maker, false, maker_exact));
+    let mut fees = Fill { market, notional, quantity }.fees(taker, maker, rounding_refund);
+    fees.iter_mut().zip(revised).for_each(|(fee, revised)| fee.accrued -= revised);
+    if market.fractions {
+        for (fee, exact) in fees.iter_mut().zip([taker_exact, maker_exact]) {
+            fee.accrued = fee.accrued * unit.cast_signed() + (exact % unit).cast_signed();
         }
-        let due = (rounded_up(accrued) - i128::from(order.fee_paid.0)).clamp(least.into(), most);
-        let paid = i64::try_from(due).expect("a fee is at most the notional");
-        Fee { paid: Amount(paid), accrued: accrued * unit.cast_signed() + (sum % unit).cast_signed() }
     }
+    (notional, fees)
 }
 
 #[cfg(test)]
@@ -145,6 +137,7 @@ mod tests {
     use crate::command::{Body, CreateAsset, CreateMarket, NewOrder, OrderRef, Proposal, ReplaceOrder};
     use crate::fixture::{ANN, BOB, Exchange, FEES, FUNDS, ISSUER, USD, limit, transfer};
     use crate::rules::LEVEL_NEWEST;
+    use crate::types::{Amount, FeeRate};
     use crate::types::{AssetId, AssetKind, Code, MarketId, Phase, Timestamp};
 
     const COIN: AssetId = AssetId(3);
@@ -171,6 +164,7 @@ mod tests {
             quantity_max: Quantity(u64::MAX),
             notional_max: Amount(i64::MAX),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }));
         exchange.accept(Body::Transfer(transfer(ISSUER, ANN, COIN, 10_000 * UNIT as i64)));
         exchange

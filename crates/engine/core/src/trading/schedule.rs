@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::auction_end::Cause;
-use super::control::ControlState;
+use super::control::{ControlState, PhaseSetter};
 use super::markets::MarketEntry;
 use crate::command::{PhaseChange, SetMarketPhase};
 use crate::event::Effects;
@@ -56,6 +56,11 @@ impl MarketEntry {
     /// Returns the phase that the market is in or is moving to, apart from any suspension.
     pub(super) fn underlying_phase(&self) -> Phase {
         self.control.state.resumes_in.unwrap_or_else(|| self.target_phase())
+    }
+
+    /// Returns whether an operator has set another phase than the one that is scheduled.
+    pub(super) fn is_overridden(&self, scheduled: Phase) -> bool {
+        self.control.state.phase_set_by == Some(PhaseSetter::Operator) && self.underlying_phase() != scheduled
     }
 
     fn is_halted_by_operator(&self) -> bool {
@@ -117,7 +122,11 @@ impl Ledger {
 
     fn follow_schedule(&mut self, market: Slot, change: PhaseChange, effects: &mut Effects) {
         self.record_scheduled_auction(market, change.phase);
-        if change.phase != Phase::Closed {
+        let before = Timestamp(change.at.0.saturating_sub(1));
+        let opens = self
+            .running_calendar(self.markets[market].market.id)
+            .is_some_and(|it| it.phase_at(before) == Phase::Closed);
+        if change.phase != Phase::Closed && (opens || self.markets[market].underlying_phase() == Phase::Closed) {
             self.open_trading_day(market, change.at);
         }
         // The schedule does not lift an operator's halt. A scheduled close still applies.
@@ -125,11 +134,18 @@ impl Ledger {
         let phase = if stays_halted { Phase::Halted } else { change.phase };
         if !stays_halted && self.has(Rule::ScheduledHalts) {
             self.update_control(market, |state| state.scheduled_halt = phase == Phase::Halted);
+            self.record_phase_setter(market, PhaseSetter::Schedule);
         }
         if self.markets[market].control.state.resumes_in.is_some() {
             self.change_while_suspended(market, phase, effects);
         } else {
             self.request_phase(market, phase, Cause::Timer(change.at), effects);
+        }
+    }
+
+    fn record_phase_setter(&mut self, market: Slot, setter: PhaseSetter) {
+        if self.has(Rule::TradingDays) {
+            self.update_control(market, |state| state.phase_set_by = Some(setter));
         }
     }
 
@@ -145,9 +161,8 @@ impl Ledger {
         let market = self.controlled_market(set.market)?;
         self.markets[market].check_not_suspended()?;
         self.update_control(market, |state| state.scheduled_halt = false);
-        if self.markets[market].market.phase == Phase::Closed && set.phase != Phase::Closed {
-            self.open_manually(market);
-        }
+        self.record_phase_setter(market, PhaseSetter::Operator);
+        self.open_manually(market, set.phase);
         self.request_phase(market, set.phase, Cause::Operator, effects);
         Ok(())
     }
@@ -157,7 +172,14 @@ impl Ledger {
         self.replace_schedule(market, &[]);
         self.set_trading_calendar(market, None);
         self.stop_uncrossing(market);
-        self.update_control(market, |state| *state = ControlState { rules: state.rules, ..ControlState::default() });
+        let keeps_prices = self.has(Rule::StandingPrices);
+        self.update_control(market, |state| {
+            let ControlState { rules, day, reference, last_reference, reference_set_at, .. } = *state;
+            // The prices stay, because they still mark positions.
+            let marks =
+                ControlState { rules, day, reference, last_reference, reference_set_at, ..ControlState::default() };
+            *state = if keeps_prices { marks } else { ControlState { rules, ..ControlState::default() } };
+        });
         self.set_phase(market, Phase::Closed, effects);
     }
 }

@@ -6,15 +6,16 @@
 use super::fees::{self, Fee};
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
+use super::positions::Deal;
 use super::rounding;
-use crate::command::FeeRates;
+use super::unit_fees::Role;
 use crate::event::{Effects, EventBody, Trade};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{Amount, FeeRate, Price, Quantity, Side};
+use crate::types::{Amount, Price, Quantity, Side};
 
 /// One side's part in a trade.
 struct Leg {
@@ -44,13 +45,16 @@ impl Ledger {
         let entry = &mut self.markets[market];
         let maker = &mut self.orders.entries[maker_slot];
         let rates = records_rates.then(|| fees::rates_of_trade(entry, &taker.order, &maker.order));
+        let unit_fees = entry.unit_fees_of_trade([&taker.order, &maker.order]);
         let (notional, [taker_fee, maker_fee]) =
             terms(entry, [&taker.order, &maker.order], price, quantity, rounding_refund);
         let taker_leg = fill(entry, taker, quantity, notional, taker_fee);
         let maker_leg = fill(entry, maker, quantity, notional, maker_fee);
         entry.book.side_mut(maker.order.side).reduce(maker.level, quantity);
         entry.market.last_price = Some(price);
-        let trade = trade_event(price, quantity, notional, [&taker.order, &maker.order], [taker_fee, maker_fee], rates);
+        let trading_date = entry.control.state.day.map(|day| day.date);
+        let trade = trade_event(price, quantity, notional, [&taker.order, &maker.order], [taker_fee, maker_fee]);
+        let trade = Trade { rates, unit_fees, trading_date, ..trade };
         let (maker_open, maker_shown) = (maker.order.open, maker.order.shown());
         let buyer = if taker.order.side == Side::Buy { &taker.order } else { &maker.order };
         let bought_by = (buyer.account, buyer.client_order_id);
@@ -59,7 +63,7 @@ impl Ledger {
             Side::Buy => (taker_leg, maker_leg),
             Side::Sell => (maker_leg, taker_leg),
         };
-        self.settle(market, &buyer, &seller, quantity, notional, effects);
+        self.settle(market, [&buyer, &seller], price, quantity, notional, effects);
         let lots = self.production.lots.moved_count();
         self.emit(EventBody::Trade(trade), effects);
         let was_receipt = self.production.purchases.has_links()
@@ -78,8 +82,8 @@ impl Ledger {
     fn settle(
         &mut self,
         market: Slot,
-        buyer: &Leg,
-        seller: &Leg,
+        [buyer, seller]: [&Leg; 2],
+        price: Price,
         quantity: Quantity,
         notional: i64,
         effects: &mut Effects,
@@ -87,14 +91,17 @@ impl Ledger {
         let MarketEntry { base, quote, fee_account, .. } = self.markets[market];
         let quantity = i64::try_from(quantity.0).expect("the quantity was checked at order entry");
         let (paid, mut fees) = (notional + buyer.fee, buyer.fee + seller.fee);
-        self.post(seller.reservation_slot, -quantity, seller.hold, effects);
+        let valuation = self.valuation_of_trade(market, price);
+        let sale = valuation.map(|price| Deal::of(Side::Sell, quantity, price, notional, seller.fee));
+        self.post_traded(seller.reservation_slot, -quantity, seller.hold, sale, effects);
         if (paid, buyer.hold) == (0, 0) || fees < 0 {
             self.settle_fraction(buyer, paid, (fee_account, quote), &mut fees, effects);
         } else {
             self.post(buyer.reservation_slot, -paid, buyer.hold, effects);
         }
         let bought = self.balance_slot(buyer.owner, base);
-        self.post(bought, quantity, 0, effects);
+        let purchase = valuation.map(|price| Deal::of(Side::Buy, quantity, price, notional, buyer.fee));
+        self.post_traded(bought, quantity, 0, purchase, effects);
         self.receive(seller.owner, quote, notional - seller.fee, effects);
         self.receive(fee_account, quote, fees, effects);
     }
@@ -138,7 +145,7 @@ pub(super) fn terms(
     quantity: Quantity,
     rounding_refund: i64,
 ) -> (i64, [Fee; 2]) {
-    if market.fractions {
+    if market.fractions || market.has_unit_fees([taker, maker]) {
         return rounding::terms(market, [taker, maker], price, quantity, rounding_refund);
     }
     let notional = market.notional(price, quantity).expect("the maker's notional was checked at order entry");
@@ -162,9 +169,8 @@ impl Order {
     }
 
     /// Returns a buyer's cost for a fill as the taker, including the fee.
-    pub(super) fn cost_of(&self, notional: i64, market: &MarketEntry) -> i128 {
-        let FeeRate(rate) = market.rates(self).taker;
-        i128::from(notional) + fees::due_after(market, self, notional, rate).max(0)
+    pub(super) fn cost_of(&self, notional: i64, quantity: Quantity, market: &MarketEntry) -> i128 {
+        i128::from(notional) + fees::due_after(market, self, notional, quantity, Role::Taker).max(0)
     }
 }
 
@@ -174,7 +180,6 @@ fn trade_event(
     notional: i64,
     [taker, maker]: [&Order; 2],
     [taker_fee, maker_fee]: [Fee; 2],
-    rates: Option<FeeRates>,
 ) -> Trade {
     Trade {
         market: taker.market,
@@ -190,6 +195,8 @@ fn trade_event(
         taker_fee: taker_fee.paid,
         maker_open: maker.open,
         taker_open: taker.open,
-        rates,
+        rates: None,
+        unit_fees: None,
+        trading_date: None,
     }
 }

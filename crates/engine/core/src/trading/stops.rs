@@ -20,7 +20,7 @@ use super::entry::check_bounds;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::trailing::{RATE_UNIT, Trailing};
-use crate::command::{OrderTerms, Pricing};
+use crate::command::OrderTerms;
 use crate::event::{Effects, EventBody, OrderTriggered, StopAmended};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
@@ -230,7 +230,7 @@ impl Ledger {
                 stop.activated = Sequence(id.0);
             }
         } else if self.has_passed(market, side, stop.price) {
-            return self.trigger(market, slot, stop.leg, effects);
+            return self.trigger(market, slot, &stop, effects);
         }
         self.wait(market, slot, stop);
         if stop.leg.is_some() {
@@ -389,7 +389,7 @@ impl Ledger {
             if stop.leg.is_some() {
                 self.dequeue(market, slot);
             }
-            self.trigger(market, slot, stop.leg, effects);
+            self.trigger(market, slot, &stop, effects);
         } else if self.has(Rule::StopsSurvivePhases) {
             self.wait(market, slot, Stop { is_held: true, ..stop });
         } else {
@@ -398,9 +398,11 @@ impl Ledger {
     }
 
     /// Triggers and matches an open order that is neither in the book nor waiting.
-    fn trigger(&mut self, market: Slot, slot: Slot, leg: Option<Pricing>, effects: &mut Effects) {
+    fn trigger(&mut self, market: Slot, slot: Slot, stop: &Stop, effects: &mut Effects) {
         let mut taker = self.orders.entries[slot];
-        if let Some(pricing) = leg {
+        // The account's position includes a sell's proceeds only at the worst price with which it has waited.
+        let waited = taker.order;
+        if let Some(pricing) = stop.leg.or_else(|| self.tighter_pricing(market, &waited, stop.price)) {
             taker.order = Order { pricing, leg_price: Price(0), hidden: Quantity(0), ..taker.order };
             self.release_excess(market, &mut taker, effects);
             self.touch(Table::Order, slot);
@@ -411,7 +413,7 @@ impl Ledger {
         let entry = &self.markets[market];
         if check_bounds(entry, &taker.order, Quantity(0)).is_err() {
             self.end_order(&mut taker, CancelReason::OutOfRange, effects);
-        } else if self.bids_exceed_position(entry, &taker.order) {
+        } else if self.bids_exceed_position(entry, if stop.leg.is_some() { &taker.order } else { &waited }) {
             self.end_order(&mut taker, CancelReason::PositionLimit, effects);
         } else if taker.order.time_in_force == TimeInForce::FillOrKill && !self.can_fill(entry, &taker.order, false) {
             self.end_order(&mut taker, CancelReason::NotFilled, effects);

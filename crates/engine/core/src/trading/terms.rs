@@ -3,15 +3,16 @@
 //! Most ledgers have none of this state, and the market and order records have no room for it. Each value is therefore
 //! stored as a [piece](crate::ledger::pieces).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::amend::Listing;
 use super::sessions::Sessions;
 use super::tiers::FeeTiers;
 use crate::codec::{Decode, Encode, record, tagged};
+use crate::command::UnitFees;
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
-use crate::types::{AccountId, Code, MarketId, OrderId, SessionId};
+use crate::types::{AccountId, AssetId, Code, MarketId, OrderId, SessionId};
 
 /// The trading terms that do not belong to one market.
 #[derive(Debug, Default)]
@@ -20,6 +21,12 @@ pub struct TradingTerms {
     pub(super) sessions: Sessions,
     /// The markets whose bulk cancellation still has orders to cancel.
     pub(super) bulk_cancellations: BTreeSet<MarketId>,
+    /// The markets whose prices have further decimal places.
+    pub(super) fine_markets: Vec<MarketId>,
+    /// The self-trade group of each account that has one.
+    pub(super) groups: BTreeMap<AccountId, Code>,
+    /// The protection of each protected order that waits for its stop or for an auction.
+    pub(super) protections: BTreeMap<OrderId, u32>,
 }
 
 tagged! {
@@ -42,6 +49,33 @@ tagged! {
         7 => SessionOf(OrderId),
         /// The time at which a session timer fires.
         8 => Timer(TimerKey),
+        /// The further decimal places of a market's prices.
+        9 => PriceDecimals(MarketId),
+        /// A market's fees per unit.
+        10 => UnitFees(MarketId),
+        /// The name of an account's self-trade group.
+        11 => GroupOf(AccountId),
+        /// The protection of an open order.
+        12 => ProtectionOf(OrderId),
+        /// The first price of an asset.
+        13 => Opening(AssetId),
+        /// The event that raised a ledger with markets to this feature level. It is stored for the level of positions.
+        14 => UpgradedTo(u32),
+        /// What revisions have added to an order's fees.
+        15 => RevisedFees(OrderKey),
+        /// The prices of a market's newest reported trades.
+        16 => ReportedPrices(MarketId),
+    }
+}
+
+record! {
+    /// An order of a market.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct OrderKey {
+        /// The market.
+        pub market: MarketId,
+        /// The order.
+        pub order: OrderId,
     }
 }
 
@@ -127,6 +161,38 @@ impl Ledger {
             TermsKey::Timer(key) => {
                 known_account(key.account)?;
                 self.index_session_timer(key, Some(read(bytes)?));
+            }
+            TermsKey::PriceDecimals(market) => {
+                let (slot, decimals) = (market_slot(market)?, read(bytes)?);
+                let assets = [self.markets[slot].market.base, self.markets[slot].market.quote];
+                self.check_price_decimals(assets, decimals).map_err(|reason| reason.code())?;
+                self.set_price_decimals(slot, decimals);
+            }
+            TermsKey::UnitFees(market) => {
+                let (slot, fees): (_, UnitFees) = (market_slot(market)?, read(bytes)?);
+                fees.check().map_err(|reason| reason.code())?;
+                self.markets[slot].unit_fees = fees;
+            }
+            TermsKey::GroupOf(account) => {
+                known_account(account)?;
+                self.terms.groups.insert(account, read(bytes)?);
+            }
+            TermsKey::ProtectionOf(order) => {
+                self.order(order).ok_or("the protected order is missing")?;
+                self.terms.protections.insert(order, read(bytes)?);
+            }
+            TermsKey::RevisedFees(OrderKey { market, order }) => {
+                let slot = market_slot(market)?;
+                self.markets[slot].fees.revised.insert(order, read(bytes)?);
+            }
+            TermsKey::ReportedPrices(market) => {
+                let slot = market_slot(market)?;
+                self.markets[slot].reported = read(bytes)?;
+            }
+            TermsKey::UpgradedTo(_) => self.positions.upgraded_at = Some(read(bytes)?),
+            TermsKey::Opening(asset) => {
+                let slot = self.assets.slot(asset).ok_or("unknown asset")?;
+                self.positions.restore_opening(slot, read(bytes)?)?;
             }
         }
         Ok(())

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::fees::check_rates;
 use super::terms::{MarketTierKey, TermsKey};
-use crate::command::{AssignFeeTier, FeeRates, SetFeeTier};
+use crate::command::{AssignFeeTier, FeeRates, FeeSchedule, SetFeeTier, UnitFees};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -16,7 +15,7 @@ const TIER_RATES_MAX: usize = 1 << 14;
 /// The fee tiers and their accounts. A tier exists while it has rates.
 #[derive(Debug, Default)]
 pub(super) struct FeeTiers {
-    rates: BTreeMap<(Code, Option<MarketId>), FeeRates>,
+    rates: BTreeMap<(Code, Option<MarketId>), FeeSchedule>,
     of_account: BTreeMap<AccountId, Code>,
     accounts: BTreeSet<(Code, AccountId)>,
 }
@@ -29,7 +28,7 @@ impl FeeTiers {
     }
 
     /// Returns the rates that an account's tier has for a market.
-    fn rates_of(&self, account: AccountId, market: MarketId) -> Option<FeeRates> {
+    fn rates_of(&self, account: AccountId, market: MarketId) -> Option<FeeSchedule> {
         let tier = *self.of_account.get(&account)?;
         self.rates.get(&(tier, Some(market))).or_else(|| self.rates.get(&(tier, None))).copied()
     }
@@ -39,8 +38,11 @@ impl FeeTiers {
         self.rates.range((tier, None)..=(tier, Some(MarketId(u32::MAX)))).map(|((_, market), _)| *market)
     }
 
-    fn set_rates(&mut self, tier: Code, market: Option<MarketId>, rates: FeeRates) -> Result<(), Rejection> {
-        check_rates(rates)?;
+    fn set_rates(&mut self, tier: Code, market: Option<MarketId>, rates: FeeSchedule) -> Result<(), Rejection> {
+        rates.check()?;
+        if market.is_none() && rates.unit_fees != UnitFees::default() {
+            return Err(Rejection::FeeOutOfRange);
+        }
         if self.rates.len() >= TIER_RATES_MAX && !self.rates.contains_key(&(tier, market)) {
             return Err(Rejection::FeeTiersAboveMax);
         }
@@ -64,7 +66,7 @@ impl FeeTiers {
         &mut self,
         tier: Code,
         market: Option<MarketId>,
-        rates: FeeRates,
+        rates: FeeSchedule,
     ) -> Result<(), String> {
         self.set_rates(tier, market, rates).map_err(|reason| reason.code())
     }
@@ -86,7 +88,13 @@ impl Ledger {
     /// Returns the rates that a new order of an account gets in a market, or `None` if there is no such market.
     #[must_use]
     pub fn fee_rates(&self, account: AccountId, market: MarketId) -> Option<FeeRates> {
-        let own = self.market(market)?.rates();
+        self.fee_schedule(account, market).map(|schedule| schedule.rates)
+    }
+
+    /// Like [`Self::fee_rates`], with the fees per unit. A tier replaces all of the market's terms.
+    #[must_use]
+    pub fn fee_schedule(&self, account: AccountId, market: MarketId) -> Option<FeeSchedule> {
+        let own = self.markets.find(market)?.schedule();
         Some(self.terms.tiers.rates_of(account, market).unwrap_or(own))
     }
 
@@ -98,12 +106,18 @@ impl Ledger {
 
     /// Returns the rates of all tiers, by name and then by market. A tier's rates for all markets come first.
     pub fn fee_tiers(&self) -> impl Iterator<Item = SetFeeTier> {
-        self.terms.tiers.rates.iter().map(|(&(tier, market), &rates)| SetFeeTier { tier, market, rates: Some(rates) })
+        self.terms.tiers.rates.iter().map(|(&(tier, market), &FeeSchedule { rates, unit_fees })| SetFeeTier {
+            tier,
+            market,
+            rates: Some(rates),
+            unit_fees,
+        })
     }
 
     #[cold]
     pub(crate) fn set_fee_tier(&mut self, set: &SetFeeTier, effects: &mut Effects) -> Result<(), Rejection> {
-        let SetFeeTier { tier, market, rates } = *set;
+        let SetFeeTier { tier, market, rates, unit_fees } = *set;
+        let rates = rates.map(|rates| FeeSchedule { rates, unit_fees });
         if market.is_some_and(|market| self.market(market).is_none()) {
             return Err(Rejection::UnknownMarket);
         }
@@ -141,7 +155,12 @@ mod tests {
         let set = |number: usize, rates| {
             // The longest name and a market give the longest key of any piece.
             let tier = Code::new(&format!("{number:024}")).expect("valid code");
-            Body::SetFeeTier(Box::new(SetFeeTier { tier, market: Some(BOLT_USD), rates }))
+            Body::SetFeeTier(Box::new(SetFeeTier {
+                tier,
+                market: Some(BOLT_USD),
+                rates,
+                unit_fees: Default::default(),
+            }))
         };
         let free = Some(FeeRates::default());
         exchange.propose(false, (0..TIER_RATES_MAX).map(|number| set(number, free)).collect());

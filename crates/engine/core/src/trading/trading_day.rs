@@ -58,20 +58,40 @@ impl Ledger {
         });
     }
 
-    /// Records that an operator opens a closed market.
-    pub(super) fn open_manually(&mut self, market: Slot) {
-        if self.markets[market].control.calendar.is_some() {
+    /// Records that an operator sets a phase. A halt does not start a trading day, but the phase that follows it can.
+    pub(super) fn open_manually(&mut self, market: Slot, phase: Phase) {
+        let entry = &self.markets[market];
+        let before = entry.market.phase;
+        if before == Phase::Closed && phase != Phase::Closed && entry.control.calendar.is_some() {
             self.record_auction_kind(market, |_| Some(AuctionKind::Opening));
         }
-        self.open_trading_day(market, self.time());
+        if matches!((before, phase), (Phase::Closed | Phase::Halted, Phase::Auction | Phase::Continuous)) {
+            self.open_trading_day(market, self.time());
+        }
     }
 
-    /// Starts a new trading day if the market follows a calendar, and opens on another trading date than before.
+    /// Records the kinds of the auctions that are in progress when a ledger is raised to the level that records them.
+    pub(crate) fn begin_trading_days(&mut self) {
+        for market in 0..self.markets.len() {
+            let entry = &self.markets[market];
+            let next = self.schedule.of(entry.market.id).next().filter(|_| entry.market.reopens_at.is_none());
+            let kind = match next.map(|change| change.phase) {
+                _ if entry.market.phase != Phase::Auction => None,
+                _ if entry.control.state.closes => Some(AuctionKind::Closing),
+                Some(Phase::Closed) => Some(AuctionKind::Closing),
+                Some(Phase::Continuous) => Some(AuctionKind::Opening),
+                _ => None,
+            };
+            self.record_auction_kind(market, |_| kind);
+        }
+    }
+
+    /// Starts a new trading day if the market follows a calendar, and opens on a later trading date than before.
     pub(super) fn open_trading_day(&mut self, market: Slot, at: Timestamp) {
         let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
         let (date, starts_at) = calendar.trading_date_at(at);
         let new = TradingDay { date, starts_at, opened_at: self.time(), after: self.sequence() };
-        self.update_control(market, |state| state.day = state.day.filter(|day| day.date == date).or(Some(new)));
+        self.update_control(market, |state| state.day = state.day.filter(|day| day.date >= date).or(Some(new)));
     }
 
     /// Fits the current trading day to a market's new hours, before the market enters the phase that they give for now.
@@ -83,14 +103,16 @@ impl Ledger {
         let entry = &self.markets[market];
         let is_closed = entry.underlying_phase() == Phase::Closed;
         let today = self.running_calendar(entry.market.id).map(|calendar| calendar.trading_date_at(self.time()));
+        let known_from_clock =
+            |(date, starts_at)| TradingDay { date, starts_at, opened_at: starts_at, after: Sequence(0) };
         let day = match (today, entry.control.state.day) {
             (None, _) => None,
-            (Some(_), day) if is_closed => day,
-            // The market has not closed, so its day continues, even if the new hours give it another date.
-            (Some((date, _)), Some(day)) if scheduled != Some(Phase::Closed) => Some(TradingDay { date, ..day }),
+            // A day keeps its date, even if the new hours would give it another one.
             (Some(_), Some(day)) => Some(day),
-            (Some((date, starts_at)), None) => {
-                Some(TradingDay { date, starts_at, opened_at: starts_at, after: Sequence(0) })
+            (Some(today), None) if !is_closed => Some(known_from_clock(today)),
+            (Some(_), None) if entry.market.last_price.is_none() || scheduled != Some(Phase::Closed) => None,
+            (Some(_), None) => {
+                self.running_calendar(entry.market.id).and_then(|it| it.last_session(self.time())).map(known_from_clock)
             }
         };
         let close = self.schedule.next_close(entry.market.id);

@@ -87,6 +87,7 @@ impl Pair {
         self.fold.add(&record, None);
         self.counters.record(&record);
         self.model.level = LEVEL_NEWEST;
+        self.model.note_auctions_in_progress();
         self.model.preview(&record);
         let mut events = vec![record.events[0].body.clone()];
         self.model.finish_record(&mut events);
@@ -252,12 +253,13 @@ fn accounting_permissions_match_reference_model() {
 fn venue_matches_reference_model() {
     let Some(total) = run_all(2 * VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
     total.demand(20, interesting_in_venue().iter().map(String::as_str));
-    // Short sequences do not reach the limits on tiers, timers and reports, and archive nothing.
+    // Short sequences do not reach the limits on tiers, timers and reports, and archive nothing. Their senders know fine prices.
     let never = [
         Rejection::FeeTiersAboveMax,
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
         Rejection::HistoryArchived,
+        Rejection::FinePrices,
     ];
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();

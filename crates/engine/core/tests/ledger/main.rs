@@ -13,6 +13,7 @@ mod interactions;
 mod market_rules;
 mod model;
 mod mrp;
+mod positions;
 mod properties;
 mod revisions;
 mod value;

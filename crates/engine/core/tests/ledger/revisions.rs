@@ -1,7 +1,7 @@
 //! Properties of corrected and cancelled trades, which compare the ledger with a ledger that had other trades.
 
 use counterfoil_core::command::{
-    AmendMarket, Body, CancelTrade, Correction, CreateAsset, CreateMarket, EnterOrder, NewOrder, OrderTerm,
+    AmendMarket, Body, CancelTrade, Correction, CreateAsset, CreateMarket, EnterOrder, NewOrder, OrderTerm, UnitFees,
 };
 use counterfoil_core::event::EventBody;
 use counterfoil_core::fixture::{ANN, BOB, Exchange, FEES, ISSUER, USD, limit, transfer};
@@ -34,6 +34,7 @@ fn coins(maker: i32, taker: i32) -> Exchange {
         quantity_max: Quantity(u64::MAX),
         notional_max: Amount(i64::MAX),
         phase: Phase::Continuous,
+        price_decimals: 0,
     }));
     exchange
 }
@@ -67,6 +68,15 @@ fn random_rates(rng: &mut Rng) -> (i32, i32) {
     (*rng.pick(&[-taker, -taker / 3, 0, 100, 1_000_000]), taker)
 }
 
+/// Returns no fees per unit in half of the cases.
+fn random_unit_fees(rng: &mut Rng) -> UnitFees {
+    let taker = *rng.pick(&[0, 300_000, 9_000_000]);
+    let (minimum, maximum) = *rng.pick(&[(0, 0), (5, 0), (5, 60)]);
+    let fees =
+        UnitFees { maker: *rng.pick(&[-taker, 0, 100_000]), taker, minimum: Amount(minimum), maximum: Amount(maximum) };
+    if rng.chance(50) { fees } else { UnitFees::default() }
+}
+
 fn random_terms(rng: &mut Rng) -> (u64, u64) {
     let quantity_max = *rng.pick(&[3, 3_000]);
     (rng.between(1, quantity_max), rng.between(100, 999))
@@ -78,9 +88,23 @@ fn corrected_trade_equals_the_trade_that_had_those_terms() {
         let rng = &mut Rng::new(seed);
         let ((maker, taker), side) = (random_rates(rng), *rng.pick(&[Side::Buy, Side::Sell]));
         let [mut corrected, mut direct] = [coins(maker, taker), coins(maker, taker)];
+        let unit_fees = Some(random_unit_fees(rng));
+        for exchange in [&mut corrected, &mut direct] {
+            exchange.accept(Body::AmendMarket(Box::new(AmendMarket {
+                market: MARKET,
+                unit_fees,
+                ..AmendMarket::default()
+            })));
+        }
         let id = trade(&mut corrected, side, random_terms(rng));
         let (maker_fee, taker_fee) = (Some(FeeRate(5_000)), Some(FeeRate(7_000)));
-        let amend = AmendMarket { market: MARKET, maker_fee, taker_fee, ..AmendMarket::default() };
+        let amend = AmendMarket {
+            market: MARKET,
+            maker_fee,
+            taker_fee,
+            unit_fees: Some(random_unit_fees(rng)),
+            ..AmendMarket::default()
+        };
         corrected.accept(Body::AmendMarket(Box::new(amend)));
         let terms = random_terms(rng);
         correct(&mut corrected, id, terms);
@@ -95,6 +119,12 @@ fn correction_and_its_inverse_restore_every_balance() {
         let rng = &mut Rng::new(seed);
         let ((maker, taker), side) = (random_rates(rng), *rng.pick(&[Side::Buy, Side::Sell]));
         let mut exchange = coins(maker, taker);
+        let unit_fees = Some(random_unit_fees(rng));
+        exchange.accept(Body::AmendMarket(Box::new(AmendMarket {
+            market: MARKET,
+            unit_fees,
+            ..AmendMarket::default()
+        })));
         // The maker's first fill leaves rounding that changes the fee or the notional of its second fill.
         let ((earlier, price), (quantity, _)) = (random_terms(rng), random_terms(rng));
         enter(&mut exchange, side.opposite(), earlier + quantity, price);

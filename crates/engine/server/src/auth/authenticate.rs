@@ -20,6 +20,7 @@ use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
+use counterfoil_proto::fine_prices;
 use counterfoil_proto::keys::TOKEN_PREFIX;
 use counterfoil_replication::{AccessPolicy, Principals};
 
@@ -30,6 +31,8 @@ const CALLER_METADATA: &str = "counterfoil-caller-bin";
 /// The metadata key in which a forwarding node gives the id of the original caller's token, without its secret. The
 /// leader checks that the token is still valid, because the forwarding node may not have applied its revocation yet.
 const TOKEN_ID_METADATA: &str = "counterfoil-token-id-bin";
+
+static FINE_PRICES_HEADER: http::HeaderName = http::HeaderName::from_static(fine_prices::METADATA);
 
 /// What a node authenticates callers with.
 #[derive(Debug, Clone)]
@@ -61,6 +64,8 @@ pub struct Caller {
     is_node: bool,
     has_strict_command_ids: bool,
     has_strict_currencies: bool,
+    /// The request declares that its sender applies a market's `price_decimals`.
+    reads_fine_prices: bool,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -162,6 +167,7 @@ impl Caller {
             is_node: false,
             has_strict_command_ids: *has_strict_command_ids,
             has_strict_currencies: *has_strict_currencies,
+            reads_fine_prices: headers.get(&FINE_PRICES_HEADER).is_some_and(|value| value == fine_prices::DECLARED),
             quota: None,
             within: None,
         };
@@ -190,6 +196,7 @@ impl Caller {
             is_node: true,
             has_strict_command_ids: false,
             has_strict_currencies: false,
+            reads_fine_prices: true,
             quota: None,
             within: None,
         }
@@ -211,6 +218,13 @@ impl Caller {
     #[must_use]
     pub const fn has_strict_currencies(&self) -> bool {
         self.has_strict_currencies
+    }
+
+    /// Returns whether the ledger has prices that the caller would misread.
+    #[inline]
+    #[must_use]
+    pub fn would_misread_prices(&self) -> bool {
+        !self.reads_fine_prices && self.principals.has_fine_markets()
     }
 
     /// Returns the caller for commands whose ids the node derives from an id that it has checked.
@@ -331,6 +345,10 @@ impl Caller {
 
     /// Adds the caller's identity and trace context to a request that is forwarded to the leader.
     pub fn pass_on<T>(&self, request: &mut tonic::Request<T>) {
+        if self.reads_fine_prices {
+            let declared = tonic::metadata::MetadataValue::from_static(fine_prices::DECLARED);
+            request.metadata_mut().insert(fine_prices::METADATA, declared);
+        }
         if let Some(within) = &self.within {
             within.pass_on(request);
         }

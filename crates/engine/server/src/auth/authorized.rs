@@ -5,6 +5,7 @@ use tonic::{Request, Response, Status};
 
 use crate::admission::StreamPermit;
 use crate::auth::authenticate::Caller;
+use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::{Redact, redacted};
@@ -23,7 +24,9 @@ pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiEr
     let (caller, req) = (Caller::of(&request)?, request.into_inner());
     let permission = req.required_permission();
     let read = read(req, caller.clone());
-    Ok(Response::new(freshness.serve_read(&caller, permission, std::pin::pin!(read)).await?))
+    let response = freshness.serve_read(&caller, permission, std::pin::pin!(read)).await?;
+    fine_prices::check_subject(&caller, permission)?;
+    Ok(Response::new(response))
 }
 
 /// A request that has passed authorization. Use this type only for RPCs that the admission layer starts after the node
@@ -64,6 +67,7 @@ impl<T: Authorize> Authorized<T> {
             // messages. The message has already been read and redacted, so this check sees every change of roles or
             // tokens up to the message's last event.
             caller.check(permission)?;
+            fine_prices::check_subject(&caller, permission)?;
             Ok(response?)
         });
         ResponseStream::new(responses, permit)

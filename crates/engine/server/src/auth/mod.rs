@@ -10,6 +10,7 @@ pub(crate) mod audit;
 pub mod authenticate;
 pub(crate) mod authorized;
 pub mod command_ids;
+pub mod fine_prices;
 pub mod freshness;
 pub(crate) mod permissions;
 pub mod quota;

@@ -5,8 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
-use crate::auth::authenticate::Permission;
+use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::authorized::{Authorized, authorized_read};
+use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
@@ -127,6 +128,10 @@ impl Access {
         &self,
         request: Request<pb::ListAuditTrailRequest>,
     ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {
-        authorized_read(&self.freshness, request, |req, caller| self.audit(req, caller.principals().clone())).await
+        authorized_read(&self.freshness, request, async |req, caller: Caller| {
+            let response = self.audit(req, caller.principals().clone()).await?;
+            fine_prices::check(&caller, &response).map(|()| response)
+        })
+        .await
     }
 }

@@ -20,14 +20,20 @@ pub(super) fn commands() -> Vec<Body> {
         holidays: vec!["2027-12-24".to_owned()],
         early_closes: vec![pb::EarlyClose { date: "2027-11-26".to_owned(), close_minute: 735 }],
         last_date: "2030-12-31".to_owned(),
+        one_off_sessions: vec![pb::OneOffSession {
+            date: "2027-11-06".to_owned(),
+            periods: vec![pb::TradingPeriod { open_minute: 600, close_minute: 660 }],
+        }],
     });
+    let unit_fees = Some(pb::UnitFees { maker_per_unit: -2, taker_per_unit: 3, minimum: 1, maximum: 9 });
     let changes = vec![pb::PhaseChange { time: 5, phase: pb::Phase::Auction.into() }];
     let order = Some(pb::OrderReference { reference: Some(pb::order_reference::Reference::OrderId(9)) });
     vec![
         Body::AmendMarket(pb::AmendMarket { market_id, tick: Some(5), maker_fee: Some(0), ..Default::default() }),
         Body::CancelMarketOrders(pb::CancelMarketOrders { market_id }),
         Body::DelistMarket(pb::DelistMarket { market_id }),
-        Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates }),
+        Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates, unit_fees }),
+        Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: "DESK".to_owned() }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: "GOLD".to_owned() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 100 }),

@@ -17,7 +17,7 @@ use crate::limits::PAGE_SIZE_MAX;
 use crate::query::PageQuery;
 use crate::stream::{ResponseStream, Resume};
 use counterfoil_core::Ledger;
-use counterfoil_core::types::{MarketId, Sequence, Timestamp};
+use counterfoil_core::types::{Day, MarketId, Sequence, Timestamp};
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::candles::Candle;
@@ -35,12 +35,27 @@ pub struct CandleFeed {
     revised_through: Sequence,
     /// The intervals up to `newest` that contain a cancelled trade and must be resent.
     outdated: BTreeSet<Timestamp>,
+    /// Whether the market has trading dates.
+    has_dates: bool,
 }
 
 impl CandleFeed {
     /// Creates a feed of the candles from `start`. Its first update must cover at least the events up to `last`.
     pub const fn new(market: MarketId, interval: Interval, start: Timestamp, last: Sequence) -> Self {
-        Self { market, interval, start, newest: None, revised_through: last, outdated: BTreeSet::new() }
+        Self {
+            market,
+            interval,
+            start,
+            newest: None,
+            revised_through: last,
+            outdated: BTreeSet::new(),
+            has_dates: false,
+        }
+    }
+
+    /// See [`CandleQuery::with_trading_dates`].
+    pub fn with_trading_dates(self, has_dates: bool) -> Self {
+        Self { has_dates, ..self }
     }
 
     /// Returns as many of the changes up to event `last` as fit in one message, and whether those are all of the
@@ -51,12 +66,14 @@ impl CandleFeed {
         reading: &HistoryReader,
         last: Sequence,
     ) -> Result<(pb::StreamCandlesResponse, bool), ReadFault> {
-        let (market, interval) = (self.market, self.interval);
-        let query = |from, until| CandleQuery::new(market, interval, (from, until), last);
+        let (market, interval, has_dates) = (self.market, self.interval, self.has_dates);
+        let query = |from, until| CandleQuery::new(market, interval, (from, until), last).with_trading_dates(has_dates);
         let from = self.newest.map_or(self.start, |newest| newest.time);
         let revisions = Revisions::of_market(reading, market, self.revised_through, last)?;
-        let revised = revisions.values().map(|revision| interval.begin_of(revision.time));
-        self.outdated.extend(revised.filter(|time| self.newest.is_some() && (self.start..=from).contains(time)));
+        for (original, revision) in revisions {
+            let time = query(from, None).candle_of(reading, original, revision.time)?;
+            self.outdated.extend(Some(time).filter(|time| self.newest.is_some() && (self.start..=from).contains(time)));
+        }
         self.revised_through = last;
 
         let mut response = pb::StreamCandlesResponse::default();
@@ -84,10 +101,13 @@ impl MarketData {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let filters = [u64::from(req.market_id), u64::from(req.interval_seconds), req.from_time, req.until_time];
         let page = PageQuery::of(req.page.as_ref(), "candles", &filters)?;
-        let state_read = self.reads.inspect(consistency, move |ledger| ledger.market_rank(market)).await?;
-        let created = Creation::Market(state_read.value.ok_or_else(|| no_market(market))?);
+        let inspect = move |ledger: &Ledger| Some((ledger.market_rank(market)?, ledger.trading_day(market).is_some()));
+        let state_read = self.reads.inspect(consistency, inspect).await?;
+        let (rank, has_dates) = state_read.value.ok_or_else(|| no_market(market))?;
+        let created = Creation::Market(rank);
         let until = (req.until_time > 0).then_some(Timestamp(req.until_time));
         let req = CandleQuery::new(market, interval, (Timestamp(req.from_time), until), state_read.sequence);
+        let req = req.with_trading_dates(has_dates);
         let minutes = self.minutes.clone();
         let read =
             move |reading: &HistoryReader| req.since(reading.first_since(created)).page(&minutes, reading, &page);
@@ -103,11 +123,15 @@ impl MarketData {
         let market = request::market_id(call.req.market_id, "market_id")?;
         let interval = Interval::of(call.req.interval_seconds, "interval_seconds")?;
         self.check_market_exists(market).await?;
-        let start = match call.req.from_time {
-            0 => interval.begin_of(self.reads.inspect(Consistency::Stale, Ledger::time).await?.value),
-            time => Timestamp(time),
+        let inspect = move |ledger: &Ledger| (ledger.time(), ledger.trading_day(market));
+        let (now, day) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
+        let start = match (call.req.from_time, day) {
+            (0, Some(day)) if interval >= Interval::DAY => interval.begin_of(Day(day.date.0 - 1).end()),
+            (0, _) => interval.begin_of(now),
+            (time, _) => Timestamp(time),
         };
-        let (feed, resume) = (CandleFeed::new(market, interval, start, self.reads.last()), Resume::default());
+        let feed = CandleFeed::new(market, interval, start, self.reads.last()).with_trading_dates(day.is_some());
+        let resume = Resume::default();
         let begin = (self.clone(), UpdateThrottle::new(&self.reads), feed, resume.clone());
         let responses = try_unfold(begin, async |(data, mut throttle, mut feed, resume)| {
             loop {

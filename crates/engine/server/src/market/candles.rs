@@ -1,8 +1,10 @@
 //! Candles: a market's trades aggregated by time interval, merged from one-minute candles.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use super::minutes::{Minutes, append};
+use super::trading_dates::{self, DAYS_APART_MAX};
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::query::{Cursor, PageQuery};
 use counterfoil_core::types::{MarketId, Sequence, Timestamp};
@@ -98,6 +100,8 @@ pub struct CandleQuery {
     /// The market has no trade before this event.
     first: Sequence,
     last: Sequence,
+    /// Whether the candles cover trading dates, instead of UTC dates.
+    by_trading_date: bool,
 }
 
 impl CandleQuery {
@@ -110,7 +114,50 @@ impl CandleQuery {
         last: Sequence,
     ) -> Self {
         let next = |time| if interval.begin_of(time) == time { time } else { interval.end_of(time) };
-        Self { market, interval, from: next(from), until: until.map_or(NEVER, next), first: Sequence(1), last }
+        Self {
+            market,
+            interval,
+            from: next(from),
+            until: until.map_or(NEVER, next),
+            first: Sequence(1),
+            last,
+            by_trading_date: false,
+        }
+    }
+
+    /// Makes days and weeks consist of trading dates, if the market has them.
+    pub fn with_trading_dates(self, has_dates: bool) -> Self {
+        Self { by_trading_date: has_dates && self.interval >= Interval::DAY, ..self }
+    }
+
+    /// Returns the start of the candle that has a trade.
+    pub fn candle_of(&self, reading: &HistoryReader, trade: Sequence, time: Timestamp) -> Result<Timestamp, ReadFault> {
+        let time =
+            if self.by_trading_date { trading_dates::date_of(&mut EventReader::new(reading), trade)? } else { time };
+        Ok(self.interval.begin_of(time))
+    }
+
+    /// Returns the times of the trades that the candles of a period can have.
+    fn trade_times(&self, period: &Range<Timestamp>) -> Range<Timestamp> {
+        let margin =
+            if self.by_trading_date && !period.is_empty() { u64::from(DAYS_APART_MAX) * Interval::DAY.0 } else { 0 };
+        Timestamp(period.start.0.saturating_sub(margin))..Timestamp(period.end.0.saturating_add(margin))
+    }
+
+    /// Returns a time in the first step of a period that can have a candle, or in the last if `descending`.
+    fn next_candle(
+        &self,
+        reading: &HistoryReader,
+        period: &Range<Timestamp>,
+        descending: bool,
+    ) -> Result<Option<Timestamp>, ReadFault> {
+        let trade = self.next_trade(reading, &self.trade_times(period), descending)?;
+        Ok(trade.map(|at| {
+            // The margin is symmetric, so these are also the candles that can have the trade.
+            let candles = self.trade_times(&(at..Timestamp(at.0.saturating_add(1))));
+            let time = if descending { Timestamp(candles.end.0 - 1) } else { candles.start };
+            time.clamp(period.start, Timestamp(period.end.0 - 1))
+        }))
     }
 
     /// Limits the query to the events from `first`, for a market that has no earlier trades.
@@ -138,7 +185,7 @@ impl CandleQuery {
         loop {
             let read_next = || -> Result<_, ReadFault> {
                 let days =
-                    self.next_trade(reading, &left, page.descending)?.map(|at| step.begin_of(at)..step.end_of(at));
+                    self.next_candle(reading, &left, page.descending)?.map(|at| step.begin_of(at)..step.end_of(at));
                 days.map(|days| Ok((self.read_days(minutes, reading, days.clone())?, days))).transpose()
             };
             let next = match read_next() {
@@ -195,6 +242,9 @@ impl CandleQuery {
         reading: &HistoryReader,
         mut period: Range<Timestamp>,
     ) -> Result<(Vec<Candle>, bool), ReadFault> {
+        if self.by_trading_date {
+            return self.read_trading_dates(minutes, reading, &period);
+        }
         let mut candles = Vec::new();
         while let Some(time) = self.next_trade(reading, &period, false)? {
             let (day, is_whole) = minutes.day(reading, self.market, Interval::DAY.begin_of(time), self.last)?;
@@ -207,6 +257,30 @@ impl CandleQuery {
             period.start = Interval::DAY.end_of(time);
         }
         Ok((candles, true))
+    }
+
+    /// Like [`Self::read_days`], by trading date. If the read is incomplete, it returns no candles.
+    fn read_trading_dates(
+        &self,
+        minutes: &Minutes,
+        reading: &HistoryReader,
+        period: &Range<Timestamp>,
+    ) -> Result<(Vec<Candle>, bool), ReadFault> {
+        // New hours can give a day an earlier date than the trades before it have.
+        let mut candles: BTreeMap<Timestamp, Candle> = BTreeMap::new();
+        let mut times = self.trade_times(period);
+        while let Some(time) = self.next_trade(reading, &times, false)? {
+            let (day, is_whole) = minutes.day(reading, self.market, Interval::DAY.begin_of(time), self.last)?;
+            if !is_whole {
+                return Ok((Vec::new(), false));
+            }
+            for date in trading_dates::merge(reading, self.market, &day, self.last)? {
+                let part = date.starting_at(self.interval.begin_of(date.time));
+                candles.entry(part.time).and_modify(|candle| _ = candle.absorb(&part)).or_insert(part);
+            }
+            times.start = Interval::DAY.end_of(time);
+        }
+        Ok((candles.into_values().filter(|candle| period.contains(&candle.time)).collect(), true))
     }
 
     /// Returns the time of the first event of the market's trade history in a period, or of the last if `descending`.

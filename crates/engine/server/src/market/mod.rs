@@ -16,6 +16,7 @@ mod streams;
 #[cfg(test)]
 pub mod testing;
 mod throttle;
+mod trading_dates;
 mod trading_day;
 
 use std::sync::Arc;

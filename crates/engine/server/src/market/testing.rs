@@ -62,6 +62,7 @@ impl Venue {
                 quantity_max: 1_000_000,
                 notional_max: 1_000_000_000,
                 phase: pb::Phase::Continuous.into(),
+                price_decimals: 0,
             }));
         }
         venue

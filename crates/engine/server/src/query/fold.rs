@@ -34,14 +34,16 @@ impl PastOrder {
         match event {
             EventBody::OrderTermsSet(set) if set.order == id => self.terms = OrderTerms::of(&set.terms),
             EventBody::StopAmended(amended) if amended.order == id => self.terms.stop = Some(amended.price),
+            // A stop leg or a protection can give the order another price.
+            EventBody::OrderTriggered(triggered) if triggered.order == id => {
+                self.order.pricing = self.terms.stop_leg.unwrap_or(self.order.pricing).at(triggered.price);
+            }
             _ => {}
         }
         for execution in event.executions().filter(|execution| execution.order == id) {
             self.order.follow(&execution);
-            match (execution.exec, self.terms.stop_leg) {
-                (ExecType::Cancelled { reason, .. }, _) => self.reason = Some(reason),
-                (ExecType::Triggered, Some(leg)) => self.order.pricing = leg,
-                _ => {}
+            if let ExecType::Cancelled { reason, .. } = execution.exec {
+                self.reason = Some(reason);
             }
         }
     }
@@ -77,6 +79,8 @@ mod tests {
             taker_fee: Amount(2),
             maker_open: Quantity(maker_open),
             taker_open: Quantity(taker_open),
+            trading_date: None,
+            unit_fees: None,
         })
     }
 

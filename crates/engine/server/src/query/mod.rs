@@ -117,6 +117,7 @@ macro_rules! run_query {
     (get_requirements, $($arguments:expr),*) => { Queries::get_requirements($($arguments),*) };
     (get_transfer, $($arguments:expr),*) => { Queries::get_transfer($($arguments),*) };
     (list_accounts, $($arguments:expr),*) => { Queries::list_accounts($($arguments),*) };
+    (list_markets, $($arguments:expr),*) => { Queries::list_markets($($arguments),*) };
     (list_orders, $($arguments:expr),*) => { Queries::list_orders($($arguments),*) };
     (list_plans, $($arguments:expr),*) => { Queries::list_plans($($arguments),*) };
     (list_postings, $($arguments:expr),*) => { Queries::list_postings($($arguments),*) };

@@ -7,6 +7,7 @@ use super::trades::check_exists;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use counterfoil_core::Ledger;
+use counterfoil_core::command::UnitFees;
 use counterfoil_core::event::{EventBody, TradeReport};
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::{ToWire, request};
@@ -73,12 +74,13 @@ impl Queries {
         let market = request::market_id(req.market_id, "market_id")?;
         let find = move |ledger: &Ledger| {
             check_exists(ledger, Some(account), Some(market))
-                .map(|()| (ledger.fee_rates(account, market), ledger.fee_tier(account)))
+                .map(|()| (ledger.fee_schedule(account, market).unwrap_or_default(), ledger.fee_tier(account)))
         };
         let state_read = self.reads.inspect(consistency, find).await?;
-        let (rates, tier) = state_read.value?;
+        let (schedule, tier) = state_read.value?;
         Ok(pb::GetFeeRatesResponse {
-            rates: rates.map(|it| it.to_wire()),
+            rates: schedule.rates.to_wire(),
+            unit_fees: Some(schedule.unit_fees).filter(|fees| *fees != UnitFees::default()).to_wire(),
             tier: tier.map(|tier| tier.to_string()).unwrap_or_default(),
             position: Some(state_read.position),
         })

@@ -47,6 +47,8 @@ pub struct Batch {
     pub(super) unresolved: Vec<UnresolvedCommand>,
     /// The resolution of the batch's only command.
     pub(super) resolved: Option<Box<ResolvedCommand>>,
+    /// Whether a command changes an order or a trade, and its sender would misread fine prices.
+    pub(crate) is_coarse: bool,
 }
 
 /// The typical size of an encoded command, in bytes.

@@ -15,7 +15,7 @@ use super::lane::Lane;
 use crate::errors::ApiError;
 use crate::limits::SequencerConfig;
 use counterfoil_core::Encode;
-use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers, append_resolved};
+use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers, append_coarse, append_resolved};
 use counterfoil_core::types::{PrincipalId, Sequence, Term, Timestamp};
 use counterfoil_machine::Instant;
 use counterfoil_replication::Applied;
@@ -184,7 +184,7 @@ impl Batcher {
         0_u32.encode(&mut bytes);
         let (mut shares, mut callers) = (Vec::new(), Vec::new());
         let (mut commands, mut attached) = (0, AttachedRecords::default());
-        let mut resolved = None;
+        let (mut resolved, mut coarse) = (None, Vec::new());
         while self.has_commands() {
             let open = &mut self.open[(self.next - self.first) as usize];
             if open.lane.as_ref().is_some_and(|lane| !lane.is_open(term)) {
@@ -202,6 +202,9 @@ impl Batcher {
                 }
                 shares.push(Share { request: self.next, first: commands, count: taken });
                 callers.push(CallerRun { by: batch.by(), commands: taken as u32 });
+                if batch.is_coarse {
+                    coarse.extend(commands as u32..(commands + taken) as u32);
+                }
                 commands += taken;
             }
             if !finished {
@@ -219,6 +222,9 @@ impl Batcher {
         }
         if let Some(resolved) = resolved {
             append_resolved(&mut bytes, &resolved);
+        }
+        if !coarse.is_empty() {
+            append_coarse(&mut bytes, &coarse);
         }
         (bytes, Shares { shares, proposed: Instant::now() })
     }

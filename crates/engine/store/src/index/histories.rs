@@ -34,6 +34,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::MarketSuspended(_)
         | EventBody::FeeTierSet(_)
         | EventBody::FeeTierAssigned(_)
+        | EventBody::SelfTradeGroupAssigned(_)
         | EventBody::ReferencePriceSet(_)
         | EventBody::AuctionRulesSet(_)
         | EventBody::TradingHoursSet(_)

@@ -130,6 +130,7 @@ fn setup() -> Vec<Command> {
         quantity_max: Quantity(1_000_000),
         notional_max: Amount(i64::MAX),
         phase: Phase::Continuous,
+        price_decimals: 0,
     }));
     for number in 1..=ACCOUNTS {
         for asset in [MONEY, SHARE] {

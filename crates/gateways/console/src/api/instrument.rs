@@ -6,7 +6,7 @@ use tonic::Status;
 
 use super::assets::Assets;
 use super::client::ApiClient;
-use crate::format::{PLACEHOLDER, amount};
+use crate::format::{PLACEHOLDER, amount, grouped, percent};
 
 /// A market and the assets that it trades.
 #[derive(Debug, Clone)]
@@ -14,6 +14,13 @@ pub struct Instrument {
     pub market: pb::Market,
     pub base: pb::Asset,
     pub quote: pb::Asset,
+}
+
+/// The fees of an order.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Fees {
+    pub rates: pb::FeeRates,
+    pub units: pb::UnitFees,
 }
 
 impl ApiClient {
@@ -53,20 +60,43 @@ impl Instrument {
         Ok(Self::new(market, &assets))
     }
 
-    /// Returns the fee rates of an account's next order, or the market's rates if the user may not read the account.
+    /// Returns the fees of an account's next order, or the market's if the user may not read the account.
     ///
     /// # Errors
     /// Returns the API's error if the call fails.
-    pub async fn fee_rates(&self, client: &ApiClient, account_id: u64) -> Result<pb::FeeRates, Status> {
-        let pb::Market { market_id, maker_fee, taker_fee, .. } = self.market;
+    pub async fn fees(&self, client: &ApiClient, account_id: u64) -> Result<Fees, Status> {
+        let pb::Market { market_id, maker_fee, taker_fee, unit_fees, .. } = self.market;
         let request = pb::GetFeeRatesRequest { account_id, market_id, consistency: client.read_consistency() };
-        let rates = client.call_optional(request).await?.and_then(|response| response.rates);
-        Ok(rates.unwrap_or(pb::FeeRates { maker_fee, taker_fee }))
+        let own = client.call_optional(request).await?.and_then(|it| Some((it.rates?, it.unit_fees)));
+        let (rates, unit_fees) = own.unwrap_or((pb::FeeRates { maker_fee, taker_fee }, unit_fees));
+        Ok(Fees { rates, units: unit_fees.unwrap_or_default() })
     }
 
-    /// Formats a price or another amount of the quote asset.
-    pub fn price(&self, price: impl Into<i128>) -> String {
-        amount(price, &self.quote)
+    /// Describes fees, such as `maker 0.01%, taker 0.02% + 0.003 USD per AAPL, at least 1.00 USD per order`.
+    pub fn describe_fees(&self, Fees { rates, units }: Fees) -> String {
+        let side = |name: &str, rate: i32, per_unit: i64| {
+            let sign = if per_unit < 0 { '−' } else { '+' };
+            let fee = amounts::format_fine(per_unit.unsigned_abs(), self.quote.scale);
+            let per_unit = (per_unit != 0).then(|| format!(" {sign} {fee} {} per {}", self.quote.code, self.base.code));
+            format!("{name} {}{}", percent(rate), per_unit.unwrap_or_default())
+        };
+        let mut terms = vec![
+            side("maker", rates.maker_fee, units.maker_per_unit),
+            side("taker", rates.taker_fee, units.taker_per_unit),
+        ];
+        for (name, bound) in [("at least", units.minimum), ("at most", units.maximum)] {
+            terms.extend((bound != 0).then(|| format!("{name} {} per order", self.money(bound))));
+        }
+        terms.join(", ")
+    }
+
+    pub fn price(&self, price: u64) -> String {
+        grouped(&self.plain_price(price))
+    }
+
+    /// Formats a price with the quote asset's code.
+    pub fn quoted_price(&self, price: u64) -> String {
+        format!("{} {}", self.price(price), self.quote.code)
     }
 
     /// Formats a price, or the placeholder if the price is 0.
@@ -76,7 +106,7 @@ impl Instrument {
 
     /// Formats an amount of the quote asset with the asset's code.
     pub fn money(&self, amount: impl Into<i128>) -> String {
-        format!("{} {}", self.price(amount), self.quote.code)
+        format!("{} {}", crate::format::amount(amount, &self.quote), self.quote.code)
     }
 
     pub fn quantity(&self, quantity: impl Into<i128>) -> String {
@@ -85,7 +115,7 @@ impl Instrument {
 
     /// Formats a price for a form field, where a thousands separator could be ambiguous.
     pub fn plain_price(&self, price: u64) -> String {
-        amounts::format(price, self.quote.scale)
+        amounts::format(price, self.quote.scale + self.market.price_decimals)
     }
 
     /// Like [`Self::plain_price`], for a quantity.

@@ -165,7 +165,7 @@ pub async fn cancel(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pa
             " is already " (status(&old)) "."
         } @else {
             " will be cancelled. It has " (instrument.quantity(old.open)) " " (instrument.base.code) " open"
-            @if let Some(pb::order::Pricing::LimitPrice(price)) = old.pricing { " at " (instrument.money(price)) }
+            @if let Some(pb::order::Pricing::LimitPrice(price)) = old.pricing { " at " (instrument.quoted_price(price)) }
             "."
         }
     };
@@ -181,17 +181,17 @@ impl OrderContext {
     pub async fn details(&self, client: &ApiClient) -> Result<Markup, Status> {
         let Some(exposure) = self.exposure else { return Ok(html! {}) };
         let (instrument, market) = (&self.instrument, &self.instrument.market);
-        let rates = instrument.fee_rates(client, self.account_id).await?;
-        let rate = rates.maker_fee.max(rates.taker_fee);
+        let fees = instrument.fees(client, self.account_id).await?;
+        let rate = fees.rates.maker_fee.max(fees.rates.taker_fee);
         let (value, fee) = exposure
-            .value_and_fee(instrument.base.scale, rate)
+            .value_and_fee(instrument, rate, fees.units)
             .ok_or_else(|| Status::invalid_argument("The order's price × quantity is too large."))?;
         let is_outside = market.band_high != 0 && !(market.band_low..=market.band_high).contains(&exposure.price);
         Ok(html! {
             dl.amounts {
                 dt { "Value" }
                 dd { (instrument.money(value)) }
-                dt { "Fee (" (percent(rate)) ")" }
+                dt { "Fee" @if fees.units == pb::UnitFees::default() { " (" (percent(rate)) ")" } }
                 dd { (instrument.money(fee)) }
                 @if exposure.side == pb::Side::Buy {
                     dt { "Total to pay" }
@@ -203,8 +203,7 @@ impl OrderContext {
             }
             p.quiet {
                 "The total assumes that the open quantity trades at " (instrument.price(exposure.price))
-                " and pays the higher of the account's current rates: maker " (percent(rates.maker_fee)) ", taker "
-                (percent(rates.taker_fee)) "."
+                " and pays the higher of the account's current rates: " (instrument.describe_fees(fees)) "."
             }
             @if is_outside {
                 p.alert {
@@ -241,13 +240,19 @@ impl OrderContext {
 }
 
 impl Exposure {
-    /// Returns the notional and the fee at `rate`, both rounded against the trader as the ledger rounds them. Returns
-    /// `None` if the notional exceeds the largest amount.
-    fn value_and_fee(self, base_scale: u32, rate: i32) -> Option<(i128, i128)> {
-        let (exact, unit) = (u128::from(self.price) * u128::from(self.quantity), 10_u128.checked_pow(base_scale)?);
+    /// Returns the notional and the highest fee, both rounded against the trader as the ledger rounds them. Returns `None`
+    /// if the notional exceeds the largest amount.
+    fn value_and_fee(self, instrument: &Instrument, rate: i32, units: pb::UnitFees) -> Option<(i128, i128)> {
+        let exact = u128::from(self.price) * u128::from(self.quantity);
+        let unit = 10_u128.checked_pow(instrument.base.scale + instrument.market.price_decimals)?;
         let value = if self.side == pb::Side::Buy { exact.div_ceil(unit) } else { exact / unit };
         let value = i128::from(i64::try_from(value).ok()?);
-        Some((value, (value * i128::from(rate) + RATE_UNIT - 1).div_euclid(RATE_UNIT)))
+        let per_unit = i128::from(units.maker_per_unit.max(units.taker_per_unit));
+        let for_units = per_unit * i128::from(self.quantity) / 10_i128.pow(instrument.base.scale);
+        let fee = (value * i128::from(rate) + RATE_UNIT - 1).saturating_add(for_units).div_euclid(RATE_UNIT);
+        let fee = if units.maximum == 0 { fee } else { fee.min(units.maximum.into()) };
+        let fee = if units.minimum == 0 { fee } else { fee.max(units.minimum.into()) };
+        Some((value, if self.side == pb::Side::Sell { fee.min(value) } else { fee }))
     }
 }
 
@@ -259,9 +264,27 @@ mod tests {
     fn value_and_fee_are_rounded_against_the_trader() {
         // 0.12345 BTC at 64,321.07 USD is 7,940.436… USD.
         let buy = Exposure { side: pb::Side::Buy, quantity: 12_345_000, price: 6_432_107 };
-        assert_eq!(buy.value_and_fee(8, 200), Some((794_044, 159)));
-        assert_eq!(Exposure { side: pb::Side::Sell, ..buy }.value_and_fee(8, 0), Some((794_043, 0)));
-        assert_eq!(buy.value_and_fee(8, -100), Some((794_044, -79)));
-        assert_eq!(Exposure { quantity: u64::MAX, price: u64::MAX, ..buy }.value_and_fee(0, 200), None);
+        let (mut instrument, none) = (Instrument::shares("USD"), pb::UnitFees::default());
+        assert_eq!(Exposure { quantity: u64::MAX, price: u64::MAX, ..buy }.value_and_fee(&instrument, 200, none), None);
+        instrument.base.scale = 8;
+        assert_eq!(buy.value_and_fee(&instrument, 200, none), Some((794_044, 159)));
+        assert_eq!(Exposure { side: pb::Side::Sell, ..buy }.value_and_fee(&instrument, 0, none), Some((794_043, 0)));
+        assert_eq!(buy.value_and_fee(&instrument, -100, none), Some((794_044, -79)));
+    }
+
+    #[test]
+    fn the_total_has_fine_prices_and_fees_per_unit() {
+        // 1,000 shares at 0.4321 USD, with 0.005 USD per share.
+        let (mut instrument, buy) =
+            (Instrument::shares("USD"), Exposure { side: pb::Side::Buy, quantity: 1_000, price: 4_321 });
+        instrument.market.price_decimals = 2;
+        let total = |minimum, maximum| {
+            buy.value_and_fee(
+                &instrument,
+                0,
+                pb::UnitFees { maker_per_unit: 0, taker_per_unit: 500_000, minimum, maximum },
+            )
+        };
+        assert_eq!([total(0, 0), total(700, 0), total(100, 300)], [500, 700, 300].map(|fee| Some((43_210, fee))));
     }
 }

@@ -179,11 +179,17 @@ impl<'a> Input<'a> {
     }
 
     async fn amount(&self, client: &ApiClient, message: &DynamicMessage, path: &str) -> Result<(i128, Markup), Status> {
-        let Some(asset_id) = display::asset_id(client, &scopes(message, self.field.path), path, 0).await else {
+        let scopes = scopes(message, self.field.path);
+        let places = match Meaning::of(&self.descriptor) {
+            _ if schema::is_in_millionths(&self.descriptor) => Some(amounts::FINE_PLACES),
+            Some(Meaning::Price(_)) => display::price_decimals(client, &scopes, path, 0).await,
+            _ => Some(0),
+        };
+        let Some((asset_id, places)) = display::asset_id(client, &scopes, path, 0).await.zip(places) else {
             return Err(Status::unavailable(format!("{}: its asset could not be read.", self.field.label)));
         };
         let asset = client.asset(pb::get_asset_request::Key::AssetId(asset_id)).await?;
-        let scale = asset.scale + if schema::is_in_millionths(&self.descriptor) { amounts::FINE_PLACES } else { 0 };
+        let scale = asset.scale + places;
         let amount = amounts::parse(self.text, scale).map_err(|reason| self.invalid(reason))?;
         Ok((amount.into(), html! { (grouped(&amounts::format(amount, scale))) " " (asset.code) }))
     }

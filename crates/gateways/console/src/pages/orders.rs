@@ -55,8 +55,15 @@ impl Markets {
         self.assets.amount(self.markets.get(&order.market_id).map_or(0, |market| market.base_asset_id), quantity)
     }
 
-    fn money(&self, order: &pb::Order, price: impl Into<i128>) -> String {
-        self.assets.amount(self.markets.get(&order.market_id).map_or(0, |market| market.quote_asset_id), price)
+    fn money(&self, order: &pb::Order, amount: impl Into<i128>) -> String {
+        self.assets.amount(self.markets.get(&order.market_id).map_or(0, |market| market.quote_asset_id), amount)
+    }
+
+    /// Formats a price in an order's market.
+    fn at(&self, order: &pb::Order, price: u64) -> String {
+        let market = self.markets.get(&order.market_id);
+        let scale = market.map_or(0, |it| u32::from(self.assets.scale(it.quote_asset_id)) + it.price_decimals);
+        crate::format::grouped(&counterfoil_client::amounts::format(price, scale))
     }
 
     fn link(&self, id: u32) -> Markup {
@@ -71,8 +78,8 @@ impl Markets {
     fn price(&self, order: &pb::Order) -> String {
         use pb::order::Pricing;
         match order.pricing {
-            Some(Pricing::LimitPrice(price)) => self.money(order, price),
-            Some(Pricing::WorstPrice(price)) => format!("market, worst price {}", self.money(order, price)),
+            Some(Pricing::LimitPrice(price)) => self.at(order, price),
+            Some(Pricing::WorstPrice(price)) => format!("market, worst price {}", self.at(order, price)),
             Some(Pricing::QuoteBudget(budget)) => format!("market, budget {}", self.money(order, budget)),
             None => "market".to_owned(),
         }
@@ -188,11 +195,11 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
             dd { (markets.price(order)) }
             @if order.stop_price != 0 {
                 dt { "Stop price" }
-                dd { (markets.money(order, order.stop_price)) }
+                dd { (markets.at(order, order.stop_price)) }
             }
             @if order.trail != 0 {
                 dt { "Trailing distance" }
-                dd { (markets.money(order, order.trail)) }
+                dd { (markets.at(order, order.trail)) }
             }
             @if order.trail_rate != 0 {
                 dt { "Trailing distance" }
@@ -200,14 +207,14 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
             }
             @if order.activation_price != 0 {
                 dt { "Activation price" }
-                dd { (markets.money(order, order.activation_price)) }
+                dd { (markets.at(order, order.activation_price)) }
             }
             @if order.stop_limit_price != 0 {
                 dt { "Price after trigger" }
-                dd { (markets.money(order, order.stop_limit_price)) }
+                dd { (markets.at(order, order.stop_limit_price)) }
             } @else if order.stop_worst_price != 0 {
                 dt { "Price after trigger" }
-                dd { "market, worst price " (markets.money(order, order.stop_worst_price)) }
+                dd { "market, worst price " (markets.at(order, order.stop_worst_price)) }
             }
             @if order.display_quantity != 0 {
                 dt { "Display quantity" }
@@ -263,7 +270,7 @@ fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Markup {
                                     time { (time(fill.time)) }
                                     (trade_tags(fill.cancelled, fill.corrects_trade_id))
                                 }
-                                td.number { (markets.money(order, fill.price)) }
+                                td.number { (markets.at(order, fill.price)) }
                                 td.number { (markets.quantity(order, fill.quantity)) }
                                 td { (link(other)) }
                                 td.number { (markets.money(order, fee)) }
@@ -375,7 +382,7 @@ impl Step {
                     "Traded "
                     (quantity(it.quantity))
                     " at "
-                    (markets.money(order, it.price))
+                    (markets.at(order, it.price))
                     "; "
                     @if open == 0 { "filled." } @else { (quantity(open)) " remaining." }
                 }
@@ -385,12 +392,12 @@ impl Step {
                     "Amended to "
                     (quantity(it.quantity))
                     " at "
-                    (markets.money(order, it.limit_price))
+                    (markets.at(order, it.limit_price))
                     (by)
                     "."
                 }
             }
-            Body::StopAmended(it) => html! { "Stop price amended to " (markets.money(order, it.stop_price)) (by) "." },
+            Body::StopAmended(it) => html! { "Stop price amended to " (markets.at(order, it.stop_price)) (by) "." },
             Body::OrderReduced(it) => {
                 html! {
                     "Reduced by "

@@ -23,7 +23,7 @@ pub async fn page(client: &ApiClient, report_id: u64) -> Result<Page, PageError>
     let fees = terms.fees.unwrap_or_default();
     let body = html! {
         p.headline {
-            (instrument.quantity(terms.quantity)) " " (instrument.base.code) " at " (instrument.money(terms.price)) ": "
+            (instrument.quantity(terms.quantity)) " " (instrument.base.code) " at " (instrument.quoted_price(terms.price)) ": "
             strong { (describe!(pb::ReportState, "REPORT_STATE", report.state)) }
             (trade_tags(trade.is_some_and(|trade| trade.cancelled_sequence != 0), 0))
         }

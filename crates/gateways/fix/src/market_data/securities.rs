@@ -41,7 +41,7 @@ pub(super) async fn serve(context: &Context, request: &DataRequest) -> Result<()
             let (base, quote) = (&assets[&market.base_asset_id], &assets[&market.quote_asset_id]);
             let quantity = |units: u64| Decimal(units.into(), base.scale);
             list.push(tags::SYMBOL, &market.symbol);
-            list.push(tags::MIN_PRICE_INCREMENT, Decimal(market.tick.into(), quote.scale));
+            list.push(tags::MIN_PRICE_INCREMENT, Decimal(market.tick.into(), quote.scale + market.price_decimals));
             list.push(tags::CURRENCY, &quote.code);
             list.push(tags::ROUND_LOT, quantity(market.lot));
             list.push(tags::MIN_TRADE_VOL, quantity(market.lot));

@@ -90,6 +90,7 @@ impl Order {
             display_quantity: order.display_quantity,
             trail: order.trail,
             trail_rate: order.trail_rate,
+            protection_rate: order.protection_rate,
             ..api::NewOrder::default()
         };
         Self {
@@ -159,7 +160,7 @@ impl Order {
     /// Returns OrdType(40).
     pub const fn ord_type(&self) -> &'static str {
         match (self.terms.pricing, self.has_stop()) {
-            (None, _) => "",
+            (None, _) if self.terms.protection_rate.is_none() => "",
             _ if self.trails() && !matches!(self.terms.pricing, Some(Pricing::LimitPrice(_))) => "P",
             (Some(Pricing::LimitPrice(_)), false) => "2",
             (Some(Pricing::LimitPrice(_)), true) => "4",
@@ -210,7 +211,7 @@ impl Order {
             Some(Pricing::LimitPrice(price) | Pricing::WorstPrice(price)) => {
                 report.push(tags::PRICE, instrument.price(price))
             }
-            Some(Pricing::QuoteBudget(budget)) => report.push(tags::CASH_ORDER_QTY, instrument.price(budget)),
+            Some(Pricing::QuoteBudget(budget)) => report.push(tags::CASH_ORDER_QTY, instrument.money(budget)),
             None => {}
         }
         if self.trails() {

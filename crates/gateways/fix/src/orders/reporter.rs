@@ -11,7 +11,7 @@ use super::keys;
 use super::lookup::Lookup;
 use super::order::Order;
 use super::table::OrderTable;
-use crate::codec::{Body, Decimal, Timestamp};
+use crate::codec::{Body, Timestamp};
 use crate::error::Error;
 use crate::instruments::{Instrument, Instruments};
 use crate::store::History;
@@ -70,9 +70,9 @@ impl Fill {
             .with(tags::SECONDARY_EXEC_ID, self.trade_id)
             .with(tags::LAST_QTY, instrument.quantity(self.quantity))
             .with(tags::LAST_PX, instrument.price(self.price))
-            .with(tags::GROSS_TRADE_AMT, instrument.price(self.notional))
+            .with(tags::GROSS_TRADE_AMT, instrument.money(self.notional))
             .with(tags::CURRENCY, &instrument.currency)
-            .with(tags::COMMISSION, Decimal(self.fee.into(), instrument.price_scale))
+            .with(tags::COMMISSION, instrument.money(self.fee))
             .with(tags::COMM_TYPE, ABSOLUTE)
     }
 }
@@ -214,6 +214,7 @@ impl Reporter {
         if let Some(Event::OrderTermsSet(set)) = cause.following.first().and_then(|next| next.body.as_ref()) {
             let api::OrderTermsSet { stop_price, display_quantity, trail, trail_rate, stop_worst_price, .. } = *set;
             terms = api::NewOrder { stop_price, display_quantity, trail, trail_rate, stop_worst_price, ..terms };
+            terms.protection_rate = set.protection_rate;
         }
         // The id is copied, because a slice would keep the whole response in memory.
         let mut order =

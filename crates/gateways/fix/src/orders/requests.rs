@@ -89,8 +89,7 @@ impl Orders {
             Box::pin(terms::adapt_to_level(self.lookup_after_flush().await?, &mut order)).await?;
         }
         if terms.pricing.is_none() {
-            let price = Box::pin(terms::protection_price(self.lookup_after_flush().await?, &terms)).await?;
-            order.terms.pricing = Some(Pricing::WorstPrice(price));
+            Box::pin(terms::protect(self.lookup_after_flush().await?, &mut order.terms)).await?;
         }
         Ok(Body::NewOrder(request.order.insert(order).terms))
     }
@@ -123,6 +122,7 @@ impl Orders {
         terms::check_replacement(message, order, &new)?;
         let limit_price = match new.pricing {
             Some(Pricing::LimitPrice(price) | Pricing::WorstPrice(price)) => price,
+            None if order.terms.protection_rate.is_some() => 0,
             // If a stop order without Price gets a new stop price, its worst price is recalculated.
             None if new.stop_price != 0 && new.stop_price != order.terms.stop_price => {
                 Box::pin(terms::protection_price(self.lookup_after_flush().await?, &new)).await?

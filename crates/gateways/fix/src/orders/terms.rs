@@ -12,6 +12,8 @@ use crate::tags;
 
 /// The first feature level that has at-the-open and at-the-close orders.
 const AUCTION_KINDS_SINCE: u32 = 4;
+/// The first feature level that has protected market orders.
+const PROTECTION_SINCE: u32 = 4;
 const MILLISECOND: u64 = 1_000_000;
 const DAY_NANOSECONDS: u64 = 86_400_000_000_000;
 /// The ledger's rates are in millionths.
@@ -53,7 +55,7 @@ pub fn parse(request: &Message, instrument: &Instrument) -> Result<api::NewOrder
         market_id: instrument.market_id,
         side: side(request)?.into(),
         quantity: quantity(tags::ORDER_QTY)?,
-        pricing: pricing(request, ord_type, instrument.price_scale)?,
+        pricing: pricing(request, ord_type, instrument)?,
         time_in_force: time_in_force(request, ord_type)?.into(),
         expires_at: expiry(request)?,
         self_trade_prevention: self_trade_prevention(request)?.into(),
@@ -80,8 +82,9 @@ pub fn parse(request: &Message, instrument: &Instrument) -> Result<api::NewOrder
     Ok(terms)
 }
 
-fn pricing(request: &Message, ord_type: &str, scale: u32) -> Result<Option<Pricing>, Failure> {
-    match (ord_type, amount(request, tags::PRICE, scale)?, amount(request, tags::CASH_ORDER_QTY, scale)?) {
+fn pricing(request: &Message, ord_type: &str, instrument: &Instrument) -> Result<Option<Pricing>, Failure> {
+    let price = amount(request, tags::PRICE, instrument.price_scale)?;
+    match (ord_type, price, amount(request, tags::CASH_ORDER_QTY, instrument.money_scale)?) {
         ("1", None, Some(budget)) => Ok(Some(Pricing::QuoteBudget(budget))),
         (_, _, Some(_)) => Err(invalid("CashOrderQty(152) requires a market order without Price(44)")),
         ("1" | "3" | "P", price, _) => Ok(price.map(Pricing::WorstPrice)),
@@ -187,7 +190,17 @@ pub async fn adapt_to_level(lookup: &Lookup, order: &mut Order) -> Result<(), Re
     if matches && market.reopens_at == 0 { Ok(()) } else { Err(Rejection::OrderNotForPhase.into()) }
 }
 
-/// Returns the worst price for a market order that states none. The ledger needs one to reserve the order's cost.
+/// Gives a market order that states no worst price the session's protection.
+pub async fn protect(lookup: &Lookup, terms: &mut api::NewOrder) -> Result<(), RequestError> {
+    if lookup.client.has_feature_level(PROTECTION_SINCE).await? {
+        terms.protection_rate = Some(u32::from(lookup.config.market_protection_percent) * (RATE_UNIT / 100) as u32);
+    } else {
+        terms.pricing = Some(Pricing::WorstPrice(protection_price(lookup, terms).await?));
+    }
+    Ok(())
+}
+
+/// Returns the worst price for an order that the ledger does not protect, as below feature level 4.
 pub async fn protection_price(lookup: &Lookup, terms: &api::NewOrder) -> Result<u64, RequestError> {
     let request = api::GetBookRequest { market_id: terms.market_id, depth: 1, consistency: None };
     let (market, book) = tokio::join!(market(lookup, terms.market_id), lookup.client.get_book(request));

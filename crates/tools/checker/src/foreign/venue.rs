@@ -6,7 +6,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::command::{SetTradingHours, TradingCalendar};
 use counterfoil_core::event::Right;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
-use counterfoil_core::types::{AccountId, FeeRate, MarketId, Over, PrincipalId, Role, Timestamp};
+use counterfoil_core::types::{AccountId, Amount, MarketId, Over, PrincipalId, Quantity, Role, Timestamp};
 use counterfoil_proto::convert::{FromWire, ToWire};
 use counterfoil_proto::v1 as api;
 
@@ -28,6 +28,7 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
         }
         (Event::FeeTierSet(it), _) => Body::SetFeeTier(it),
         (Event::FeeTierAssigned(it), _) => Body::AssignFeeTier(it),
+        (Event::SelfTradeGroupAssigned(it), _) => Body::AssignSelfTradeGroup(it),
         (Event::MarketSuspended(it), _) => Body::SuspendMarket(it),
         (Event::ReferencePriceSet(it), _) => Body::SetReferencePrice(it),
         (Event::AuctionRulesSet(it), _) => Body::SetAuctionRules(api::SetAuctionRules { seed: UNKNOWN_SEED, ..it }),
@@ -87,18 +88,22 @@ fn calendar_edit(event: &api::SetTradingHours, old: &api::TradingCalendar, new: 
         holidays: Vec::new(),
         early_closes: Vec::new(),
         last_date: String::new(),
+        one_off_sessions: Vec::new(),
         ..it.clone()
     };
     if hours(old) != hours(&new) {
         return None;
     }
     let removed = old.early_closes.iter().filter(|early| new.early_closes.iter().all(|it| it.date != early.date));
+    let usual = old.one_off_sessions.iter().filter(|old| new.one_off_sessions.iter().all(|it| it.date != old.date));
     Some(Body::EditTradingCalendar(Box::new(api::EditTradingCalendar {
         market_id: event.market_id,
         remove_holidays: old.holidays.iter().filter(|date| !new.holidays.contains(date)).cloned().collect(),
         remove_early_closes: removed.map(|early| early.date.clone()).collect(),
         early_closes: new.early_closes.iter().filter(|early| !old.early_closes.contains(early)).cloned().collect(),
         add_holidays: new.holidays,
+        remove_one_off_sessions: usual.map(|session| session.date.clone()).collect(),
+        one_off_sessions: new.one_off_sessions,
         remove_last_date: new.last_date.is_empty(),
         // An edit that leaves no session has kept the last date.
         last_date: if event.changes.is_empty() { String::new() } else { new.last_date },
@@ -143,12 +148,10 @@ fn report_command(report: &api::TradeReport, record: &api::Record, ledger: &Ledg
 }
 
 fn default_fees(terms: &api::TradeTerms, ledger: &Ledger) -> Option<api::TradeFees> {
-    let fee = |account| {
-        let rate = ledger.fee_rates(AccountId(account), MarketId(terms.market_id))?.taker;
-        let fee = u128::from(terms.notional) * u128::try_from(rate.0).ok()?;
-        i64::try_from(fee.div_ceil(FeeRate::UNIT.unsigned_abs().into())).ok()
-    };
-    Some(api::TradeFees { buyer_fee: fee(terms.buyer_account_id)?, seller_fee: fee(terms.seller_account_id)? })
+    let sides = [terms.buyer_account_id, terms.seller_account_id].map(AccountId);
+    let notional = Amount(terms.notional.try_into().ok()?);
+    let fees = ledger.default_report_fees(MarketId(terms.market_id), sides, Quantity(terms.quantity), notional)?;
+    Some(api::TradeFees { buyer_fee: fees.buyer.0, seller_fee: fees.seller.0 })
 }
 
 fn cancellation(trade: &api::SettledTrade, record: &api::Record) -> Option<Body> {

@@ -30,7 +30,7 @@ fn foreign_venue_commands_are_reconstructed_from_records() {
     let rates = Some(api::FeeRates { maker_fee: 0, taker_fee: 20_000 });
     for body in [
         Body::AmendMarket(api::AmendMarket { market_id, taker_fee: Some(50_000), ..Default::default() }),
-        Body::SetFeeTier(api::SetFeeTier { tier: tier.clone(), market_id: 0, rates }),
+        Body::SetFeeTier(api::SetFeeTier { tier: tier.clone(), market_id: 0, rates, unit_fees: None }),
         Body::AssignFeeTier(api::AssignFeeTier { account_id: ANN, tier }),
         Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 10 }),
         Body::SetAuctionRules(api::SetAuctionRules { market_id, ..Default::default() }),

@@ -1,6 +1,6 @@
 //! Demo traders: market makers that quote around a drifting price, and takers that trade against the best orders.
 //!
-//! They use accounts of their own and the public API only. Each round is one batch of about 30 commands.
+//! They use accounts of their own and the public API only. Each round is one batch of about 45 commands.
 
 use std::time::{Duration, SystemTime};
 
@@ -20,8 +20,10 @@ const MARKETS: [(u32, u64); 2] = [(1, 18_723), (2, 22_150)];
 
 /// The pause between rounds.
 const PAUSE: Duration = Duration::from_secs(1);
+/// The number of first rounds that have no pause, so that the chart has trades at once.
+const FIRST_ROUNDS: usize = 100;
 /// The number of orders that a maker keeps on each side of a market.
-const LEVELS: u64 = 6;
+const LEVELS: u64 = 10;
 /// The distance between a maker's orders, in ticks.
 const LEVEL_TICKS: u64 = 3;
 /// The maximum size of a maker's and of a taker's order, in lots.
@@ -79,16 +81,17 @@ impl Traders {
         let mut round = 0;
         loop {
             // A round fails while the cluster has no leader. It is then repeated with new prices and new ids.
-            if self.trade(round).await.is_ok() {
-                round = (round + 1) % ROUNDS_PER_TOP_UP;
+            let has_traded = self.trade(round).await.is_ok();
+            round += usize::from(has_traded);
+            if !has_traded || round >= FIRST_ROUNDS {
+                tokio::time::sleep(PAUSE).await;
             }
-            tokio::time::sleep(PAUSE).await;
         }
     }
 
     /// Runs one round. Rejections are ignored, because the user may freeze an account or change a market at any time.
     async fn trade(&mut self, round: usize) -> Result<(), ClientError> {
-        let mut bodies = if round == 0 { self.top_ups().await? } else { Vec::new() };
+        let mut bodies = if round.is_multiple_of(ROUNDS_PER_TOP_UP) { self.top_ups().await? } else { Vec::new() };
         for ((market_id, usual), price) in MARKETS.into_iter().zip(&mut self.prices) {
             let key = Some(api::get_market_request::Key::MarketId(market_id));
             let market = self.client.get_market(api::GetMarketRequest { key, consistency: None }).await?.market;

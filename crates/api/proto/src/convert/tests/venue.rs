@@ -40,7 +40,11 @@ fn fee_tiers_are_validated() {
     let rates = Some(pb::FeeRates { maker_fee: -1, taker_fee: 2 });
     let cases: &[Case<pb::SetFeeTier>] =
         &[(|it| it.tier.clear(), "tier", Missing), (|it| it.tier = "A B".to_owned(), "tier", Malformed)];
-    check(&pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates }, (Wire::SetFeeTier, "set_fee_tier"), cases);
+    check(
+        &pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates, unit_fees: None },
+        (Wire::SetFeeTier, "set_fee_tier"),
+        cases,
+    );
     let cases: &[Case<pb::AssignFeeTier>] =
         &[(|it| it.account_id = 0, "account_id", Missing), (|it| it.tier = "x".repeat(25), "tier", Malformed)];
     check(&pb::AssignFeeTier { account_id: 1, tier: String::new() }, (Wire::AssignFeeTier, "assign_fee_tier"), cases);
@@ -77,6 +81,7 @@ fn calendar() -> pb::TradingCalendar {
         holidays: vec!["2027-01-01".to_owned(), "2027-05-03".to_owned()],
         early_closes: vec![early("2027-01-04"), early("2027-12-30")],
         last_date: "2030-12-31".to_owned(),
+        one_off_sessions: Vec::new(),
     }
 }
 

@@ -47,7 +47,7 @@ impl Parser<'_, '_> {
         let (buyer, seller) = (self.known_account()?, self.known_account()?);
         let (quantity, market) = (self.next("a quantity")?, self.known_market()?);
         let (quantity, scale) = (Quantity(number(quantity, market.base.scale)?), market.quote.scale);
-        let price = Price(self.number_after("@", scale)?.ok_or("'@ PRICE' is missing")?);
+        let price = Price(self.number_after("@", market.places)?.ok_or("'@ PRICE' is missing")?);
         let reporter = match self.eat("by").then(|| self.next("a side")).transpose()? {
             None => None,
             Some("buyer") => Some(Side::Buy),
@@ -68,7 +68,7 @@ impl Parser<'_, '_> {
         if is_correction {
             let market = self.in_market()?;
             let quantity = self.number_after("to", market.base.scale)?.map(Quantity);
-            correction = Some(Correction { quantity, price: self.number_after("@", market.quote.scale)?.map(Price) });
+            correction = Some(Correction { quantity, price: self.number_after("@", market.places)?.map(Price) });
         }
         Ok(Body::CancelTrade(Box::new(CancelTrade { trade, correction, allow_overdraft: self.eat("overdraft") })))
     }

@@ -261,6 +261,7 @@ impl Transcript {
             Some(("day", symbol)) => venue::day(&self.bench.ledger, symbol, &self.names, &mut self.out),
             Some(("indication", symbol)) => venue::indication(&self.bench.ledger, symbol, &self.names, &mut self.out),
             Some(("orders", symbol)) => venue::open_orders(&self.bench.ledger, symbol, &self.names, &mut self.out),
+            Some(("positions", account)) => venue::positions(&self.bench.ledger, account, &self.names, &mut self.out),
             Some(("timers", account)) => venue::timers(&self.bench.ledger, account, &self.names, &mut self.out),
             Some(("rates", subject)) => venue::fee_rates(&self.bench.ledger, subject, &self.names, &mut self.out),
             Some(("reports", account)) => capture::reports(&self.bench.ledger, account, &self.names, &mut self.out),

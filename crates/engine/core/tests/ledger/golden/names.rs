@@ -20,6 +20,8 @@ pub struct Market {
     pub id: MarketId,
     pub base: Asset,
     pub quote: Asset,
+    /// The decimal places of prices.
+    pub places: u8,
 }
 
 /// All names defined so far.
@@ -69,16 +71,21 @@ impl Names {
     }
 
     pub fn market(&self, symbol: &str) -> Market {
-        let unknown = Market { id: MarketId(999), base: NOTHING, quote: NOTHING };
+        let unknown = Market { id: MarketId(999), base: NOTHING, quote: NOTHING, places: 0 };
         self.markets.get(symbol).copied().unwrap_or(unknown)
     }
 
     /// Adds a market named after its assets. A suffix distinguishes markets of the same pair: `A/B#2`.
-    pub fn add_market(&mut self, symbol: &str) -> Result<Market, String> {
+    pub fn add_market(&mut self, symbol: &str, price_decimals: u8) -> Result<Market, String> {
         let (base, quote) = symbol.split_once('/').ok_or("a symbol is BASE/QUOTE")?;
         let quote = quote.split('#').next().unwrap_or(quote);
         let id = MarketId(self.markets.len() as u32 + 1);
-        let market = Market { id, base: self.asset(base), quote: self.asset(quote) };
+        let market = Market {
+            id,
+            base: self.asset(base),
+            quote: self.asset(quote),
+            places: self.asset(quote).scale + price_decimals,
+        };
         Ok(*self.markets.entry(symbol.to_owned()).or_insert(market))
     }
 

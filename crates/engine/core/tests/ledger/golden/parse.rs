@@ -200,9 +200,10 @@ impl<'a, 'n> Parser<'a, 'n> {
 
     fn market(&mut self) -> Result<Body> {
         let symbol = self.next("a symbol")?;
-        let Market { id, base, quote } = self.names.add_market(symbol)?;
+        let price_decimals = self.keyed("decimals", 0, 0)? as u8;
+        let Market { id, base, quote, places } = self.names.add_market(symbol, price_decimals)?;
         let whole = 10_u64.pow(u32::from(base.scale));
-        let tick = Price(self.keyed("tick", quote.scale, 1)?);
+        let tick = Price(self.keyed("tick", places, 1)?);
         let lot = Quantity(self.keyed("lot", base.scale, whole)?);
         let (maker_fee, taker_fee) = (self.fee("maker")?, self.fee("taker")?);
         let fee_account = if self.eat("fees") { self.known_account()? } else { self.names.account("house") };
@@ -222,6 +223,7 @@ impl<'a, 'n> Parser<'a, 'n> {
             quantity_max,
             notional_max,
             phase,
+            price_decimals,
         }))
     }
 
@@ -299,11 +301,12 @@ impl<'a, 'n> Parser<'a, 'n> {
         Ok(Body::PostPending(PostPending { transfer, amount }))
     }
 
-    fn pricing(&mut self, scale: u8) -> Result<Pricing> {
+    fn pricing(&mut self, market: Market) -> Result<Pricing> {
+        let scale = market.places;
         Ok(match self.next("a price")? {
             "@" => Pricing::Limit(Price(self.decimal("a price", scale)?)),
             "worst" => Pricing::MarketToPrice(Price(self.decimal("a price", scale)?)),
-            "budget" => Pricing::MarketForBudget(self.amount("a budget", scale)?),
+            "budget" => Pricing::MarketForBudget(self.amount("a budget", market.quote.scale)?),
             other => return Err(format!("{other:?} is not a price")),
         })
     }
@@ -312,14 +315,15 @@ impl<'a, 'n> Parser<'a, 'n> {
         let account = self.known_account()?;
         let side = side(self.next("a side")?)?;
         let quantity = self.next("a quantity")?;
-        let Market { id: market, base, quote } = self.known_market()?;
-        let pricing = self.pricing(quote.scale)?;
+        let known @ Market { id: market, base, places, .. } = self.known_market()?;
+        let protection = (self.peek() == Some("protected")).then(|| self.percent("protected")).transpose()?;
+        let pricing = if protection.is_some() { Pricing::MarketToPrice(Price(0)) } else { self.pricing(known)? };
         let limit = matches!(pricing, Pricing::Limit(_));
         let usual = if limit { TimeInForce::GoodTillCancel } else { TimeInForce::ImmediateOrCancel };
         let quantity = Quantity(number(quantity, base.scale)?);
         let order = NewOrder::limit(account, market, side, quantity, Price(0));
         let mut order = NewOrder { pricing, time_in_force: usual, ..order };
-        let (mut purchase, mut terms) = (None, Vec::new());
+        let (mut purchase, mut terms) = (None, Vec::from_iter(protection.map(OrderTerm::Protection)));
         while let Some(word) = self.peek().filter(|word| *word != "as") {
             self.at += 1;
             match word {
@@ -334,18 +338,18 @@ impl<'a, 'n> Parser<'a, 'n> {
                     order.time_in_force = TimeInForce::GoodTillDate;
                     order.expires_at = Some(self.seconds()?);
                 }
-                "stop" => terms.push(OrderTerm::Stop(Price(self.decimal("a stop price", quote.scale)?))),
+                "stop" => terms.push(OrderTerm::Stop(Price(self.decimal("a stop price", places)?))),
                 "showing" => terms.push(OrderTerm::Display(Quantity(self.decimal("a quantity", base.scale)?))),
                 "trailing" => {
                     let distance = self.next("a distance")?;
                     terms.push(match distance.strip_suffix('%') {
                         Some(rate) => OrderTerm::TrailRate(number(rate, 4)? as u32),
-                        None => OrderTerm::Trail(Price(number(distance, quote.scale)?)),
+                        None => OrderTerm::Trail(Price(number(distance, places)?)),
                     });
                 }
-                "activation" => terms.push(OrderTerm::Activation(Price(self.decimal("a price", quote.scale)?))),
+                "activation" => terms.push(OrderTerm::Activation(Price(self.decimal("a price", places)?))),
                 "session" => terms.push(OrderTerm::Session(SessionId(self.decimal("a session", 0)?))),
-                "then" => terms.push(OrderTerm::StopLeg(self.pricing(quote.scale)?)),
+                "then" => terms.push(OrderTerm::StopLeg(self.pricing(known)?)),
                 "buys" => purchase = Some(self.known_purchase()?.0),
                 "post-only" => order.post_only = true,
                 "stp" => order.self_trade_prevention = prevention(self.next("a mode")?)?,
@@ -377,7 +381,7 @@ impl<'a, 'n> Parser<'a, 'n> {
         let quantity = self.next("a quantity")?;
         let market = self.known_market()?;
         let quantity = Quantity(number(quantity, market.base.scale)?);
-        let price = if self.eat("@") { Some(Price(self.decimal("a price", market.quote.scale)?)) } else { None };
+        let price = if self.eat("@") { Some(Price(self.decimal("a price", market.places)?)) } else { None };
         Ok(Body::from(ReplaceOrder { account, order, quantity, price }))
     }
 

@@ -130,7 +130,7 @@ impl Printer<'_> {
     fn auction(&self, auction: &AuctionEnded) -> String {
         let (symbol, market) = self.names.market_symbol(auction.market);
         let Some(price) = auction.price else { return format!("auction of {symbol} without a price") };
-        let price = decimal(price.0.into(), market.quote.scale);
+        let price = decimal(price.0.into(), market.places);
         format!("auction of {} {symbol} @ {price}", decimal(auction.quantity.0.into(), market.base.scale))
     }
 
@@ -145,18 +145,19 @@ impl Printer<'_> {
                 format!(
                     "trade {} {symbol} @ {} | maker {} | taker {}",
                     self.quantity(trade.maker, trade.quantity),
-                    quote(trade.price.0.into()),
+                    decimal(trade.price.0.into(), market.places),
                     end(trade.maker, trade.maker_open, trade.maker_fee.0),
                     end(trade.taker, trade.taker_open, trade.taker_fee.0),
                 )
             }
             EventBody::OrderTermsSet(set) => {
-                let scale = self.names.market_symbol(set.market).1.quote.scale;
+                let scale = self.names.market_symbol(set.market).1.places;
                 let term = |term: &OrderTerm| match term {
                     OrderTerm::Stop(price) => format!("waits for {}", decimal(price.0.into(), scale)),
                     OrderTerm::Trail(distance) => format!("trails by {}", decimal(distance.0.into(), scale)),
                     OrderTerm::TrailRate(rate) => format!("trails by {}%", decimal((*rate).into(), 4)),
                     OrderTerm::Activation(price) => format!("activates at {}", decimal(price.0.into(), scale)),
+                    OrderTerm::Protection(rate) => format!("is protected by {}%", decimal((*rate).into(), 4)),
                     OrderTerm::Session(session) => format!("in session {session}"),
                     OrderTerm::StopLeg(leg) => {
                         let kind = if matches!(leg, Pricing::Limit(_)) { "@" } else { "worst" };
@@ -178,7 +179,7 @@ impl Printer<'_> {
                 format!("triggered {}, open {}", self.order(it.order), self.quantity(it.order, it.open))
             }
             EventBody::OrderReplaced(replaced) => {
-                let scale = self.names.market_symbol(replaced.market).1.quote.scale;
+                let scale = self.names.market_symbol(replaced.market).1.places;
                 format!(
                     "replaced {} to {} @ {}, open {}, priority {}",
                     self.order(replaced.order),
@@ -233,7 +234,7 @@ pub fn book(bench: &Bench, symbol: &str, names: &Names, out: &mut String) {
     for order in &orders {
         let side = if order.side == Side::Buy { "buy " } else { "sell" };
         let quantity = decimal(order.shown().0.into(), market.base.scale);
-        let price = decimal(price(order).0.into(), market.quote.scale);
+        let price = decimal(price(order).0.into(), market.places);
         let label = names.command_label(order.client_order_id).unwrap_or(format!("#{}", order.id));
         let _ = writeln!(out, "  {side} {quantity} @ {price} {} {label}", names.account_name(order.account));
     }
@@ -247,7 +248,7 @@ pub fn last(bench: &Bench, symbol: &str, names: &Names, out: &mut String) {
     let market = names.market(symbol);
     let rows: Vec<records::Market> = bench.rows(Table::Market);
     let price = rows.iter().find(|row| row.id == market.id).and_then(|row| row.last_price);
-    let price = price.map_or("none".to_owned(), |price| decimal(price.0.into(), market.quote.scale));
+    let price = price.map_or("none".to_owned(), |price| decimal(price.0.into(), market.places));
     let _ = writeln!(out, "  {price}");
 }
 

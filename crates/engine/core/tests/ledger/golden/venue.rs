@@ -4,9 +4,9 @@ use std::fmt::Write;
 
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelMarketOrders, CancelSessionAfter, DelistMarket,
-    EarlyClose, EditTradingCalendar, FeeRates, SetAuctionRules, SetFeeTier, SetReferencePrice, SetTradingHours,
-    SuspendMarket, TradingCalendar, TradingPeriod, UtcOffset,
+    AmendMarket, AmendOrder, AssignFeeTier, AssignSelfTradeGroup, AuctionRules, Body, CancelMarketOrders,
+    CancelSessionAfter, DelistMarket, EarlyClose, EditTradingCalendar, FeeRates, OneOffSession, SetAuctionRules,
+    SetFeeTier, SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod, UnitFees, UtcOffset,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::EventBody;
@@ -14,7 +14,7 @@ use counterfoil_core::types::{Amount, Code, Day, MarketId, Price, Quantity, Sess
 
 use crate::golden::START;
 use crate::golden::names::{Market, Names};
-use crate::golden::parse::{Parser, Result};
+use crate::golden::parse::{Parser, Result, number};
 use crate::golden::print::word;
 
 impl Parser<'_, '_> {
@@ -28,6 +28,7 @@ impl Parser<'_, '_> {
             }
             "fee-tier" => self.fee_tier(),
             "assign-tier" => self.assign_tier(),
+            "assign-group" => self.assign_group(),
             "suspend-market" | "resume-market" => self
                 .known_market()
                 .map(|it| Body::SuspendMarket(SuspendMarket { market: it.id, suspended: verb == "suspend-market" })),
@@ -52,16 +53,38 @@ impl Parser<'_, '_> {
     }
 
     fn amend_market(&mut self) -> Result<Body> {
-        let Market { id: market, base, quote } = self.known_market()?;
+        let Market { id: market, base, quote, places } = self.known_market()?;
         Ok(Body::AmendMarket(Box::new(AmendMarket {
             market,
-            tick: self.number_after("tick", quote.scale)?.map(Price),
+            tick: self.number_after("tick", places)?.map(Price),
             lot: self.number_after("lot", base.scale)?.map(Quantity),
             maker_fee: (self.peek() == Some("maker")).then(|| self.fee("maker")).transpose()?,
             taker_fee: (self.peek() == Some("taker")).then(|| self.fee("taker")).transpose()?,
             quantity_max: self.number_after("max", base.scale)?.map(Quantity),
             notional_max: self.number_after("notional", quote.scale)?.map(|amount| Amount(amount as i64)),
+            unit_fees: self.unit_fees(quote.scale)?,
         })))
+    }
+
+    /// Parses `per-unit -0.002 0.003 least 1.00 most 5.00`.
+    fn unit_fees(&mut self, scale: u8) -> Result<Option<UnitFees>> {
+        if !self.eat("per-unit") {
+            return Ok(None);
+        }
+        let mut per_unit = || {
+            let text = self.next("a fee")?;
+            let (sign, text) = text.strip_prefix('-').map_or((1, text), |text| (-1, text));
+            number(text, scale + 6).map(|fee| sign * fee as i64)
+        };
+        let (maker, taker) = (per_unit()?, per_unit()?);
+        let (least, most) = (self.keyed("least", scale, 0)?, self.keyed("most", scale, 0)?);
+        Ok(Some(UnitFees { maker, taker, minimum: Amount(least as i64), maximum: Amount(most as i64) }))
+    }
+
+    fn assign_group(&mut self) -> Result<Body> {
+        let account = self.known_account()?;
+        let group = if self.eat("none") { None } else { Some(self.tier_name()?) };
+        Ok(Body::AssignSelfTradeGroup(Box::new(AssignSelfTradeGroup { account, group })))
     }
 
     fn tier_name(&mut self) -> Result<Code> {
@@ -70,10 +93,12 @@ impl Parser<'_, '_> {
 
     fn fee_tier(&mut self) -> Result<Body> {
         let tier = self.tier_name()?;
-        let market = if self.eat("in") { Some(self.known_market()?.id) } else { None };
+        let market = if self.eat("in") { Some(self.known_market()?) } else { None };
         let is_removed = self.eat("none");
         let rates = FeeRates { maker: self.fee("maker")?, taker: self.fee("taker")? };
-        Ok(Body::SetFeeTier(Box::new(SetFeeTier { tier, market, rates: (!is_removed).then_some(rates) })))
+        let unit_fees = self.unit_fees(market.map_or(0, |it| it.quote.scale))?.unwrap_or_default();
+        let (market, rates) = (market.map(|it| it.id), (!is_removed).then_some(rates));
+        Ok(Body::SetFeeTier(Box::new(SetFeeTier { tier, market, rates, unit_fees })))
     }
 
     fn assign_tier(&mut self) -> Result<Body> {
@@ -84,7 +109,7 @@ impl Parser<'_, '_> {
 
     fn reference_price(&mut self) -> Result<Body> {
         let market = self.known_market()?;
-        let price = Price(self.decimal("a price", market.quote.scale)?);
+        let price = Price(self.decimal("a price", market.places)?);
         Ok(Body::SetReferencePrice(SetReferencePrice { market: market.id, price }))
     }
 
@@ -144,6 +169,12 @@ impl Parser<'_, '_> {
                     let day = self.day()?;
                     edit.early_closes.push(EarlyClose { day, close: 60 * self.decimal("an hour", 0)? as i32 });
                 }
+                "session" => {
+                    let (day, open, close) = (self.day()?, self.decimal("an hour", 0)?, self.decimal("an hour", 0)?);
+                    let periods = vec![TradingPeriod { open: 60 * open as i32, close: 60 * close as i32 }];
+                    edit.one_off_sessions.push(OneOffSession { day, periods });
+                }
+                "no-session" => edit.remove_one_off_sessions.push(self.day()?),
                 "until" => edit.last_day = Some(self.day()?),
                 "renew" => edit.remove_last_day = true,
                 other => return Err(format!("{other:?} is not understood")),
@@ -158,8 +189,8 @@ impl Parser<'_, '_> {
             account,
             order,
             quantity: self.number_after("to", market.base.scale)?.map(Quantity),
-            price: self.number_after("@", market.quote.scale)?.map(Price),
-            stop: self.number_after("stop", market.quote.scale)?.map(Price),
+            price: self.number_after("@", market.places)?.map(Price),
+            stop: self.number_after("stop", market.places)?.map(Price),
             older_form: false,
         }))
     }
@@ -179,7 +210,7 @@ pub fn time(at: Timestamp) -> String {
 
 /// Formats a price in a market's quote asset.
 pub fn price(price: Price, market: MarketId, names: &Names) -> String {
-    decimal(price.0.into(), names.market_symbol(market).1.quote.scale)
+    decimal(price.0.into(), names.market_symbol(market).1.places)
 }
 
 fn rates(rates: FeeRates) -> String {
@@ -199,6 +230,10 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
         EventBody::FeeTierAssigned(it) => {
             let tier = it.tier.map_or("no fee tier".to_owned(), |tier| format!("fee tier {tier}"));
             format!("{} has {tier}", names.account_name(it.account))
+        }
+        EventBody::SelfTradeGroupAssigned(it) => {
+            let group = it.group.map_or("no self-trade group".to_owned(), |group| format!("self-trade group {group}"));
+            format!("{} is in {group}", names.account_name(it.account))
         }
         EventBody::MarketSuspended(it) if it.suspended => format!("{} is suspended", symbol(it.market)),
         EventBody::MarketSuspended(it) => format!("{} is no longer suspended", symbol(it.market)),
@@ -284,4 +319,20 @@ pub fn fee_rates(ledger: &Ledger, subject: &str, names: &Names, out: &mut String
     let (account, symbol) = subject.split_once(' ').unwrap_or_default();
     let found = ledger.fee_rates(names.account(account), names.market(symbol).id);
     write_lines(found.map(rates), out);
+}
+
+/// Writes an account's positions by asset.
+pub fn positions(ledger: &Ledger, account: &str, names: &Names, out: &mut String) {
+    let lines = ledger.asset_positions(names.account(account), &Default::default()).into_iter().map(|it| {
+        let (symbol, market) = names.market_symbol(it.market);
+        let [realised, unrealised, fees] =
+            [it.realised, it.unrealised, it.fees].map(|it| decimal(it, market.quote.scale));
+        let mark = it.mark.map_or("none".to_owned(), |mark| price(mark, it.market, names));
+        let (quantity, average) =
+            (decimal(it.quantity.into(), market.base.scale), decimal(it.average_price, market.places));
+        format!(
+            "{quantity} {symbol} @ {average}, mark {mark}, realised {realised}, unrealised {unrealised}, fees {fees}"
+        )
+    });
+    write_lines(lines, out);
 }

@@ -1,5 +1,6 @@
 //! Reads the interaction table in docs/reference/market-rules.md, and checks each of its cells against the ledger.
 
+mod actions;
 mod columns;
 mod rows;
 pub mod venue;

@@ -67,6 +67,7 @@ impl Venue {
             quantity_max: Quantity(1_000_000),
             notional_max: Amount(1_000_000_000),
             phase: Phase::Continuous,
+            price_decimals: 0,
         });
         venue.propose(seconds(1), assets.into_iter().chain(accounts).chain([market]).collect());
         venue

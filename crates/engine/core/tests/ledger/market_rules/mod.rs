@@ -196,8 +196,10 @@ fn check_post_only(records: &[Record], fold: &Fold, counters: &mut Coverage) {
         let [maker, taker] = [trade.maker, trade.taker].map(|id| &fold.orders[&id]);
         assert!(!taker.post_only, "{trade:?}");
         counters.see_if(maker.post_only && trade.maker > trade.taker, "post-only order arrived last in an auction");
-        counters
-            .see_if(maker.rates.maker != fold.markets[&trade.market].0.maker_fee, "fee rates differ from the market's");
+        counters.see_if(
+            maker.fees.rates.maker != fold.markets[&trade.market].0.maker_fee,
+            "fee rates differ from the market's",
+        );
     }
 }
 

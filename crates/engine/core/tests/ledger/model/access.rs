@@ -194,9 +194,11 @@ impl Model {
             self.missing_for_resource(Role::Trader, transfer.map(|it| vec![Account(it.debit), Account(it.credit)]))
         };
         match body {
-            Body::CreateAsset(_) | Body::ClosePeriod(_) | Body::CreateMarket(_) | Body::DefinePlant(_) => {
-                operator(Everything)
-            }
+            Body::CreateAsset(_)
+            | Body::ClosePeriod(_)
+            | Body::CreateMarket(_)
+            | Body::DefinePlant(_)
+            | Body::AssignSelfTradeGroup(_) => operator(Everything),
             Body::CreateAccount(it) => match it.description.as_ref().and_then(|it| it.name.as_ref()) {
                 Some(name) if it.account == AccountId(0) => self.missing_for_name(Role::Operator, name),
                 _ => operator(Everything),

@@ -71,6 +71,9 @@ impl Model {
         if new.base == new.quote {
             rejections.push(Rejection::SameAsset);
         }
+        let mut scales = self.assets.iter().filter(|it| [new.base, new.quote].contains(&it.asset)).map(|it| it.scale);
+        rejections
+            .extend(scales.any(|scale| scale + new.price_decimals > 12).then_some(Rejection::PriceDecimalsAboveMax));
         for asset in [new.base, new.quote] {
             match self.assets.iter().find(|known| known.asset == asset) {
                 None => rejections.push(Rejection::UnknownAsset),

@@ -91,7 +91,7 @@ impl Model {
         let (mut book, mut rehearsal) = (self.book(market), self.book(market));
         let mut priority = Sequence(u64::MAX / 2);
         while let Some(pair) = next_pair(&rehearsal).map(|pair| self.maker_and_taker(pair)) {
-            let is_self_trade = pair[0].new.account == pair[1].new.account;
+            let is_self_trade = self.is_self_trade(&pair[0], &pair[1]);
             let quantities = if is_self_trade { prevented(&pair) } else { [pair[0].shown.min(pair[1].shown); 2] };
             for (order, quantity) in pair.iter().zip(quantities) {
                 let index = book.iter().position(|it| it.id == order.id).expect("the order is in the book");
@@ -144,14 +144,34 @@ impl Model {
         price
     }
 
+    /// Cancels the orders that would trade beyond their protection from the current reference price.
+    fn cancel_unprotected(&mut self, market: MarketId, range: &RangeInclusive<Price>, events: &mut Vec<EventBody>) {
+        while let Some(((price, ..), reference)) = self.clearing(market, range).zip(self.reference_price(market)) {
+            let is_unprotected = |order: &&Order| {
+                let worst = order.terms.protection.map(|rate| self.protected_price(&order.new, reference, rate));
+                let is_beyond =
+                    worst.is_some_and(|worst| if order.new.side == Side::Buy { price > worst } else { price < worst });
+                order.new.market == market
+                    && order.new.time_in_force.is_for_auction()
+                    && order.accepts(price)
+                    && is_beyond
+            };
+            let ids: Vec<_> = self.orders.iter().filter(is_unprotected).map(|order| order.id).collect();
+            if self.cancel_all(|order| ids.contains(&order.id), CancelReason::NotFilled, events) == 0 {
+                return;
+            }
+        }
+    }
+
     /// Ends an auction: trades or cancels the collected orders until the book is no longer crossed.
     pub(super) fn uncross(&mut self, market: MarketId, events: &mut Vec<EventBody>) {
         let range = self.price_range(market);
+        self.cancel_unprotected(market, &range, events);
         let mut price = self.announce_price(market, &range, events);
         while let Some([buy, sell]) = next_pair(&self.book(market)) {
             let common = price.filter(|price| buy.accepts(*price) && sell.accepts(*price));
             let pair = self.maker_and_taker([buy.clone(), sell.clone()]);
-            if buy.new.account == sell.new.account {
+            if self.is_self_trade(&buy, &sell) {
                 for (order, quantity) in pair.iter().zip(prevented(&pair)) {
                     self.reduce_for_self_trade(order.id, quantity, events);
                 }

@@ -1,14 +1,18 @@
 //! Models trade reports, and the cancellation and correction of trades. The model keeps every trade in a list.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{CancelTrade, ConfirmTrade, ReportTrade, TradeFees, WithdrawTrade};
+use counterfoil_core::command::{
+    CancelTrade, ConfirmTrade, FeeRates, FeeSchedule, ReportTrade, TradeFees, UnitFees, WithdrawTrade,
+};
 use counterfoil_core::event::{
-    EventBody, FeeBasis, ReportState, SettledTrade, TradeCancelled, TradeRates, TradeReport, TradeTerms,
+    EventBody, FeeBasis, OrderFees, ReportState, SettledTrade, TradeCancelled, TradeRates, TradeReport, TradeTerms,
+    TradeUnitFees,
 };
 use counterfoil_core::types::{AccountState, FeeRate, Price, Side};
+use counterfoil_testkit::fees::{self, Fill, Payer};
 
 use super::phases::Control;
-use super::{AccountId, Amount, AssetId, MarketId, Model, OrderId, Quantity, Sequence, Timestamp, after};
+use super::{AccountId, Amount, AssetId, MarketId, Model, Order, OrderId, Quantity, Sequence, Timestamp, after};
 
 /// A change of one balance.
 type Change = (AccountId, AssetId, i128);
@@ -33,12 +37,12 @@ fn share(amount: impl Into<i128>, numerator: impl Into<i128>, denominator: impl 
     Amount(up as i64)
 }
 
-fn fees_of(basis: FeeBasis, notional: Amount) -> TradeFees {
-    let fee = |FeeRate(rate)| share(notional.0, rate, 1_000_000);
-    match basis {
-        FeeBasis::Rates(rates) => TradeFees { buyer: fee(rates.buyer), seller: fee(rates.seller) },
-        FeeBasis::Fixed(fees) => fees,
-    }
+/// Returns one side of a trade as an order that has only these terms.
+fn payer(side: Side, rate: FeeRate, recorded: Option<OrderFees>) -> Payer {
+    let OrderFees { per_unit, minimum, maximum, accrued, paid } = recorded.unwrap_or_default();
+    let unit_fees = UnitFees { maker: per_unit, taker: per_unit, minimum, maximum };
+    let schedule = FeeSchedule { rates: FeeRates { maker: rate, taker: rate }, unit_fees };
+    Payer { side, schedule, exact: accrued, paid: paid.0.into(), revised: (0, 0) }
 }
 
 impl Model {
@@ -87,28 +91,52 @@ impl Model {
     fn reported_terms(&self, new: &ReportTrade) -> TradeTerms {
         let ReportTrade { market, buyer, seller, price, quantity, .. } = *new;
         let notional = self.notional(market, price, quantity);
-        let basis = new.fees.map_or(self.current_basis(market, [buyer, seller], None), FeeBasis::Fixed);
-        let (fees, fee_basis) = (fees_of(basis, notional), Some(basis).filter(|_| self.level >= 4));
-        TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis }
+        let basis =
+            new.fees.map_or(FeeBasis::Rates(self.current_rates(market, [buyer, seller], None)), FeeBasis::Fixed);
+        let fee_basis = Some(basis).filter(|_| self.level >= 4);
+        let terms =
+            TradeTerms { market, buyer, seller, price, quantity, notional, fees: TradeFees::default(), fee_basis };
+        TradeTerms { fees: self.fees_alone(&terms, basis, None), ..terms }
     }
 
-    fn current_basis(&self, market: MarketId, accounts: [AccountId; 2], taker: Option<Side>) -> FeeBasis {
-        let [buyer, seller] = accounts.map(|account| self.rates_of(account, market));
+    fn current_rates(&self, market: MarketId, accounts: [AccountId; 2], taker: Option<Side>) -> TradeRates {
+        let schedules = accounts.map(|account| self.fees_of(account, market));
+        let [buyer, seller] = schedules.map(|schedule| schedule.rates);
         let (buyer, seller) = match taker {
             None => (buyer.taker, seller.taker),
             Some(Side::Buy) => (buyer.taker, seller.maker.max(FeeRate(-buyer.taker.0))),
             Some(Side::Sell) => (buyer.maker.max(FeeRate(-seller.taker.0)), seller.taker),
         };
-        FeeBasis::Rates(TradeRates { buyer, seller })
+        // Only a report uses the current fees per unit, and both of its sides are takers.
+        let [of_buyer, of_seller] = schedules
+            .map(|schedule| Payer { side: Side::Buy, schedule, exact: 0, paid: 0, revised: (0, 0) }.recorded(true));
+        TradeRates { buyer, seller, unit_fees: TradeUnitFees { buyer: of_buyer, seller: of_seller } }
     }
 
-    /// Returns the fees of a trade that is the only fill of its orders.
-    fn fees_alone(&self, terms: &TradeTerms, basis: FeeBasis, is_from_book: bool) -> TradeFees {
-        let unit = self.unit(&self.market(terms.market).expect("a trade's market exists").0);
-        let is_rounded = i128::from(terms.price.0) * i128::from(terms.quantity.0) % unit != 0;
-        let fees = fees_of(basis, terms.notional);
-        let seller = Amount((fees.seller.0 + i64::from(is_rounded)).min(terms.notional.0));
-        if is_from_book { TradeFees { seller, ..fees } } else { fees }
+    /// Returns the fees of a trade without the rounding of its orders' other fills. A reported trade has no taker.
+    fn fees_alone(&self, terms: &TradeTerms, basis: FeeBasis, taker: Option<Side>) -> TradeFees {
+        let rates = match basis {
+            FeeBasis::Rates(rates) => rates,
+            FeeBasis::Fixed(fees) => return fees,
+        };
+        let market = &self.market(terms.market).expect("a trade's market exists").0;
+        let is_rounded = i128::from(terms.price.0) * i128::from(terms.quantity.0) % self.unit(market) != 0;
+        let fill = self.fill(market, terms.notional.0.into(), terms.quantity.0.into());
+        let fill = Fill { withheld: (is_rounded && taker.is_some()).into(), ..fill };
+        let buyer = payer(Side::Buy, rates.buyer, rates.unit_fees.buyer);
+        let seller = payer(Side::Sell, rates.seller, rates.unit_fees.seller);
+        let alone =
+            |it: Payer| fill.charge_one(it, fill.accrual(it.schedule.rates.taker.0, it.schedule.unit_fees.taker), 0);
+        let charged = match taker {
+            None => [alone(buyer), alone(seller)],
+            Some(Side::Buy) => fill.charge(buyer, seller),
+            Some(Side::Sell) => {
+                let [seller, buyer] = fill.charge(seller, buyer);
+                [buyer, seller]
+            }
+        };
+        let fee = |after: Payer, before: Payer| Amount((after.paid - before.paid) as i64);
+        TradeFees { buyer: fee(charged[0], buyer), seller: fee(charged[1], seller) }
     }
 
     fn notional(&self, market: MarketId, price: Price, quantity: Quantity) -> Amount {
@@ -122,7 +150,7 @@ impl Model {
         let is_small = i128::from(new.price.0) * i128::from(new.quantity.0) < self.unit(market);
         rejections.extend(is_small.then_some(Rejection::NotionalBelowUnit));
         rejections.extend(new.settles_at.filter(|at| *at <= self.time).map(|_| Rejection::AlreadyExpired));
-        let is_excessive = terms.fees.buyer.max(terms.fees.seller) > terms.notional;
+        let is_excessive = new.fees.is_some() && terms.fees.buyer.max(terms.fees.seller) > terms.notional;
         rejections.extend(is_excessive.then_some(Rejection::FeeOutOfRange));
         for side in new.reporter.map_or(vec![Side::Buy, Side::Sell], |side| vec![side]) {
             self.check_agreement(&terms, side, rejections);
@@ -240,15 +268,56 @@ impl Model {
         self.trades.iter().find(|trade| trade.id == id).copied()
     }
 
+    fn whole_of(&self, trade: &SettledTrade) -> i128 {
+        self.fill(&self.market(trade.terms.market).expect("a trade's market exists").0, 0, 0).whole
+    }
+
+    /// Returns a trade's terms, in which an order with bounds has the totals of its other fills that stand.
+    fn with_other_fills(&self, trade: &SettledTrade) -> TradeTerms {
+        let (mut terms, whole) = (trade.terms, self.whole_of(trade));
+        for side in [Side::Buy, Side::Sell].into_iter().filter(|_| trade.is_from_book()) {
+            let Some((own, share)) = fees::share(&trade.terms, side, whole) else { continue };
+            let order = |it: &SettledTrade| if side == Side::Buy { it.buy_order } else { it.sell_order };
+            let fills = || self.trades.iter().filter(|it| order(it) == order(trade));
+            let share_of = |it: &SettledTrade| fees::share(&it.terms, side, whole).expect("an order keeps its bounds");
+            let (before_last, last) = share_of(fills().rfind(|it| it.id == it.original).expect("the order has a fill"));
+            let mut totals =
+                (before_last.accrued + last.0 - share.0, i128::from(before_last.paid.0) + last.1 - share.1);
+            for fill in fills() {
+                let sign = i128::from(fill.id != fill.original) - i128::from(self.cancelled_trades.contains(&fill.id));
+                totals = (totals.0 + sign * share_of(fill).1.0, totals.1 + sign * share_of(fill).1.1);
+            }
+            let Some(FeeBasis::Rates(rates)) = &mut terms.fee_basis else { unreachable!("the fee has bounds") };
+            let recorded = if side == Side::Buy { &mut rates.unit_fees.buyer } else { &mut rates.unit_fees.seller };
+            *recorded = Some(OrderFees { accrued: totals.0, paid: Amount(totals.1 as i64), ..own });
+        }
+        terms
+    }
+
+    /// Returns those of a trade's orders that are open, with their fees after a revision.
+    fn revised_orders(&self, old: &SettledTrade, new: Option<&TradeTerms>) -> Vec<Order> {
+        let open = self.orders.iter().filter(|order| [old.buy_order, old.sell_order].contains(&order.id));
+        open.map(|it| Order {
+            revised: fees::revised(it.revised, old, new, it.new.side, self.whole_of(old)),
+            ..it.clone()
+        })
+        .collect()
+    }
+
     fn corrected(&self, trade: &SettledTrade, cancel: &CancelTrade) -> Option<TradeTerms> {
-        let (correction, old) = (cancel.correction?, &trade.terms);
+        let (correction, old) = (cancel.correction?, &self.with_other_fills(trade));
         let (price, quantity) = (correction.price.unwrap_or(old.price), correction.quantity.unwrap_or(old.quantity));
         let first = self.find_trade(trade.original).expect("a correction has an original").terms;
-        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) {
+        let exceeds = |side, fee: Amount| {
+            fees::share(old, side, 1).is_some_and(|(it, _)| it.maximum.0 > 0 && it.paid.0 + fee.0 > it.maximum.0)
+        };
+        let has_room = !exceeds(Side::Buy, first.fees.buyer) && !exceeds(Side::Sell, first.fees.seller);
+        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) && has_room {
             return Some(first);
         }
-        let current = self.current_basis(old.market, [old.buyer, old.seller], trade.taker_side);
-        let expected = self.fees_alone(old, current, trade.is_from_book());
+        let rates = self.current_rates(old.market, [old.buyer, old.seller], trade.taker_side);
+        let current = FeeBasis::Rates(TradeRates { unit_fees: TradeUnitFees::default(), ..rates });
+        let expected = self.fees_alone(old, current, trade.taker_side);
         let fits =
             expected.buyer.0.abs_diff(old.fees.buyer.0) <= 2 && expected.seller.0.abs_diff(old.fees.seller.0) <= 2;
         let fee_basis = old.fee_basis.or(Some(current).filter(|_| fits && self.level >= 4));
@@ -256,7 +325,7 @@ impl Model {
         let new = TradeTerms { price, quantity, notional, fee_basis, ..*old };
         let fee = |fee: Amount| if old.notional.0 == 0 { fee } else { share(fee.0, notional.0, old.notional.0) };
         let scaled = TradeFees { buyer: fee(old.fees.buyer), seller: fee(old.fees.seller) };
-        let fees = fee_basis.map_or(scaled, |basis| self.fees_alone(&new, basis, trade.is_from_book()));
+        let fees = fee_basis.map_or(scaled, |basis| self.fees_alone(&new, basis, trade.taker_side));
         Some(TradeTerms { fees, ..new })
     }
 
@@ -284,7 +353,10 @@ impl Model {
             let is_excessive = fees.buyer.0.abs().max(fees.seller.0.abs()) > notional.0;
             rejections.extend(is_excessive.then_some(Rejection::FeeOutOfRange));
         }
-        let changes = self.cancellation(trade.terms, corrected).concat();
+        let mut changes = self.cancellation(trade.terms, corrected).concat();
+        for order in self.revised_orders(&trade, corrected.as_ref()) {
+            changes.push((order.new.account, self.asset_held(&order), (order.held - self.worst_case(&order)).min(0)));
+        }
         for &(account, asset, _) in &changes {
             // The account needs funds only for the net change. For a lot-tracked asset it needs all its debits, because
             // lots must exist before they can move.
@@ -309,6 +381,11 @@ impl Model {
         let last_price = newest.map(|trade| trade.terms.price);
         let mut events = Vec::new();
         self.post_changes(reversal);
+        for mut order in self.revised_orders(&old, new.as_ref()) {
+            self.hold(&mut order);
+            let index = self.orders.iter().position(|it| it.id == order.id).expect("the order is open");
+            self.orders[index] = order;
+        }
         self.emit(&mut events, EventBody::TradeCancelled(Box::new(TradeCancelled { trade: old, last_price })));
         if let Some(terms) = new {
             let trade = SettledTrade { id: self.new_trade(terms, &events).id, terms, corrects: old.id, ..old };
@@ -343,6 +420,12 @@ impl Model {
             self.control_mut(market).reference = Some(price);
             self.auction_prices.insert(market, price);
         }
+        // Below feature level 4, the end of an auction is not recorded.
+        let centre = self.auction_prices.get(&market).copied();
+        let is_of_auction =
+            self.level >= 4 && auction_ended_at == 0 && centre != last_reference.map(|(price, _)| price);
+        let auction_ended_at =
+            if is_of_auction && centre == Some(old.terms.price) { old.original.0 } else { auction_ended_at };
         let counts = |trade: &SettledTrade| {
             let is_in_time = (set_after + 1..=auction_ended_at).contains(&trade.original.0);
             is_in_time && trade.terms.market == market && trade.is_from_book()

@@ -16,14 +16,17 @@ impl Model {
         order.new.quantity = replace.quantity.unwrap_or(Quantity((old.filled + old.open) as u64));
         order.open = (i128::from(order.new.quantity.0) - order.filled).max(0);
         order.terms.stop = replace.stop.or(old.terms.stop);
-        if let Some(price) = replace.price {
+        let protected =
+            replace.stop.zip(old.terms.protection).map(|(stop, rate)| self.protected_price(&old.new, stop, rate));
+        if let Some(price) = replace.price.or(protected) {
             order.new.pricing = match order.new.pricing {
                 Pricing::MarketToPrice(_) => Pricing::MarketToPrice(price),
                 _ => Pricing::Limit(price),
             };
         }
         if order.new.pricing != old.new.pricing || order.open > old.open {
-            order.rates = self.rates_of(order.new.account, order.new.market);
+            order.fees =
+                old.payer().terms_after_replace(self.fees_of(order.new.account, order.new.market), old.filled > 0);
         }
         order
     }

@@ -38,6 +38,7 @@ impl Model {
             | Body::DelistMarket(_)
             | Body::CancelMarketOrders(_)
             | Body::SetFeeTier(_)
+            | Body::AssignSelfTradeGroup(_)
             | Body::AssignFeeTier(_) => self.check_market_command(&command.body, &mut rejections),
             Body::ReportTrade(report) => self.check_trade_report(report, &mut rejections),
             Body::ConfirmTrade(confirm) => self.check_confirm(confirm, &mut rejections),

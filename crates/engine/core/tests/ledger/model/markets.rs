@@ -3,7 +3,8 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::codec::Form as _;
 use counterfoil_core::command::{
-    AmendMarket, Body, CreateMarket, DelistMarket, FeeRates, Pricing, SetFeeTier, SetMarketSchedule,
+    AmendMarket, Body, CreateMarket, DelistMarket, FeeRates, FeeSchedule, Pricing, SetFeeTier, SetMarketSchedule,
+    UnitFees,
 };
 use counterfoil_core::event::{EventBody, MassCancelled, ReportState};
 
@@ -14,6 +15,11 @@ pub(super) fn check_rates(rates: FeeRates, rejections: &mut Vec<Rejection>) {
     if maker > 1_000_000 || taker > 1_000_000 || maker < -taker || taker < 0 {
         rejections.push(Rejection::FeeOutOfRange);
     }
+}
+
+fn check_unit_fees(fees: UnitFees, rejections: &mut Vec<Rejection>) {
+    let is_inverted = fees.maximum.0 != 0 && fees.maximum < fees.minimum;
+    rejections.extend((is_inverted || fees.maker + fees.taker < 0).then_some(Rejection::FeeOutOfRange));
 }
 
 fn rates(market: &CreateMarket) -> FeeRates {
@@ -46,11 +52,19 @@ impl Order {
 }
 
 impl Model {
-    /// Returns the rates of a new order: those of the account's tier for the market or for all markets, else the
+    /// Returns the fees of a new order: those of the account's tier for the market or for all markets, else the
     /// market's own.
-    pub(super) fn rates_of(&self, account: AccountId, market: MarketId) -> FeeRates {
+    pub(super) fn fees_of(&self, account: AccountId, market: MarketId) -> FeeSchedule {
         let of_tier = |market| self.tiers.get(&(*self.assigned_tiers.get(&account)?, market)).copied();
-        of_tier(Some(market)).or(of_tier(None)).unwrap_or(rates(&self.market(market).expect("the market exists").0))
+        let rates = rates(&self.market(market).expect("the market exists").0);
+        let own = FeeSchedule { rates, unit_fees: self.unit_fees.get(&market).copied().unwrap_or_default() };
+        of_tier(Some(market)).or(of_tier(None)).unwrap_or(own)
+    }
+
+    /// Returns whether self-trade prevention applies to two orders.
+    pub(super) fn is_self_trade(&self, one: &Order, other: &Order) -> bool {
+        let groups = [one, other].map(|order| self.groups.get(&order.new.account));
+        one.new.account == other.new.account || (groups[0].is_some() && groups[0] == groups[1])
     }
 
     /// Returns whether price × quantity can be a fraction of a quote unit.
@@ -84,6 +98,7 @@ impl Model {
                 terms(amend.market)
                     .into_iter()
                     .for_each(|terms| check_rates(rates(&amended(terms, amend)), rejections));
+                check_unit_fees(amend.unit_fees.unwrap_or_default(), rejections);
                 amend.market
             }
             Body::SetTradingHours(set) => set.market,
@@ -93,6 +108,7 @@ impl Model {
             Body::SuspendMarket(suspend) => suspend.market,
             Body::DelistMarket(delist) => delist.market,
             Body::CancelMarketOrders(cancel) => cancel.market,
+            Body::AssignSelfTradeGroup(assign) => return self.check_known(assign.account, rejections),
             Body::SetFeeTier(set) => return self.check_fee_tier(set, rejections),
             Body::AssignFeeTier(assign) => {
                 self.check_known(assign.account, rejections);
@@ -108,6 +124,7 @@ impl Model {
     fn check_fee_tier(&self, set: &SetFeeTier, rejections: &mut Vec<Rejection>) {
         if let Some(rates) = set.rates {
             set.market.into_iter().for_each(|market| self.check_listed(market, rejections));
+            check_unit_fees(set.unit_fees, rejections);
             return check_rates(rates, rejections);
         }
         rejections.extend(set.market.filter(|id| self.market(*id).is_none()).map(|_| Rejection::UnknownMarket));
@@ -127,7 +144,7 @@ impl Model {
             Body::SetMarketPhase(set) => self.set_phase_manually(set),
             Body::SetTradingHours(hours) if let Some(set) = SetMarketSchedule::of(hours) => {
                 self.set_schedule(set.market, &set.changes);
-                self.move_day_orders(set.market, None);
+                self.adjust_day(set.market, None);
                 vec![EventBody::MarketScheduleSet(Box::new(set))]
             }
             Body::SetTradingHours(set) => self.set_hours(set),
@@ -143,13 +160,20 @@ impl Model {
             Body::CancelMarketOrders(cancel) => self.cancel_market_orders(cancel.market),
             Body::SetFeeTier(set) => {
                 self.tiers.remove(&(set.tier, set.market));
-                self.tiers.extend(set.rates.map(|rates| ((set.tier, set.market), rates)));
+                self.tiers.extend(
+                    set.rates.map(|rates| ((set.tier, set.market), FeeSchedule { rates, unit_fees: set.unit_fees })),
+                );
                 vec![EventBody::FeeTierSet(set.clone())]
             }
             Body::AssignFeeTier(assign) => {
                 self.assigned_tiers.remove(&assign.account);
                 self.assigned_tiers.extend(assign.tier.map(|tier| (assign.account, tier)));
                 vec![EventBody::FeeTierAssigned(assign.clone())]
+            }
+            Body::AssignSelfTradeGroup(assign) => {
+                self.groups.remove(&assign.account);
+                self.groups.extend(assign.group.map(|group| (assign.account, group)));
+                vec![EventBody::SelfTradeGroupAssigned(assign.clone())]
             }
             other => unreachable!("{other:?} is not a market command"),
         }
@@ -159,6 +183,7 @@ impl Model {
         let terms = &mut self.markets.iter_mut().find(|(terms, _)| terms.market == amend.market).expect("checked").0;
         let new = amended(terms, amend);
         let old = std::mem::replace(terms, new.clone());
+        self.unit_fees.extend(amend.unit_fees.map(|fees| (amend.market, fees)));
         let mut events = vec![EventBody::MarketAmended(Box::new(amend.clone()))];
         // An order's fills are rounded together, so a partly filled order cannot change to another kind of rounding.
         let changes_rounding = self.rounds(&old) != self.rounds(&new);

@@ -23,6 +23,7 @@ mod master_data;
 mod origins;
 mod phases;
 mod planning;
+mod protection;
 mod releases;
 mod replan;
 mod resolution;
@@ -39,9 +40,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeRates, LotResolution,
+    Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeSchedule, LotResolution,
     MassCancel, OrderRef, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice,
-    TradingLimits, Transfer, TransferMode,
+    TradingLimits, Transfer, TransferMode, UnitFees,
 };
 use counterfoil_core::event::{EventBody, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
@@ -111,7 +112,9 @@ pub struct Model {
     pub controls: BTreeMap<MarketId, phases::Control>,
     pub delisted: BTreeSet<MarketId>,
     /// The rates of each fee tier, for one market or for all.
-    pub tiers: BTreeMap<(Code, Option<MarketId>), FeeRates>,
+    pub tiers: BTreeMap<(Code, Option<MarketId>), FeeSchedule>,
+    pub unit_fees: BTreeMap<MarketId, UnitFees>,
+    pub groups: BTreeMap<AccountId, Code>,
     pub assigned_tiers: BTreeMap<AccountId, Code>,
     pub session_timers: BTreeMap<(AccountId, SessionId), Timestamp>,
     /// The open trade reports.

@@ -6,7 +6,8 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::digest::hash64;
 use counterfoil_core::event::{AuctionCalled, AuctionExtended, AuctionRulesSet, EventBody};
-use counterfoil_core::types::{AuctionKind, MarketId, Phase, Price, TimeInForce, Timestamp};
+use counterfoil_core::types::{AuctionKind, Day, MarketId, Phase, Price, TimeInForce, Timestamp};
+use counterfoil_testkit::calendar::{date_at, outlook};
 
 use super::{CancelReason, Due, Model, Order, VENUE_RULES, after};
 
@@ -32,6 +33,9 @@ pub struct Control {
     pub auction_ended_at: u64,
     /// The kind of the day's current or interrupted auction.
     auction: Option<AuctionKind>,
+    /// The date of the trading day.
+    pub date: Option<Day>,
+    is_set_by_operator: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -70,6 +74,20 @@ impl Model {
         resumes_in.or(end.map(|end| end.phase)).unwrap_or(self.phase(market))
     }
 
+    /// Returns whether an operator has set another phase than the scheduled one.
+    pub(super) fn is_overridden(&self, market: MarketId, scheduled: Phase) -> bool {
+        self.control(market).is_set_by_operator && self.intended_phase(market) != scheduled
+    }
+
+    /// Returns the trading date at a time, if the market follows a calendar.
+    fn trading_date(&self, market: MarketId, at: Timestamp) -> Option<Day> {
+        self.trading_calendars.get(&market).filter(|it| !it.offsets.is_empty()).map(|calendar| date_at(calendar, at))
+    }
+
+    fn open_trading_day(&mut self, market: MarketId, at: Timestamp) {
+        self.control_mut(market).date = self.trading_date(market, at).max(self.control(market).date);
+    }
+
     fn is_halted_by_operator(&self, market: MarketId) -> bool {
         self.intended_phase(market) == Phase::Halted && !self.control(market).is_halted_by_schedule
     }
@@ -102,6 +120,20 @@ impl Model {
         self.control_mut(market).auction = kind.filter(|_| self.level >= 4);
     }
 
+    /// Records the kinds of the auctions that are in progress at the upgrade to feature level 4.
+    pub fn note_auctions_in_progress(&mut self) {
+        let in_auction = self.markets.iter().filter(|(_, phase)| *phase == Phase::Auction);
+        for market in in_auction.map(|(terms, _)| terms.market).collect::<Vec<_>>() {
+            let next = self.schedule.iter().find(|((of, _), _)| *of == market).map(|(_, phase)| *phase);
+            let kind = match (self.control(market).end.map(|end| end.phase), next) {
+                (Some(Phase::Closed), _) | (None, Some(Phase::Closed)) => Some(AuctionKind::Closing),
+                (None, Some(Phase::Continuous)) => Some(AuctionKind::Opening),
+                _ => None,
+            };
+            self.set_auction_kind(market, kind);
+        }
+    }
+
     /// Notes that the market's auction will lead to continuous trading, so that it is not the closing auction.
     fn rule_out_close(&mut self, market: MarketId) {
         self.control_mut(market).auction.take_if(|kind| *kind == AuctionKind::Closing);
@@ -117,8 +149,13 @@ impl Model {
         }
     }
 
-    /// Gives a market's day orders the close of its new hours, unless the phase that they schedule for now is closed.
-    pub(super) fn move_day_orders(&mut self, market: MarketId, scheduled: Option<Phase>) {
+    /// Gives a market's day the date and the close of its new hours, unless the phase that they schedule for now is closed.
+    pub(super) fn adjust_day(&mut self, market: MarketId, scheduled: Option<Phase>) {
+        let (old, today) = (self.control(market).date, self.trading_date(market, self.time));
+        self.control_mut(market).date = match today {
+            Some(_) if self.intended_phase(market) == Phase::Closed => old,
+            today => today.and(old.or(today)),
+        };
         let close = self.scheduled_close(market).filter(|_| self.level >= 4 && scheduled != Some(Phase::Closed));
         for order in &mut self.orders {
             if (order.new.market, order.new.time_in_force) == (market, TimeInForce::Day) {
@@ -181,7 +218,7 @@ impl Model {
         let mut events = vec![EventBody::TradingHoursSet(Box::new(set.clone()))];
         self.set_schedule(market, &set.changes);
         self.trading_calendars.extend(set.calendar.clone().map(|calendar| (market, calendar)));
-        self.move_day_orders(market, scheduled);
+        self.adjust_day(market, scheduled);
         let current = scheduled.filter(|_| enters);
         current.into_iter().for_each(|phase| self.note_scheduled_phase(market, phase));
         if let Some(phase) =
@@ -202,6 +239,13 @@ impl Model {
         let mut events = Vec::new();
         self.control_mut(set.market).is_halted_by_schedule = false;
         let opens = self.phase(set.market) == Phase::Closed && set.phase != Phase::Closed;
+        self.control_mut(set.market).is_set_by_operator = self.level >= 4;
+        if matches!(
+            (self.phase(set.market), set.phase),
+            (Phase::Closed | Phase::Halted, Phase::Auction | Phase::Continuous)
+        ) {
+            self.open_trading_day(set.market, self.time);
+        }
         if opens && self.trading_calendars.contains_key(&set.market) {
             self.set_auction_kind(set.market, Some(AuctionKind::Opening));
         }
@@ -223,7 +267,10 @@ impl Model {
 
     pub(super) fn close_permanently(&mut self, market: MarketId, events: &mut Vec<EventBody>) {
         self.set_schedule(market, &[]);
-        self.controls.remove(&market);
+        let Control { reference, last_reference, .. } = self.controls.remove(&market).unwrap_or_default();
+        if self.level >= 4 {
+            *self.control_mut(market) = Control { reference, last_reference, ..Control::default() };
+        }
         self.set_phase(market, Phase::Closed, events);
     }
 
@@ -239,11 +286,17 @@ impl Model {
 
     fn follow_schedule(&mut self, market: MarketId, mut phase: Phase, at: Timestamp, events: &mut Vec<EventBody>) {
         self.note_scheduled_phase(market, phase);
+        let running = self.trading_calendars.get(&market).filter(|it| !it.offsets.is_empty());
+        let opens = running.is_some_and(|it| outlook(it, Timestamp(at.0 - 1)).0 == Phase::Closed);
+        if phase != Phase::Closed && (opens || self.intended_phase(market) == Phase::Closed) {
+            self.open_trading_day(market, at);
+        }
         // The schedule can end an operator's halt only by closing the market.
         if self.is_halted_by_operator(market) && phase != Phase::Closed {
             phase = Phase::Halted;
         } else {
             self.control_mut(market).is_halted_by_schedule = phase == Phase::Halted && self.level >= VENUE_RULES;
+            self.control_mut(market).is_set_by_operator = false;
         }
         if self.control(market).resumes_in.is_none() {
             return self.request_phase(market, phase, Cause::Timer(at), events);

@@ -1,7 +1,7 @@
 //! Models orders with additional terms. Every trade checks every stop.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{EnterOrder, NewOrder, OrderTerms};
+use counterfoil_core::command::{EnterOrder, NewOrder, OrderTerms, Pricing};
 use counterfoil_core::event::{EventBody, OrderAccepted, OrderTermsSet, OrderTriggered, SettledTrade, StopAmended};
 use counterfoil_core::types::{Phase, Price, Side, TimeInForce};
 use counterfoil_testkit::revision::{Revision, Stop, StopChange, newest_trade};
@@ -106,7 +106,9 @@ impl Model {
     pub(super) fn check_enter_order(&self, enter: &EnterOrder, rejections: &mut Vec<Rejection>) {
         let terms = OrderTerms::of(&enter.terms);
         let (mut stops, display) = ([terms.stop, terms.trail, terms.activation].into_iter().flatten(), terms.display);
-        self.check_order(&enter.order, terms, rejections);
+        let new = self.with_protection(enter);
+        rejections.extend(new.is_none().then_some(Rejection::NoMarketPrice));
+        self.check_order(new.as_ref().unwrap_or(&enter.order), terms, rejections);
         let Some((market, _)) = self.market(enter.order.market) else { return };
         rejections.extend(stops.find(|stop| !stop.0.is_multiple_of(market.tick.0)).map(|_| Rejection::PriceNotOnTick));
         rejections.extend(display.and_then(|display| display_rejection(display, enter.order.quantity, market.lot)));
@@ -114,7 +116,7 @@ impl Model {
 
     pub(super) fn enter_with_terms(&mut self, id: CommandId, enter: &EnterOrder) -> Vec<EventBody> {
         let terms = OrderTerms::of(&enter.terms);
-        let new = self.dated(&enter.order);
+        let new = self.dated(&self.with_protection(enter).expect("checked"));
         let display = terms.display.map(|it| it.0.into());
         let mut order =
             Order { terms, display, session: terms.session, activation: terms.activation, ..self.draft(id, &new) };
@@ -138,6 +140,13 @@ impl Model {
     fn trigger(&mut self, mut order: Order, events: &mut Vec<EventBody>) {
         order.priority = Sequence(self.sequence + events.len() as u64 + 1);
         order.new.pricing = order.terms.stop_leg.unwrap_or(order.new.pricing);
+        let waited = order.new.pricing;
+        let protected = order
+            .terms
+            .stop
+            .zip(order.terms.protection)
+            .map(|(stop, rate)| self.protected_price(&order.new, stop, rate));
+        order.new.pricing = protected.filter(|price| order.accepts(*price)).map_or(waited, Pricing::MarketToPrice);
         (order.terms, order.reached, order.reached_trail) = (OrderTerms::default(), None, None);
         order.trails_since = None;
         self.hold(&mut order);
@@ -145,7 +154,8 @@ impl Model {
         let (price, open) = (order.limit().expect("a stop order has no budget"), Quantity(order.open as u64));
         let triggered = OrderTriggered { order: order.id, account, market, side, price, open };
         events.push(EventBody::OrderTriggered(Box::new(triggered)));
-        if self.is_too_good_for_limit(&order, self.best_bid(market), order.open) {
+        let as_waited = Order { new: NewOrder { pricing: waited, ..order.new.clone() }, ..order.clone() };
+        if self.is_too_good_for_limit(&as_waited, self.best_bid(market), order.open) {
             return self.end(&mut order, CancelReason::PositionLimit, events);
         }
         if time_in_force == TimeInForce::FillOrKill && !self.can_fill(&order, events) {

@@ -1,7 +1,7 @@
 //! Models orders and matching. The book is a list, and the next maker is found by scanning it.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{CreateMarket, FeeRates, NewOrder, OrderTerms, Pricing, TradeFees};
+use counterfoil_core::command::{CreateMarket, FeeRates, FeeSchedule, NewOrder, OrderTerms, Pricing, TradeFees};
 use counterfoil_core::event::{
     EventBody, FeeBasis, OrderAccepted, OrderCancelled, OrderDisplayed, OrderReduced, SettledTrade, Trade, TradeRates,
     TradeTerms,
@@ -9,6 +9,7 @@ use counterfoil_core::event::{
 use counterfoil_core::types::{
     FeeRate, Price, PrincipalId, PurchaseId, SelfTradePrevention, SessionId, Side, TimeInForce,
 };
+use counterfoil_testkit::fees::{self, Fill, Payer};
 
 use super::{
     AccountId, Amount, AssetId, CancelReason, CommandId, MarketId, Model, OrderId, OrderRef, Quantity, Sequence,
@@ -21,8 +22,8 @@ pub struct Order {
     pub client_id: CommandId,
     pub entered_by: PrincipalId,
     pub new: NewOrder,
-    /// The fee rates that applied when the order was entered or last lost its priority.
-    pub rates: FeeRates,
+    /// The fees that applied when the order was entered or last lost its priority.
+    pub fees: FeeSchedule,
     pub filled: i128,
     pub open: i128,
     /// Price × quantity of its fills, in the smallest units of both assets.
@@ -32,6 +33,7 @@ pub struct Order {
     /// The fees of its fills before rounding, in millionths.
     pub fee_exact: i128,
     pub fee_paid: i128,
+    pub revised: fees::Totals,
     pub held: i128,
     pub priority: Sequence,
     /// The order's stop conditions, until it is triggered. For a trailing stop, they include the current stop price.
@@ -52,14 +54,6 @@ pub struct Order {
     /// The activation price with which the order was entered.
     pub activation: Option<Price>,
     pub session: Option<SessionId>,
-}
-
-const MILLION: i128 = 1_000_000;
-
-/// Divides by a million, rounding up.
-fn up(number: i128) -> i128 {
-    let whole = number / MILLION;
-    if number > 0 && number % MILLION != 0 { whole + 1 } else { whole }
 }
 
 impl Order {
@@ -91,21 +85,31 @@ impl Order {
         up(self.exact + i128::from(price.0) * quantity) - up(self.exact)
     }
 
-    /// Returns the fee due after a fill of this notional.
-    fn fee_due(&self, notional: i128, rate: i32) -> i128 {
-        up(self.fee_exact + notional * i128::from(rate)) - self.fee_paid
+    pub(super) fn payer(&self) -> Payer {
+        Payer {
+            side: self.new.side,
+            schedule: self.fees,
+            exact: self.fee_exact,
+            paid: self.fee_paid,
+            revised: self.revised,
+        }
     }
 }
 
 impl Model {
-    /// Returns an order's market, and the number of smallest units in one whole unit of its base asset.
+    /// Returns an order's market, and the number by which its price × quantity is divided to give quote units.
     pub(super) fn terms_of(&self, order: &Order) -> (CreateMarket, i128) {
         let (market, _) = self.market(order.new.market).expect("an order's market exists");
         (market.clone(), self.unit(market))
     }
 
     pub(super) fn unit(&self, market: &CreateMarket) -> i128 {
-        10_i128.pow(self.scale(market.base).into())
+        10_i128.pow((self.scale(market.base) + market.price_decimals).into())
+    }
+
+    /// Returns a fill without rounding.
+    pub(super) fn fill(&self, market: &CreateMarket, notional: i128, quantity: i128) -> Fill {
+        Fill { notional, quantity, whole: 10_i128.pow(self.scale(market.base).into()), withheld: 0, refund: 0 }
     }
 
     pub(super) fn asset_held(&self, order: &Order) -> AssetId {
@@ -116,7 +120,7 @@ impl Model {
     /// Returns the maximum cost of an order's open quantity. For a sell, that is the quantity. For a buy, it is the
     /// notional at the limit price plus the higher of the two fees. For a budget order, it is the remaining budget.
     pub(super) fn worst_case(&self, order: &Order) -> i128 {
-        let (_, unit) = self.terms_of(order);
+        let (market, unit) = self.terms_of(order);
         match (order.new.side, order.new.pricing) {
             _ if order.open == 0 => 0,
             (Side::Sell, _) => order.open,
@@ -124,8 +128,9 @@ impl Model {
             (Side::Buy, Pricing::Limit(price) | Pricing::MarketToPrice(price)) => {
                 let price = order.terms.stop_leg.and_then(Pricing::limit).map_or(price, |leg| leg.max(price));
                 let most = order.cost(price, order.open, unit);
-                let rate = order.rates.maker.0.max(order.rates.taker.0).max(0);
-                most + order.fee_due(most, rate).max(0)
+                let FeeSchedule { rates, unit_fees } = order.fees;
+                let (rate, per_unit) = (rates.maker.max(rates.taker).0, unit_fees.maker.max(unit_fees.taker));
+                most + order.payer().due(self.fill(&market, most, order.open).accrual(rate, per_unit)).max(0)
             }
         }
     }
@@ -202,13 +207,14 @@ impl Model {
             id: OrderId(self.sequence + 1),
             client_id,
             new: new.clone(),
-            rates: self.rates_of(new.account, new.market),
+            fees: self.fees_of(new.account, new.market),
             filled: 0,
             open: new.quantity.0.into(),
             exact: 0,
             spent: 0,
             fee_exact: 0,
             fee_paid: 0,
+            revised: (0, 0),
             held: 0,
             priority: Sequence(self.sequence + 1),
             terms: OrderTerms::default(),
@@ -305,7 +311,7 @@ impl Model {
                 is_spent = true;
                 break;
             }
-            if maker.new.account == order.new.account {
+            if self.is_self_trade(&maker, order) {
                 self.prevent_self_trade(order, maker.id, events);
             } else if self.is_too_good_for_limit(&maker, Some(price), quantity) {
                 self.cancel(maker.id, CancelReason::PositionLimit, events);
@@ -362,8 +368,10 @@ impl Model {
         let left = i128::from(budget.0) - taker.spent - taker.fee_paid;
         let mut quantity = 0;
         while quantity < most {
-            let paid = taker.cost(price, quantity + i128::from(market.lot.0), unit);
-            if paid + taker.fee_due(paid, taker.rates.taker.0).max(0) > left {
+            let more = quantity + i128::from(market.lot.0);
+            let paid = taker.cost(price, more, unit);
+            let accrual = self.fill(&market, paid, more).accrual(taker.fees.rates.taker.0, taker.fees.unit_fees.taker);
+            if paid + taker.payer().due(accrual).max(0) > left {
                 break;
             }
             quantity += i128::from(market.lot.0);
@@ -468,28 +476,24 @@ impl Model {
         // The seller receives the exact total of its fills, rounded down. If that gives the seller less for this fill
         // than the buyer pays, the difference counts as a fee.
         let earned = (seller.exact + exact) / unit - seller.exact / unit;
-        seller.fee_exact += (paid - earned) * MILLION;
         // The fee account can refund a unit that rounding withheld earlier.
         let rounds = self.rounds(&market);
         let mut rejections = Vec::new();
         self.check_spend(market.fee_account, market.quote, 1, &mut rejections);
-        let rounding_refund = i128::from(rounds && rejections.is_empty() && !self.is_tracked(market.quote));
-        let fee = |order: &Order, rate: i32, least: i128| match order.new.side {
-            Side::Buy => order.fee_due(paid, rate).max(least),
-            Side::Sell => order.fee_due(paid, rate).max(least - rounding_refund).min(paid),
-        };
+        let refund = i128::from(rounds && rejections.is_empty() && !self.is_tracked(market.quote));
         // A rebate's rate never exceeds the taker's rate.
-        let (taker_rate, maker_rate) = (taker.rates.taker, maker.rates.maker.max(FeeRate(-taker.rates.taker.0)));
-        let taker_fee = fee(&*taker, taker_rate.0, 0);
-        // A rebate is funded by the taker's fee for the same trade.
-        let maker_fee = fee(&maker, maker_rate.0, -taker_fee.max(0));
-        for (order, fee, rate) in [(&mut *taker, taker_fee, taker_rate), (&mut maker, maker_fee, maker_rate)] {
+        let taker_rate = taker.fees.rates.taker;
+        let maker_rate = maker.fees.rates.maker.max(FeeRate(-taker_rate.0));
+        let unit_fees = fees::recorded(taker.payer(), maker.payer());
+        let fill = Fill { withheld: paid - earned, refund, ..self.fill(&market, paid, quantity) };
+        let charged = fill.charge(taker.payer(), maker.payer());
+        let (taker_fee, maker_fee) = (charged[0].paid - taker.fee_paid, charged[1].paid - maker.fee_paid);
+        for (order, charged) in [&mut *taker, &mut maker].into_iter().zip(charged) {
             order.exact += exact;
             order.filled += quantity;
             order.open -= quantity;
             order.spent += paid;
-            order.fee_exact += paid * i128::from(rate.0);
-            order.fee_paid += fee;
+            (order.fee_exact, order.fee_paid) = (charged.exact, charged.paid);
             self.hold(order);
         }
         let sides = [(&*taker, taker_fee), (&maker, maker_fee)];
@@ -516,6 +520,8 @@ impl Model {
             maker_open: Quantity(maker.open as u64),
             taker_open: Quantity(taker.open as u64),
             rates,
+            unit_fees: (unit_fees != Default::default()).then(|| Box::new(unit_fees)),
+            trading_date: self.control(market.market).date,
         });
         let bought_by = (buyer.0.new.account, buyer.0.client_id);
         let terms = TradeTerms {
@@ -526,7 +532,7 @@ impl Model {
             quantity: Quantity(quantity as u64),
             notional: Amount(paid as i64),
             fees: TradeFees { buyer: Amount(buyer.1 as i64), seller: Amount(seller.1 as i64) },
-            fee_basis: rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, taker.new.side))),
+            fee_basis: rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, unit_fees, taker.new.side))),
         };
         let (buy_order, sell_order, taker_side) = (buyer.0.id, seller.0.id, Some(taker.new.side));
         self.trades.push(SettledTrade { buy_order, sell_order, taker_side, ..self.new_trade(terms, events) });

@@ -149,6 +149,7 @@ pub fn setup() -> Vec<Body> {
             quantity_max: Quantity(1_000),
             notional_max: Amount(1_000_000),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }));
     }
     for account in [STORE, YARD, SHOP, DEALER] {

@@ -25,12 +25,13 @@ pub use viewer::Viewer;
 use self::trades::redact_report;
 use self::viewer::Owner;
 use crate::auth::authenticate::Caller;
+use crate::auth::fine_prices;
 use crate::errors::ApiError;
 use counterfoil_core::types::MarketId;
 use counterfoil_proto::v1 as pb;
 
 /// A response that can be redacted.
-pub trait Redact: Sized {
+pub trait Redact: Sized + prost::Name {
     /// Removes what the caller may not read. Called only for callers that may not read everything.
     ///
     /// # Errors
@@ -42,9 +43,10 @@ pub trait Redact: Sized {
 /// Returns the response, redacted for the caller if necessary.
 ///
 /// # Errors
-/// Same as [`Redact::redact_for`].
+/// Same as [`Redact::redact_for`] and [`fine_prices::check`].
 pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
-    if caller.needs_redaction() { response.redact_for(caller) } else { Ok(response) }
+    let response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
+    fine_prices::check(caller, &response).map(|()| response)
 }
 
 /// Declares responses that need no further redaction.

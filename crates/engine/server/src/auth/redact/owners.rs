@@ -164,6 +164,7 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         | Event::CancelAllSet(_)
         | Event::MassCancelled(_)
         | Event::FeeTierAssigned(_)
+        | Event::SelfTradeGroupAssigned(_)
         | Event::StopAmended(_)
         | Event::SessionTimerSet(_)
         | Event::TradeReported(_)

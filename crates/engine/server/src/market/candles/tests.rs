@@ -243,3 +243,36 @@ fn an_interval_divides_the_day_into_whole_minutes_or_is_a_week() {
     assert_eq!([0, 60, 86_400, 604_800].map(is_valid), [true; 4]);
     assert_eq!([90, 420, 172_800, u32::MAX].map(is_valid), [false; 4]);
 }
+
+#[tokio::test]
+async fn daily_candles_have_the_trades_of_their_trading_dates() {
+    const EVENING: u64 = DAY / 24 * 7;
+    for (mut venue, _) in venues().step_by(2) {
+        // The session runs from 17:00 on the day before, and opens again as it closes.
+        venue.follow_calendar(MARKET, TradingPeriod { open: -7 * 60, close: 17 * 60 }, 0);
+        for _ in 0..150 {
+            // A step takes less than a day, so it ends before the close on Friday.
+            while (venue.now.0 + EVENING + 3 * DAY) / DAY % 7 > 3 {
+                venue.now.0 += DAY;
+            }
+            venue.now.0 += 2;
+            venue.step();
+        }
+        let date = |trade: &SettledTrade| (trade.time.0 + EVENING) / DAY * DAY;
+        let trades: Vec<_> = venue.book_trades(MARKET).collect();
+        let dates = trades.chunk_by(|one, next| date(one) == date(next));
+        let mut expected: Vec<_> =
+            dates.filter_map(|trades| candle_of(date(trades[0]), trades.iter().copied())).collect();
+        assert!(trades.iter().any(|trade| date(trade) > trade.time.0), "some trades are on the evening before");
+        let query =
+            CandleQuery::new(MARKET, Interval::DAY, (Timestamp(0), None), venue.last()).with_trading_dates(true);
+        for descending in [false, true] {
+            let page = pb::Page { size: 2, token: String::new(), descending };
+            let read = move |reading: &HistoryReader| {
+                all_pages((&Minutes::default(), &Minutes::default()), reading, query, page)
+            };
+            assert_eq!(venue.read(read).await, expected);
+            expected.reverse();
+        }
+    }
+}

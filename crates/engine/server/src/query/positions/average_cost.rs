@@ -1,9 +1,10 @@
-//! A position and its profit and loss by the average cost method, in integers.
+//! The result of an account's trades in one market by the average cost method, in integers.
 //!
 //! A reduction moves a rounded share of the cost into the realised profit, and leaves the rest in the position. No unit
 //! is lost: `realised - cost` always equals the notional received minus the notional paid.
 
 use counterfoil_core::event::TradeTerms;
+use counterfoil_core::trading::{EarlierTrades, scaled};
 use counterfoil_core::types::{AccountId, MarketId, Price};
 use counterfoil_proto::v1 as pb;
 
@@ -45,12 +46,12 @@ impl Position {
         self.weighted_prices = self.weighted_prices.saturating_add(quantity.saturating_mul(trade.price.0.into()));
     }
 
-    /// Values the position at the market's price, or at the account's last fill if there is none.
-    pub fn valued(&self, market: MarketId, last_price: Option<Price>, base_scale: u8) -> pb::MarketPosition {
+    /// Values the position at the market's price, or at the account's last fill if there is none. `divisor` converts
+    /// price × quantity to quote units.
+    pub fn valued(&self, market: MarketId, last_price: Option<Price>, divisor: u64) -> pb::MarketPosition {
         let mark = last_price.unwrap_or(self.last_fill_price);
-        let value = scaled(self.quantity, mark.0.into(), 10_i128.pow(base_scale.into()));
+        let value = scaled(self.quantity, mark.0.into(), divisor.into());
         let average = scaled(self.weighted_prices, self.quantity.signum(), self.quantity.abs().max(1));
-        let capped = |amount: i128| i64::try_from(amount).unwrap_or(if amount < 0 { i64::MIN } else { i64::MAX });
         pb::MarketPosition {
             market_id: market.0,
             quantity: capped(self.quantity),
@@ -60,14 +61,17 @@ impl Position {
             unrealised: capped(value.saturating_sub(self.cost)),
             fees: capped(self.fees),
             mark_price: mark.0,
+            asset_id: 0,
         }
+    }
+
+    /// Returns the totals that a position by asset continues from.
+    pub const fn totals(&self) -> EarlierTrades {
+        EarlierTrades { quantity: self.quantity, cost: self.cost, realised: self.realised, fees: self.fees }
     }
 }
 
-/// Returns `amount × numerator / denominator`, rounded half away from zero. The denominator must be positive.
-fn scaled(amount: i128, numerator: i128, denominator: i128) -> i128 {
-    // Dividing first keeps the products in range while the numerator and the denominator fit in 63 bits.
-    let rest = (amount % denominator).saturating_mul(numerator);
-    let rounded = rest.saturating_add(rest.signum() * (denominator / 2)) / denominator;
-    (amount / denominator).saturating_mul(numerator).saturating_add(rounded)
+/// Converts an amount to the API's 64 bits.
+pub fn capped(amount: i128) -> i64 {
+    i64::try_from(amount).unwrap_or(if amount < 0 { i64::MIN } else { i64::MAX })
 }

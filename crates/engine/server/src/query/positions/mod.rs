@@ -1,6 +1,6 @@
-//! An account's positions, now or at a past time.
+//! An account's positions by asset, which the state holds, and by market, now or at a past time.
 //!
-//! Positions are a fold over the account's trades, in which a cancelled trade is skipped and a correction replaces its
+//! Positions by market are a fold over the account's trades, in which a cancelled trade is skipped and a correction replaces its
 //! original. The fold leaves checkpoints in a cache. A query continues from the latest checkpoint that is valid for it,
 //! so after a cancellation it rereads only the trades since the last checkpoint before the cancelled trade.
 
@@ -11,17 +11,20 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use self::average_cost::Position;
+use self::average_cost::{Position, capped};
 use super::Queries;
 use super::trades::creation;
 use crate::errors::ApiError;
-use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
+use crate::history::{Creation, EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::CACHED_POSITIONS_MAX;
 use crate::market::lru::Lru;
 use crate::market::revisions::{Revisions, last_price};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::SettledTrade;
+use counterfoil_core::rules::POSITIONS_SINCE;
+use counterfoil_core::trading::AssetPosition;
 use counterfoil_core::types::{AccountId, MarketId, Price, Sequence, Timestamp};
+use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -71,6 +74,8 @@ struct PositionQuery {
     /// Whether the query is for a past time. Current positions get their prices from the state instead of the history.
     is_past: bool,
     last: Sequence,
+    /// The last cancellation or correction that counts. It does not precede `last`.
+    revised: Sequence,
 }
 
 impl PositionCache {
@@ -78,11 +83,11 @@ impl PositionCache {
     fn positions(
         &self,
         reading: &HistoryReader,
-        PositionQuery { account, market, first, is_past, last }: PositionQuery,
+        PositionQuery { account, market, first, is_past, last, revised }: PositionQuery,
         events_max: usize,
     ) -> Result<Option<Vec<MarkedPosition>>, ReadFault> {
-        let mut revisions = Revisions::new(reading, HistoryKey::CancellationsOf(account), last);
-        let mut state = self.latest_valid(account, last, &mut revisions)?;
+        let mut revisions = Revisions::new(reading, HistoryKey::CancellationsOf(account), revised);
+        let mut state = self.latest_valid(account, (last, revised), &mut revisions)?;
         let first = first.max(state.through.plus(1));
         revisions.load_after(Sequence(first.0 - 1))?;
         let mut events = EventReader::new(reading);
@@ -120,15 +125,15 @@ impl PositionCache {
         marked.collect::<Result<_, _>>().map(Some)
     }
 
-    /// Returns the latest checkpoint that reflects exactly the cancellations up to event `last`.
+    /// Returns the latest checkpoint up to event `last` that reflects exactly the cancellations up to event `revised`.
     fn latest_valid(
         &self,
         account: AccountId,
-        last: Sequence,
+        (last, revised): (Sequence, Sequence),
         revisions: &mut Revisions<'_>,
     ) -> Result<Arc<Checkpoint>, ReadFault> {
         let mut end = (account, u64::MAX, Sequence(0));
-        let is_early_enough = |it: &Checkpoint| it.through.max(it.revised_through) <= last;
+        let is_early_enough = |it: &Checkpoint| it.through <= last && it.revised_through <= revised;
         while let Some((key, checkpoint)) = self.checkpoints.last_in((account, 0, Sequence(0))..end, is_early_enough) {
             revisions.load_after(checkpoint.through)?;
             if revisions.latest.range(..=checkpoint.through).all(|(_, it)| it.sequence <= checkpoint.revised_through) {
@@ -153,33 +158,97 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let account = request::account_id(req.account_id, "account_id")?;
         let market = request::market_id_or_all(req.market_id);
-        let exists = self.reads.inspect(consistency, move |ledger| creation(ledger, Some(account), market)).await?;
-        let (created, at_time, now) = (exists.value?, req.at_time, exists.sequence);
-        let mut permit = None;
-        let marked = loop {
-            let cache = self.positions.clone();
-            let events_max = if permit.is_some() { usize::MAX } else { EVENTS_WITHOUT_PERMIT_MAX };
-            let read = move |reading: &HistoryReader| {
-                let is_past = at_time != 0;
-                let last = if is_past { reading.last_before(Timestamp(at_time), now)? } else { now };
-                let query = PositionQuery { account, market, first: reading.first_since(created), is_past, last };
-                cache.positions(reading, query, events_max)
-            };
-            if let Some(found) = self.history.calculate(permit, read).await? {
-                break found;
+        if req.by_asset {
+            if req.at_time != 0 {
+                return Err(Invalid::not_allowed("at_time", "cannot be combined with by_asset").into());
             }
-            permit = Some(self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?);
-        };
+            return self.positions_by_asset(account, market, consistency).await;
+        }
+        let exists = self.reads.inspect(consistency, move |ledger| creation(ledger, Some(account), market)).await?;
+        let at_time = Some(Timestamp(req.at_time)).filter(|time| time.0 != 0);
+        let marked =
+            self.fold_trades(account, market, exists.value?, at_time, (exists.sequence, exists.sequence)).await?;
         // Assets and markets are never removed, and their scales never change.
         let value = move |ledger: &Ledger| {
-            let scale = |market| Some(ledger.asset(ledger.market(market)?.base)?.scale);
             let valued = |&(id, position, past_price): &MarkedPosition| {
-                let price = if at_time == 0 { ledger.reference_price(id) } else { past_price };
-                Some(position.valued(id, price, scale(id)?))
+                let price = if at_time.is_none() { ledger.mark_price(id) } else { past_price };
+                let valued = position.valued(id, price, ledger.notional_divisor(id)?);
+                Some(pb::MarketPosition { asset_id: ledger.market(id)?.base.0, ..valued })
             };
             marked.iter().filter_map(valued).collect()
         };
         let positions = self.reads.inspect(Consistency::Stale, value).await?.value;
         Ok(pb::ListPositionsResponse { positions, position: Some(exists.position) })
+    }
+
+    /// Reads the positions from the state. Only the trades from before feature level 4 come from the history.
+    async fn positions_by_asset(
+        &self,
+        account: AccountId,
+        market: Option<MarketId>,
+        consistency: Consistency,
+    ) -> Result<pb::ListPositionsResponse, ApiError> {
+        let inspect = move |ledger: &Ledger| {
+            let (needed, level) = (POSITIONS_SINCE, ledger.feature_level());
+            if level < needed {
+                return Err(ApiError::LevelTooLow { needed, level });
+            }
+            creation(ledger, Some(account), market)?;
+            Ok((creation(ledger, Some(account), None)?, ledger.positions_upgraded_at()))
+        };
+        let state_read = self.reads.inspect(consistency, inspect).await?;
+        let (created, upgraded_at) = state_read.value?;
+        let mut earlier = BTreeMap::new();
+        if let Some(last) = upgraded_at {
+            let folded = self.fold_trades(account, None, created, None, (last, state_read.sequence)).await?;
+            earlier.extend(folded.into_iter().map(|(market, position, _)| (market, position.totals())));
+        }
+        let list = move |ledger: &Ledger| {
+            let asset = market.and_then(|id| ledger.market(id)).map(|market| market.base);
+            let positions = ledger.asset_positions(account, &earlier).into_iter();
+            positions.filter(|it| asset.is_none_or(|asset| asset == it.asset)).map(to_wire).collect()
+        };
+        let state_read = self.reads.inspect(Consistency::Stale, list).await?;
+        Ok(pb::ListPositionsResponse { positions: state_read.value, position: Some(state_read.position) })
+    }
+
+    /// Folds an account's trades up to event `through`, as they stand at event `now` or just before `at_time`.
+    async fn fold_trades(
+        &self,
+        account: AccountId,
+        market: Option<MarketId>,
+        created: Creation,
+        at_time: Option<Timestamp>,
+        (through, now): (Sequence, Sequence),
+    ) -> Result<Vec<MarkedPosition>, ApiError> {
+        let mut permit = None;
+        loop {
+            let cache = self.positions.clone();
+            let events_max = if permit.is_some() { usize::MAX } else { EVENTS_WITHOUT_PERMIT_MAX };
+            let read = move |reading: &HistoryReader| {
+                let revised = at_time.map_or(Ok(now), |time| reading.last_before(time, now))?;
+                let last = revised.min(through);
+                let (first, is_past) = (reading.first_since(created), at_time.is_some());
+                cache.positions(reading, PositionQuery { account, market, first, is_past, last, revised }, events_max)
+            };
+            if let Some(found) = self.history.calculate(permit, read).await? {
+                return Ok(found);
+            }
+            permit = Some(self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?);
+        }
+    }
+}
+
+fn to_wire(position: AssetPosition) -> pb::MarketPosition {
+    pb::MarketPosition {
+        market_id: position.market.0,
+        asset_id: position.asset.0,
+        quantity: position.quantity,
+        cost: capped(position.cost),
+        average_price: capped(position.average_price).unsigned_abs(),
+        realised: capped(position.realised),
+        unrealised: capped(position.unrealised),
+        fees: capped(position.fees),
+        mark_price: position.mark.map_or(0, |price| price.0),
     }
 }

@@ -18,10 +18,13 @@ async fn query(
     events_max: usize,
 ) -> Option<Vec<pb::MarketPosition>> {
     let cache = cache.clone();
-    let query = PositionQuery { account, market: None, first: Sequence(1), is_past: true, last };
+    let query = PositionQuery { account, market: None, first: Sequence(1), is_past: true, last, revised: last };
     let marked = venue.read(move |reading| cache.positions(reading, query, events_max)).await?;
     Some(
-        marked.iter().map(|(id, position, price)| position.valued(*id, *price, MARKETS[id.0 as usize - 1].1)).collect(),
+        marked
+            .iter()
+            .map(|(id, position, price)| position.valued(*id, *price, 10_u64.pow(MARKETS[id.0 as usize - 1].1.into())))
+            .collect(),
     )
 }
 
@@ -123,7 +126,7 @@ fn position_after(trades: &[(i64, u64, i64)], mark: u64, base_scale: u8) -> pb::
         position
             .apply(TRADERS[0], &TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis: None });
     }
-    position.valued(market, Some(Price(mark)), base_scale)
+    position.valued(market, Some(Price(mark)), 10_u64.pow(base_scale.into()))
 }
 
 #[test]

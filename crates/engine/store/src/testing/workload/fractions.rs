@@ -43,6 +43,7 @@ pub fn fractions() -> Vec<Command> {
             quantity_max: Quantity(1_000_000),
             notional_max: Amount(i64::MAX),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }),
         Body::NewOrder(new(seller, Side::Sell, 9)),
         Body::NewOrder(new(buyer, Side::Buy, 1)),

@@ -2,10 +2,11 @@
 
 use super::{ISSUER, MONEY, SHARE, code, plain};
 use counterfoil_core::command::{
-    AmendMarket, AmendOrder, AssignFeeTier, AuctionRules, Body, CancelMarketOrders, CancelSessionAfter, CancelTrade,
-    Command, ConfirmTrade, Correction, CreateMarket, DelistMarket, EditTradingCalendar, EnterOrder, FeeRates, NewOrder,
-    OrderRef, OrderTerm, PhaseChange, PriceBands, ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase,
-    SetPriceBands, SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod, WithdrawTrade,
+    AmendMarket, AmendOrder, AssignFeeTier, AssignSelfTradeGroup, AuctionRules, Body, CancelMarketOrders,
+    CancelSessionAfter, CancelTrade, Command, ConfirmTrade, Correction, CreateMarket, DelistMarket,
+    EditTradingCalendar, EnterOrder, FeeRates, NewOrder, OrderRef, OrderTerm, PhaseChange, PriceBands, ReportTrade,
+    SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands, SetReferencePrice, SetTradingHours, SuspendMarket,
+    TradingCalendar, TradingPeriod, WithdrawTrade,
 };
 use counterfoil_core::types::{
     AccountId, Amount, CommandId, FeeRate, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text, Timestamp,
@@ -63,6 +64,7 @@ fn capture(Sequence(last): Sequence) -> Vec<Body> {
             quantity_max: Quantity(1_000),
             notional_max: Amount(i64::MAX),
             phase: Phase::Continuous,
+            price_decimals: 0,
         }),
         report.clone(),
         Body::WithdrawTrade(WithdrawTrade { account: SELLER, report: Sequence(last + 2) }),
@@ -76,7 +78,7 @@ fn terms() -> Vec<Body> {
     let (market, tier) = (MARKET, code("MAKER"));
     let rates = Some(FeeRates { maker: FeeRate(-100), taker: FeeRate(500) });
     vec![
-        Body::SetFeeTier(Box::new(SetFeeTier { tier, market: None, rates })),
+        Body::SetFeeTier(Box::new(SetFeeTier { tier, market: None, rates, unit_fees: Default::default() })),
         Body::AssignFeeTier(Box::new(AssignFeeTier { account: BUYER, tier: Some(tier) })),
         Body::AmendMarket(Box::new(AmendMarket { market, tick: Some(Price(5)), ..AmendMarket::default() })),
         Body::CancelSessionAfter(CancelSessionAfter { account: BUYER, session: SessionId(1), seconds: 1 }),
@@ -107,5 +109,6 @@ fn auction() -> Vec<Body> {
         Body::CancelMarketOrders(CancelMarketOrders { market }),
         Body::DelistMarket(DelistMarket { market }),
         Body::EditTradingCalendar(Box::new(EditTradingCalendar { market, ..EditTradingCalendar::default() })),
+        Body::AssignSelfTradeGroup(Box::new(AssignSelfTradeGroup { account: BUYER, group: None })),
     ]
 }

@@ -84,6 +84,7 @@ impl Script {
                 quantity_max: Quantity(1),
                 notional_max: Amount(i64::MAX),
                 phase: Phase::Continuous,
+                price_decimals: 0,
             }));
         }
     }

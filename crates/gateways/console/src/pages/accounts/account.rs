@@ -82,6 +82,7 @@ fn description(account: &pb::Account, may_trade: bool) -> Markup {
             }
             @if account.issuer && account.normal_side() != pb::EntrySide::Debit { " Issuer (may go below zero) ·" }
             @if account.restricted { " Restricted (allowed assets only) ·" }
+            @if !account.self_trade_group.is_empty() { " Self-trade group " (account.self_trade_group) " ·" }
             " "
             a href=(format!("/accounts/{}/statement", account.account_id)) { "Statement" }
             @if may_trade { " · " a href=(format!("/markets?account={}", account.account_id)) { "Trade" } }

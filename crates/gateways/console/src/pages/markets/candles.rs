@@ -1,4 +1,4 @@
-//! The candle chart, with round price ticks, a linear time axis and the last price.
+//! The charts of candles and of single trades, with round price ticks and the last price.
 
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
@@ -62,6 +62,26 @@ impl PriceAxis {
     fn y(&self, price: u64) -> u64 {
         PRICES.1 - share(price.saturating_sub(self.low), self.high - self.low, PRICES.1 - PRICES.0)
     }
+
+    fn grid(&self, instrument: &Instrument, last_price: u64) -> Markup {
+        html! {
+            @for price in self.ticks() {
+                @let y = per_cent(self.y(price));
+                line.grid x1="0" x2="100%" y1=(y) y2=(y) {}
+                @if self.y(price).abs_diff(self.y(last_price)) >= LABEL_HEIGHT {
+                    text.price x="100%" y=(y) dx="8" { (instrument.price(price)) }
+                }
+            }
+        }
+    }
+
+    fn last(&self, instrument: &Instrument, last_price: u64) -> Markup {
+        let y = per_cent(self.y(last_price));
+        html! {
+            line.last x1="0" x2="100%" y1=(y) y2=(y) {}
+            text.price.last x="100%" y=(y) dx="8" { (instrument.price(last_price)) }
+        }
+    }
 }
 
 /// A linear time axis that ends with the newest candle, so an interval without trades is a gap.
@@ -121,18 +141,12 @@ pub fn chart(candles: &[pb::Candle], instrument: &Instrument, seconds: u32, last
     let low = candles.iter().map(|candle| candle.low).fold(last_price, u64::min);
     let prices = PriceAxis::covering(low, candles.iter().map(|candle| candle.high).fold(last_price, u64::max));
     let most = candles.iter().map(|candle| candle.quantity).max().unwrap_or(0);
-    let (slot, last_y) = (share(interval_ms, times.length_ms, WHOLE), prices.y(last_price));
+    let slot = share(interval_ms, times.length_ms, WHOLE);
     html! {
         output.says { (candles.last().map(|candle| describe(candle, instrument)).unwrap_or_default()) }
         div.plot {
             svg.candles role="img" aria-label="Prices and volumes" {
-                @for price in prices.ticks() {
-                    @let y = per_cent(prices.y(price));
-                    line.grid x1="0" x2="100%" y1=(y) y2=(y) {}
-                    @if prices.y(price).abs_diff(last_y) >= LABEL_HEIGHT {
-                        text.price x="100%" y=(y) dx="8" { (instrument.price(price)) }
-                    }
-                }
+                (prices.grid(instrument, last_price))
                 @for time in times.ticks().filter(|time| times.x(*time) >= LABEL_MARGIN) {
                     @let x = per_cent(times.x(time));
                     line.grid x1=(x) x2=(x) y1=(per_cent(PRICES.0)) y2=(per_cent(VOLUMES.1)) {}
@@ -154,10 +168,47 @@ pub fn chart(candles: &[pb::Candle], instrument: &Instrument, seconds: u32, last
                         rect.volume x=(x) width=(width) y=(per_cent(VOLUMES.1 - volume)) height=(per_cent(volume)) {}
                     }
                 }
-                line.last x1="0" x2="100%" y1=(per_cent(last_y)) y2=(per_cent(last_y)) {}
-                text.price.last x="100%" y=(per_cent(last_y)) dx="8" { (instrument.price(last_price)) }
+                (prices.last(instrument, last_price))
             }
             // This invisible copy of the longest label reserves the width of the price axis.
+            span aria-hidden="true" { (instrument.price(prices.high)) }
+        }
+    }
+}
+
+/// Renders trades, given oldest first, at equal distances. The list must not be empty.
+pub fn trade_chart(trades: &[&pb::Trade], instrument: &Instrument) -> Markup {
+    let (first, last) = (trades[0], trades[trades.len() - 1]);
+    let all = || trades.iter().map(|trade| trade.price);
+    let prices = PriceAxis::covering(all().fold(last.price, u64::min), all().fold(last.price, u64::max));
+    let most = trades.iter().map(|trade| trade.quantity).max().unwrap_or(0);
+    let slots = (trades.len() as u64).max(INTERVALS_MIN.into());
+    let (slot, unused) = (WHOLE / slots, slots - trades.len() as u64);
+    let clock = |trade: &pb::Trade| format_with(trade.time / NANOS_PER_MS, "%Y-%m-%d %H:%M:%S");
+    let describe = |trade: &pb::Trade| {
+        format!("{} UTC · {} at {}", clock(trade), instrument.quantity(trade.quantity), instrument.price(trade.price))
+    };
+    html! {
+        output.says { (describe(last)) }
+        div.plot {
+            svg.candles role="img" aria-label="Prices and quantities of the newest trades" {
+                (prices.grid(instrument, last.price))
+                text x="0" y="99%" { (trades.len()) @if trades.len() == 1 { " trade" } @else { " trades" } " since " (clock(first)) " UTC" }
+                @for (index, trade) in trades.iter().enumerate() {
+                    @let left = share(unused + index as u64, slots, WHOLE);
+                    @let before = trades[index.saturating_sub(1)].price;
+                    @let (x, y) = (per_cent(left), per_cent(prices.y(trade.price)));
+                    @let volume = share(trade.quantity, most, VOLUMES.1 - VOLUMES.0);
+                    g class=(if trade.taker_side() == pb::Side::Buy { "up" } else { "down" }) data-says=(describe(trade)) {
+                        rect.slot x=(x) width=(per_cent(slot)) y="0" height=(per_cent(VOLUMES.1)) {}
+                        line.step x1=(x) x2=(x) y1=(per_cent(prices.y(before))) y2=(y) {}
+                        line.step x1=(x) x2=(per_cent(left + slot)) y1=(y) y2=(y) {}
+                        rect.volume x=(x) width=(per_cent(slot * 2 / 3)) y=(per_cent(VOLUMES.1 - volume))
+                            height=(per_cent(volume)) {}
+                    }
+                }
+                (prices.last(instrument, last.price))
+            }
             span aria-hidden="true" { (instrument.price(prices.high)) }
         }
     }

@@ -27,7 +27,13 @@ const LEVELS: u32 = 50;
 const LEVELS_SHOWN: usize = 10;
 const LEVELS_ON_PHONES: usize = 5;
 /// The number of recent trades listed.
-const TRADES_SHOWN: u32 = 20;
+const TRADES_SHOWN: usize = 20;
+/// The number of recent trades in the chart of trades.
+const TRADES_CHARTED: u32 = 120;
+/// The value of the `interval` field that selects the chart of trades.
+const BY_TRADE: &str = "trades";
+/// With fewer candles than this, the default chart shows trades.
+const CANDLES_MIN: usize = 15;
 /// The selectable candle intervals, in seconds, with their labels.
 const INTERVALS: [(u32, &str); 6] =
     [(60, "1 min"), (300, "5 min"), (3_600, "1 h"), (14_400, "4 h"), (86_400, "1 day"), (604_800, "1 week")];
@@ -134,18 +140,26 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id:
     let mut candles = client.call(request).await?.candles;
     candles.reverse();
     let book = client.call(pb::GetBookRequest { market_id, depth: LEVELS, consistency }).await?;
-    let request = pb::ListTradesRequest { market_id, account_id: 0, page: newest(TRADES_SHOWN), consistency };
+    let request = pb::ListTradesRequest { market_id, account_id: 0, page: newest(TRADES_CHARTED), consistency };
     let trades = client.call(request).await?.trades;
     let path = format!("/markets/{market_id}");
+    let standing: Vec<_> = trades.iter().rev().filter(|trade| !trade.cancelled).collect();
+    let by_trade = match query.get("interval") {
+        "" => candles.len() < CANDLES_MIN,
+        interval => interval == BY_TRADE,
+    };
     let chart = html! {
         nav.choices aria-label="Interval" {
+            a href=(query.with(&path, "interval", BY_TRADE)) aria-current=[by_trade.then_some("true")] { "Trades" }
             @for (length, name) in INTERVALS {
                 a   href=(query.with(&path, "interval", &length.to_string()))
-                    aria-current=[(length == seconds).then_some("true")]
+                    aria-current=[(length == seconds && !by_trade).then_some("true")]
                 { (name) }
             }
         }
-        @if let Some(newest) = candles.last() {
+        @if by_trade && !standing.is_empty() {
+            (candles::trade_chart(&standing, &instrument))
+        } @else if let Some(newest) = candles.last() {
             (candles::chart(&candles, &instrument, seconds, newest.close))
         } @else {
             p.quiet { "No trades yet." }
@@ -157,7 +171,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id:
         .part("chart", chart)
         .part("book", ladder(&instrument, &book));
     page.parts.extend(trading::parts(client, query, viewer, &instrument).await?);
-    page = page.part("trades", tape(&instrument, &trades));
+    page = page.part("trades", tape(&instrument, &trades[..trades.len().min(TRADES_SHOWN)]));
     page.parts.extend(market_actions::forms(viewer, &instrument.market).map(|body| Part { id: "actions", body }));
     Ok(page)
 }

@@ -25,14 +25,28 @@ impl Screen<'_> {
         let mut details = html! {};
         if let Some((account, response)) = self.account().zip(self.account.as_ref()) {
             let request = pb::ListPositionsRequest {
+                by_asset: true,
                 account_id: account.account_id,
                 market_id: self.instrument.market.market_id,
                 at_time: 0,
                 consistency: self.client.read_consistency(),
             };
-            let positions = self.client.call_optional(request).await?.unwrap_or_default().positions;
+            let positions = match self.client.call_optional(request).await? {
+                Some(response) => response.positions,
+                // A cluster below feature level 4 has positions only by market.
+                None => {
+                    let request = pb::ListPositionsRequest { by_asset: false, ..request };
+                    self.client.call_optional(request).await?.unwrap_or_default().positions
+                }
+            };
+            let held = positions.first().copied().unwrap_or_default();
+            // Another market can give the asset's mark and currency.
+            let marking = match held.market_id {
+                id if id == 0 || id == self.instrument.market.market_id => self.instrument.clone(),
+                id => Instrument::fetch(self.client, pb::get_market_request::Key::MarketId(id)).await?,
+            };
             details = html! {
-                (position(positions.first(), self.instrument))
+                (position(held, &marking))
                 (balances(&response.balances, account, self.instrument))
             };
         } else if !self.query.get("account").is_empty() {
@@ -180,7 +194,7 @@ fn fill_row(fill: &pb::Fill, instrument: &Instrument) -> Markup {
             td { (side(fill.side)) }
             td.number { (instrument.price(fill.price)) }
             td.number { (instrument.quantity(fill.quantity)) }
-            td.number { (instrument.price(fill.fee)) }
+            td.number { (crate::format::amount(fill.fee, &instrument.quote)) }
             td.tags {
                 @if fill.report_id == 0 {
                     (order_link(fill.order_id))
@@ -193,17 +207,16 @@ fn fill_row(fill: &pb::Fill, instrument: &Instrument) -> Markup {
     }
 }
 
-fn position(position: Option<&pb::MarketPosition>, instrument: &Instrument) -> Markup {
-    let position = position.copied().unwrap_or_default();
+fn position(position: pb::MarketPosition, instrument: &Instrument) -> Markup {
     let profit = |amount: i64| {
         html! { span.up[amount > 0].down[amount < 0] { @if amount > 0 { "+" } (instrument.money(amount)) } }
     };
     html! {
         dl.amounts {
-            dt title="Bought minus sold in this market. Deposits and transfers do not count." { "Position" }
+            dt { "Position" }
             dd { strong { (instrument.quantity(position.quantity)) " " (instrument.base.code) } }
             dt { "Average cost" }
-            dd { @if position.quantity == 0 { (PLACEHOLDER) } @else { (instrument.money(position.average_price)) } }
+            dd { @if position.quantity == 0 { (PLACEHOLDER) } @else { (instrument.quoted_price(position.average_price)) } }
             dt { "Unrealised P&L" }
             dd { (profit(position.unrealised)) }
             dt { "Realised P&L" }

@@ -8,7 +8,6 @@ use maud::{Markup, html};
 use tonic::Status;
 
 use super::screen::{Screen, order_in};
-use crate::format::percent;
 use crate::forms::orders::TIMES_IN_FORCE;
 use crate::view::accounts::ACCOUNT_HINT;
 use crate::view::filter::choice_input;
@@ -29,17 +28,15 @@ impl Screen<'_> {
         if market.delisted || !self.viewer.trades_in(market.market_id) {
             return Ok(None);
         }
-        let rates = match self.account() {
-            Some(account) => Some(self.instrument.fee_rates(self.client, account.account_id).await?),
+        let fees = match self.account() {
+            Some(account) => Some(self.instrument.fees(self.client, account.account_id).await?),
             None => None,
         };
         Ok(Some(html! {
             (self.order_form())
             p.quiet {
                 "Tick " (self.instrument.price(market.tick)) ", lot " (self.instrument.quantity(market.lot)) "."
-                @if let Some(rates) = rates {
-                    " Fees: maker " (percent(rates.maker_fee)) ", taker " (percent(rates.taker_fee)) "."
-                }
+                @if let Some(fees) = fees { " Fees: " (self.instrument.describe_fees(fees)) "." }
             }
         }))
     }

@@ -1,0 +1,507 @@
+//! Positions per asset: each balance with its cost, its profit and one mark for all accounts.
+//!
+//! An asset is valued in the quote asset of its first price, its *currency*. The balances that exist at that moment
+//! cost that price. Afterwards, a trade in that currency counts at its own price, and every other change of a balance
+//! counts at the mark. A balance gets a record when it first changes, so an asset without a price costs nothing.
+
+use std::collections::BTreeMap;
+
+use super::amend::Listing;
+pub use super::average_cost::Deal;
+use super::average_cost::{BeforeTurn, FINE_UNIT, FinePrice, Position, scaled, value};
+use super::markets::{MarketEntry, ReportedPrice};
+use super::terms::TermsKey;
+use crate::codec::record;
+use crate::event::{Effects, SettledTrade, TradeTerms};
+use crate::ledger::records::Balance;
+use crate::ledger::slots::KeyedTable;
+use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use crate::rules::{POSITIONS_SINCE, Rule};
+use crate::state::Table;
+use crate::table::{HashSeed, Slot};
+use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
+
+/// The number of reported prices that a market keeps, so that it still has a mark after cancellations.
+const REPORTED_PRICES_MAX: usize = 8;
+
+/// The positions of all accounts.
+#[derive(Debug)]
+pub struct Positions {
+    /// The records.
+    pub entries: KeyedTable<Position>,
+    /// The markets and the first price of each asset, by the asset's slot. It ends with the last asset that has a market.
+    assets: Vec<TradedAsset>,
+    /// The last event without positions, if the ledger had markets by then.
+    pub(super) upgraded_at: Option<Sequence>,
+}
+
+#[derive(Debug, Default)]
+struct TradedAsset {
+    /// The markets that have this base asset, oldest first.
+    markets: Vec<Slot>,
+    opening: Option<Opening>,
+}
+
+record! {
+    /// The first price of an asset.
+    #[derive(Copy)]
+    pub struct Opening {
+        /// The asset of the price.
+        pub currency: AssetId,
+        /// The price with which the records of positions start.
+        pub price: FinePrice,
+        /// The price after revisions of its trade. Queries add the difference.
+        pub revised: FinePrice,
+        /// The last event before the price.
+        pub at: Sequence,
+    }
+}
+
+/// A balance with its cost and its profit. Amounts are in the quote asset of `market`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AssetPosition {
+    /// The asset.
+    pub asset: AssetId,
+    /// The market that gives the mark or, without a mark, the asset's oldest market in its currency.
+    pub market: MarketId,
+    /// The balance.
+    pub quantity: i64,
+    /// The cost of the balance, before fees.
+    pub cost: i128,
+    /// The average cost, rounded to a price of the market. Zero if the balance is.
+    pub average_price: i128,
+    /// The profit on the quantity that was sold or transferred, before fees.
+    pub realised: i128,
+    /// The value of the balance at the mark, minus its cost. Zero without a mark.
+    pub unrealised: i128,
+    /// The fees paid, minus rebates.
+    pub fees: i128,
+    /// The mark, if the asset has a price.
+    pub mark: Option<Price>,
+}
+
+/// The result of an account's trades in one market before feature level 4.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct EarlierTrades {
+    /// The quantity bought minus the quantity sold.
+    pub quantity: i128,
+    /// The cost of that quantity.
+    pub cost: i128,
+    /// The realised profit.
+    pub realised: i128,
+    /// The fees.
+    pub fees: i128,
+}
+
+impl Deal {
+    /// Returns one side of a trade.
+    #[inline]
+    pub fn of(side: Side, quantity: i64, price: FinePrice, notional: i64, fee: i64) -> Self {
+        let sign = if side == Side::Buy { 1 } else { -1 };
+        Self { quantity: sign * i128::from(quantity), price, proceeds: -sign * i128::from(notional), fee: fee.into() }
+    }
+}
+
+impl MarketEntry {
+    /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
+    fn mark(&self) -> Option<Price> {
+        self.reference_price().or(self.reported.last().map(|report| report.price))
+    }
+
+    /// Returns the value of one step of the market's prices.
+    #[inline]
+    fn price_unit(&self) -> FinePrice {
+        if self.price_decimals == 0 { FINE_UNIT } else { FINE_UNIT / 10_i128.pow(self.price_decimals.into()) }
+    }
+
+    #[inline]
+    fn fine(&self, Price(price): Price) -> FinePrice {
+        i128::from(price) * self.price_unit()
+    }
+
+    fn deal(&self, terms: &TradeTerms, side: Side) -> Deal {
+        let fee = if side == Side::Buy { terms.fees.buyer } else { terms.fees.seller };
+        Deal::of(side, terms.quantity.0.cast_signed(), self.fine(terms.price), terms.notional.0, fee.0)
+    }
+}
+
+impl Opening {
+    const fn new(currency: AssetId, price: FinePrice, at: Sequence) -> Self {
+        Self { currency, price, revised: price, at }
+    }
+
+    /// Returns whether a position started from this price, and not from an earlier one that was cancelled.
+    fn has_started(self, position: &Position) -> bool {
+        position.increased_at.max(position.reduced_at) >= self.at
+    }
+
+    /// Returns a position as if it had started from the revised price.
+    fn revise(self, mut position: Position, whole: u64) -> Position {
+        let difference = self.revised - self.price;
+        position.proceeds =
+            position.proceeds.saturating_sub(value(position.opening_quantity.into(), difference, whole));
+        position.average =
+            position.average.saturating_add(scaled(difference, position.opening_weight.into(), FINE_UNIT));
+        position
+    }
+
+    /// Returns the position of a balance that has not changed since this price.
+    fn position(self, balance: &Balance, whole: u64) -> Position {
+        Position {
+            account: balance.account,
+            asset: balance.asset,
+            average: self.price,
+            before_turn: BeforeTurn::default(),
+            proceeds: value(-i128::from(balance.posted.0), self.price, whole),
+            fees: 0,
+            increased_at: self.at,
+            reduced_at: self.at,
+            opening_quantity: balance.posted.0,
+            opening_weight: if balance.posted.0 == 0 { 0 } else { FINE_UNIT as i64 },
+        }
+    }
+}
+
+impl Positions {
+    /// Creates an empty table.
+    pub fn new(seed: HashSeed) -> Self {
+        Self { entries: KeyedTable::new(seed), assets: Vec::new(), upgraded_at: None }
+    }
+
+    pub(super) fn add_market(&mut self, base: Slot, market: Slot) {
+        self.assets.resize_with(self.assets.len().max(base as usize + 1), TradedAsset::default);
+        self.assets[base as usize].markets.push(market);
+    }
+
+    #[inline]
+    fn opening(&self, asset: Slot) -> Option<&Opening> {
+        self.assets.get(asset as usize)?.opening.as_ref()
+    }
+
+    /// Returns whether an asset has had a price.
+    #[inline]
+    pub fn is_valued(&self, asset: Slot) -> bool {
+        self.opening(asset).is_some()
+    }
+
+    pub(super) fn restore_opening(&mut self, asset: Slot, opening: Opening) -> Result<(), String> {
+        let traded = self.assets.get_mut(asset as usize).filter(|traded| !traded.markets.is_empty());
+        traded.ok_or("the asset has no market")?.opening = Some(opening);
+        Ok(())
+    }
+}
+
+impl Ledger {
+    /// Values the assets of a ledger that was just raised to the feature level of positions.
+    pub(crate) fn begin_positions(&mut self) {
+        if self.markets.len() > 0 {
+            self.positions.upgraded_at = Some(self.sequence());
+            self.store_term(TermsKey::UpgradedTo(POSITIONS_SINCE), self.positions.upgraded_at);
+        }
+        self.note_marks(0..self.markets.len());
+    }
+
+    /// Records a market's price as the first price of its base asset, unless the asset has had one.
+    #[inline]
+    pub(super) fn note_price(&mut self, market: Slot, price: Price) {
+        let entry = &self.markets[market];
+        if !self.positions.is_valued(entry.base) && self.has(Rule::Positions) {
+            let opening = Opening::new(entry.market.quote, entry.fine(price), self.sequence());
+            self.set_opening(entry.base, Some(opening));
+        }
+    }
+
+    fn set_opening(&mut self, asset: Slot, opening: Option<Opening>) {
+        self.positions.assets[asset as usize].opening = opening;
+        self.store_term(TermsKey::Opening(self.assets[asset].id), opening);
+    }
+
+    /// Updates an asset's first price after its trade was revised. The mark replaces a cancelled price. If the currency has
+    /// no price left, the asset's positions start again from the next one.
+    pub(crate) fn revise_opening(&mut self, market: Slot, old: &SettledTrade, new: Option<Price>) {
+        let (entry, asset) = (&self.markets[market], self.markets[market].base);
+        let Some(&opening) = self.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
+            return;
+        };
+        let Some(mark) = self.mark_of(asset) else {
+            if old.original > self.positions.upgraded_at.unwrap_or_default()
+                && self.horizons().records < opening.at.plus(1)
+            {
+                self.set_opening(asset, None);
+                self.note_marks(self.positions.assets[asset as usize].markets.clone());
+            }
+            return;
+        };
+        if old.original <= opening.at.plus(1) && entry.fine(old.terms.price) == opening.revised {
+            let revised = new.map_or(mark, |price| entry.fine(price));
+            self.set_opening(asset, Some(Opening { revised, ..opening }));
+        }
+    }
+
+    fn note_marks(&mut self, markets: impl IntoIterator<Item = Slot>) {
+        for market in markets {
+            if let Some(price) = self.markets[market].mark() {
+                self.note_price(market, price);
+            }
+        }
+    }
+
+    fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
+        self.marking_market(asset).and_then(|market| Some(market.fine(market.mark()?)))
+    }
+
+    /// Returns the price with which a trade enters positions, or `None` if it is not in the asset's currency.
+    #[inline]
+    pub(super) fn valuation_of_trade(&mut self, market: Slot, price: Price) -> Option<FinePrice> {
+        self.note_price(market, price);
+        let entry = &self.markets[market];
+        self.positions.opening(entry.base).filter(|it| it.currency == entry.market.quote).map(|_| entry.fine(price))
+    }
+
+    /// Posts the base asset of a trade. Without a deal, it counts as a transfer.
+    #[inline]
+    pub(super) fn post_traded(
+        &mut self,
+        balance: Slot,
+        amount: i64,
+        hold: i64,
+        deal: Option<Deal>,
+        effects: &mut Effects,
+    ) {
+        let Some(deal) = deal else { return self.post(balance, amount, hold, effects) };
+        let at = self.next_sequence();
+        let (position, held) = self.position_mut(balance);
+        position.apply(held, deal, at);
+        self.post_without_position(balance, amount, hold, effects);
+    }
+
+    /// Applies a transfer that is about to be posted to a balance of a valued asset.
+    #[inline(never)]
+    pub(crate) fn transfer_position(&mut self, balance: Slot, amount: i64) {
+        let asset = self.balances.entries[balance].asset;
+        let mark = self.mark_of(asset);
+        let (whole, at) = (self.whole_unit(asset), self.next_sequence());
+        let (position, held) = self.position_mut(balance);
+        let (quantity, price) = (i128::from(amount), mark.unwrap_or(position.average));
+        position.apply(held, Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }, at);
+    }
+
+    /// Applies a reported trade that is about to be posted. Returns whether it counts as a trade, and not as a transfer.
+    pub(crate) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
+        let at = self.next_sequence();
+        self.note_price(market, terms.price);
+        if self.has(Rule::Positions) && self.markets[market].reference_price().is_none() {
+            let reported = &mut self.markets[market].reported;
+            reported.push(ReportedPrice { original: at, price: terms.price });
+            reported.drain(..reported.len().saturating_sub(REPORTED_PRICES_MAX));
+            self.store_reported_prices(market);
+        }
+        self.change_positions(market, terms, |entry, side, position, held| {
+            position.apply(held, entry.deal(terms, side), at)
+        })
+    }
+
+    /// Applies a cancellation or a correction that is about to be posted. Returns like [`Self::position_reported_trade`].
+    pub(crate) fn position_revised_trade(
+        &mut self,
+        market: Slot,
+        old: &SettledTrade,
+        new: Option<&TradeTerms>,
+    ) -> bool {
+        let (original, at) = (old.original, self.next_sequence());
+        let reported = &mut self.markets[market].reported;
+        if let Some(index) = reported.iter().position(|report| report.original == original) {
+            reported.splice(index..=index, new.map(|new| ReportedPrice { original, price: new.price }));
+            self.store_reported_prices(market);
+        }
+        // Queries take the cost of the trades before feature level 4 from the history.
+        let opening = self.positions.opening(self.markets[market].base).copied();
+        if let Some(opening) = opening.filter(|_| Some(original) <= self.positions.upgraded_at) {
+            let bought = new.map_or(0, |new| new.quantity.0.cast_signed()) - old.terms.quantity.0.cast_signed();
+            return self.change_positions(market, &old.terms, |entry, side, position, held| {
+                let change = if side == Side::Buy { bought } else { -bought };
+                position.revise_opening_quantity(held, change, opening.price, entry.whole_base_unit());
+            });
+        }
+        self.change_positions(market, &old.terms, |entry, side, position, held| {
+            position.revise(held, entry.deal(&old.terms, side), new.map(|new| entry.deal(new, side)), original, at);
+        })
+    }
+
+    fn store_reported_prices(&mut self, market: Slot) {
+        let entry = &self.markets[market];
+        self.store_term(
+            TermsKey::ReportedPrices(entry.market.id),
+            Some(entry.reported.clone()).filter(|it| !it.is_empty()),
+        );
+    }
+
+    fn change_positions(
+        &mut self,
+        market: Slot,
+        terms: &TradeTerms,
+        change: impl Fn(&MarketEntry, Side, &mut Position, i128),
+    ) -> bool {
+        let entry = &self.markets[market];
+        if self.positions.opening(entry.base).is_none_or(|it| it.currency != entry.market.quote) {
+            return false;
+        }
+        for (side, account) in [(Side::Sell, terms.seller), (Side::Buy, terms.buyer)] {
+            let owner = self.accounts.slot(account).expect("accounts are never removed");
+            let balance = self.balance_slot(owner, self.markets[market].base);
+            let (slot, held) = self.touch_position(balance);
+            change(&self.markets[market], side, &mut self.positions.entries[slot], held);
+        }
+        true
+    }
+
+    /// Returns a balance's position for a change, and the balance.
+    #[inline]
+    fn position_mut(&mut self, balance: Slot) -> (&mut Position, i128) {
+        let (slot, held) = self.touch_position(balance);
+        (&mut self.positions.entries[slot], held)
+    }
+
+    #[inline]
+    fn touch_position(&mut self, balance: Slot) -> (Slot, i128) {
+        let Balance { account, asset, posted, .. } = self.balances.entries[balance].balance;
+        let Some(slot) = self.positions.entries.slot((account, asset)) else {
+            return (self.add_position(balance), posted.0.into());
+        };
+        self.touch(Table::Position, slot);
+        self.undo.position_changed(slot, Some(&self.positions.entries[slot]));
+        let entry = &self.balances.entries[balance];
+        let opening = self.positions.opening(entry.asset).expect("the asset is valued");
+        if !opening.has_started(&self.positions.entries[slot]) {
+            self.positions.entries[slot] = opening.position(&entry.balance, self.whole_unit(entry.asset));
+        }
+        (slot, posted.0.into())
+    }
+
+    #[cold]
+    fn add_position(&mut self, balance: Slot) -> Slot {
+        let entry = &self.balances.entries[balance];
+        let opening = self.positions.opening(entry.asset).expect("the asset is valued");
+        let position = opening.position(&entry.balance, self.whole_unit(entry.asset));
+        let slot = self.positions.entries.push(position);
+        self.touch_new(Table::Position, slot);
+        self.undo.position_changed(slot, None);
+        slot
+    }
+
+    fn whole_unit(&self, asset: Slot) -> u64 {
+        10_u64.pow(self.assets[asset].scale.into())
+    }
+
+    /// Returns the market that gives an asset's mark: the oldest listed one in its currency that has a price, or else the
+    /// newest delisted one. If none has a price, returns the oldest.
+    fn marking_market(&self, asset: Slot) -> Option<&MarketEntry> {
+        let traded = self.positions.assets.get(asset as usize)?;
+        let markets = traded.markets.iter().map(|slot| &self.markets[*slot]);
+        let mut markets = markets.filter(|entry| traded.opening.is_none_or(|it| it.currency == entry.market.quote));
+        let mut priced = markets.clone().filter(|entry| entry.mark().is_some());
+        let listed = priced.clone().find(|entry| entry.listing != Listing::Delisted);
+        listed.or_else(|| priced.next_back()).or_else(|| markets.next())
+    }
+
+    /// Returns a market's own mark: its reference price, or else the price of its newest reported trade.
+    #[must_use]
+    pub fn mark_price(&self, market: MarketId) -> Option<Price> {
+        self.markets.find(market)?.mark()
+    }
+
+    /// Returns the last event without positions, if the ledger had markets before feature level 4.
+    #[must_use]
+    pub fn positions_upgraded_at(&self) -> Option<Sequence> {
+        self.positions.upgraded_at
+    }
+
+    /// Returns an account's positions in the assets that have a market, in asset id order. `earlier` has the results of its
+    /// trades up to [`Self::positions_upgraded_at`], which give the cost of the balances that it had then.
+    #[must_use]
+    pub fn asset_positions(
+        &self,
+        account: AccountId,
+        earlier: &BTreeMap<MarketId, EarlierTrades>,
+    ) -> Vec<AssetPosition> {
+        let mut positions: Vec<_> = self.balances(account).filter_map(|it| self.asset_position(it, earlier)).collect();
+        positions.sort_unstable_by_key(|position| position.asset);
+        positions
+    }
+
+    fn asset_position(&self, balance: &Balance, earlier: &BTreeMap<MarketId, EarlierTrades>) -> Option<AssetPosition> {
+        let asset = self.assets.slot(balance.asset).expect("assets are never removed");
+        let (market, whole) = (self.marking_market(asset)?, self.whole_unit(asset));
+        let markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot].market);
+        let in_currency = markets.filter(|other| other.quote == market.market.quote);
+        let earlier = in_currency.filter_map(|other| earlier.get(&other.id)).copied().reduce(EarlierTrades::plus);
+        let stored = self.positions.entries.find((balance.account, balance.asset)).copied();
+        let stored = stored.filter(|position| self.positions.opening(asset).is_some_and(|it| it.has_started(position)));
+        if balance.posted.0 == 0 && stored.is_none() && earlier.is_none() {
+            return None;
+        }
+        let earlier = earlier.unwrap_or_default();
+        // Until the asset has a price, its balance is valued at the account's own cost.
+        let own = Opening::new(market.market.quote, earlier.average(whole), Sequence(0));
+        let opening = self.positions.opening(asset).copied().unwrap_or(own);
+        let position = stored.unwrap_or_else(|| opening.position(balance, whole));
+        let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
+        let (quantity, mark) = (i128::from(balance.posted.0), market.mark());
+        let cost = value(quantity, position.average, whole);
+        Some(AssetPosition {
+            asset: balance.asset,
+            market: market.market.id,
+            quantity: balance.posted.0,
+            cost,
+            average_price: scaled(position.average, quantity.signum().abs(), market.price_unit()),
+            realised: position.proceeds.saturating_add(cost),
+            unrealised: mark.map_or(0, |mark| value(quantity, market.fine(mark), whole).saturating_sub(cost)),
+            fees: position.fees,
+            mark,
+        })
+    }
+
+    /// Checks that every position belongs to a balance.
+    pub(crate) fn check_positions(&self) -> Result<(), BrokenInvariant> {
+        for (slot, position) in (0..).zip(self.positions.entries.iter()) {
+            let balance = self.balances.entries.find((position.account, position.asset));
+            ensure!(balance.is_some(), Position, slot, "has no balance");
+            let key = (position.account, position.asset);
+            ensure!(self.positions.entries.slot(key) == Some(slot), Position, slot, "duplicate position");
+        }
+        Ok(())
+    }
+}
+
+impl EarlierTrades {
+    fn plus(self, other: Self) -> Self {
+        Self {
+            quantity: self.quantity + other.quantity,
+            cost: self.cost + other.cost,
+            realised: self.realised + other.realised,
+            fees: self.fees + other.fees,
+        }
+    }
+
+    fn average(self, whole: u64) -> FinePrice {
+        let per_whole = FINE_UNIT * i128::from(whole) * self.quantity.signum();
+        scaled(self.cost, per_whole, self.quantity.abs().max(1)).max(0)
+    }
+
+    /// Returns a position as if it had started with these trades. The position has valued its whole opening quantity at
+    /// `opening`, which remains right only for the part that the trades do not explain. The average is linear in that
+    /// price, so the difference can be added afterwards.
+    fn carry_into(self, mut position: Position, opening: FinePrice, whole: u64) -> Position {
+        let profit = self.realised.saturating_add(value(self.quantity, opening, whole)).saturating_sub(self.cost);
+        position.proceeds = position.proceeds.saturating_add(profit);
+        position.fees = position.fees.saturating_add(self.fees);
+        let held = i128::from(position.opening_quantity);
+        if held.signum() * self.quantity.signum() > 0 {
+            let traded = held.abs().min(self.quantity.abs());
+            let difference = scaled(self.average(whole).saturating_sub(opening), traded, held.abs());
+            let remaining = scaled(difference, position.opening_weight.into(), FINE_UNIT);
+            position.average = position.average.saturating_add(remaining);
+        }
+        position
+    }
+}

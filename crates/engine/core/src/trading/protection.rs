@@ -1,0 +1,122 @@
+//! Protected market orders, whose worst price the ledger derives from the price at which they start to execute (CME
+//! Globex, "market order with protection" and "stop order with protection").
+//!
+//! | Order | Starts to execute at |
+//! | --- | --- |
+//! | In continuous trading | The best opposite price, or else the reference price |
+//! | For an auction | The reference price, or else the best opposite price |
+//! | With a stop | The stop price |
+//!
+//! A trailing stop enters with the loosest worst price that it can require, and gets its final one when it is triggered.
+//! An order for an auction is checked again when the auction ends, because the reference price may have changed.
+
+use super::clearing::Clearing;
+use super::markets::MarketEntry;
+use super::terms::TermsKey;
+use super::trailing::RATE_UNIT;
+use crate::command::{NewOrder, OrderTerms, Pricing};
+use crate::event::Effects;
+use crate::ledger::Ledger;
+use crate::ledger::records::Order;
+use crate::rejection::Rejection;
+use crate::table::Slot;
+use crate::types::{CancelReason, OrderId, Price, Side};
+
+/// How often an auction's price is checked against protections. Each cancellation can move the price, so the last check
+/// cancels every order whose worst price is beyond its protection.
+const AUCTION_CHECKS_MAX: u32 = 8;
+
+impl MarketEntry {
+    /// Returns the furthest price on the tick that is within `rate` of `start`.
+    fn protected_price(&self, side: Side, Price(start): Price, rate: u32) -> Price {
+        let (start, tick) = (u128::from(start), u128::from(self.market.tick.0));
+        let distance = start * u128::from(rate) / u128::from(RATE_UNIT);
+        let ticks = match side {
+            Side::Buy => (start + distance).min(u64::MAX.into()) / tick,
+            Side::Sell => start.saturating_sub(distance).div_ceil(tick).min(u128::from(u64::MAX) / tick),
+        };
+        Price(u64::try_from(ticks.max(1) * tick).expect("the number of ticks is bounded"))
+    }
+
+    /// Returns the price at which a new order starts to execute or, for a trailing stop, the worst such price.
+    fn starting_price(&self, side: Side, terms: &OrderTerms) -> Option<Price> {
+        let (best, reference) = (self.book.side(side.opposite()).best_price(), self.reference_price());
+        if !terms.has_stop() {
+            return if self.collects() { reference.or(best) } else { best.or(reference) };
+        }
+        if terms.stop.is_some() {
+            return terms.stop;
+        }
+        if side == Side::Sell {
+            return Some(Price(0));
+        }
+        // The stop price of a trailing buy only falls.
+        let Price(from) = terms.activation.or(reference).or(best)?;
+        let by_rate = (u128::from(from) * u128::from(terms.trail_rate.unwrap_or(0))).div_ceil(RATE_UNIT.into());
+        let distance = terms.trail.map_or(u64::try_from(by_rate).unwrap_or(u64::MAX), |trail| trail.0);
+        Some(Price(from.saturating_add(distance)))
+    }
+}
+
+impl Ledger {
+    /// Returns a new order with the worst price that its protection gives, if it has one.
+    pub(super) fn with_protection(&self, new: &NewOrder, terms: &OrderTerms) -> Result<NewOrder, Rejection> {
+        let Some(rate) = terms.protection else { return Ok(new.clone()) };
+        self.active_account(new.account)?;
+        let market = &self.markets[self.open_market(new.market)?];
+        let start = market.starting_price(new.side, terms).ok_or(Rejection::NoMarketPrice)?;
+        Ok(NewOrder { pricing: Pricing::MarketToPrice(market.protected_price(new.side, start, rate)), ..new.clone() })
+    }
+
+    /// Returns the worst price of an open order that starts to execute at a price, if the order is protected.
+    pub(super) fn protected_stop_price(&self, market: &MarketEntry, order: &Order, stop: Price) -> Option<Price> {
+        self.terms.protections.get(&order.id).map(|rate| market.protected_price(order.side, stop, *rate))
+    }
+
+    /// Returns the pricing of a protected order that is triggered at a stop price, if that is tighter than its own.
+    pub(super) fn tighter_pricing(&self, market: Slot, order: &Order, stop: Price) -> Option<Pricing> {
+        let price = self.protected_stop_price(&self.markets[market], order, stop)?;
+        order.accepts(price).then_some(Pricing::MarketToPrice(price))
+    }
+
+    /// Cancels the protected orders that accept the price of the auction that is ending, although it is beyond their
+    /// protection from the current reference price. Returns their number, which is at most `most`.
+    pub(super) fn cancel_unprotected(&mut self, market: Slot, most: u32, effects: &mut Effects) -> u32 {
+        let mut cancelled = 0;
+        for round in 1..=AUCTION_CHECKS_MAX {
+            let entry = &self.markets[market];
+            let Some(reference) = entry.reference_price().filter(|_| !self.terms.protections.is_empty()) else { break };
+            let Some(Clearing { price, .. }) = self.indication(entry.market.id) else { break };
+            let is_unprotected = |order: &&Order| {
+                let Some(worst) = self.protected_stop_price(entry, order, reference) else { return false };
+                let price = if round < AUCTION_CHECKS_MAX { price } else { order.limit().unwrap_or(price) };
+                order.accepts(price) && !Order { pricing: Pricing::MarketToPrice(worst), ..**order }.accepts(price)
+            };
+            let orders = entry.for_auction.iter().map(|id| self.order(*id).expect("the order is open"));
+            let ids: Vec<OrderId> =
+                orders.filter(is_unprotected).map(|order| order.id).take((most - cancelled) as usize).collect();
+            if ids.is_empty() {
+                break;
+            }
+            for id in ids {
+                self.cancel_resting(self.orders.slot(id).expect("the order is open"), CancelReason::NotFilled, effects);
+                cancelled += 1;
+            }
+        }
+        cancelled
+    }
+
+    /// Records the protection of a new order that waits for its stop or for an auction.
+    pub(super) fn keep_protection(&mut self, order: OrderId, rate: u32) {
+        self.terms.protections.insert(order, rate);
+        self.store_term(TermsKey::ProtectionOf(order), Some(rate));
+    }
+
+    /// Forgets the protection of an order that ends. A triggered market order always ends at once.
+    #[cold]
+    pub(super) fn drop_protection(&mut self, order: OrderId) {
+        if self.terms.protections.remove(&order).is_some() {
+            self.delete_term(TermsKey::ProtectionOf(order));
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! The fees of an order with a minimum or a maximum, after one of its fills is cancelled or corrected.
+//!
+//! The order and its trades keep their totals as they were executed. The market stores what revisions have added to those,
+//! so that the bounds apply to the fills that stand.
+
+use super::markets::MarketEntry;
+use super::reservation::reservation;
+use super::terms::{OrderKey, TermsKey};
+use super::unit_fees::{FeeTotals, Fill, Party};
+use crate::event::{Effects, FeeBasis, OrderFees, SettledTrade, TradeTerms};
+use crate::history::HistoryView;
+use crate::ledger::Ledger;
+use crate::rejection::Rejection;
+use crate::state::{History, Table};
+use crate::table::Slot;
+use crate::types::{Amount, OrderId, Side};
+
+impl TradeTerms {
+    /// Returns one side's terms, if its fee has bounds.
+    fn bounded_party(&self, side: Side) -> Option<Party> {
+        let FeeBasis::Rates(rates) = self.fee_basis? else { return None };
+        let (rate, order) = if side == Side::Buy {
+            (rates.buyer, rates.unit_fees.buyer?)
+        } else {
+            (rates.seller, rates.unit_fees.seller?)
+        };
+        (order.minimum.max(order.maximum) > Amount(0)).then_some(Party { side, rate, order, withheld: 0 })
+    }
+
+    /// Returns what the trade adds to the totals of one side, if its fee has bounds.
+    fn share(&self, market: &MarketEntry, side: Side) -> Option<FeeTotals> {
+        let fill = Fill { market, notional: self.notional.0, quantity: self.quantity };
+        let paid = if side == Side::Buy { self.fees.buyer } else { self.fees.seller };
+        Some(FeeTotals { accrued: fill.accrual(self.bounded_party(side)?), paid })
+    }
+}
+
+impl SettledTrade {
+    fn order(&self, side: Side) -> OrderId {
+        if side == Side::Buy { self.buy_order } else { self.sell_order }
+    }
+
+    /// Returns the change of one order's totals if this trade is replaced with `new`, or with nothing.
+    fn change(&self, market: &MarketEntry, new: Option<&TradeTerms>, side: Side) -> Option<FeeTotals> {
+        let old = self.terms.share(market, side).filter(|_| self.is_from_book())?;
+        Some(new.and_then(|new| new.share(market, side)).unwrap_or_default().minus(old))
+    }
+}
+
+impl Ledger {
+    /// Returns a trade in which the totals of each order with bounds are those of all its other fills that stand.
+    pub(crate) fn with_other_fills(
+        &self,
+        market: &MarketEntry,
+        mut trade: SettledTrade,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<SettledTrade, Rejection> {
+        for side in [Side::Buy, Side::Sell] {
+            let Some(without) = trade.change(market, None, side) else { continue };
+            let last = history.last_fill(trade.order(side), trade.original, effects)?.terms;
+            let (party, share) =
+                last.bounded_party(side).zip(last.share(market, side)).expect("an order keeps its bounds");
+            let executed = FeeTotals { accrued: party.order.accrued, paid: party.order.paid }.plus(share);
+            let FeeTotals { accrued, paid } = executed.plus(market.revised_fees(trade.order(side))).plus(without);
+            let Some(FeeBasis::Rates(rates)) = &mut trade.terms.fee_basis else { unreachable!("the fee has bounds") };
+            let own = if side == Side::Buy { &mut rates.unit_fees.buyer } else { &mut rates.unit_fees.seller };
+            *own = own.map(|terms| OrderFees { accrued, paid, ..terms });
+        }
+        Ok(trade)
+    }
+
+    /// Returns how much more a trade's buy order must reserve after a revision, which can make its minimum due again.
+    pub(crate) fn reservation_after_revision(
+        &self,
+        market: &MarketEntry,
+        old: &SettledTrade,
+        new: Option<&TradeTerms>,
+    ) -> Result<i64, Rejection> {
+        let Some((order, change)) = self.order(old.buy_order).zip(old.change(market, new, Side::Buy)) else {
+            return Ok(0);
+        };
+        let mut revised = *order;
+        revised.fee_paid.0 += change.paid.0;
+        revised.fee_accrued += change.accrued * if market.fractions { market.base_unit.into() } else { 1 };
+        Ok(reservation(&revised, market).ok_or(Rejection::Overflow)?.0 - order.reserved.0)
+    }
+
+    /// Records a revision in the totals of the trade's orders, and posts the change of the buy order's reservation.
+    pub(crate) fn revise_fees(
+        &mut self,
+        market: Slot,
+        old: &SettledTrade,
+        new: Option<&TradeTerms>,
+        effects: &mut Effects,
+    ) {
+        for side in [Side::Buy, Side::Sell] {
+            let Some(change) = old.change(&self.markets[market], new, side) else { continue };
+            let order = old.order(side);
+            let totals = self.markets[market].revised_fees(order).plus(change);
+            self.markets[market].fees.revised.insert(order, totals);
+            self.store_term(TermsKey::RevisedFees(OrderKey { market: old.terms.market, order }), Some(totals));
+            if let Some(slot) = self.orders.slot(order) {
+                self.touch(Table::Order, slot);
+                let mut entry = self.orders.entries[slot];
+                self.release_excess(market, &mut entry, effects);
+                self.orders.entries[slot] = entry;
+            }
+        }
+    }
+}
