@@ -90,7 +90,7 @@ async fn a_caller_without_the_header_neither_sends_nor_receives_a_fine_price() {
     let (status, error) = web.get(0, "/v1/MarketDataService/GetBook?marketId=2").await;
     assert!(status == StatusCode::BAD_REQUEST && error.to_string().contains("FINE_PRICES"), "{status} {error}");
     let (_, book) = web.get(0, "/v1/MarketDataService/GetBook?marketId=2&finePrices=1").await;
-    assert_eq!(book["asks"][0]["price"], "4321", "{book}");
+    assert_eq!(book["asks"][0]["price"], "44", "{book}");
     cluster.stop().await;
 }
 

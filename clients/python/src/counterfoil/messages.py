@@ -6434,6 +6434,9 @@ class MarketPosition:
     mark_price: Exact = Exact()
     # The market's base asset.
     asset_id: int = 0
+    # Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the
+    # balance next reaches zero. `realised` + `unrealised` is still exact.
+    cost_is_estimate: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

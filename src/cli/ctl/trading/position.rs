@@ -53,6 +53,7 @@ async fn print_positions(context: &mut Context, response: &api::ListPositionsRes
         .money("fees", |position| position.fees)
         .money("net", |it| i128::from(it.realised) + i128::from(it.unrealised) - i128::from(it.fees))
         .text("currency", |(_, market)| &market.quote.code)
-        .text("asset", |(_, market)| &market.base.code);
+        .text("asset", |(_, market)| &market.base.code)
+        .text("note", |(position, _)| position.cost_is_estimate.then_some("estimated cost"));
     context.print(table).await
 }

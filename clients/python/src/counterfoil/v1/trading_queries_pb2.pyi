@@ -66,7 +66,7 @@ class ListFillsResponse(_message.Message):
     def __init__(self, fills: _Optional[_Iterable[_Union[Fill, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class MarketPosition(_message.Message):
-    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id")
+    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id", "cost_is_estimate")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     COST_FIELD_NUMBER: _ClassVar[int]
@@ -76,6 +76,7 @@ class MarketPosition(_message.Message):
     FEES_FIELD_NUMBER: _ClassVar[int]
     MARK_PRICE_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    COST_IS_ESTIMATE_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     quantity: int
     cost: int
@@ -85,7 +86,8 @@ class MarketPosition(_message.Message):
     fees: int
     mark_price: int
     asset_id: int
-    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ...) -> None: ...
+    cost_is_estimate: bool
+    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ..., cost_is_estimate: bool = ...) -> None: ...
 
 class ListPositionsRequest(_message.Message):
     __slots__ = ("account_id", "market_id", "at_time", "consistency", "by_asset")

@@ -52,6 +52,7 @@ impl Ledger {
         let overdrawn =
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
 
+        let was_first = self.gave_first_price(market, &trade, history, effects);
         let position = self.book_position(&trade, corrected.map(|terms| terms.price), history, effects);
         let newest = position.map(|it| self.newest_trade_after(market, &it, history, effects));
         let last_price = newest.map_or(self.markets[market].market.last_price, |(_, price)| price);
@@ -78,7 +79,7 @@ impl Ledger {
             let revision = PriceRevision { original, old_price, new_price, newest, last_price };
             self.revise_prices(market, &revision, history, effects);
         }
-        self.revise_opening(market, &trade, corrected.map(|new| new.price));
+        self.revise_opening(market, &trade, corrected.map(|new| new.price), was_first);
         Ok(())
     }
 

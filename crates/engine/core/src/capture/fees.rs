@@ -131,6 +131,9 @@ impl Ledger {
             return Err(self.price_not_on_tick(&market.market, price));
         }
         let reprices = self.has(Rule::CorrectionsRepriced);
+        // A correction that changes nothing brings the fees up to date with the orders' other fills.
+        let first = first
+            .filter(|_| (price, quantity) != (trade.terms.price, trade.terms.quantity) || !trade.terms.has_bounds());
         let is_restored = |first: &TradeTerms| {
             (first.price, first.quantity) == (price, quantity) && trade.terms.has_room_for(first.fees)
         };

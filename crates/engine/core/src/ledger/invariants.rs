@@ -113,7 +113,9 @@ impl Ledger {
         );
         let tick = market.market.tick.0;
         ensure!(
-            order.limit().is_some_and(|price| price.0 > 0 && price.0.is_multiple_of(tick)),
+            order
+                .limit()
+                .is_some_and(|price| price.0 > 0 && (price.0.is_multiple_of(tick) || self.is_protected_stop(order))),
             Order,
             slot,
             "price is not a positive multiple of the tick size"

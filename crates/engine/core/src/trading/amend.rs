@@ -64,10 +64,13 @@ impl Steps {
         !(u128::from(self.tick.0) * u128::from(self.lot.0)).is_multiple_of(base_unit.into())
     }
 
-    /// Returns whether an open order can stay in a market that changes to this tick and lot size.
-    fn fits(self, market: &MarketEntry, order: &Order, stop: Option<&Stop>) -> bool {
+    /// Returns whether an open order can stay in a market that changes to this tick and lot size. `is_derived` means that
+    /// its worst price need not fit.
+    fn fits(self, market: &MarketEntry, order: &Order, stop: Option<&Stop>, is_derived: bool) -> bool {
         let limit = order.limit().unwrap_or_default();
-        let on_tick = [limit, order.leg_price].iter().all(|price| price.0.is_multiple_of(self.tick.0));
+        let on_tick = [if is_derived { Price(0) } else { limit }, order.leg_price]
+            .iter()
+            .all(|price| price.0.is_multiple_of(self.tick.0));
         let quantities = [order.filled, order.open, order.hidden, order.display];
         let in_lots = quantities.iter().all(|quantity| quantity.0.is_multiple_of(self.lot.0));
         // An order that has fills cannot stay if the market changes between exact and fractional notionals, because the
@@ -200,7 +203,7 @@ impl Ledger {
         let stays = |order: &Order| {
             let stop = (order.waits() || order.has_stop_leg()).then(|| self.stop_of(order.id)).flatten();
             let Listing::Cancelling(bulk) = entry.listing else { return false };
-            !bulk.all_orders && bulk.steps.fits(entry, order, stop)
+            !bulk.all_orders && bulk.steps.fits(entry, order, stop, self.is_protected_stop(order))
         };
         let ending = self.market_open_orders(entry.market.id).filter(|order| !stays(order));
         let mut orders: Vec<OrderId> = ending.map(|order| order.id).collect();

@@ -22,35 +22,38 @@ record! {
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
-        /// The average price. It stays when the balance becomes zero, because the closing trade may be cancelled.
-        pub average: FinePrice,
-        /// The state before the balance last left zero, or crossed it.
-        pub before_turn: BeforeTurn,
+        /// The current average. It stays when the balance becomes zero, because the closing trade may be cancelled.
+        pub average: Average,
+        /// The average before the balance last left zero, or crossed it.
+        pub before_turn: Average,
         /// The value of everything sold or transferred out, minus that of everything bought or transferred in.
         pub proceeds: i128,
         /// The fees paid, minus rebates.
         pub fees: i128,
-        /// The last event that moved the balance away from zero.
-        pub increased_at: Sequence,
         /// The last event that moved the balance towards zero.
         pub reduced_at: Sequence,
         /// The balance when the asset got its first price.
         pub opening_quantity: i64,
-        /// The weight of that first price in the average, out of [`FINE_UNIT`].
-        pub opening_weight: i64,
     }
 }
 
 record! {
-    /// The parts of a [`Position`] that a new direction replaces.
+    /// An average price, and the last run of increases that went into it. Only an increase changes an average, so a trade of
+    /// that run can be taken out again.
     #[derive(Copy, Default)]
-    pub struct BeforeTurn {
-        /// See [`Position::average`].
-        pub average: FinePrice,
-        /// See [`Position::increased_at`].
-        pub increased_at: Sequence,
-        /// See [`Position::opening_weight`].
+    pub struct Average {
+        /// The price.
+        pub price: FinePrice,
+        /// The last reduction before the run.
+        pub run_after: Sequence,
+        /// The last increase.
+        pub run_through: Sequence,
+        /// The balance at the end of the run.
+        pub quantity: i64,
+        /// The weight of the asset's first price, out of [`FINE_UNIT`].
         pub opening_weight: i64,
+        /// Whether the price lacks the effect of a revision.
+        pub is_estimate: bool,
     }
 }
 
@@ -90,6 +93,35 @@ pub fn value(quantity: i128, price: FinePrice, whole: u64) -> i128 {
     scaled(scaled(price, quantity, whole.into()), 1, FINE_UNIT)
 }
 
+impl Average {
+    /// Adds units at a price, or removes them. The quantity must keep its sign or become zero.
+    #[inline]
+    fn add(&mut self, quantity: i128, price: FinePrice) {
+        let before = i128::from(self.quantity).abs();
+        self.quantity = saturated(i128::from(self.quantity) + quantity);
+        let after = i128::from(self.quantity).abs();
+        if after == 0 {
+            return;
+        }
+        if price != self.price {
+            let shift = scaled(price.saturating_sub(self.price), after - before, after);
+            self.price = self.price.saturating_add(shift).max(0);
+        }
+        if self.opening_weight != 0 {
+            self.opening_weight = scaled(self.opening_weight.into(), before, after).clamp(0, FINE_UNIT) as i64;
+        }
+    }
+
+    /// Returns whether a balance is zero or on this average's side of zero.
+    fn covers(&self, balance: i128) -> bool {
+        balance == 0 || balance.signum() == self.quantity.signum().into()
+    }
+}
+
+fn saturated(quantity: i128) -> i64 {
+    quantity.clamp(i64::MIN.into(), i64::MAX.into()) as i64
+}
+
 impl Position {
     /// Applies a deal at the event `at`. `held` is the balance before it.
     #[inline]
@@ -100,48 +132,75 @@ impl Position {
 
     /// Replaces the trade `original`, which is `old`, with `new` or with nothing. `held` is the balance before that.
     ///
-    /// The result is exact while the balance has moved only in the trade's direction since. Otherwise the average cannot
-    /// be separated into its trades: the difference in quantity is added at the average, or removed at it, and the rest is
-    /// realised.
+    /// The average is exact if the trade belongs to the last run of increases or follows it, and the balance stays on its
+    /// side of zero. Otherwise it would take all later deals to recompute it, so it becomes an estimate.
     pub(super) fn revise(&mut self, held: i128, old: Deal, new: Option<Deal>, original: Sequence, at: Sequence) {
         self.book(old, -1);
         new.into_iter().for_each(|new| self.book(new, 1));
-        let without = held - old.quantity;
-        let has_turned = original == self.reduced_at || (original > self.reduced_at && without == 0);
-        if original == self.increased_at && has_turned {
-            BeforeTurn {
-                average: self.average,
-                increased_at: self.increased_at,
-                opening_weight: self.opening_weight,
-            } = self.before_turn;
-        } else if original > self.reduced_at {
-            self.reweigh(held, without, old.price);
-        } else if original <= self.increased_at {
-            let after = without + new.map_or(0, |new| new.quantity);
-            if after.signum() * held.signum() <= 0 {
-                self.move_quantity(held, after - held, old.price, at);
+        let (quantity, price) = new.map_or((0, old.price), |new| (new.quantity, new.price));
+        let (average, without) = (self.average, held - old.quantity);
+        let after = without + quantity;
+        let is_latest = original >= average.run_through.max(self.reduced_at);
+        if is_latest && original == average.run_through && (original == self.reduced_at || without == 0) {
+            self.average =
+                std::mem::replace(&mut self.before_turn, Average { is_estimate: true, ..Average::default() });
+            self.move_quantity(without, quantity, price, original);
+        } else if is_latest && original > average.run_through {
+            self.move_quantity(without, quantity, price, original);
+        } else if !average.covers(after) {
+            self.estimate(held, after, price, at);
+        } else if average.run_after < original && original <= average.run_through {
+            // The correction goes in first, so that the average never has a quantity of zero in between.
+            self.average.add(quantity, price);
+            self.average.add(-old.quantity, old.price);
+        } else {
+            let has_counted = average.covers(old.quantity) && original > self.before_turn.run_through;
+            let is_exact = original > average.run_through || (after == held && !has_counted);
+            self.before_turn.is_estimate |= original <= average.run_after;
+            if !is_exact {
+                self.estimate(held, after, price, at);
             }
-            return;
-        }
-        // The correction takes the place of the original, so that it can be revised in the same way.
-        if let Some(new) = new {
-            let latest = original.max(self.increased_at).max(self.reduced_at);
-            self.move_quantity(without, new.quantity, new.price, latest);
         }
     }
 
+    /// Moves the balance without the deals that would determine its average. `price` is used only if the balance turns.
+    fn estimate(&mut self, held: i128, after: i128, price: FinePrice, at: Sequence) {
+        if after.signum() != held.signum() {
+            self.move_quantity(held, after - held, price, at);
+        }
+        // No earlier trade can be taken out of the average any more.
+        self.reduced_at = at;
+        self.before_turn.is_estimate = true;
+        self.average =
+            Average { run_after: at, run_through: at, quantity: saturated(after), is_estimate: true, ..self.average };
+    }
+
     /// Changes the quantity that the balance had at the asset's first price. `held` is the balance before that.
-    pub(super) fn revise_opening_quantity(&mut self, held: i128, change: i64, price: FinePrice, whole: u64) {
+    pub(super) fn revise_opening_quantity(
+        &mut self,
+        held: i128,
+        change: i64,
+        price: FinePrice,
+        whole: u64,
+        at: Sequence,
+    ) {
         self.proceeds = self.proceeds.saturating_sub(value(change.into(), price, whole));
-        let (before, after) = (i128::from(self.opening_quantity), held + i128::from(change));
-        self.opening_quantity = self.opening_quantity.saturating_add(change);
-        if after.signum() * held.signum() <= 0 {
-            (self.average, self.opening_weight) = (price, FINE_UNIT as i64);
-        } else if before.signum() * held.signum() >= 0 {
-            let from_opening = i128::from(self.opening_weight).saturating_mul(held);
-            self.reweigh(held, after, price);
-            let weight = from_opening.saturating_add(i128::from(change) * FINE_UNIT) / after;
-            self.opening_weight = weight.clamp(0, FINE_UNIT) as i64;
+        let before = self.opening_quantity;
+        self.opening_quantity = before.saturating_add(change);
+        let (average, after) = (self.average, held + i128::from(change));
+        if average.run_after == Sequence(0) && average.quantity == before && held == before.into() {
+            self.average =
+                Average { price, quantity: self.opening_quantity, opening_weight: FINE_UNIT as i64, ..average };
+        } else if average.run_after == Sequence(0)
+            && average.covers(after)
+            && average.covers(self.opening_quantity.into())
+        {
+            self.average.add(change.into(), price);
+            let quantity = i128::from(self.average.quantity).abs().max(1);
+            self.average.opening_weight =
+                saturated(scaled(FINE_UNIT, i128::from(self.opening_quantity).abs(), quantity));
+        } else if change != 0 {
+            self.estimate(held, after, price, at);
         }
     }
 
@@ -153,38 +212,20 @@ impl Position {
 
     #[inline]
     fn move_quantity(&mut self, held: i128, quantity: i128, price: FinePrice, at: Sequence) {
-        let after = held + quantity;
         if quantity == 0 {
             return;
         }
-        let reduces = held.signum() == -quantity.signum();
+        let (after, reduces) = (held + quantity, held.signum() == -quantity.signum());
         if reduces {
             self.reduced_at = at;
         }
+        let (run_after, run_through) = (self.reduced_at, at);
         if after != 0 && after.signum() != held.signum() {
-            self.before_turn = BeforeTurn {
-                average: self.average,
-                increased_at: self.increased_at,
-                opening_weight: self.opening_weight,
-            };
-            (self.average, self.increased_at, self.opening_weight) = (price, at, 0);
+            self.before_turn = self.average;
+            self.average = Average { price, run_after, run_through, quantity: saturated(after), ..Average::default() };
         } else if !reduces {
-            self.increased_at = at;
-            self.reweigh(held, after, price);
-        }
-    }
-
-    /// Adds units at a price to the average, or removes them from it.
-    #[inline]
-    fn reweigh(&mut self, before: i128, after: i128, price: FinePrice) {
-        let (before, after) = (before.abs(), after.abs());
-        if after == 0 {
-            return;
-        }
-        let shift = scaled(price.saturating_sub(self.average), after - before, after);
-        self.average = self.average.saturating_add(shift).max(0);
-        if self.opening_weight != 0 {
-            self.opening_weight = scaled(self.opening_weight.into(), before, after).clamp(0, FINE_UNIT) as i64;
+            self.average = Average { run_after, run_through, quantity: saturated(held), ..self.average };
+            self.average.add(quantity, price);
         }
     }
 }

@@ -8,16 +8,17 @@ use std::collections::BTreeMap;
 
 use super::amend::Listing;
 pub use super::average_cost::Deal;
-use super::average_cost::{BeforeTurn, FINE_UNIT, FinePrice, Position, scaled, value};
+use super::average_cost::{Average, FINE_UNIT, FinePrice, Position, scaled, value};
 use super::markets::{MarketEntry, ReportedPrice};
 use super::terms::TermsKey;
 use crate::codec::record;
 use crate::event::{Effects, SettledTrade, TradeTerms};
+use crate::history::HistoryView;
 use crate::ledger::records::Balance;
 use crate::ledger::slots::KeyedTable;
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
 use crate::rules::{POSITIONS_SINCE, Rule};
-use crate::state::Table;
+use crate::state::{History, Table};
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
 
@@ -78,6 +79,8 @@ pub struct AssetPosition {
     pub fees: i128,
     /// The mark, if the asset has a price.
     pub mark: Option<Price>,
+    /// Whether a revision has left the cost inexact. `realised + unrealised` is always exact.
+    pub is_estimate: bool,
 }
 
 /// The result of an account's trades in one market before feature level 4.
@@ -132,7 +135,7 @@ impl Opening {
 
     /// Returns whether a position started from this price, and not from an earlier one that was cancelled.
     fn has_started(self, position: &Position) -> bool {
-        position.increased_at.max(position.reduced_at) >= self.at
+        position.average.run_through.max(position.reduced_at) >= self.at
     }
 
     /// Returns a position as if it had started from the revised price.
@@ -140,24 +143,33 @@ impl Opening {
         let difference = self.revised - self.price;
         position.proceeds =
             position.proceeds.saturating_sub(value(position.opening_quantity.into(), difference, whole));
-        position.average =
-            position.average.saturating_add(scaled(difference, position.opening_weight.into(), FINE_UNIT));
+        position.average.price = position.average.price.saturating_add(scaled(
+            difference,
+            position.average.opening_weight.into(),
+            FINE_UNIT,
+        ));
         position
     }
 
     /// Returns the position of a balance that has not changed since this price.
     fn position(self, balance: &Balance, whole: u64) -> Position {
+        let opening_weight = if balance.posted.0 == 0 { 0 } else { FINE_UNIT as i64 };
+        let average = Average {
+            price: self.price,
+            run_through: self.at,
+            quantity: balance.posted.0,
+            opening_weight,
+            ..Average::default()
+        };
         Position {
             account: balance.account,
             asset: balance.asset,
-            average: self.price,
-            before_turn: BeforeTurn::default(),
+            average,
+            before_turn: average,
             proceeds: value(-i128::from(balance.posted.0), self.price, whole),
             fees: 0,
-            increased_at: self.at,
-            reduced_at: self.at,
+            reduced_at: Sequence(0),
             opening_quantity: balance.posted.0,
-            opening_weight: if balance.posted.0 == 0 { 0 } else { FINE_UNIT as i64 },
         }
     }
 }
@@ -216,9 +228,26 @@ impl Ledger {
         self.store_term(TermsKey::Opening(self.assets[asset].id), opening);
     }
 
+    /// Returns whether a trade that stands has given its asset the first price.
+    pub(crate) fn gave_first_price(
+        &self,
+        market: Slot,
+        trade: &SettledTrade,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> bool {
+        let entry = &self.markets[market];
+        self.positions.opening(entry.base).is_some_and(|opening| {
+            // The first price is that of the next event or, at an upgrade, that of the newest trade.
+            let is_source = trade.original == opening.at.plus(1)
+                || trade.original == self.standing_trade_before(entry.market.id, opening.at.plus(1), history, effects);
+            is_source && entry.fine(trade.terms.price) == opening.revised
+        })
+    }
+
     /// Updates an asset's first price after its trade was revised. The mark replaces a cancelled price. If the currency has
     /// no price left, the asset's positions start again from the next one.
-    pub(crate) fn revise_opening(&mut self, market: Slot, old: &SettledTrade, new: Option<Price>) {
+    pub(crate) fn revise_opening(&mut self, market: Slot, old: &SettledTrade, new: Option<Price>, was_first: bool) {
         let (entry, asset) = (&self.markets[market], self.markets[market].base);
         let Some(&opening) = self.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
             return;
@@ -232,7 +261,7 @@ impl Ledger {
             }
             return;
         };
-        if old.original <= opening.at.plus(1) && entry.fine(old.terms.price) == opening.revised {
+        if was_first {
             let revised = new.map_or(mark, |price| entry.fine(price));
             self.set_opening(asset, Some(Opening { revised, ..opening }));
         }
@@ -282,7 +311,7 @@ impl Ledger {
         let mark = self.mark_of(asset);
         let (whole, at) = (self.whole_unit(asset), self.next_sequence());
         let (position, held) = self.position_mut(balance);
-        let (quantity, price) = (i128::from(amount), mark.unwrap_or(position.average));
+        let (quantity, price) = (i128::from(amount), mark.unwrap_or(position.average.price));
         position.apply(held, Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }, at);
     }
 
@@ -320,7 +349,7 @@ impl Ledger {
             let bought = new.map_or(0, |new| new.quantity.0.cast_signed()) - old.terms.quantity.0.cast_signed();
             return self.change_positions(market, &old.terms, |entry, side, position, held| {
                 let change = if side == Side::Buy { bought } else { -bought };
-                position.revise_opening_quantity(held, change, opening.price, entry.whole_base_unit());
+                position.revise_opening_quantity(held, change, opening.price, entry.whole_base_unit(), at);
             });
         }
         self.change_positions(market, &old.terms, |entry, side, position, held| {
@@ -447,17 +476,18 @@ impl Ledger {
         let position = stored.unwrap_or_else(|| opening.position(balance, whole));
         let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
         let (quantity, mark) = (i128::from(balance.posted.0), market.mark());
-        let cost = value(quantity, position.average, whole);
+        let cost = value(quantity, position.average.price, whole);
         Some(AssetPosition {
             asset: balance.asset,
             market: market.market.id,
             quantity: balance.posted.0,
             cost,
-            average_price: scaled(position.average, quantity.signum().abs(), market.price_unit()),
+            average_price: scaled(position.average.price, quantity.signum().abs(), market.price_unit()),
             realised: position.proceeds.saturating_add(cost),
             unrealised: mark.map_or(0, |mark| value(quantity, market.fine(mark), whole).saturating_sub(cost)),
             fees: position.fees,
             mark,
+            is_estimate: position.average.is_estimate && quantity != 0,
         })
     }
 
@@ -499,8 +529,8 @@ impl EarlierTrades {
         if held.signum() * self.quantity.signum() > 0 {
             let traded = held.abs().min(self.quantity.abs());
             let difference = scaled(self.average(whole).saturating_sub(opening), traded, held.abs());
-            let remaining = scaled(difference, position.opening_weight.into(), FINE_UNIT);
-            position.average = position.average.saturating_add(remaining);
+            let remaining = scaled(difference, position.average.opening_weight.into(), FINE_UNIT);
+            position.average.price = position.average.price.saturating_add(remaining);
         }
         position
     }

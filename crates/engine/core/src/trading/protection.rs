@@ -73,6 +73,24 @@ impl Ledger {
         self.terms.protections.get(&order.id).map(|rate| market.protected_price(order.side, stop, *rate))
     }
 
+    /// Returns whether an order is a protected stop. Its worst price is derived again when it is triggered, so that price
+    /// may be left over from an earlier tick size.
+    pub(crate) fn is_protected_stop(&self, order: &Order) -> bool {
+        order.waits() && self.terms.protections.contains_key(&order.id)
+    }
+
+    /// Returns the worst price of a protected stop after a replace that states none.
+    pub(super) fn amended_worst_price(
+        &self,
+        market: &MarketEntry,
+        order: &Order,
+        stop: Option<Price>,
+    ) -> Option<Price> {
+        let on_tick =
+            || Some(market.protected_price(order.side, order.limit()?, 0)).filter(|_| self.is_protected_stop(order));
+        stop.map_or_else(on_tick, |stop| self.protected_stop_price(market, order, stop))
+    }
+
     /// Returns the pricing of a protected order that is triggered at a stop price, if that is tighter than its own.
     pub(super) fn tighter_pricing(&self, market: Slot, order: &Order, stop: Price) -> Option<Pricing> {
         let price = self.protected_stop_price(&self.markets[market], order, stop)?;

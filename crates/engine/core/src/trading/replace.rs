@@ -43,7 +43,7 @@ impl Ledger {
         let old = self.orders.entries[slot].order;
         let market = self.open_market(old.market)?;
         self.check_price_is_understood(market, amend.price.or(amend.stop))?;
-        let protected = || self.protected_stop_price(&self.markets[market], &old, amend.stop?);
+        let protected = || self.amended_worst_price(&self.markets[market], &old, amend.stop);
         let pricing = amend.price.or_else(protected).map_or(old.pricing, |price| old.pricing.at(price));
         let quantity = amend.quantity.unwrap_or(Quantity(old.filled.0 + old.open.0));
         let mut new = Order { quantity, pricing, open: Quantity(quantity.0.saturating_sub(old.filled.0)), ..old };

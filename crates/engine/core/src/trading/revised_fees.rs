@@ -16,6 +16,11 @@ use crate::table::Slot;
 use crate::types::{Amount, OrderId, Side};
 
 impl TradeTerms {
+    /// Returns whether the fee of either side has a minimum or a maximum.
+    pub(crate) fn has_bounds(&self) -> bool {
+        self.bounded_party(Side::Buy).or(self.bounded_party(Side::Sell)).is_some()
+    }
+
     /// Returns one side's terms, if its fee has bounds.
     fn bounded_party(&self, side: Side) -> Option<Party> {
         let FeeBasis::Rates(rates) = self.fee_basis? else { return None };

@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::command::{Body, CancelTrade, Correction, ReportTrade, SetReferencePrice};
+use counterfoil_core::command::{Body, CancelTrade, Correction, CreateAccount, ReportTrade, SetReferencePrice};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::fixture::{ANN, BOB, BOLT, BOLT_USD, Exchange, FUNDS, ISSUER, USD, limit, transfer};
 use counterfoil_core::trading::EarlierTrades;
-use counterfoil_core::types::{Price, Quantity, Sequence, Side};
+use counterfoil_core::types::{AccountId, Price, Quantity, Sequence, Side};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::scale::cases;
 
 const FIRST_PRICE: u64 = 100;
+const DEALER: AccountId = AccountId(7);
 
 fn reference(price: u64) -> Body {
     Body::SetReferencePrice(SetReferencePrice { market: BOLT_USD, price: Price(price) })
@@ -99,4 +100,73 @@ fn a_correction_of_a_trade_from_before_the_upgrade_changes_its_cost() {
     let earlier = BTreeMap::from([(BOLT_USD, EarlierTrades { quantity: 30, cost: 3_600, realised: 0, fees: 0 })]);
     let position = exchange.ledger.asset_positions(ANN, &earlier)[0];
     assert_eq!((position.quantity, position.cost, position.realised, position.unrealised), (30, 3_600, 0, 300));
+}
+
+/// Returns the average cost of a list of quantities with their prices, or 0 if they add up to zero.
+fn average_of(deals: impl Iterator<Item = (i64, u64)>) -> f64 {
+    let (mut held, mut average) = (0_i64, 0.0);
+    for (quantity, price) in deals {
+        let after = held + quantity;
+        if after.signum() != held.signum() {
+            average = price as f64;
+        } else if after.abs() > held.abs() {
+            average += (price as f64 - average) * quantity as f64 / after as f64;
+        }
+        held = after;
+    }
+    if held == 0 { 0.0 } else { average }
+}
+
+#[test]
+fn the_cost_is_that_of_the_trades_that_stand_unless_it_is_marked_as_an_estimate() {
+    let mut exact_after_a_sale = 0;
+    for seed in 0..8 * u64::from(cases()) {
+        let rng = &mut Rng::new(seed);
+        let mut exchange = Exchange::new();
+        exchange.raise();
+        exchange.accept(reference(FIRST_PRICE));
+        // The issuer can go short. Each deal has its trade's id, its quantity and its price.
+        let mut deals: Vec<(Sequence, i64, u64)> = Vec::new();
+        exchange.accept(Body::Transfer(transfer(BOB, ISSUER, BOLT, FUNDS)));
+        exchange.accept(Body::Transfer(transfer(ANN, ISSUER, BOLT, FUNDS)));
+        exchange.accept(Body::CreateAccount(CreateAccount {
+            account: DEALER,
+            issuer: true,
+            restricted: false,
+            user_data: 0,
+            description: None,
+        }));
+        for _ in 0..12 {
+            let (quantity, price) = (*rng.pick(&[5, 10, 10, 15]), rng.between(50, 150));
+            let mut has_sold_since = false;
+            if deals.is_empty() || rng.chance(65) {
+                let sign = *rng.pick(&[1, 1, -1]);
+                let [buyer, seller] = if sign > 0 { [ISSUER, DEALER] } else { [DEALER, ISSUER] };
+                exchange.enter(limit(seller, Side::Sell, quantity, price));
+                exchange.enter(limit(buyer, Side::Buy, quantity, price));
+                deals.push((exchange.ledger.sequence(), sign * quantity as i64, price));
+            } else {
+                let index = rng.below(deals.len() as u64) as usize;
+                let (trade, old, _) = deals[index];
+                has_sold_since = deals[index..].iter().any(|deal| deal.1.signum() != old.signum());
+                let correction = rng
+                    .chance(60)
+                    .then_some(Correction { price: Some(Price(price)), quantity: Some(Quantity(quantity)) });
+                exchange.accept(Body::CancelTrade(Box::new(CancelTrade { trade, correction, allow_overdraft: true })));
+                deals.splice(
+                    index..=index,
+                    correction.map(|_| (exchange.ledger.sequence(), old.signum() * quantity as i64, price)),
+                );
+            }
+            let position = exchange.ledger.asset_positions(ISSUER, &BTreeMap::new())[0];
+            let expected =
+                average_of(deals.iter().map(|(_, quantity, price)| (*quantity, *price))) * position.quantity as f64;
+            assert!(
+                position.is_estimate || (position.cost as f64 - expected).abs() < 0.51,
+                "seed {seed}: {deals:?} {position:?}"
+            );
+            exact_after_a_sale += u32::from(has_sold_since && !position.is_estimate && position.quantity != 0);
+        }
+    }
+    assert!(exact_after_a_sale > cases(), "{exact_after_a_sale}");
 }

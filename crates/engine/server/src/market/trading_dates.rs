@@ -1,6 +1,6 @@
 //! Assigns trades to their trading dates, for the daily and weekly candles of a market that follows a calendar.
 //!
-//! Each trade records its date. Dates rise with time, so a few trades of a UTC day show the dates of all its minutes.
+//! Each trade records its date. Recorded dates rise with time, so a few trades of a UTC day show the dates of all its minutes.
 
 use super::candles::Interval;
 use super::minutes::append;
@@ -49,7 +49,7 @@ impl Merger<'_> {
         let (Some(first), Some(last)) = (minutes.first(), minutes.last()) else { return Ok(()) };
         let oldest = self.first_trade(first)?;
         let date = date_of(&mut self.events, oldest)?;
-        if date == date_of(&mut self.events, last.last)? {
+        if date == date_of(&mut self.events, last.last)? && self.is_dated(oldest)? == self.is_dated(last.last)? {
             minutes.iter().for_each(|minute| append(&mut self.candles, minute.starting_at(date)));
             return Ok(());
         }
@@ -59,6 +59,10 @@ impl Merger<'_> {
         let (earlier, later) = minutes.split_at(minutes.len() / 2);
         self.add(earlier)?;
         self.add(later)
+    }
+
+    fn is_dated(&mut self, trade: Sequence) -> Result<bool, ReadFault> {
+        Ok(matches!(self.events.event(trade)?.1, EventBody::Trade(trade) if trade.trading_date.is_some()))
     }
 
     /// Returns the first trade that was executed in a candle's minute.

@@ -311,8 +311,10 @@ impl Model {
         let exceeds = |side, fee: Amount| {
             fees::share(old, side, 1).is_some_and(|(it, _)| it.maximum.0 > 0 && it.paid.0 + fee.0 > it.maximum.0)
         };
+        let has_bounds = [Side::Buy, Side::Sell].into_iter().any(|side| fees::share(old, side, 1).is_some());
+        let is_refresh = has_bounds && (price, quantity) == (old.price, old.quantity);
         let has_room = !exceeds(Side::Buy, first.fees.buyer) && !exceeds(Side::Sell, first.fees.seller);
-        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) && has_room {
+        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) && has_room && !is_refresh {
             return Some(first);
         }
         let rates = self.current_rates(old.market, [old.buyer, old.seller], trade.taker_side);

@@ -18,7 +18,9 @@ impl Model {
         order.terms.stop = replace.stop.or(old.terms.stop);
         let protected =
             replace.stop.zip(old.terms.protection).map(|(stop, rate)| self.protected_price(&old.new, stop, rate));
-        if let Some(price) = replace.price.or(protected) {
+        let on_tick = old.limit().filter(|_| old.terms.waits() && old.terms.protection.is_some());
+        let on_tick = on_tick.map(|worst| self.protected_price(&old.new, worst, 0));
+        if let Some(price) = replace.price.or(protected).or(on_tick) {
             order.new.pricing = match order.new.pricing {
                 Pricing::MarketToPrice(_) => Pricing::MarketToPrice(price),
                 _ => Pricing::Limit(price),

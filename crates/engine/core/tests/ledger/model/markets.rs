@@ -44,7 +44,12 @@ impl Order {
         let terms = self.terms;
         let fixed = terms.stop.filter(|_| !self.trails() && self.reached_trail.is_none());
         let stops = [fixed, terms.trail, self.reached_trail.and_then(|(trail, _)| trail), terms.activation].into_iter();
-        let mut prices = stops.chain([self.limit(), terms.stop_leg.and_then(Pricing::limit)]).flatten();
+        let mut prices = stops
+            .chain([
+                self.limit().filter(|_| terms.protection.is_none() || !terms.waits()),
+                terms.stop_leg.and_then(Pricing::limit),
+            ])
+            .flatten();
         let quantities = [self.filled, self.open, self.shown, self.display.unwrap_or(0)];
         prices.all(|price| price.0.is_multiple_of(market.tick.0))
             && quantities.iter().all(|quantity| quantity % i128::from(market.lot.0) == 0)

@@ -62,6 +62,7 @@ impl Position {
             fees: capped(self.fees),
             mark_price: mark.0,
             asset_id: 0,
+            cost_is_estimate: false,
         }
     }
 

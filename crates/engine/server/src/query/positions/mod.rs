@@ -250,5 +250,6 @@ fn to_wire(position: AssetPosition) -> pb::MarketPosition {
         unrealised: capped(position.unrealised),
         fees: capped(position.fees),
         mark_price: position.mark.map_or(0, |price| price.0),
+        cost_is_estimate: position.is_estimate,
     }
 }

@@ -215,7 +215,7 @@ fn position(position: pb::MarketPosition, instrument: &Instrument) -> Markup {
         dl.amounts {
             dt { "Position" }
             dd { strong { (instrument.quantity(position.quantity)) " " (instrument.base.code) } }
-            dt { "Average cost" }
+            dt { "Average cost" @if position.cost_is_estimate { " (estimate)" } }
             dd { @if position.quantity == 0 { (PLACEHOLDER) } @else { (instrument.quoted_price(position.average_price)) } }
             dt { "Unrealised P&L" }
             dd { (profit(position.unrealised)) }
