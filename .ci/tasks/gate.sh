@@ -36,6 +36,10 @@ task_build() {
 ## after: tools
 task_lint-python() { .ci/lint-python; }
 
+## Checks the gRPC service config against the .proto files and the retry table.
+## after: tools
+task_service-config() { tests/grpc/check config; }
+
 ## Builds the manual's site into target/manual/site, and checks its links and anchors.
 task_manual() {
   command -v mdbook >/dev/null || install_from_conda mdbook mdbook || install_cargo_tool mdbook

@@ -112,6 +112,24 @@ task_fix() {
   tests/fix/check "$binary" -k crashes --seconds 300
 }
 
+## Kills the leader 20 times under a client that has only generated stubs and the service config.
+task_grpc-failover() {
+  build_debug
+  tests/grpc/check failover "$binary"
+}
+
+## Runs the grpcurl commands of the gRPC guide.
+task_grpc-grpcurl() {
+  build_debug
+  tests/grpc/check grpcurl "$binary"
+}
+
+## Builds the Go example with Debian's packages, and runs it across a leader kill.
+task_grpc-go() {
+  build_debug
+  tests/grpc/check go "$binary"
+}
+
 ## Tests the console and the TypeScript client in Chromium.
 task_browser() {
   install_packages chromium
