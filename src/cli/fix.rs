@@ -56,14 +56,10 @@ async fn serve(path: &Path, config: &Config, mut signals: Signals) -> Result<(),
     super::metrics::start(config.metrics_listen, registry).await?;
     writeln!(std::io::stdout(), "ready: {}", gateway.address())?;
     service::notify_ready();
-    let reload_certificates = gateway.reloader();
-    let reload = move || {
-        reload_certificates();
-        match Config::load(path) {
-            Ok(new) if new == *config => {}
-            Ok(_) => tracing::warn!("the configuration has changed; it applies after a restart"),
-            Err(error) => tracing::error!(%error, "the configuration is now invalid, so a restart would fail"),
-        }
+    let apply = gateway.reloader();
+    let reload = move || match apply(Config::load(path)) {
+        Ok(()) => tracing::info!("reloaded the sessions"),
+        Err(error) => tracing::error!(%error, "failed to reload the sessions; keeping them, but a restart would fail"),
     };
     gateway.run(signals.until_stop(reload)).await;
     Ok(())

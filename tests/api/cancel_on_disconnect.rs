@@ -23,12 +23,12 @@ fn switch(account_id: u64, seconds: u32, while_connected: bool) -> pb::Command {
 }
 
 /// Returns the session id of each open order of an account.
-async fn open_orders(node: &TestNode, account_id: u64) -> Vec<u64> {
+pub async fn open_orders(node: &TestNode, account_id: u64) -> Vec<u64> {
     let orders = node.queries().list_orders(pb::ListOrdersRequest { account_id, ..Default::default() }).await;
     orders.expect("a list").into_inner().orders.iter().map(|order| order.session_id).collect()
 }
 
-async fn wait_for_orders(node: &TestNode, account_id: u64, expected: &[u64]) {
+pub async fn wait_for_orders(node: &TestNode, account_id: u64, expected: &[u64]) {
     let begun = Instant::now();
     while open_orders(node, account_id).await != expected {
         assert!(begun.elapsed() < CANCEL_TIMEOUT, "the orders of account {account_id} were not cancelled");
@@ -129,7 +129,8 @@ async fn the_rust_client_keeps_a_session_timer_across_streams_and_loses_only_tha
     let endpoints = [proxy(&node.endpoint, &hung).await, node.endpoint.clone()];
     let client = Client::new(&endpoints, ClientOptions::default()).expect("a client");
     let mut session = client.session(SessionOptions { stall: Duration::from_secs(1), ..SessionOptions::default() });
-    let timer = pb::CancelSessionAfter { account_id: BOB, session_id: 5, seconds: 2, while_connected: true };
+    let timer =
+        pb::CancelSessionAfter { account_id: BOB, session_id: 5, seconds: 2, while_connected: true, lease_id: 0 };
     let place = |session_id| command(Body::NewOrder(pb::NewOrder { session_id, ..order(BOB, pb::Side::Buy, 1, 90) }));
     for commands in [vec![command(Body::CancelSessionAfter(timer)), place(5)], vec![place(6), place(0)]] {
         session.sender.send(commands).await.expect("an open session");

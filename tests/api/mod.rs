@@ -50,6 +50,7 @@ mod fine_prices;
 mod http;
 mod hung_node;
 mod input;
+mod leases;
 mod lots;
 mod monitoring;
 mod node;

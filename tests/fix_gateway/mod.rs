@@ -1,8 +1,10 @@
 //! Tests of `counterfoil fix` against a real cluster. `tests/fix` has the tests with an independent FIX engine.
 
+mod dialects;
 mod limits;
 mod logon;
 mod orders;
 mod recovery;
 mod released;
+mod settings;
 mod support;

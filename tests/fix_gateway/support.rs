@@ -35,12 +35,17 @@ impl Venue {
         ));
     }
 
-    /// Starts a gateway. All gateways of a venue share their store.
-    pub fn gateway(&self, settings: &str) -> Gateway {
+    /// Writes the gateways' configuration file.
+    pub fn configure(&self, settings: &str) {
         let endpoints: Vec<_> = self.dev.endpoints().collect();
         let config =
             format!("listen = '127.0.0.1:0'\nstore_dir = 'fix'\ncluster.endpoints = {endpoints:?}\n{settings}");
         std::fs::write(self.dir.path().join("fix.toml"), config).unwrap();
+    }
+
+    /// Starts a gateway. All gateways of a venue share their store.
+    pub fn gateway(&self, settings: &str) -> Gateway {
+        self.configure(settings);
         let mut command = self.dev.command(&["fix", "--config", "fix.toml"]);
         let process = command.current_dir(&self.dir).stdout(Stdio::piped()).spawn().unwrap();
         let mut gateway = Gateway { process, address: String::new() };
@@ -82,6 +87,7 @@ pub struct Trader<S = TcpStream> {
     stream: S,
     comp_id: &'static str,
     pub next_seq_num: u64,
+    pub is_latin1: bool,
     pub output: Vec<u8>,
     input: BytesMut,
 }
@@ -102,7 +108,7 @@ impl Trader {
 
 impl<S: Read + Write> Trader<S> {
     pub fn new(stream: S, comp_id: &'static str) -> Self {
-        Self { stream, comp_id, next_seq_num: 1, output: Vec::new(), input: BytesMut::new() }
+        Self { stream, comp_id, next_seq_num: 1, is_latin1: false, output: Vec::new(), input: BytesMut::new() }
     }
 
     /// Queues a message. Order requests default to a buy of AAPL/USD.
@@ -110,13 +116,16 @@ impl<S: Read + Write> Trader<S> {
         let (text, now) = (format!("{text}|"), Timestamp::now());
         let (msg_type, fields) = text.split_once('|').unwrap();
         let mut text = format!("35={msg_type}|34={}|49={}|52={now}|56=COUNTERFOIL|", self.next_seq_num, self.comp_id);
-        text += &fields.replace("43=Y", &format!("43=Y|122={now}"));
+        let original_time = if fields.contains("|122=") { String::new() } else { format!("|122={now}") };
+        text += &fields.replace("43=Y", &format!("43=Y{original_time}"));
         for (types, tag, value) in [("DFGH", 55, "AAPL/USD"), ("DFGH", 54, "1"), ("DFGq", 60, &now.to_string())] {
             if types.contains(msg_type) && !text.contains(&format!("|{tag}=")) {
                 text += &format!("{tag}={value}|");
             }
         }
-        frame(&[&text.replace('|', "\x01")], &mut self.output);
+        let text = text.replace('|', "\x01");
+        let bytes = if self.is_latin1 { text.chars().map(|it| it as u8).collect() } else { text.into_bytes() };
+        frame(&[bytes], &mut self.output);
         self.next_seq_num += 1;
         self
     }
@@ -127,6 +136,7 @@ impl<S: Read + Write> Trader<S> {
         let mut buffer = [0; 4_096];
         loop {
             match decode(&mut self.input) {
+                Frame::Message(message) if self.is_latin1 => return Some(message.decode_latin1()),
                 Frame::Message(message) => return Some(message),
                 Frame::Incomplete => match self.stream.read(&mut buffer) {
                     Err(error) if error.kind() == ErrorKind::WouldBlock => panic!("no message arrived"),

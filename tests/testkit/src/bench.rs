@@ -34,6 +34,8 @@ pub struct Bench {
     pub omits_attachments: bool,
     /// The resolution that the next [`Self::propose_by`] attaches to its first command.
     pub resolution: Option<LotResolution>,
+    /// The number of changes of leader so far.
+    pub elections: u64,
     effects: Effects,
     changes: Vec<RecordKey>,
 }
@@ -48,7 +50,7 @@ impl Bench {
     pub fn restored_from(other: &Self) -> Self {
         let records = other.pages.iter().map(|(key, bytes)| (*key, bytes.as_slice()));
         let ledger = Ledger::restore(records, HashSeed::default()).expect("the stored records are valid");
-        let mut bench = Self { ledger, history: other.history.clone(), ..Self::default() };
+        let mut bench = Self { ledger, history: other.history.clone(), elections: other.elections, ..Self::default() };
         // Take over the stored records of `other` and rebuild their digest. The restored ledger's state must equal
         // these records.
         for (table, bytes) in other.pages.iter().map(|(key, bytes)| (key.table, bytes)) {
@@ -78,7 +80,7 @@ impl Bench {
 
     pub(crate) fn next_stamp(&self, time: Timestamp) -> Stamp {
         let index = self.proposals.last().map_or(1, |(stamp, _)| stamp.index.0 + 1);
-        Stamp { term: Term(1), index: LogIndex(index), time }
+        Stamp { term: Term(1 + self.elections), index: LogIndex(index), time }
     }
 
     /// Raises the feature level without advancing the time.

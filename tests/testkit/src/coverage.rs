@@ -141,6 +141,13 @@ impl Coverage {
                 EventBody::TradeReported(it) => self.see(&format!("TradeReported {:?}", it.state)),
                 EventBody::TradeSettled(it) if it.corrects.0 > 0 => self.see("TradeSettled as a correction"),
                 EventBody::TradeCancelled(it) if it.trade.report.0 > 0 => self.see("TradeCancelled reported"),
+                EventBody::SessionTimerSet(it) if record.origin.is_none() && it.lease.is_some() => {
+                    self.see(if it.at.is_some() {
+                        "SessionTimerSet lease extended"
+                    } else {
+                        "SessionTimerSet lease ended"
+                    });
+                }
                 EventBody::SessionTimerSet(_) if record.origin.is_none() => self.see("SessionTimerSet fired"),
                 EventBody::MarketAmended(_)
                 | EventBody::MarketDelisted(_)
@@ -213,6 +220,8 @@ fn name_of(term: &OrderTerm) -> &'static str {
         OrderTerm::Activation(_) => "OrderTermsSet activation",
         OrderTerm::Session(_) => "OrderTermsSet session",
         OrderTerm::Protection(_) => "OrderTermsSet protection",
+        OrderTerm::ShortSale(_) => "OrderTermsSet short sale",
+        OrderTerm::Lease(_) => "OrderTermsSet lease",
     }
 }
 
@@ -332,6 +341,8 @@ pub fn interesting_in_venue() -> Vec<String> {
         "StopAmended",
         "SessionTimerSet",
         "SessionTimerSet fired",
+        "SessionTimerSet lease ended",
+        "OrderTermsSet lease",
         "TradeSettled",
         "TradeSettled as a correction",
         "TradeCancelled",

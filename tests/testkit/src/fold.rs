@@ -6,6 +6,7 @@
 
 mod accounting;
 mod bills;
+mod leases;
 mod lots;
 mod master_data;
 mod order;
@@ -194,6 +195,7 @@ impl Fold {
             }
         }
         self.note_overdrafts(record, command);
+        self.audit_leases(record, command);
         self.check_accounting_record(record, command);
         self.check_blocked_stock(record);
         self.check_values(record);

@@ -38,8 +38,8 @@ pub struct Generator {
     pub now: Timestamp,
     /// Every command that was generated.
     pub sent: Vec<Command>,
-    /// Whether commands may carry a request hash. Only a leader can send such commands.
-    pub hashes_requests: bool,
+    /// Whether commands may carry a request hash or an anonymous lease. Only a leader can send such commands.
+    pub acts_as_leader: bool,
     next_id: u128,
     /// The current tick and lot size of each market, which an amendment may have changed.
     sizes: BTreeMap<MarketId, (Price, Quantity)>,
@@ -64,7 +64,7 @@ impl Generator {
             swarm,
             now: Timestamp(1_000),
             sent: Vec::new(),
-            hashes_requests: false,
+            acts_as_leader: false,
             next_id: 1,
             sizes: BTreeMap::new(),
         }

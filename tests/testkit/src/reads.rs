@@ -36,7 +36,8 @@ pub fn check_order_lists(ledger: &Ledger, fold: &Fold) {
     for id in &fold.open {
         let (order, folded) = (ledger.order(*id).expect("open"), &fold.orders[id]);
         assert_eq!(ledger.stop_price(*id), folded.terms.stop, "order {id}");
-        assert_eq!(ledger.order_terms(*id), OrderTerms { display: folded.display.map(Quantity), ..folded.terms });
+        let in_force = OrderTerms { display: folded.display.map(Quantity), is_short_sale: false, ..folded.terms };
+        assert_eq!(ledger.order_terms(*id), in_force);
         assert_eq!(ledger.order_by_client_id(order.account, order.client_order_id).map(|order| order.id), Some(*id));
     }
     for (id, (_, phase, last)) in &fold.markets {
@@ -133,6 +134,11 @@ fn check_venue(ledger: &Ledger, fold: &Fold) {
         assert_eq!(ledger.self_trade_group(account), venue.groups.get(&account).copied());
         let timers = venue.timers.iter().filter(|(key, _)| key.0 == account).map(|(key, at)| (key.1, *at));
         assert!(ledger.session_timers(account).eq(timers), "account {account}");
+        let leases = venue.leases.iter().filter(|(key, lease)| key.0 == account && !lease.is_disabled);
+        assert!(
+            ledger.leases(account).eq(leases.map(|(key, it)| (key.1, it.session, it.ends_at))),
+            "account {account}"
+        );
         let reports = venue.reports.values().filter(|it| [it.terms.buyer, it.terms.seller].contains(&account));
         assert!(ledger.open_reports(Some(account), all.clone()).eq(reports), "account {account}");
     }

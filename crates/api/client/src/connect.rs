@@ -11,7 +11,7 @@ use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
 use crate::error::{ClientError, Refusal};
-use crate::failover::{FailoverDetector, NewLeader};
+use crate::failover::{Concern, FailoverDetector, NewLeader};
 use crate::last_failure::LastFailure;
 use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_machine::Instant;
@@ -149,9 +149,9 @@ impl Nodes {
         Some(inner.nodes[index].clone())
     }
 
-    /// Waits for a leader that replaces the node at `overdue`.
-    pub(crate) fn new_leader(&self, overdue: &str) -> NewLeader {
-        self.failover.watch(&self.lock().nodes, overdue)
+    /// Waits for a leader that replaces the node at `endpoint`.
+    pub(crate) fn new_leader(&self, endpoint: &str, concern: Concern) -> NewLeader {
+        self.failover.watch(&self.lock().nodes, endpoint, concern)
     }
 
     /// Switches to the next node, unless another caller has already switched away from `failed`.
@@ -244,50 +244,6 @@ impl Backoff {
         } else {
             self.pause().await
         }
-    }
-}
-
-/// Decides where and when a stream that has ended is opened again.
-#[derive(Debug)]
-pub(crate) struct Reconnect {
-    backoff: Backoff,
-    /// The time of the first failure of the archive.
-    archive_failed_at: Option<Instant>,
-}
-
-impl Reconnect {
-    pub(crate) const fn new() -> Self {
-        Self { backoff: Backoff::new(), archive_failed_at: None }
-    }
-
-    /// Chooses the next node and backs off, to avoid a tight loop if every node accepts the stream and then ends it.
-    /// `refusal` is the error that ended the stream, if any.
-    pub(crate) async fn pause(
-        &mut self,
-        (nodes, options): (&Nodes, &ClientOptions),
-        endpoint: &str,
-        refusal: Option<Refusal>,
-    ) -> Result<(), ClientError> {
-        match refusal {
-            Some(refusal) if !refusal.is_retryable() => return Err(ClientError::Refused(refusal)),
-            Some(refusal) if refusal.is_archive_unavailable() => {
-                if self.archive_failed_at.get_or_insert_with(Instant::now).elapsed() >= options.deadline {
-                    // The archive may be unreachable only from this node, so the caller's next attempt uses another
-                    // node.
-                    nodes.move_on(endpoint);
-                    return Err(ClientError::Deadline {
-                        waited: options.deadline,
-                        last: format!("{endpoint}: {refusal}"),
-                    });
-                }
-                self.backoff.pause_after(&refusal).await;
-            }
-            _ => {
-                nodes.move_on(endpoint);
-                self.backoff.pause().await;
-            }
-        }
-        Ok(())
     }
 }
 
@@ -386,7 +342,7 @@ where
         let new_leader = async {
             let Some((overdue_after, endpoint)) = watched else { return pending().await };
             tokio::time::sleep(overdue_after).await;
-            nodes.new_leader(&endpoint).await
+            nodes.new_leader(&endpoint, Concern::OverdueCommand).await
         };
         let outcome = tokio::select! {
             biased;

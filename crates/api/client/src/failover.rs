@@ -1,9 +1,12 @@
-//! Finds the new leader while a command is overdue.
+//! Finds the new leader while a command is overdue, or while a stream is open.
 //!
 //! A hung leader closes no connection, so its clients would wait for their whole per-node timeout, long after the
 //! cluster has replaced it. A shorter timeout would add retries to a leader that is only busy. Instead, a client with an
 //! overdue command watches the `leader` health service of every node. It retries early if a node becomes leader, or if
 //! another node already is the leader and the command's node does not respond to a health check either.
+//!
+//! A quiet stream is never overdue, so it watches the other nodes for as long as it is open. When one of them becomes
+//! leader, the stream moves there if its own node does not respond to a health check.
 
 use std::collections::BTreeMap;
 use std::future::pending;
@@ -27,17 +30,29 @@ pub(crate) const OVERDUE_MIN: Duration = Duration::from_millis(100);
 /// A command is overdue after this multiple of the previous command's latency.
 const OVERDUE_FACTOR: u32 = 4;
 
-/// A future for the endpoint of the leader to which an overdue command should be sent.
+/// The longest time that a stream's node has for a health check.
+const PROBE_TIMEOUT_MAX: Duration = Duration::from_secs(1);
+
+/// A future for the endpoint of the leader that replaces a node.
 pub(crate) type NewLeader = Shared<BoxFuture<'static, String>>;
+
+/// The reason why a node may have to be replaced.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Concern {
+    OverdueCommand,
+    OpenStream,
+}
 
 /// The state that a client's calls and sessions share.
 #[derive(Debug, Default)]
 pub(crate) struct FailoverDetector {
     /// The last wait for a response, including retries, in microseconds. It is 0 before the first response.
     latency_us: AtomicU64,
-    /// The watches, by the endpoint that commands are waiting for. A watch closes when no command refers to it.
-    watches: Mutex<BTreeMap<String, WeakShared<BoxFuture<'static, String>>>>,
+    /// The watches, by the endpoint that may have to be replaced. A watch closes when nothing refers to it.
+    watches: Mutex<BTreeMap<(String, Concern), WeakNewLeader>>,
 }
+
+type WeakNewLeader = WeakShared<BoxFuture<'static, String>>;
 
 impl FailoverDetector {
     pub fn record_latency(&self, latency: Duration) {
@@ -50,32 +65,58 @@ impl FailoverDetector {
         (!latency.is_zero()).then(|| overdue_after(latency))
     }
 
-    /// Watches `nodes`, which must not be empty, for a leader to replace the node at `overdue`. All commands that wait
-    /// for that node share one watch.
-    pub fn watch(&self, nodes: &[(String, Channel)], overdue: &str) -> NewLeader {
+    /// Watches `nodes`, which must not be empty, for a leader to replace the node at `own`. All callers with the same
+    /// node and concern share one watch.
+    pub fn watch(&self, nodes: &[(String, Channel)], own: &str, concern: Concern) -> NewLeader {
         let mut watches = self.watches.lock().unwrap_or_else(PoisonError::into_inner);
         watches.retain(|_, watch| watch.upgrade().is_some_and(|watch| watch.peek().is_none()));
-        if let Some(watch) = watches.get(overdue).and_then(WeakShared::upgrade) {
+        let key = (own.to_owned(), concern);
+        if let Some(watch) = watches.get(&key).and_then(WeakShared::upgrade) {
             return watch;
         }
-        let suspect = nodes.iter().find(|(endpoint, _)| endpoint == overdue).map(|(_, channel)| channel);
+        let suspect = nodes.iter().find(|(endpoint, _)| endpoint == own).map(|(_, channel)| channel);
         let candidates = nodes.iter().cloned().map(|(endpoint, channel)| {
-            let suspect = suspect.filter(|_| endpoint != overdue).cloned();
-            Box::pin(async move {
-                while let Err(status) = wait_until_leader(channel.clone(), suspect.as_ref()).await {
-                    if status.code() == Code::NotFound {
-                        // The node is too old to have the service. The per-node timeout still applies.
-                        pending::<()>().await;
-                    }
-                    sleep(OVERDUE_MIN).await;
-                }
-                endpoint
-            })
+            let suspect = suspect.filter(|_| endpoint != own).cloned();
+            wait_for_candidate(channel, suspect, concern).map(|()| endpoint).boxed()
         });
         let watch = select_all(candidates).map(|(endpoint, ..)| endpoint).boxed().shared();
-        watches.extend(watch.downgrade().map(|weak| (overdue.to_owned(), weak)));
+        watches.extend(watch.downgrade().map(|weak| (key, weak)));
         watch
     }
+}
+
+/// Waits until `node` should replace `suspect`, which is `None` if they are the same node.
+async fn wait_for_candidate(node: Channel, suspect: Option<Channel>, concern: Concern) {
+    loop {
+        let outcome = match (concern, &suspect) {
+            (Concern::OverdueCommand, _) => wait_until_leader(node.clone(), suspect.as_ref()).await,
+            (Concern::OpenStream, Some(suspect)) => wait_until_leader_of_hung(node.clone(), suspect).await,
+            (Concern::OpenStream, None) => pending().await,
+        };
+        match outcome {
+            Ok(()) => return,
+            // The node is too old to have the service. The other timeouts still apply.
+            Err(status) if status.code() == Code::NotFound => pending().await,
+            Err(_) => sleep(OVERDUE_MIN).await,
+        }
+    }
+}
+
+/// Waits until a node reports that it leads, and `suspect` then does not respond to a health check.
+async fn wait_until_leader_of_hung(node: Channel, suspect: &Channel) -> Result<(), Status> {
+    // Many streams end before a watch would be of use.
+    sleep(OVERDUE_MIN).await;
+    let started = Instant::now();
+    let mut statuses = HealthClient::new(node).watch(leader_request()).await?.into_inner();
+    let probe_timeout = overdue_after(started.elapsed()).min(PROBE_TIMEOUT_MAX);
+    let mut suspect = HealthClient::new(suspect.clone());
+    while let Some(response) = statuses.message().await? {
+        let is_leader = response.status() == ServingStatus::Serving;
+        if is_leader && timeout(probe_timeout, suspect.check(leader_request())).await.is_err() {
+            return Ok(());
+        }
+    }
+    Err(Status::unavailable("the node closed the health stream"))
 }
 
 fn leader_request() -> HealthCheckRequest {

@@ -6,9 +6,11 @@ use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::calls::Client;
-use crate::connect::{MESSAGE_BYTES_MAX, Reconnect, retry_at};
-use crate::error::{ClientError, Refusal};
+use crate::connect::{MESSAGE_BYTES_MAX, retry_at};
+use crate::error::ClientError;
+use crate::failover::OVERDUE_MIN;
 use crate::metadata::StreamTimeline;
+use crate::stream::{NodeStream, Reconnect};
 use counterfoil_proto::v1 as api;
 use counterfoil_proto::v1::market_data_service_client::MarketDataServiceClient;
 
@@ -93,7 +95,7 @@ pub struct Feed<S: Subscription> {
     client: Client,
     request: S,
     timeline: StreamTimeline,
-    stream: Option<(String, Streaming<S::Message>)>,
+    stream: Option<NodeStream<S::Message>>,
 }
 
 impl<S: Subscription> Feed<S> {
@@ -114,43 +116,51 @@ impl<S: Subscription> Feed<S> {
         &self.timeline.0
     }
 
-    /// Waits for the next message, without a timeout. This method is cancel safe.
+    /// Opens the stream unless it is open. The subscription is then live: it misses no later event. [`Self::next`] does
+    /// this too.
     ///
     /// # Errors
-    /// Returns an error if a node returns a non-retryable error, or if no node is reachable or the archive stays
-    /// unavailable until the deadline.
-    pub async fn next(&mut self) -> Result<S::Message, ClientError> {
+    /// Returns the same errors as [`Self::next`].
+    pub async fn connect(&mut self) -> Result<(), ClientError> {
         if let Some(from_sequence) = self.request.start_sequence().filter(|sequence| **sequence == 0) {
             // Choose the start sequence on the client. If the node chose it and the stream broke before its first
             // message, the client would not know where to resume, and trades would be lost.
             *from_sequence = self.client.next_sequence().await?;
             self.timeline = StreamTimeline::default();
         }
+        if self.stream.is_none() {
+            let (endpoint, response) = self.open().await?;
+            self.timeline.receive(&response);
+            self.stream = Some(NodeStream::new(&self.client, endpoint, self.client.metadata.receive(response)));
+        }
+        Ok(())
+    }
+
+    /// Waits for the next message, without a timeout. This method is cancel safe.
+    ///
+    /// # Errors
+    /// Returns an error if a node returns a non-retryable error, or if no node is reachable or the archive stays
+    /// unavailable until the deadline.
+    pub async fn next(&mut self) -> Result<S::Message, ClientError> {
         let mut reconnect = Reconnect::new();
         loop {
-            if self.stream.is_none() {
-                let (endpoint, response) = self.open().await?;
-                self.timeline.receive(&response);
-                self.stream = Some((endpoint, self.client.metadata.receive(response)));
-            }
-            let Some((endpoint, stream)) = &mut self.stream else { continue };
-            let refusal = match stream.message().await {
-                Ok(Some(message)) => {
+            self.connect().await?;
+            let Some(stream) = &mut self.stream else { continue };
+            let interruption = match stream.message().await {
+                Ok(message) => {
                     self.request.resume_after(&message);
                     self.timeline.adopt(S::timeline(&message));
                     return Ok(message);
                 }
-                Ok(None) => None,
-                Err(status) => Some(Refusal::from(status)),
+                Err(interruption) => interruption,
             };
-            let endpoint = std::mem::take(endpoint);
             self.stream = None;
-            reconnect.pause((&self.client.nodes, &self.client.options), &endpoint, refusal).await?;
+            reconnect.pause(&self.client, interruption).await?;
         }
     }
 
     async fn open(&self) -> Result<(String, Response<Streaming<S::Message>>), ClientError> {
-        retry_at(&self.client.nodes, &self.client.options, None, move |channel, _| async move {
+        retry_at(&self.client.nodes, &self.client.options, Some(OVERDUE_MIN), move |channel, _| async move {
             if let Some((rpc, request)) = self.request.encoded() {
                 self.client.check_node(&channel, rpc, &request).await?;
             }

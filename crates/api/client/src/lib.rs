@@ -90,6 +90,7 @@ mod recent_rejections;
 pub mod rejections;
 mod session;
 pub mod stock;
+mod stream;
 pub mod tokens;
 mod transport;
 pub mod units;

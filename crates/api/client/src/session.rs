@@ -23,7 +23,7 @@ use tonic::{Request, Status, Streaming};
 use crate::calls::Client;
 use crate::connect::{Backoff, ClientOptions, MESSAGE_BYTES_MAX};
 use crate::error::{ClientError, Refusal};
-use crate::failover::{NewLeader, OVERDUE_MIN};
+use crate::failover::{Concern, NewLeader, OVERDUE_MIN};
 use crate::id::{id_to_bytes, random_id};
 use counterfoil_machine::Instant;
 use counterfoil_proto::PassThroughCodec;
@@ -184,6 +184,13 @@ enum StreamEnd {
     Fatal(ClientError),
 }
 
+impl StreamEnd {
+    fn retry_on(leader: String) -> Self {
+        let refusal = Refusal::from(Status::unavailable("the node does not respond; retrying on the leader"));
+        Self::Retry(Refusal { leader: Some(leader), ..refusal })
+    }
+}
+
 impl From<Status> for StreamEnd {
     fn from(status: Status) -> Self {
         let refusal = Refusal::from(status);
@@ -265,6 +272,8 @@ impl Driver {
         let mut stall_timer = pin!(tokio::time::sleep(self.options.stall.min(OVERDUE_MIN)));
         // Set while a response is overdue.
         let mut new_leader: Fuse<NewLeader> = Fuse::terminated();
+        // An idle session must leave a hung leader too, or it would lose its leases.
+        let mut successor = self.client.nodes.new_leader(endpoint, Concern::OpenStream);
         loop {
             if self.ended && self.pending.is_empty() {
                 return StreamEnd::Done;
@@ -301,16 +310,14 @@ impl Driver {
                     Ok(None) => Err(Status::unavailable("the node closed the session").into()),
                     Err(status) => Err(status.into()),
                 },
-                leader = &mut new_leader => {
-                    let refusal = Refusal::from(Status::unavailable("the response is overdue; retrying on the leader"));
-                    Err(StreamEnd::Retry(Refusal { leader: Some(leader), ..refusal }))
-                }
+                leader = &mut new_leader => Err(StreamEnd::retry_on(leader)),
+                leader = &mut successor => Err(StreamEnd::retry_on(leader)),
                 () = &mut stall_timer, if !self.pending.is_empty() => {
                     let (waited, stall) = (last_response.elapsed(), self.options.stall);
                     if waited < stall {
                         let overdue = self.client.nodes.failover.overdue_after().unwrap_or(stall);
                         if waited >= overdue && new_leader.is_terminated() {
-                            new_leader = self.client.nodes.new_leader(endpoint).fuse();
+                            new_leader = self.client.nodes.new_leader(endpoint, Concern::OverdueCommand).fuse();
                         }
                         // Fire at least once per `OVERDUE_MIN`, because a quick response lowers `overdue`.
                         let limit = if waited < overdue { overdue.min(stall) } else { stall };

@@ -5,9 +5,11 @@ use futures::future::BoxFuture;
 use tonic::{Response, Streaming};
 
 use crate::calls::Client;
-use crate::connect::{MESSAGE_BYTES_MAX, Reconnect, retry_at};
-use crate::error::{ClientError, Refusal};
+use crate::connect::{MESSAGE_BYTES_MAX, retry_at};
+use crate::error::ClientError;
+use crate::failover::OVERDUE_MIN;
 use crate::metadata::StreamTimeline;
+use crate::stream::{NodeStream, Reconnect};
 use counterfoil_proto::v1 as api;
 use counterfoil_proto::v1::event_service_client::EventServiceClient;
 
@@ -21,7 +23,7 @@ pub struct Watch {
     from_sequence: u64,
     filter: Option<api::EventFilter>,
     timeline: StreamTimeline,
-    stream: Option<(String, Streaming<api::WatchResponse>)>,
+    stream: Option<NodeStream<api::WatchResponse>>,
     /// A partly received record.
     partial: Option<api::Record>,
 }
@@ -44,7 +46,8 @@ impl Watch {
         &self.timeline.0
     }
 
-    /// Opens the stream unless it is open, so that a node checks the position. [`Self::next`] does this too.
+    /// Opens the stream unless it is open, so that a node checks the position. The subscription is then live: it misses
+    /// no later event. [`Self::next`] does this too.
     ///
     /// # Errors
     /// Returns the same errors as [`Self::next`].
@@ -58,7 +61,7 @@ impl Watch {
         if self.stream.is_none() {
             let (endpoint, response) = self.open().await?;
             self.timeline.receive(&response);
-            self.stream = Some((endpoint, self.client.metadata.receive(response)));
+            self.stream = Some(NodeStream::new(&self.client, endpoint, self.client.metadata.receive(response)));
         }
         Ok(())
     }
@@ -73,19 +76,17 @@ impl Watch {
         let mut reconnect = Reconnect::new();
         loop {
             self.connect().await?;
-            let Some((endpoint, stream)) = &mut self.stream else { continue };
-            let refusal = match stream.message().await {
-                Ok(Some(response)) => {
+            let Some(stream) = &mut self.stream else { continue };
+            let interruption = match stream.message().await {
+                Ok(response) => {
                     self.from_sequence = response.through_sequence.saturating_add(1);
                     self.timeline.adopt(&response.timeline);
                     return Ok(reassemble(&mut self.partial, response));
                 }
-                Ok(None) => None,
-                Err(status) => Some(Refusal::from(status)),
+                Err(interruption) => interruption,
             };
-            let endpoint = std::mem::take(endpoint);
             self.stream = None;
-            reconnect.pause((&self.client.nodes, &self.client.options), &endpoint, refusal).await?;
+            reconnect.pause(&self.client, interruption).await?;
         }
     }
 
@@ -93,7 +94,7 @@ impl Watch {
         Box::pin(async move {
             // The request has no timeout, because the stream is open-ended.
             let request = &api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
-            retry_at(&self.client.nodes, &self.client.options, None, move |channel, _| async move {
+            retry_at(&self.client.nodes, &self.client.options, Some(OVERDUE_MIN), move |channel, _| async move {
                 self.client.check_node(&channel, api::WatchRequest::RPC, &request.to_bytes()).await?;
                 let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
                 node.watch(self.client.metadata.attach(self.timeline.request(request.clone())?)).await

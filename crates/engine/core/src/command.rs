@@ -31,8 +31,8 @@ mod venue;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, optional, record};
 use crate::digest::hash64;
 use crate::types::{
-    AccountId, AccountState, Amount, AssetId, AssetKind, Code, CommandId, FeeRate, MarketId, Phase, Price, Quantity,
-    Timestamp,
+    AccountId, AccountState, Amount, AssetId, AssetKind, Code, CommandId, FeeRate, LeaseId, MarketId, Phase, Price,
+    Quantity, Timestamp,
 };
 
 pub use access::*;
@@ -349,6 +349,25 @@ impl Command {
         match self.body {
             Body::SetTradingHours(_) | Body::EditTradingCalendar(_) => self.fingerprint_without_offsets(),
             _ => hash64(encoded),
+        }
+    }
+
+    /// Puts an order or a session timer command that has no lease under `lease`. The fingerprint does not change,
+    /// because a retry can arrive on a connection that holds another lease, or none.
+    ///
+    /// # Panics
+    /// Panics for any other command.
+    pub fn join_lease(&mut self, lease: LeaseId) {
+        let fingerprint = self.fingerprint();
+        self.annotations.get_or_insert_default().request_hash = Some(fingerprint);
+        let term = OrderTerm::Lease(lease);
+        match &mut self.body {
+            Body::NewOrder(order) => {
+                self.body = Body::EnterOrder(Box::new(EnterOrder { order: order.clone(), terms: vec![term] }));
+            }
+            Body::EnterOrder(enter) => enter.terms.push(term),
+            Body::CancelSessionAfter(set) => set.lease = Some(lease),
+            other => unreachable!("{other:?} cannot have a lease"),
         }
     }
 

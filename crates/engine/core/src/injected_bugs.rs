@@ -90,6 +90,10 @@ bugs! {
     TestRestoreSkipsArchive = "test-restore-skips-archive",
     /// A request for a backup returns the backup that is already being written.
     RunningBackupReused = "running-backup-reused",
+    /// An order is accepted under a lease that has ended.
+    OrderOutlivesLease = "order-outlives-lease",
+    /// The end of a lease cancels the orders of the account's other leases too.
+    LeaseCancelsOthers = "lease-cancels-others",
 }
 
 /// Returns the names of all bugs.

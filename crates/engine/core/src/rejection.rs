@@ -303,6 +303,8 @@ numbered! {
         PriceDecimalsAboveMax = 179,
         /// The market has fine prices, and the sender has not declared that it applies them.
         FinePrices = 180,
+        /// The order's lease has ended, or was never granted.
+        LeaseEnded = 181,
     }
 }
 

@@ -36,6 +36,9 @@ pub const LOT_RESOLUTION_SINCE: u32 = Rule::LotsResolved.since();
 /// The first level whose programs can read timelines, and backups that have command ids.
 pub const TIMELINES_SINCE: u32 = 4;
 
+/// The first level that has leases.
+pub const LEASES_SINCE: u32 = 4;
+
 /// The first level at which a token can have sessions.
 pub const SESSIONS_SINCE: u32 = 4;
 

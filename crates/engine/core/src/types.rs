@@ -79,6 +79,27 @@ newtype! {
     /// timer, zero covers all of the account's orders.
     pub struct SessionId(u64);
 }
+newtype! {
+    /// The id of a lease, which is unique within an account. Never zero.
+    pub struct LeaseId(u64);
+}
+
+impl LeaseId {
+    /// The lowest id that a node assigns. Clients choose lower ids.
+    const ANONYMOUS_MIN: u64 = 1 << 63;
+
+    /// Returns the id that a node assigns to a connection whose client has not chosen one.
+    #[must_use]
+    pub const fn anonymous(random: u64) -> Self {
+        Self(random | Self::ANONYMOUS_MIN)
+    }
+
+    /// Returns whether a node assigned this id. The client cannot resume such a lease on a new connection.
+    #[must_use]
+    pub const fn is_anonymous(self) -> bool {
+        self.0 >= Self::ANONYMOUS_MIN
+    }
+}
 
 impl Sequence {
     /// Returns the sequence `count` events later.

@@ -13,7 +13,7 @@ use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
-use counterfoil_core::types::{AccountId, AssetKind, Over, PrincipalId, Role, Timestamp};
+use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
 use counterfoil_proto::keys::is_session_id;
@@ -108,6 +108,20 @@ pub fn batch(
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
+    leased_batch(wire, &[], commands_max, caller, now)
+}
+
+/// Like [`batch`], but puts each command under the lease that has its index in `leases`.
+///
+/// # Errors
+/// Same as [`batch`].
+pub fn leased_batch(
+    wire: Vec<pb::Command>,
+    leases: &[Option<LeaseId>],
+    commands_max: usize,
+    caller: &Caller,
+    now: impl Fn() -> Option<Timestamp>,
+) -> Result<(Batch, RequestMeta), ApiError> {
     if wire.is_empty() {
         return Err(Invalid::missing("commands").into());
     }
@@ -148,6 +162,9 @@ pub fn batch(
             return Err(in_list(Invalid::not_allowed("linked", message)).into());
         }
         check(&command, level, caller)?;
+        if let Some(&Some(lease)) = leases.get(command_index) {
+            command.join_lease(lease);
+        }
         meta.push(item.id, &command, &mut batch, caller);
     }
     Ok((batch, meta))

@@ -12,8 +12,9 @@ use counterfoil_proto::schema;
 /// Adds both versions of the reflection service.
 pub fn add_routes(routes: Routes) -> Result<Routes, DescriptorError> {
     use tonic_reflection::pb::{v1, v1alpha};
-    let mut others = DescriptorPool::new();
-    for files in [tonic_health::pb::FILE_DESCRIPTOR_SET, v1::FILE_DESCRIPTOR_SET, v1alpha::FILE_DESCRIPTOR_SET] {
+    let mut others = DescriptorPool::global();
+    let (health, error_details) = (tonic_health::pb::FILE_DESCRIPTOR_SET, tonic_types::pb::FILE_DESCRIPTOR_SET);
+    for files in [health, error_details, v1::FILE_DESCRIPTOR_SET, v1alpha::FILE_DESCRIPTOR_SET] {
         others.decode_file_descriptor_set(files)?;
     }
     let reflection = Reflection { others };
@@ -23,7 +24,7 @@ pub fn add_routes(routes: Routes) -> Result<Routes, DescriptorError> {
 
 #[derive(Clone)]
 struct Reflection {
-    /// The descriptors of gRPC's standard services.
+    /// The descriptors of gRPC's standard services and error details.
     others: DescriptorPool,
 }
 

@@ -19,8 +19,8 @@ use futures::{FutureExt as _, Stream};
 use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
-use crate::batch::{RequestMeta, batch};
-use crate::cancel_on_disconnect::{CancelTimers, TimerCommand};
+use crate::batch::{RequestMeta, leased_batch};
+use crate::cancel_on_disconnect::{CancelTimers, Changes, NodeCommands, Renewal, TimerCommand, submit_own};
 use crate::commands::Commands;
 use crate::connection::Activity;
 use crate::errors::{ApiError, of_transport};
@@ -157,7 +157,10 @@ impl Session {
                     let rejections = Box::pin(self.commands.responses.rejections(parts));
                     let renewal = Renewal { commands: &self.commands, caller: &self.caller, ended: &mut self.ended };
                     match renewal.during(&mut self.timers, rejections).await {
-                        Ok(rejections) => self.timers.forget_rejected(&timers, &rejections),
+                        Ok(rejections) => {
+                            let releases = self.timers.forget_rejected(&timers, &rejections);
+                            self.queue_own(releases);
+                        }
                         Err(api_error) => answer = Err(api_error),
                     }
                 }
@@ -276,14 +279,17 @@ impl Session {
             if let Some(field) = unknown_field {
                 refuse_unknown(field, self.caller.access_policy().level)?;
             }
-            let timers = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
-            Ok((batch(request.commands, commands_max, &self.caller, || self.commands.sequencer.now())?, timers))
+            let changes = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
+            let now = || self.commands.sequencer.now();
+            Ok((leased_batch(request.commands, &changes.leases, commands_max, &self.caller, now)?, changes))
         });
         let (meta, timers, answer) = match validated {
-            Ok(((batch, meta), timers)) => {
+            Ok(((batch, meta), Changes { timers, grants, releases, .. })) => {
                 self.timers.note(&timers);
+                self.queue_own(grants);
                 self.coalesced.batch.append(batch);
                 self.coalesced.requests += 1;
+                self.queue_own(releases);
                 (meta, timers, None)
             }
             // The client will retry this request, so later requests must not overtake it.
@@ -304,6 +310,17 @@ impl Session {
         if requests > 0 {
             let queued = self.commands.sequencer.submit(batch, Some(&self.lane));
             self.queued.push_back(QueuedBatch { waiting: queued.unwrap_or_else(PendingOutcome::refused), requests });
+        }
+    }
+
+    /// Submits the node's own commands after the requests so far. If they cannot be queued, later requests fail.
+    fn queue_own(&mut self, commands: NodeCommands) {
+        if !commands.commands.is_empty() {
+            self.queue();
+            match submit_own(&self.commands, &self.caller, commands, Some(&self.lane)) {
+                Ok(waiting) => self.queued.push_back(QueuedBatch { waiting, requests: 0 }),
+                Err(_) => self.lane.close(),
+            }
         }
     }
 
@@ -339,51 +356,6 @@ impl Session {
             let error = Some(session_error(&api_error));
             pb::SessionResponse { request_number: number, results: Vec::new(), error }.into()
         })
-    }
-}
-
-/// The parts of a session that renew its cancel-on-disconnect timers.
-struct Renewal<'a> {
-    commands: &'a Commands,
-    caller: &'a Caller,
-    ended: &'a mut Option<Result<(), Status>>,
-}
-
-impl Renewal<'_> {
-    /// Renews the timers without waiting for the result, because the next renewal makes up for a lost one. A node that
-    /// is no longer the leader cannot renew the timers. It ends the session, so that even an idle client learns that it
-    /// must reconnect.
-    fn renew(&mut self, timers: &mut CancelTimers) {
-        let level = self.caller.access_policy().level;
-        let commands = timers.renewals(level);
-        if commands.is_empty() {
-            return;
-        }
-        if let Err(api_error) = self.commands.sequencer.check_serving() {
-            self.ended.get_or_insert(Err(api_error.into()));
-            return;
-        }
-        // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
-        let caller = self.caller.prepaid(commands.len());
-        if batch(commands, usize::MAX, &caller, || self.commands.sequencer.now())
-            .and_then(|(batch, _)| self.commands.sequencer.submit(batch, None))
-            .is_ok()
-        {
-            timers.note_submitted(level);
-        }
-    }
-
-    /// Keeps renewing the timers until `response` is ready. The original result of a retried command may be in the
-    /// archive, and a slow object store must not cancel the orders of a connected client.
-    async fn during<T>(mut self, timers: &mut CancelTimers, mut response: impl Future<Output = T> + Unpin) -> T {
-        loop {
-            tokio::select! {
-                biased;
-                response = &mut response => return response,
-                // Boxed to keep the session's future small. The block runs only if the response is not ready.
-                () = async { Box::pin(timers.due()).await } => self.renew(timers),
-            }
-        }
     }
 }
 

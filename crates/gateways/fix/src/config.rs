@@ -7,7 +7,9 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
+use crate::codec::Encoding;
 use crate::error::Error;
+use crate::schedule::Schedule;
 
 /// The maximum length of a CompID. Together with a ClOrdID, it must fit in a text key of the ledger.
 const COMP_ID_BYTES_MAX: usize = 32;
@@ -106,6 +108,14 @@ pub struct SessionConfig {
     pub key_file: Option<PathBuf>,
     /// Whether every Logon restarts the sequence numbers.
     pub reset_on_logon: bool,
+    /// The local time at which a trading day starts. Each day has its own sequence numbers and ClOrdIDs.
+    pub start_time: Option<String>,
+    /// The local time at which a trading day ends. The default is `start_time`.
+    pub end_time: Option<String>,
+    /// The time zone of both times. The default is UTC.
+    pub time_zone: Option<String>,
+    /// The character set of text.
+    pub encoding: Encoding,
     /// The time after a disconnect within which the session's orders are cancelled; 0 keeps them.
     pub cancel_on_disconnect_seconds: u32,
     /// The maximum rate of incoming messages; 0 disables the limit.
@@ -142,6 +152,10 @@ impl Default for SessionConfig {
             certificate_file: None,
             key_file: None,
             reset_on_logon: false,
+            start_time: None,
+            end_time: None,
+            time_zone: None,
+            encoding: Encoding::Utf8,
             cancel_on_disconnect_seconds: 0,
             messages_per_second: 1_000,
             market_protection_percent: 5,
@@ -209,6 +223,7 @@ impl SessionConfig {
         require(has_principal == gateway.tls.is_some(), "principal is required with [tls], and not allowed without")?;
         require(self.certificate_file.is_some() == self.key_file.is_some(), "set both certificate_file and key_file")?;
         require(self.key_file.is_none() || gateway.cluster.ca_file.is_some(), "key_file requires cluster.ca_file")?;
+        Schedule::of(self)?;
         require(self.market_protection_percent <= 100, "market_protection_percent must be at most 100")?;
         let seconds = self.cancel_on_disconnect_seconds;
         require(seconds <= CANCEL_SECONDS_MAX, "cancel_on_disconnect_seconds must be at most one day (86400)")?;
@@ -242,6 +257,8 @@ mod tests {
             ("\"ANN\"", "\"../ANN\"", "comp_id must"),
             ("\"ANN\"", "\"DROPCOPY\"", "same comp_id"),
             ("[1001]", "[1001, 1001]", "distinct"),
+            ("# end_time", "end_time", "require start_time"),
+            ("# start_time = \"", "start_time = \"9", "time of day"),
         ] {
             let error = toml::from_str::<Config>(&SAMPLE.replace(old, new)).unwrap().validate().unwrap_err();
             assert!(error.contains(problem), "{error}");

@@ -7,7 +7,6 @@ use std::time::Duration;
 use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use crate::codec::{BODY_BYTES_MAX, Body, Frame, Message, decode};
 use crate::error::Error;
@@ -33,6 +32,9 @@ const INPUT_TIME_MAX: Duration = Duration::from_millis(5);
 /// After each step of a resend, the session pauses for this multiple of the step's duration, up to [`TICK`]. A
 /// client that repeats ResendRequests therefore takes about a quarter of a core at most.
 const RESEND_PAUSE_FACTOR: u32 = 3;
+
+/// Returns the reason why a session must be logged out now, if there is one.
+pub type StopReason<'a> = dyn Fn() -> Option<&'static str> + Sync + 'a;
 
 /// The messages that an application produced.
 #[derive(Debug, Default)]
@@ -122,21 +124,23 @@ pub struct Connection<A> {
     rate_limit: RateLimit,
     input: BytesMut,
     output: Output,
+    /// The trading day that the commits record.
+    pub day: u32,
 }
 
 impl<A: Application> Connection<A> {
     /// Creates a connection. `input` holds the bytes that followed the Logon.
     pub fn new(session: Session, store: Store, application: A, rate_limit: RateLimit, input: BytesMut) -> Self {
-        Self { session, store, application, rate_limit, input, output: Output::default() }
+        Self { day: store.day(), session, store, application, rate_limit, input, output: Output::default() }
     }
 
-    /// Serves the session, and returns the reason why it ended.
+    /// Serves the session, and returns the reason why it ended. The session is logged out once `stop` returns a reason.
     pub async fn run(
         mut self,
         mut stream: impl AsyncRead + AsyncWrite + Unpin,
-        shutdown: &CancellationToken,
+        stop: &StopReason<'_>,
     ) -> Result<String, Error> {
-        let result = self.serve(&mut stream, shutdown).await;
+        let result = self.serve(&mut stream, stop).await;
         match result {
             Err(error @ Error::File(..)) => return Err(error),
             // The application may have stopped in the middle of a change, so only the Logout is committed.
@@ -160,7 +164,7 @@ impl<A: Application> Connection<A> {
         result.map(|()| self.session.end_reason().to_owned())
     }
 
-    async fn serve(&mut self, stream: impl AsyncRead + AsyncWrite, shutdown: &CancellationToken) -> Result<(), Error> {
+    async fn serve(&mut self, stream: impl AsyncRead + AsyncWrite, stop: &StopReason<'_>) -> Result<(), Error> {
         let (mut reader, mut writer) = tokio::io::split(stream);
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -188,18 +192,18 @@ impl<A: Application> Connection<A> {
                 }
                 ready = self.application.ready(), if can_respond => ready?,
                 () = tokio::task::yield_now(), if has_backlog => {}
-                _ = ticks.tick() => self.tick(needs_input, shutdown)?,
+                _ = ticks.tick() => self.tick(needs_input, stop)?,
             }
             self.rate_limit.refill(needs_input);
         }
     }
 
-    fn tick(&mut self, is_reading: bool, shutdown: &CancellationToken) -> Result<(), Error> {
+    fn tick(&mut self, is_reading: bool, stop: &StopReason<'_>) -> Result<(), Error> {
         if self.output.waiting_since.is_some_and(|since| since.elapsed() > SLOW_READER_TIMEOUT) {
             return Err(Error::session(format!("the client has not read its messages for {SLOW_READER_TIMEOUT:?}")));
         }
-        if shutdown.is_cancelled() {
-            self.session.start_logout("the gateway is shutting down");
+        if let Some(reason) = stop() {
+            self.session.start_logout(reason);
         }
         if !is_reading {
             self.session.note_activity();
@@ -308,7 +312,7 @@ impl<A: Application> Connection<A> {
     fn commit(&mut self, next_incoming: u64, application: Vec<u8>) -> Result<(), Error> {
         let (messages, bytes) = self.session.outbox.take();
         let next_outgoing = self.session.outbox.next_seq_num();
-        self.store.commit(&Commit { next_incoming, next_outgoing, messages, application })?;
+        self.store.commit(&Commit { next_incoming, next_outgoing, messages, application, day: self.day })?;
         self.output.bytes.extend_from_slice(&bytes);
         self.output.waiting_since.get_or_insert_with(Instant::now);
         Ok(())

@@ -72,5 +72,8 @@ pub fn store_seeds() -> Vec<Vec<u8>> {
     table.put(Default::default());
     let (application, messages) =
         (table.checkpoint(true), vec![StoredMessage { seq_num: 1, time: 1, body: Body::new("8") }]);
-    vec![application.clone(), record::encode(&Commit { next_incoming: 1, next_outgoing: 2, messages, application })]
+    vec![
+        application.clone(),
+        record::encode(&Commit { next_incoming: 1, next_outgoing: 2, messages, application, day: 1 }),
+    ]
 }

@@ -1,6 +1,6 @@
 //! Accepts connections, and starts a session on each one that logs on.
 
-use std::collections::{HashMap, VecDeque};
+use std::collections::VecDeque;
 use std::net::SocketAddr;
 use std::pin::pin;
 use std::sync::Arc;
@@ -27,9 +27,10 @@ use crate::config::{Config, SessionConfig};
 use crate::connection::{Connection, first_message};
 use crate::dictionary::DICTIONARY;
 use crate::error::{Error, UNAVAILABLE};
-use crate::metrics::SessionMetrics;
+use crate::profiles::{Profile, Profiles};
 use crate::rate_limit::RateLimit;
-use crate::services::Services;
+use crate::schedule::TradingDay;
+use crate::services::{Services, SessionDay};
 use crate::session::{Outbox, Session, Stage, check_logon};
 use crate::store::{self, Recovery, Store, StoreOptions};
 use crate::{logon, tags};
@@ -69,34 +70,17 @@ pub struct Gateway {
 struct Acceptor {
     config: Config,
     store_options: StoreOptions,
-    profiles: HashMap<String, Profile>,
+    profiles: Profiles,
     refused_logons: Counter,
     shutdown: CancellationToken,
 }
 
-#[derive(Debug)]
-struct Profile {
-    config: Arc<SessionConfig>,
-    metrics: SessionMetrics,
-    /// The certificate that the session presents to the cluster.
-    credentials: Option<Credentials>,
-}
-
-impl Profile {
-    /// Reloads the session's certificate. A node ends the calls of a connection when its certificate expires, so the
-    /// session connects again.
-    fn reload_credentials(&self) {
-        let Some(credentials) = &self.credentials else { return };
-        match credentials.renew() {
-            Ok(false) => {}
-            Ok(true) => credentials.close_connections(),
-            Err(error) => tracing::warn!(
-                %error,
-                session = self.config.comp_id,
-                "failed to reload a session's certificate; repair it or remove the session before a restart"
-            ),
-        }
-    }
+/// A connection that has been authenticated.
+struct Started {
+    connection: Connection<Services>,
+    profile: Arc<Profile>,
+    /// The current day of the session's schedule.
+    today: Option<TradingDay>,
 }
 
 fn listen(address: SocketAddr) -> std::io::Result<TcpListener> {
@@ -141,10 +125,21 @@ impl Gateway {
         self.address
     }
 
-    /// Returns a function that makes the gateway reload its certificate files now, instead of at its next check.
-    pub fn reloader(&self) -> impl Fn() + Send + use<> {
-        let requested = Arc::clone(&self.reload_requested);
-        move || requested.notify_one()
+    /// Returns a function that reloads the certificate files at once, and applies the sessions of a new configuration.
+    /// It logs out the sessions that were changed or removed. After an error, the sessions are unchanged.
+    pub fn reloader(&self) -> impl Fn(Result<Config, Error>) -> Result<(), Error> + Send + use<> {
+        let (requested, acceptor) = (Arc::clone(&self.reload_requested), Arc::clone(&self.acceptor));
+        move |config| {
+            requested.notify_one();
+            let config = config?;
+            config.validate().map_err(Error::Config)?;
+            let applied = Config { sessions: config.sessions.clone(), ..acceptor.config.clone() };
+            if applied != config {
+                tracing::warn!("settings outside [[session]] have changed; they apply after a restart");
+                applied.validate().map_err(Error::Config)?;
+            }
+            acceptor.profiles.replace(&applied)
+        }
     }
 
     /// Serves sessions until `shutdown` completes, and then logs them out.
@@ -182,7 +177,7 @@ impl Gateway {
                     if let Some(Err(error)) = self.credentials.as_ref().map(Credentials::renew) {
                         tracing::warn!(%error, "failed to reload the certificate; keeping the previous one");
                     }
-                    self.acceptor.profiles.values().for_each(Profile::reload_credentials);
+                    self.acceptor.profiles.reload_credentials();
                 }
                 () = &mut shutdown => break,
             }
@@ -198,24 +193,13 @@ impl Gateway {
 
 impl Acceptor {
     fn new(config: Config, registry: &mut Registry) -> Result<Self, Error> {
-        let (metrics_of, refused_logons) = (SessionMetrics::register(registry), Counter::default());
+        let (profiles, refused_logons) = (Profiles::new(registry), Counter::default());
         registry.register(
             "logons_refused",
             "Connections that were refused before a session started",
             refused_logons.clone(),
         );
-        let mut profiles = HashMap::new();
-        for session in &config.sessions {
-            // Detect invalid endpoints and certificates now, not at the first Logon.
-            let credentials = logon::credentials(&config.cluster, session)?;
-            logon::client(&config.cluster, credentials.as_ref(), None).map_err(|error| match error {
-                Error::Cluster(error) => Error::Config(format!("cluster.endpoints: {error}")),
-                other => other,
-            })?;
-            let profile =
-                Profile { config: Arc::new(session.clone()), metrics: metrics_of(&session.comp_id), credentials };
-            profiles.insert(session.comp_id.clone(), profile);
-        }
+        profiles.replace(&config)?;
         store::create_dir(&config.store_dir)?;
         let store_options = StoreOptions::new(u64::from(config.store_retention_mib) << 20, config.store_fsync);
         Ok(Self { config, store_options, profiles, refused_logons, shutdown: CancellationToken::new() })
@@ -226,7 +210,7 @@ impl Acceptor {
             result = self.handshake(&mut stream) => result,
             _ = eviction => Err(Error::session("the gateway is stopping or too many connections await logon")),
         };
-        let (connection, metrics) = match result {
+        let Started { connection, profile, today } = match result {
             Ok(started) => started,
             // Health checks connect and disconnect.
             Err(error @ Error::Connection(_)) => return tracing::debug!(%error, "disconnected before a logon"),
@@ -235,8 +219,17 @@ impl Acceptor {
                 return tracing::warn!(%error, "refused a logon");
             }
         };
+        let stop = || {
+            let reasons = [
+                (self.shutdown.is_cancelled(), "the gateway is shutting down"),
+                (profile.outdated.is_cancelled(), "the session's configuration has changed"),
+                (today.is_some_and(|day| day.end <= Timestamp::now()), "the trading day has ended"),
+            ];
+            reasons.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
+        };
+        let metrics = &profile.metrics;
         metrics.connections.inc();
-        match connection.run(stream, &self.shutdown).await {
+        match connection.run(stream, &stop).await {
             Ok(reason) => tracing::info!(reason, "session ended"),
             Err(error) => {
                 metrics.errors.inc();
@@ -246,7 +239,7 @@ impl Acceptor {
         metrics.connections.dec();
     }
 
-    async fn handshake(&self, stream: &mut Stream) -> Result<(Connection<Services>, &SessionMetrics), Error> {
+    async fn handshake(&self, stream: &mut Stream) -> Result<Started, Error> {
         let mut input = BytesMut::new();
         let logon = timeout(LOGON_TIMEOUT, first_message(stream, &mut input)).await;
         let logon = logon.map_err(|_| Error::session(format!("no Logon arrived within {LOGON_TIMEOUT:?}")))??;
@@ -266,10 +259,10 @@ impl Acceptor {
             )
             .await;
             let client = client.map_err(|error| ("authentication failed".to_owned(), error))?;
-            self.start(profile, client, &logon, input).await.map_err(|error| (error.client_text(), error))
+            self.start(&profile, client, &logon, input).await.map_err(|error| (error.client_text(), error))
         };
         let (text, error) = match timeout(LOGON_TIMEOUT, start).await {
-            Ok(Ok(connection)) => return Ok((connection, &profile.metrics)),
+            Ok(Ok(started)) => return Ok(started),
             Ok(Err(refusal)) => refusal,
             Err(_) => (UNAVAILABLE.to_owned(), Error::session("the cluster did not respond in time")),
         };
@@ -287,23 +280,32 @@ impl Acceptor {
 
     async fn start(
         &self,
-        Profile { config, metrics, .. }: &Profile,
+        profile: &Arc<Profile>,
         client: Client,
         logon: &Message,
         input: BytesMut,
-    ) -> Result<Connection<Services>, Error> {
+    ) -> Result<Started, Error> {
+        let Profile { config, schedule, metrics, .. } = profile.as_ref();
+        let closed = || Error::session("the Logon is outside the session's hours");
+        let today = schedule.as_ref().map(|it| it.day_at(Timestamp::now()).ok_or_else(closed)).transpose()?;
         let (store, recovery) = self.lock_store(config).await?;
-        let outbox = Outbox::new(&self.config.comp_id, &config.comp_id, store.next_outgoing(), metrics.clone());
+        let day = SessionDay::after_logon(store.day(), today, logon);
+        let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, store.next_outgoing(), metrics.clone());
+        outbox.encoding = config.encoding;
         let mut session = Session::new(&DICTIONARY, outbox, store.next_incoming());
-        let mut services = Services::start(client, config, recovery, store.history()).await?;
-        session.log_on(logon, config.reset_on_logon);
+        let mut services = Services::start(client, config, day, recovery, store.history()).await?;
+        session.log_on(logon, config.reset_on_logon || day.date != store.day());
+        let date = if session.stage() == Stage::Active { day.date } else { store.day() };
         if session.stage() == Stage::Active {
             // A failed Logon must not postpone the cancellation of the session's orders.
             services.register_cancel_on_disconnect().await?;
             metrics.logons.inc();
             tracing::info!(incoming = session.next_incoming(), outgoing = session.outbox.next_seq_num(), "logged on");
         }
-        Ok(Connection::new(session, store, services, RateLimit::new(config.messages_per_second), input))
+        let mut connection =
+            Connection::new(session, store, services, RateLimit::new(config.messages_per_second), input);
+        connection.day = date;
+        Ok(Started { connection, profile: Arc::clone(profile), today })
     }
 
     async fn lock_store(&self, session: &SessionConfig) -> Result<(Store, Recovery), Error> {

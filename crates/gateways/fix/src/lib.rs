@@ -6,6 +6,7 @@
 //! | [`session`] | the session protocol, without I/O |
 //! | [`store`] | the state that lets a session continue on another gateway |
 //! | [`gateway`], [`logon`], [`connection`] | accept, authenticate and drive connections |
+//! | [`config`], [`profiles`], [`schedule`] | the settings of the gateway and its sessions |
 //! | [`services`], [`orders`], [`market_data`] | the application messages |
 //!
 //! Recovery rests on three rules:
@@ -34,8 +35,10 @@ mod logon;
 mod market_data;
 mod metrics;
 mod orders;
+mod profiles;
 mod rate_limit;
 mod reject;
+mod schedule;
 mod services;
 mod session;
 mod store;

@@ -13,7 +13,7 @@ use api::command::Body;
 use api::event::Body as Event;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{self, AddAuditEntry, Command};
-use counterfoil_core::types::{AuditAct, CommandId};
+use counterfoil_core::types::{AuditAct, CommandId, LeaseId};
 use counterfoil_proto::v1 as api;
 
 /// The first of a range of ids that no client uses.
@@ -40,6 +40,16 @@ pub(crate) fn command_of(record: &api::Record, metadata: &AccountMetadata, ledge
     let key = accounting::annotations(record).key;
     let id = if key.is_empty() { record.command_id.clone() } else { key.into() };
     Some(api::Command { id, linked: false, body: Some(inventory::with_terms(body?, record)) })
+}
+
+/// Removes a lease that a node assigned, because a client's command cannot have one.
+pub(crate) fn take_anonymous_lease(command: &mut api::Command) -> Option<LeaseId> {
+    let lease_id = match &mut command.body {
+        Some(Body::NewOrder(it)) => &mut it.lease_id,
+        Some(Body::CancelSessionAfter(it)) => &mut it.lease_id,
+        _ => return None,
+    };
+    LeaseId(*lease_id).is_anonymous().then(|| LeaseId(std::mem::take(lease_id)))
 }
 
 /// Returns whether the record is a rejection.
@@ -283,6 +293,8 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
                 trail_rate: it.trail_rate,
                 activation_price: it.activation_price,
                 session_id: it.session_id,
+                lease_id: it.lease_id,
+                short_sale: it.short_sale,
                 protection_rate: it.protection_rate,
                 pricing: order.pricing.filter(|_| it.protection_rate.is_none()),
                 ..order

@@ -242,9 +242,14 @@ fn command(
         Some(operation) => Some(history.operations()[operation.0].command()),
         None => foreign::command_of(record, metadata, ledger),
     };
-    let Some(wire) = wire else { return Ok(None) };
+    let Some(mut wire) = wire else { return Ok(None) };
+    let lease = foreign::take_anonymous_lease(&mut wire);
     let checked = convert::command::command(&wire);
-    checked.map(Some).map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))
+    let mut command = checked.map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))?;
+    if let Some(lease) = lease {
+        command.join_lease(lease);
+    }
+    Ok(Some(command))
 }
 
 /// Returns the lots that the leader attached to a record's command.

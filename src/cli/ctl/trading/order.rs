@@ -67,10 +67,14 @@ pub enum Verb {
         /// timer of session 0 cancels all of the account's orders
         #[arg(long, value_name = "NUMBER")]
         session: Option<u64>,
+        /// Grant or renew this lease instead, which cancels the orders placed with `order place --lease`. A timeout of 0
+        /// releases the lease and keeps its orders
+        #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
+        lease: Option<u64>,
         #[command(flatten)]
         key: Key,
     },
-    /// List an account's running cancel timers: the dead man's switch and the timers of its sessions
+    /// List an account's running cancel timers: the dead man's switch, the timers of its sessions, and its leases
     Timers {
         /// Account name or number
         #[arg(long)]
@@ -171,6 +175,12 @@ pub struct Place {
     /// cancels it
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     session: Option<u64>,
+    /// Cancel the order when this lease of the account ends. `order cancel-all-after --lease` grants a lease
+    #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
+    lease: Option<u64>,
+    /// Mark a sell order as a short sale, for reports
+    #[arg(long)]
+    short_sale: bool,
     /// Id of the planned purchase that this order fulfils; the order's trades count as receipts. The market must trade
     /// the purchased item, and --account must be the purchase's receiving location
     #[arg(long)]
@@ -224,15 +234,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let cancel = api::MassCancel { account_id: context.account(&account).await?, market_id, side };
             context.execute(key, Body::MassCancel(cancel)).await
         }
-        Verb::CancelAllAfter { account, seconds, session, key } => {
+        Verb::CancelAllAfter { account, seconds, session, lease, key } => {
             let (account_id, while_connected) = (context.account(&account).await?, false);
-            let body = match session {
-                None => Body::CancelAllAfter(api::CancelAllAfter { account_id, seconds, while_connected }),
-                Some(session_id) => Body::CancelSessionAfter(api::CancelSessionAfter {
+            let body = match (session, lease) {
+                (None, None) => Body::CancelAllAfter(api::CancelAllAfter { account_id, seconds, while_connected }),
+                _ => Body::CancelSessionAfter(api::CancelSessionAfter {
                     account_id,
-                    session_id,
+                    session_id: session.unwrap_or(0),
                     seconds,
                     while_connected,
+                    lease_id: lease.unwrap_or(0),
                 }),
             };
             context.execute(key, body).await
@@ -307,6 +318,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         trail_rate,
         activation_price: price("--activation", place.activation)?,
         session_id: place.session.unwrap_or(0),
+        lease_id: place.lease.unwrap_or(0),
+        short_sale: place.short_sale,
         stop_limit_price: price("--then-limit", place.then_limit)?,
         stop_worst_price: price("--then-worst", place.then_worst)?,
     };
@@ -349,9 +362,11 @@ async fn replace(
 }
 
 async fn print_timers(context: &mut Context, response: &api::GetCancelTimersResponse) -> Result<(), CliError> {
-    let switch = (response.cancel_all_at != 0).then_some(("dead man's switch", String::new(), response.cancel_all_at));
-    let sessions = response.sessions.iter().map(|timer| ("session", timer.session_id.to_string(), timer.cancel_at));
-    let rows = switch.into_iter().chain(sessions).map(|(kind, session, at)| vec![kind.to_owned(), session, time(at)]);
+    let switch =
+        (response.cancel_all_at != 0).then(|| ("dead man's switch".to_owned(), String::new(), response.cancel_all_at));
+    let kind = |lease_id: u64| if lease_id == 0 { "session".to_owned() } else { format!("lease {lease_id}") };
+    let sessions = response.sessions.iter().map(|it| (kind(it.lease_id), it.session_id.to_string(), it.cancel_at));
+    let rows = switch.into_iter().chain(sessions).map(|(kind, session, at)| vec![kind, session, time(at)]);
     context.print_table(&[Column::Text("timer"), Column::Number("session"), Column::Text("cancels at")], rows)
 }
 
@@ -359,6 +374,9 @@ async fn print_order(context: &mut Context, response: &api::GetOrderResponse) ->
     print_orders(context, response.order.as_slice()).await?;
     if let Some(order) = response.order.as_ref().filter(|order| order.session_id != 0) {
         print(&list([("session", order.session_id.to_string())]))?;
+    }
+    if let Some(order) = response.order.as_ref().filter(|order| order.lease_id != 0) {
+        print(&list([("lease", order.lease_id.to_string())]))?;
     }
     if !response.fills.is_empty() {
         trade::print_trades(context, &response.fills).await?;
@@ -401,6 +419,7 @@ fn terms(order: &api::Order, market: &Market) -> String {
         Some(Pricing::QuoteBudget(budget)) => format!("market for {}", market.money(budget)),
         None => String::new(),
     }];
+    parts.extend(order.short_sale.then(|| "short sale".to_owned()));
     parts.extend(order.protection_rate.map(|rate| format!("protection {}", format_percent(rate))));
     parts.extend(nonzero(order.trail_rate).map(|rate| format!("trail {}", format_percent(rate))));
     for (name, price) in [

@@ -7,9 +7,10 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::event::{EventBody, Posting, Record, ReportState, SettledTrade, TradeReport, TradeTerms};
 use counterfoil_core::types::{
-    AccountId, AssetId, Code, MarketId, Phase, Sequence, SessionId, Side, TimeInForce, Timestamp,
+    AccountId, AssetId, Code, LeaseId, MarketId, Phase, Sequence, SessionId, Side, TimeInForce, Timestamp,
 };
 
+use super::leases::Lease;
 use super::{Change, Fold, expect};
 use crate::fees;
 
@@ -37,6 +38,8 @@ pub struct Venue {
     pub random_ends: BTreeSet<MarketId>,
     /// The running cancel-on-disconnect timers.
     pub timers: BTreeMap<(AccountId, SessionId), Timestamp>,
+    /// The leases that have not ended.
+    pub leases: BTreeMap<(AccountId, LeaseId), Lease>,
     /// The open trade reports.
     pub reports: BTreeMap<Sequence, TradeReport>,
     /// Every trade, including the cancelled ones.
@@ -54,7 +57,8 @@ pub struct Venue {
 impl Venue {
     /// Returns the times at which timers fire, and reports expire or settle.
     pub fn deadlines(&self) -> impl Iterator<Item = Timestamp> {
-        self.timers.values().copied().chain(self.reports.values().filter_map(deadline))
+        let leases = self.leases.values().map(|lease| lease.ends_at);
+        self.timers.values().copied().chain(leases).chain(self.reports.values().filter_map(deadline))
     }
 }
 
@@ -197,6 +201,8 @@ impl Fold {
                 venue.random_ends.extend(it.price.is_none().then_some(it.market));
             }
             EventBody::TradingHoursSet(set) => self.set_hours(set),
+            // `audit_leases` needs the whole record.
+            EventBody::SessionTimerSet(set) if set.lease.is_some() => {}
             EventBody::SessionTimerSet(set) => {
                 venue.timers.remove(&(set.account, set.session));
                 venue.timers.extend(set.at.map(|at| ((set.account, set.session), at)));

@@ -89,7 +89,7 @@ impl Generator {
 
     /// Adds a request hash for one id in eight. A later command with that id usually gets the same hash.
     pub(super) fn with_request_hash(&self, mut command: Command, fold: &Fold) -> Command {
-        if self.hashes_requests && fold.level >= Command::REQUEST_HASH_SINCE && command.id.0.is_multiple_of(8) {
+        if self.acts_as_leader && fold.level >= Command::REQUEST_HASH_SINCE && command.id.0.is_multiple_of(8) {
             let variant = u64::from(self.sent.len().is_multiple_of(5));
             command.annotations.get_or_insert_default().request_hash = Some(command.id.0 as u64 + variant);
         }

@@ -9,7 +9,8 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::event::{ReportState, TradeReport};
 use counterfoil_core::types::{
-    AccountId, Amount, Code, FeeRate, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text, Timestamp,
+    AccountId, Amount, Code, FeeRate, LeaseId, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text,
+    Timestamp,
 };
 use counterfoil_rng::Rng;
 
@@ -70,6 +71,7 @@ impl Generator {
                 account: self.account(rng),
                 session: SessionId(rng.below(3)),
                 seconds: u32::from(rng.chance(85)),
+                lease: (fold.level >= 4 && rng.chance(60)).then(|| self.lease(rng)),
             }),
             VenueKind::Confirm | VenueKind::Withdraw if !fold.venue.reports.is_empty() || rng.chance(10) => {
                 self.answer_report(rng, fold, kind == VenueKind::Confirm)
@@ -135,7 +137,22 @@ impl Generator {
             order.pricing = Pricing::MarketToPrice(Price(0));
             terms.push(OrderTerm::Protection(*rng.pick(&[0, 50_000, 300_000, 1_000_000])));
         }
+        if fold.level >= 4 {
+            terms.extend((order.side == Side::Sell && rng.chance(5)).then_some(OrderTerm::ShortSale(true)));
+            let leases = fold.venue.leases.keys().filter(|(account, _)| *account == order.account);
+            let leases: Vec<_> = leases.map(|(_, lease)| *lease).collect();
+            if !leases.is_empty() && rng.chance(50) {
+                terms.push(OrderTerm::Lease(*rng.pick(&leases)));
+            } else if rng.chance(2) {
+                terms.push(OrderTerm::Lease(self.lease(rng)));
+            }
+        }
         if terms.is_empty() { Body::NewOrder(order) } else { Body::EnterOrder(Box::new(EnterOrder { order, terms })) }
+    }
+
+    fn lease(&self, rng: &mut Rng) -> LeaseId {
+        let id = rng.between(1, 3);
+        if self.acts_as_leader && rng.chance(60) { LeaseId::anonymous(id) } else { LeaseId(id) }
     }
 
     /// Returns an amendment that may halve or double the tick and lot size. Halving can make price × quantity

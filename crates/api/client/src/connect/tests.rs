@@ -135,9 +135,10 @@ async fn a_call_retries_a_failure_of_the_archive_slowly_on_the_same_node() {
 
 #[tokio::test(start_paused = true)]
 async fn a_stream_reports_a_failure_of_the_archive_at_the_deadline_and_then_changes_nodes() {
-    let nodes = Nodes::new(&["http://a:1", "http://b:2"], dial_tcp()).expect("endpoints");
-    let (mut reconnect, options, mut tries) = (Reconnect::new(), ClientOptions::default(), 0);
-    while reconnect.pause((&nodes, &options), "http://a:1", Some(archive_unavailable().into())).await.is_ok() {
+    let client = crate::Client::new(&["http://a:1", "http://b:2"], ClientOptions::default()).expect("endpoints");
+    let (nodes, mut reconnect, mut tries) = (&client.nodes, crate::stream::Reconnect::new(), 0);
+    let failure = || crate::stream::Interruption::Failed("http://a:1".to_owned(), archive_unavailable().into());
+    while reconnect.pause(&client, failure()).await.is_ok() {
         tries += 1;
         assert_eq!(nodes.current().0, "http://a:1");
     }

@@ -50,7 +50,7 @@ scalars! {
     |wire, field| non_zero(wire, field).map(Self);
     |it| it.0
 }
-scalars!(u64: SessionId; |wire, field| fits_63_bits(wire, field).map(Self); |it| it.0);
+scalars!(u64: SessionId, LeaseId; |wire, field| fits_63_bits(wire, field).map(Self); |it| it.0);
 scalars!(Bytes: CommandId; |wire, field| command_id(wire, field); |it| id_bytes(*it));
 
 // Amounts.

@@ -27,7 +27,7 @@ two_way! {
     // These are the order's terms (see `order_body`) and its lifetime (see `lifetime.rs`).
     unmapped {
         stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, trail_rate, activation_price,
-        session_id, expires_after_seconds, protection_rate,
+        session_id, expires_after_seconds, protection_rate, lease_id, short_sale,
     }
     check order_is_consistent;
 
@@ -41,7 +41,12 @@ two_way! {
 
     // The server implements `while_connected`.
     CancelAllAfter { account_id: account, seconds = at_most(CancelAllAfter::SECONDS_MAX) } unmapped { while_connected };
-    CancelSessionAfter { account_id: account, session_id: session, seconds = at_most(CancelAllAfter::SECONDS_MAX) }
+    CancelSessionAfter {
+        account_id: account,
+        session_id: session,
+        seconds = at_most(CancelAllAfter::SECONDS_MAX),
+        lease_id: lease,
+    }
     unmapped { while_connected };
 }
 
@@ -78,13 +83,15 @@ one_way! {
     StopAmended { order_id: order, account_id: account, market_id: market, stop_price: price };
     MassCancelled { account_id: account, market_id: market, side, count };
     CancelAllSet { account_id: account, cancel_all_at: at };
-    SessionTimerSet { account_id: account, session_id: session, cancel_at: at };
+    SessionTimerSet { account_id: account, session_id: session, cancel_at: at, lease_id: lease };
 }
 
 /// Builds a message that has the fields of an order's terms, given its other fields.
 macro_rules! with_terms {
     ($terms:expr, $message:ident { $($other_fields:tt)* }) => {{
-        let OrderTerms { stop, display, trail, stop_leg, trail_rate, activation, session, protection } = $terms;
+        let OrderTerms {
+            stop, display, trail, stop_leg, trail_rate, activation, session, protection, is_short_sale, lease
+        } = $terms;
         pb::$message {
             stop_price: stop.to_wire(),
             display_quantity: display.to_wire(),
@@ -95,6 +102,8 @@ macro_rules! with_terms {
             activation_price: activation.to_wire(),
             session_id: session.to_wire(),
             protection_rate: protection,
+            short_sale: is_short_sale,
+            lease_id: lease.to_wire(),
             $($other_fields)*
         }
     }};
@@ -144,7 +153,7 @@ fn order_without_terms(wire: &Option<pb::NewOrder>, field: &str) -> Validated<Ne
     }
 }
 
-/// Returns the name of the first stop, trailing, iceberg, session or protection field that is set, if any.
+/// Returns the name of the first field of an [`OrderTerm`] that is set, if any.
 const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
     match wire {
         pb::NewOrder { stop_price: 1.., .. } => Some("stop_price"),
@@ -156,6 +165,8 @@ const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
         pb::NewOrder { activation_price: 1.., .. } => Some("activation_price"),
         pb::NewOrder { session_id: 1.., .. } => Some("session_id"),
         pb::NewOrder { protection_rate: Some(_), .. } => Some("protection_rate"),
+        pb::NewOrder { short_sale: true, .. } => Some("short_sale"),
+        pb::NewOrder { lease_id: 1.., .. } => Some("lease_id"),
         _ => None,
     }
 }
@@ -168,6 +179,7 @@ fn check_terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<()> {
     let has_budget = matches!(order.pricing, Pricing::MarketForBudget(_));
     let has_absolute_stop = wire.stop_price != 0 || wire.trail != 0;
     let is_trailing = wire.trail != 0 || wire.trail_rate != 0;
+    forbid(wire.short_sale && order.side == Side::Buy, "short_sale", "is allowed only for sell orders")?;
     forbid(has_stop(wire) && wire.post_only, "post_only", "is not allowed for stop orders")?;
     forbid(has_stop(wire) && has_budget, "quote_budget", "is not allowed for stop orders; use worst_price instead")?;
     forbid(wire.display_quantity != 0 && !rests(order), "display_quantity", RESTING_ONLY)?;
@@ -191,6 +203,8 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Vec<OrderTerm>> {
             .map(|rate| at_most(&rate, "protection_rate", PROTECTION_MAX))
             .transpose()?
             .map(OrderTerm::Protection),
+        wire.short_sale.then_some(OrderTerm::ShortSale(true)),
+        Option::from_wire(&wire.lease_id, "lease_id")?.map(OrderTerm::Lease),
     ];
     Ok(terms.into_iter().flatten().collect())
 }

@@ -1,10 +1,10 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
 use super::{
-    AddToken, AmendMarket, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble, EnterOrder, NewOrder,
-    OrderTerm, SetFeeTier, SetRole, SetTradingHours, TradingCalendar, UnitFees,
+    AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
+    EnterOrder, NewOrder, OrderTerm, SetFeeTier, SetRole, SetTradingHours, TradingCalendar, UnitFees,
 };
-use crate::rules::{AUCTION_KINDS_SINCE, SESSIONS_SINCE};
+use crate::rules::{AUCTION_KINDS_SINCE, LEASES_SINCE, SESSIONS_SINCE};
 use crate::types::{Over, Phase, TimeInForce};
 
 /// The level from which the ledger assigns any id that is zero, and not only that of a named account.
@@ -82,11 +82,18 @@ impl EnterOrder {
     pub(super) fn since(&self) -> u32 {
         // The terms are sorted by tag, so the last one is the newest kind.
         let terms = match self.terms.as_slice() {
-            [.., OrderTerm::Protection(_)] => 4,
+            [.., OrderTerm::Lease(_)] => LEASES_SINCE,
+            [.., OrderTerm::Protection(_) | OrderTerm::ShortSale(_)] => 4,
             [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,
             _ => 2,
         };
         self.order.since().max(terms)
+    }
+}
+
+impl CancelSessionAfter {
+    pub(super) const fn since(&self) -> u32 {
+        if self.lease.is_some() { LEASES_SINCE } else { 3 }
     }
 }
 

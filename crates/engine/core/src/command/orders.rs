@@ -2,7 +2,7 @@
 
 use crate::codec::{record, tagged};
 use crate::types::{
-    AccountId, Amount, CommandId, MarketId, OrderId, Price, Quantity, SelfTradePrevention, SessionId, Side,
+    AccountId, Amount, CommandId, LeaseId, MarketId, OrderId, Price, Quantity, SelfTradePrevention, SessionId, Side,
     TimeInForce, Timestamp,
 };
 
@@ -100,6 +100,11 @@ tagged! {
         /// The protection of a market order, in millionths of the price at which it starts to execute. The ledger derives
         /// the order's worst price from it, and ignores the price in the command.
         8 => Protection(u32),
+        /// Marks a sale of borrowed units (FIX side 5). Always `true`. It does not affect execution, so only the journal
+        /// has it.
+        9 => ShortSale(bool),
+        /// The lease that the order belongs to. A node appends this term, so it has the highest tag.
+        100 => Lease(LeaseId),
     }
 }
 
@@ -122,6 +127,10 @@ pub struct OrderTerms {
     pub session: Option<SessionId>,
     /// See [`OrderTerm::Protection`].
     pub protection: Option<u32>,
+    /// See [`OrderTerm::ShortSale`].
+    pub is_short_sale: bool,
+    /// See [`OrderTerm::Lease`].
+    pub lease: Option<LeaseId>,
 }
 
 impl OrderTerms {
@@ -139,6 +148,8 @@ impl OrderTerms {
                 OrderTerm::Activation(price) => terms.activation = Some(price),
                 OrderTerm::Session(session) => terms.session = Some(session),
                 OrderTerm::Protection(rate) => terms.protection = Some(rate),
+                OrderTerm::ShortSale(is_short_sale) => terms.is_short_sale = is_short_sale,
+                OrderTerm::Lease(lease) => terms.lease = Some(lease),
             }
         }
         terms
@@ -252,5 +263,9 @@ record! {
         pub session: SessionId,
         /// The timeout in seconds, at most [`CancelAllAfter::SECONDS_MAX`]. Zero disables the timer.
         pub seconds: u32,
+    }
+    optional {
+        /// The lease to grant, renew or, with zero seconds, release. The command then sets no session timer.
+        1 => pub lease: Option<LeaseId>,
     }
 }

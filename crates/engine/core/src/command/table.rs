@@ -225,7 +225,7 @@ commands! {
     /// Changes the price, quantity or stop price of an open order.
     108 => AmendOrder(AmendOrder), 3, trading(it.account), amend_order(it, history);
     /// Cancels a session's orders after a timeout, unless the timer is reset first.
-    109 => CancelSessionAfter(CancelSessionAfter), 3, trading(it.account), cancel_session_after(it);
+    109 => CancelSessionAfter(CancelSessionAfter), it.since(), trading(it.account), cancel_session_after(it);
     /// Reports a trade that was agreed elsewhere.
     110 => ReportTrade(Box<ReportTrade>), 3, it.key_space(), report_trade(it);
     /// Confirms a reported trade.

@@ -3,7 +3,8 @@
 use crate::codec::{numbered, record, tagged};
 use crate::command::{AuctionRules, TradeFees};
 use crate::types::{
-    AccountId, Amount, FeeRate, MarketId, OrderId, Phase, Price, Quantity, Sequence, SessionId, Side, Timestamp,
+    AccountId, Amount, FeeRate, LeaseId, MarketId, OrderId, Phase, Price, Quantity, Sequence, SessionId, Side,
+    Timestamp,
 };
 
 record! {
@@ -53,6 +54,10 @@ record! {
         pub session: SessionId,
         /// The time at which the orders are cancelled, or `None` if the timer no longer runs.
         pub at: Option<Timestamp>,
+    }
+    optional {
+        /// The lease, if the timer is a lease's.
+        1 => pub lease: Option<LeaseId>,
     }
 }
 

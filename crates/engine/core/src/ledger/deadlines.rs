@@ -3,7 +3,8 @@
 use super::Ledger;
 use crate::event::Effects;
 use crate::types::{
-    AccountId, AssetId, CancelReason, Code, CommandId, MarketId, OrderId, Sequence, SessionId, Stamp, Timestamp,
+    AccountId, AssetId, CancelReason, Code, CommandId, LeaseId, MarketId, OrderId, Sequence, SessionId, Stamp,
+    Timestamp,
 };
 
 /// An action that is due at a given time. Deadlines with the same time are processed in this type's sort order.
@@ -38,6 +39,8 @@ pub enum Due {
     Session(AccountId, SessionId),
     /// The settlement or expiry of a trade report.
     Report(Sequence),
+    /// The end of a lease.
+    Lease(AccountId, LeaseId),
 }
 
 /// The maximum number of deadlines that one call to [`Ledger::end_due`] processes.
@@ -92,6 +95,7 @@ impl Ledger {
                 Due::Lot(asset, number) => self.expire_lot(asset, number, effects),
                 Due::Session(account, session) => self.cancel_on_session_expiry(account, session, effects),
                 Due::Report(id) => self.report_due(id, effects),
+                Due::Lease(account, lease) => self.lease_due(account, lease, effects),
             }
             self.finish_record(effects);
         }

@@ -309,7 +309,8 @@ impl Ledger {
         let phases = self.schedule.entries.iter().map(|(_, scheduled)| scheduled.deadline());
         let reopenings = self.markets.iter().filter_map(|entry| entry.market.reopening());
         let lots = self.production.lots.terms.deadlines();
-        let timers = cancel_timers.chain(self.session_deadlines()).chain(self.report_deadlines());
+        let timers =
+            cancel_timers.chain(self.session_deadlines()).chain(self.lease_deadlines()).chain(self.report_deadlines());
         let markets = phases.chain(reopenings).chain(self.random_end_deadlines());
         let mut all = orders.chain(pendings).chain(timers).chain(markets).chain(lots);
         let count = all.try_fold(0, |count, deadline| self.deadlines.contains(&deadline).then_some(count + 1));

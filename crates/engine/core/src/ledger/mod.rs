@@ -51,7 +51,7 @@ use crate::rules::LEVEL_FIRST;
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::trading::{Limits, MarketEntry, Orders, PeakSearches, Positions, ReachedStop, Schedule, TradingTerms};
-use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
+use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 
 pub(crate) use chain::PartFailure;
 pub(crate) use deadlines::{Deadline, Due};
@@ -86,6 +86,8 @@ pub struct Ledger {
     pub(crate) explanation: Explanation,
     /// Whether the current command is one of [`Proposal::coarse`].
     pub(crate) is_coarse: bool,
+    /// The Raft term of the proposal that is being applied.
+    pub(crate) term: Term,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
@@ -146,6 +148,7 @@ impl Ledger {
             rejected_leg: None,
             explanation: Explanation::default(),
             is_coarse: false,
+            term: Term(0),
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
@@ -207,6 +210,7 @@ impl Ledger {
         }
         let stamp = Stamp { time: stamp.time.max(self.header.time), ..stamp };
         self.header.time = stamp.time;
+        self.term = stamp.term;
         self.touch(Table::Header, 0);
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
             self.raise_level(level, stamp, effects);

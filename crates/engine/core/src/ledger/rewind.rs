@@ -10,7 +10,7 @@ use crate::types::{Day, Timestamp};
 impl Ledger {
     /// Sets the time back to `to`, unless the ledger's time is already earlier than `to`. Emits no events.
     ///
-    /// Cancel-all and session timers, timed auctions and unconfirmed trade reports keep their remaining duration, and
+    /// Cancel-all and session timers, leases, timed auctions and unconfirmed trade reports keep their remaining duration, and
     /// a lot whose last day has not ended by `to` is usable again. Deadlines that clients specified stay as they are.
     /// Orders and pending transfers that have expired stay expired. Closed days that have not ended by `to` are
     /// reopened. A market with a running calendar enters the phase that is scheduled for `to`.
@@ -30,6 +30,7 @@ impl Ledger {
                     self.accounts[slot].account.cancel_all_at = Some(earlier(timer.at));
                 }
                 Due::Session(account, session) => self.set_session_timer(account, session, Some(earlier(timer.at))),
+                Due::Lease(account, lease) => self.move_lease(account, lease, earlier),
                 Due::Auction(market) => self.move_auction_timer(market, earlier),
                 Due::Report(id) => self.move_confirmation_timer(id, earlier),
                 _ => {}
@@ -125,6 +126,7 @@ mod tests {
         exchange.accept(Body::CancelSessionAfter(CancelSessionAfter {
             account: BOB,
             session: SessionId(1),
+            lease: None,
             seconds: 60,
         }));
         let Timestamp(end) = exchange.ledger.next_deadline().expect("the auction ends");

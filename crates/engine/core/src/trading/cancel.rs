@@ -1,7 +1,7 @@
 //! Order cancellation, and the bookkeeping for adding orders to the book and removing them.
 
 use super::orders::OrderEntry;
-use crate::command::{CancelAllAfter, CancelOrder, CancelSessionAfter, CommandKey, MassCancel, OrderRef, Scope};
+use crate::command::{CancelAllAfter, CancelOrder, CommandKey, MassCancel, OrderRef, Scope};
 use crate::event::{CancelAllSet, Effects, EventBody, MassCancelled, OrderCancelled};
 use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
@@ -54,9 +54,9 @@ impl Ledger {
         self.emit(EventBody::CancelAllSet(CancelAllSet { account: set.account, at }), effects);
         // Disabling the cancel-all timer also stops the timer of session 0, because clients that predate session timers
         // use this command to disable cancel on disconnect.
-        if at.is_none() && self.session_timers(set.account).next().is_some_and(|(session, _)| session == SessionId(0)) {
-            let stop = CancelSessionAfter { account: set.account, session: SessionId(0), seconds: 0 };
-            return self.cancel_session_after(&stop, effects);
+        if at.is_none() {
+            self.stop_running_timer(set.account, SessionId(0), effects);
+            self.disable_anonymous_leases(set.account, SessionId(0), effects);
         }
         Ok(())
     }
@@ -222,9 +222,10 @@ impl Ledger {
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
         }
-        if entry.order.fee_class != 0 || !self.terms.sessions.of_order.is_empty() {
+        if entry.order.fee_class != 0 || !self.terms.sessions.orders.is_empty() || !self.terms.leases.orders.is_empty()
+        {
             self.count_in_fee_class(&entry.order, -1);
-            self.leave_session(entry.order.account, entry.order.id);
+            self.untag_order(entry.order.account, entry.order.id);
         }
         if !self.terms.protections.is_empty() {
             self.drop_protection(entry.order.id);

@@ -1,6 +1,6 @@
 //! Order entry. All checks run before anything changes.
 //!
-//! The checks run in this order, and the first failure is the rejection reason: account, market (unknown,
+//! The checks run in this order, and the first failure is the rejection reason: lease, account, market (unknown,
 //! delisted, suspended, halted or closed), closing time, number of fee classes, whether the phase accepts the order,
 //! quantity, price, size, expiry, whether the account may hold the received asset, number of open orders, post-only,
 //! overflow of totals, buying power or stock, trading limits, stop terms, display quantity, fill-or-kill.
@@ -55,6 +55,9 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let terms = OrderTerms::of(&enter.terms);
+        if let Some(lease) = terms.lease {
+            self.check_lease(enter.order.account, lease)?;
+        }
         let new = self.with_protection(&enter.order, &terms)?;
         let (market, mut taker) = self.admit(id, &new, &terms)?;
         let entry = &self.markets[market];
@@ -79,6 +82,9 @@ impl Ledger {
         if let Some(session) = terms.session {
             self.join_session(order, session);
         }
+        if let Some(lease) = terms.lease {
+            self.join_lease(account, order, lease);
+        }
         Ok(())
     }
 
@@ -89,7 +95,8 @@ impl Ledger {
         OrderTerms {
             stop: self.stop_price(id),
             display: self.order(id).map(|order| order.display).filter(|display| *display > Quantity(0)),
-            session: self.terms.sessions.of_order.get(&id).copied(),
+            session: self.terms.sessions.orders.get(id),
+            lease: self.terms.leases.orders.get(id),
             protection: self.terms.protections.get(&id).copied(),
             ..self.stop_of(id).map(Stop::terms).unwrap_or_default()
         }

@@ -1,11 +1,12 @@
-//! Session timers, which implement cancel on disconnect.
+//! Session timers. Below feature level 4 they implement cancel on disconnect, as [leases](super::leases) do from then on.
 //!
 //! A client can tag its orders with a session. A timer cancels that session's orders unless it is renewed in time, and
 //! leaves the orders of the account's other connections alone. The timer of session 0 covers all of the account's
 //! orders. Session timers are independent of the account's dead man's switch, so renewing one never delays the other.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use super::tags::OrderTags;
 use super::terms::{TermsKey, TimerKey};
 use crate::command::CancelSessionAfter;
 use crate::event::{Effects, EventBody, MassCancelled, SessionTimerSet};
@@ -21,17 +22,8 @@ const TIMERS_MAX: usize = 1 << 10;
 /// The sessions of open orders, and the running timers.
 #[derive(Debug, Default)]
 pub(super) struct Sessions {
-    pub(super) of_order: BTreeMap<OrderId, SessionId>,
-    /// The open orders of each session, so that an expiry does not scan the account's other orders.
-    orders: BTreeSet<(AccountId, SessionId, OrderId)>,
+    pub(super) orders: OrderTags<SessionId>,
     timers: BTreeMap<TimerKey, Timestamp>,
-}
-
-impl Sessions {
-    pub(super) fn add(&mut self, account: AccountId, session: SessionId, order: OrderId) {
-        self.of_order.insert(order, session);
-        self.orders.insert((account, session, order));
-    }
 }
 
 impl TimerKey {
@@ -56,16 +48,39 @@ impl Ledger {
         set: &CancelSessionAfter,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let CancelSessionAfter { account, session, seconds } = *set;
+        let CancelSessionAfter { account, session, seconds, lease } = *set;
         self.known_account(account)?;
+        if let Some(lease) = lease {
+            return self.set_lease(set, lease, effects);
+        }
         let at = self.time_after(seconds);
         let is_new = at.is_some() && !self.terms.sessions.timers.contains_key(&TimerKey { account, session });
         if is_new && self.session_timers(account).count() >= TIMERS_MAX {
             return Err(self.explain(Rejection::SessionTimersAboveMax, [Figure::MaximumCount(TIMERS_MAX as u64)]));
         }
-        self.set_session_timer(account, session, at);
-        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at }), effects);
+        self.publish_session_timer(account, session, at, effects);
+        if at.is_none() {
+            self.disable_anonymous_leases(account, session, effects);
+        }
         Ok(())
+    }
+
+    /// Stops a session's timer, if it is running.
+    pub(super) fn stop_running_timer(&mut self, account: AccountId, session: SessionId, effects: &mut Effects) {
+        if self.terms.sessions.timers.contains_key(&TimerKey { account, session }) {
+            self.publish_session_timer(account, session, None, effects);
+        }
+    }
+
+    fn publish_session_timer(
+        &mut self,
+        account: AccountId,
+        session: SessionId,
+        at: Option<Timestamp>,
+        effects: &mut Effects,
+    ) {
+        self.set_session_timer(account, session, at);
+        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None }), effects);
     }
 
     /// Starts, moves or stops a session timer.
@@ -85,36 +100,51 @@ impl Ledger {
 
     /// Cancels the open orders of a session whose timer has expired.
     pub(crate) fn cancel_on_session_expiry(&mut self, account: AccountId, session: SessionId, effects: &mut Effects) {
-        self.set_session_timer(account, session, None);
-        let covered: Vec<OrderId> = if session == SessionId(0) {
+        self.cancel_on_timeout(account, self.orders_of_session(account, session), effects);
+        self.publish_session_timer(account, session, None, effects);
+    }
+
+    /// Returns the open orders that a session's timer covers, in id order.
+    pub(super) fn orders_of_session(&self, account: AccountId, session: SessionId) -> Vec<OrderId> {
+        if session == SessionId(0) {
             self.orders(account).map(|order| order.id).collect()
         } else {
-            let all = (account, session, OrderId(0))..=(account, session, OrderId(u64::MAX));
-            self.terms.sessions.orders.range(all).map(|(_, _, order)| *order).collect()
-        };
-        let count = u32::try_from(covered.len()).expect("the number of an account's orders is limited");
-        for order in covered {
+            self.terms.sessions.orders.orders(account, session).collect()
+        }
+    }
+
+    /// Cancels open orders of an account because a timer or a lease has expired.
+    pub(super) fn cancel_on_timeout(
+        &mut self,
+        account: AccountId,
+        orders: impl IntoIterator<Item = OrderId>,
+        effects: &mut Effects,
+    ) {
+        let mut count = 0;
+        for order in orders {
             let slot = self.orders.slot(order).expect("cancelling an order ends no other order");
             self.cancel_resting(slot, CancelReason::NotCalledAgain, effects);
+            count += 1;
         }
         self.emit(EventBody::MassCancelled(MassCancelled { account, market: None, side: None, count }), effects);
-        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at: None }), effects);
     }
 
     /// Records the session of a new order, if the order is still open.
     pub(super) fn join_session(&mut self, order: OrderId, session: SessionId) {
         if let Some(&Order { account, .. }) = self.order(order).filter(|_| session != SessionId(0)) {
-            self.terms.sessions.add(account, session, order);
+            self.terms.sessions.orders.insert(account, session, order);
             self.store_term(TermsKey::SessionOf(order), Some(session));
         }
     }
 
-    /// Forgets the session of an order that ends.
+    /// Forgets the session and the lease of an order that ends.
     #[cold]
-    pub(super) fn leave_session(&mut self, account: AccountId, order: OrderId) {
-        if let Some(session) = self.terms.sessions.of_order.remove(&order) {
-            self.terms.sessions.orders.remove(&(account, session, order));
+    pub(super) fn untag_order(&mut self, account: AccountId, order: OrderId) {
+        if self.terms.sessions.orders.remove(account, order) {
             self.delete_term(TermsKey::SessionOf(order));
+        }
+        if self.terms.leases.orders.remove(account, order) {
+            self.delete_term(TermsKey::LeaseOf(order));
         }
     }
 }
@@ -127,7 +157,12 @@ mod tests {
     use crate::types::Side;
 
     fn timer(account: AccountId, session: usize, seconds: u32) -> Body {
-        Body::CancelSessionAfter(CancelSessionAfter { account, session: SessionId(session as u64), seconds })
+        Body::CancelSessionAfter(CancelSessionAfter {
+            account,
+            session: SessionId(session as u64),
+            seconds,
+            lease: None,
+        })
     }
 
     #[test]

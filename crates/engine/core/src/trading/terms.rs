@@ -6,19 +6,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::amend::Listing;
+use super::leases::Leases;
 use super::sessions::Sessions;
 use super::tiers::FeeTiers;
 use crate::codec::{Decode, Encode, record, tagged};
 use crate::command::UnitFees;
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
-use crate::types::{AccountId, AssetId, Code, MarketId, OrderId, SessionId};
+use crate::types::{AccountId, AssetId, Code, LeaseId, MarketId, OrderId, SessionId};
 
 /// The trading terms that do not belong to one market.
 #[derive(Debug, Default)]
 pub struct TradingTerms {
     pub(super) tiers: FeeTiers,
     pub(super) sessions: Sessions,
+    pub(super) leases: Leases,
     /// The markets whose bulk cancellation still has orders to cancel.
     pub(super) bulk_cancellations: BTreeSet<MarketId>,
     /// The markets whose prices have further decimal places.
@@ -65,6 +67,21 @@ tagged! {
         15 => RevisedFees(OrderKey),
         /// The prices of a market's newest reported trades.
         16 => ReportedPrices(MarketId),
+        /// A lease.
+        17 => Lease(LeaseKey),
+        /// The lease under which an open order was entered.
+        18 => LeaseOf(OrderId),
+    }
+}
+
+record! {
+    /// A lease of an account.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct LeaseKey {
+        /// The account.
+        pub account: AccountId,
+        /// The lease.
+        pub lease: LeaseId,
     }
 }
 
@@ -156,7 +173,15 @@ impl Ledger {
             }
             TermsKey::SessionOf(order) => {
                 let account = self.order(order).ok_or("the session's order is missing")?.account;
-                self.terms.sessions.add(account, read(bytes)?, order);
+                self.terms.sessions.orders.insert(account, read(bytes)?, order);
+            }
+            TermsKey::Lease(key) => {
+                known_account(key.account)?;
+                self.index_lease(key, Some(read(bytes)?));
+            }
+            TermsKey::LeaseOf(order) => {
+                let account = self.order(order).ok_or("the lease's order is missing")?.account;
+                self.terms.leases.orders.insert(account, read(bytes)?, order);
             }
             TermsKey::Timer(key) => {
                 known_account(key.account)?;

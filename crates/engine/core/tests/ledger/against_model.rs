@@ -39,6 +39,9 @@ struct Features {
     venue: bool,
 }
 
+/// The number of proposals after which the leader changes.
+const PROPOSALS_PER_TERM: u64 = 150;
+
 /// A core and a model that receive the same commands.
 pub struct Pair {
     pub bench: Bench,
@@ -57,6 +60,8 @@ impl Pair {
 
     pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
         self.model.resolution.clone_from(&self.bench.resolution);
+        self.bench.elections = self.bench.proposals.len() as u64 / PROPOSALS_PER_TERM;
+        self.model.elections = self.bench.elections;
         let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
         let records: Vec<Record> = self.bench.records[first..].to_vec();
         records.iter().for_each(|record| self.model.preview(record));
@@ -146,7 +151,7 @@ fn bodies(record: &Record) -> Vec<EventBody> {
 
 fn run(seed: u64, Features { access_control: has_access_control, accounting, venue }: Features) -> Coverage {
     let mut generator = Generator::with(if venue { Swarm::trading(seed) } else { Swarm::new(seed) });
-    generator.hashes_requests = !has_access_control;
+    generator.acts_as_leader = !has_access_control;
     if accounting {
         generator.swarm.add_accounting();
     }
@@ -263,7 +268,10 @@ fn venue_matches_reference_model() {
     ];
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
-    total.demand(3, names.iter().map(String::as_str).chain(["OrderCancelled PositionLimit"]));
+    total.demand(
+        3,
+        names.iter().map(String::as_str).chain(["OrderCancelled PositionLimit", "SessionTimerSet lease extended"]),
+    );
 }
 
 #[test]

@@ -94,8 +94,13 @@ impl Queries {
         let id = request::account_id(req.account_id, "account_id")?;
         let find = move |ledger: &Ledger| {
             let cancel_all_at = ledger.account(id)?.cancel_all_at.map_or(0, |at| at.0);
-            let timers = ledger.session_timers(id);
-            let sessions = timers.map(|(session, at)| pb::SessionTimer { session_id: session.0, cancel_at: at.0 });
+            let timers = ledger.session_timers(id).map(|(session, at)| (0, session, at));
+            let leases = ledger.leases(id).map(|(lease, session, at)| (lease.0, session, at));
+            let sessions = timers.chain(leases).map(|(lease_id, session, at)| pb::SessionTimer {
+                session_id: session.0,
+                cancel_at: at.0,
+                lease_id,
+            });
             Some((cancel_all_at, sessions.collect()))
         };
         let state_read = self.reads.inspect(consistency, find).await?;

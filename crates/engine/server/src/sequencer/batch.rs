@@ -110,6 +110,7 @@ impl Batch {
             units: units.iter().map(|unit| Unit { end: unit.end - start, ..*unit }).collect(),
             commands: units.iter().map(|unit| unit.commands).sum(),
             attachments: attachments.map(|it| Attachment { unit: it.unit - range.start, ..it.clone() }).collect(),
+            is_coarse: self.is_coarse,
             ..Self::default()
         }
     }
@@ -134,6 +135,7 @@ impl Batch {
                 .extend(other.unresolved.into_iter().map(|it| UnresolvedCommand { unit: first + it.unit, ..it }));
         }
         self.commands += other.commands;
+        self.is_coarse |= other.is_coarse;
         self.chain_open = other.chain_open;
     }
 
@@ -166,5 +168,20 @@ impl Batch {
 
     pub(crate) fn bytes(&self) -> &[u8] {
         &self.bytes
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_core::command::{Body, VoidPending};
+    use counterfoil_core::types::CommandId;
+
+    #[test]
+    fn a_senders_ignorance_of_fine_prices_survives_coalescing_and_slicing() {
+        let mut batch = Batch::default();
+        batch.push(&Command::new(CommandId(1), Body::VoidPending(VoidPending { transfer: CommandId(2) })));
+        batch.append(Batch { is_coarse: true, ..batch.clone() });
+        assert!(batch.is_coarse && batch.slice(1..2).is_coarse);
     }
 }

@@ -110,6 +110,21 @@ impl Message {
         Self::parse(&bytes)
     }
 
+    /// Converts the values of a message that arrived in Latin-1 to UTF-8.
+    #[must_use]
+    pub fn decode_latin1(self) -> Self {
+        if self.bytes.is_ascii() {
+            return self;
+        }
+        let (mut text, mut fields) = (String::new(), Vec::with_capacity(self.fields.len()));
+        for (tag, value) in self.fields() {
+            let start = text.len();
+            text.extend(value.iter().copied().map(char::from));
+            fields.push((tag, start..text.len()));
+        }
+        Self { bytes: text.into_bytes().into(), fields }
+    }
+
     /// Returns all fields in their order.
     pub fn fields(&self) -> impl Iterator<Item = (u32, &[u8])> {
         self.fields.iter().map(|(tag, value)| (*tag, &self.bytes[value.clone()]))

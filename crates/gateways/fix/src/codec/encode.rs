@@ -3,7 +3,7 @@
 use std::fmt::{self, Display, Write as _};
 use std::io::Write as _;
 
-use super::{SOH, Timestamp, VERSION, checksum};
+use super::{Encoding, SOH, Timestamp, VERSION, checksum};
 use crate::tags;
 
 /// The memory reserved in advance for a body or a header.
@@ -67,6 +67,11 @@ impl Body {
 
     /// Appends the complete message to `output`.
     pub fn write(&self, header: Header<'_>, output: &mut Vec<u8>) {
+        self.write_as(Encoding::Utf8, header, output);
+    }
+
+    /// Like [`Self::write`], in an encoding. A character that the encoding does not have becomes `?`.
+    pub fn write_as(&self, encoding: Encoding, header: Header<'_>, output: &mut Vec<u8>) {
         let mut fields = String::with_capacity(BYTES_TYPICAL);
         append(&mut fields, tags::MSG_TYPE, &self.msg_type);
         append(&mut fields, tags::MSG_SEQ_NUM, header.seq_num);
@@ -78,7 +83,12 @@ impl Body {
             // The clock of the gateway that first sent the message may be ahead of this one.
             append(&mut fields, tags::ORIG_SENDING_TIME, time.min(header.time));
         }
-        frame(&[&fields, &self.fields], output);
+        if encoding == Encoding::Latin1 && !self.fields.is_ascii() {
+            let body: Vec<u8> = self.fields.chars().map(|it| u8::try_from(it).unwrap_or(b'?')).collect();
+            frame(&[fields.as_bytes(), &body], output);
+        } else {
+            frame(&[&fields, &self.fields], output);
+        }
     }
 }
 
@@ -105,11 +115,11 @@ fn append(fields: &mut String, tag: u32, value: impl Display) {
 }
 
 /// Appends BeginString, BodyLength, the encoded fields in `parts` and CheckSum to `output`.
-pub fn frame(parts: &[&str], output: &mut Vec<u8>) {
-    let (start, length) = (output.len(), parts.iter().map(|part| part.len()).sum::<usize>());
+pub fn frame(parts: &[impl AsRef<[u8]>], output: &mut Vec<u8>) {
+    let (start, length) = (output.len(), parts.iter().map(|part| part.as_ref().len()).sum::<usize>());
     // Writing to memory cannot fail.
     let _ = write!(output, "8={VERSION}\x019={length}\x01");
-    parts.iter().for_each(|part| output.extend_from_slice(part.as_bytes()));
+    parts.iter().for_each(|part| output.extend_from_slice(part.as_ref()));
     let sum = checksum(&output[start..]);
     let _ = write!(output, "10={sum:03}\x01");
 }

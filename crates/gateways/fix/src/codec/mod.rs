@@ -13,6 +13,18 @@ pub use values::{Decimal, Timestamp};
 /// The only supported BeginString(8).
 pub const VERSION: &str = "FIX.4.4";
 
+/// The character set of a session's text.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, serde::Deserialize)]
+pub enum Encoding {
+    /// UTF-8.
+    #[default]
+    #[serde(rename = "utf-8")]
+    Utf8,
+    /// ISO 8859-1, the default of FIX.
+    #[serde(rename = "latin-1")]
+    Latin1,
+}
+
 /// The field delimiter.
 const SOH: u8 = 1;
 

@@ -1,5 +1,6 @@
 //! Validates incoming messages against the data dictionary that clients receive, so that the two cannot differ.
 
+mod descriptive;
 mod xml;
 
 use std::collections::BTreeMap;
@@ -14,8 +15,10 @@ use crate::tags::MSG_TYPE;
 pub const XML: &str = include_str!("../../counterfoil-FIX44.xml");
 
 /// The parsed form of [`XML`].
-pub static DICTIONARY: LazyLock<Dictionary> =
-    LazyLock::new(|| Dictionary::parse(XML).expect("the built-in dictionary is valid"));
+pub static DICTIONARY: LazyLock<Dictionary> = LazyLock::new(|| {
+    let dictionary = Dictionary::parse(XML).expect("the built-in dictionary is valid");
+    Dictionary { is_ignored: descriptive::is_descriptive, ..dictionary }
+});
 
 /// The highest tag of FIX 4.4.
 const STANDARD_TAG_MAX: u32 = 956;
@@ -27,6 +30,8 @@ pub struct Dictionary {
     header: Vec<Member>,
     trailer: Vec<Member>,
     messages: BTreeMap<String, Vec<Member>>,
+    /// Returns whether a field is ignored. Such a field may be in any message, and its text may have any encoding.
+    is_ignored: fn(u32, &[u8]) -> bool,
 }
 
 #[derive(Debug)]
@@ -64,9 +69,13 @@ impl Dictionary {
     /// Returns a message's first violation. Only the header is checked if the type is standard but not in the dictionary,
     /// because such a message gets a BusinessMessageReject.
     pub fn validate(&self, message: &Message) -> Result<(), Violation> {
-        let mut fields = message.fields().peekable();
+        let body = self.messages.get(message.msg_type());
+        let is_checked = |&(tag, value): &(u32, &[u8])| {
+            body.is_some_and(|body| has_member(body, tag)) || !(self.is_ignored)(tag, value)
+        };
+        let mut fields = message.fields().filter(is_checked).peekable();
         let missing_in_header = self.section(&self.header, &mut fields, None)?;
-        let missing = match self.messages.get(message.msg_type()) {
+        let missing = match body {
             Some(body) => {
                 let missing_in_body = self.section(body, &mut fields, None)?;
                 let missing_in_trailer = self.section(&self.trailer, &mut fields, None)?;
@@ -141,7 +150,8 @@ impl Dictionary {
         if value.is_empty() {
             return Err(Violation::EmptyValue(tag));
         }
-        if field.format == Format::Data || tag == MSG_TYPE {
+        let is_free_text = field.format == Format::Text && field.values.is_empty() && (self.is_ignored)(tag, value);
+        if field.format == Format::Data || tag == MSG_TYPE || is_free_text {
             return Ok(());
         }
         let text =
@@ -150,6 +160,10 @@ impl Dictionary {
         let is_valid = if field.format == Format::List { text.split(' ').all(is_allowed) } else { is_allowed(text) };
         if is_valid { Ok(()) } else { Err(Violation::OutOfRange(Some(tag))) }
     }
+}
+
+fn has_member(members: &[Member], tag: u32) -> bool {
+    members.iter().any(|member| member.tag == tag || has_member(&member.group, tag))
 }
 
 impl Format {

@@ -83,6 +83,7 @@ impl Dictionary {
             header: definitions.members(root.section("header"), true)?,
             trailer: definitions.members(root.section("trailer"), true)?,
             messages: root.section("messages").iter().map(message).collect::<Option<_>>()?,
+            is_ignored: |_, _| false,
         })
     }
 }

@@ -6,7 +6,7 @@ use counterfoil_client::api::{self, order_reference::Reference};
 use counterfoil_client::{Client, ClientError, id_to_hex};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
-use super::keys;
+use super::keys::{self, Key};
 use super::order::Order;
 use crate::config::{SessionConfig, SessionKind};
 use crate::error::found;
@@ -22,6 +22,8 @@ const QUERIES_MAX: usize = 16;
 pub struct Lookup {
     pub client: Client,
     pub config: Arc<SessionConfig>,
+    /// The trading day of the connection, as in [`Key::day`].
+    pub day: u32,
 }
 
 impl Lookup {
@@ -31,7 +33,12 @@ impl Lookup {
 
     /// Returns the ClOrdID in a key, if the key is from this session or, in a drop copy, from any FIX session.
     pub fn cl_ord_id<'a>(&self, key: &'a str) -> Option<&'a str> {
-        keys::split(key).filter(|(comp_id, _)| self.is_drop_copy() || *comp_id == self.config.comp_id).map(|it| it.1)
+        Key::parse(key).filter(|key| self.is_drop_copy() || key.comp_id == self.config.comp_id).map(|key| key.cl_ord_id)
+    }
+
+    /// Returns the key of the session's request with this ClOrdID, on the current trading day.
+    pub fn key(&self, cl_ord_id: &str) -> bytes::Bytes {
+        Key { comp_id: &self.config.comp_id, day: self.day, cl_ord_id }.to_bytes()
     }
 
     /// Returns the first ClOrdID of an order, or `None` if the session does not report on the order.
@@ -43,7 +50,7 @@ impl Lookup {
 
     /// Returns the result of the session's request with this ClOrdID.
     pub async fn result(&self, account_id: u64, cl_ord_id: &str) -> Result<Option<api::CommandResult>, ClientError> {
-        let (scope, id) = (api::CommandScope::Trading.into(), keys::join(&self.config.comp_id, cl_ord_id));
+        let (scope, id) = (api::CommandScope::Trading.into(), self.key(cl_ord_id));
         let request = api::GetCommandResultRequest { scope, account_id, id, consistency: None };
         Ok(found(Box::pin(self.client.get_command_result(request)).await)?.and_then(|response| response.result))
     }
@@ -93,6 +100,7 @@ impl Lookup {
         let Some(mut order) = cl_ord_id.map(|cl_ord_id| Order::from_ledger(&current, cl_ord_id)) else {
             return Ok(None);
         };
+        order.day = keys::day_of(&current.client_order_key);
         if fills.len() >= PAGE_SIZE as usize {
             fills = Box::pin(self.all_fills(&current)).await?;
         }

@@ -45,6 +45,10 @@ const STEPS_MAX: usize = 512;
 /// The time that a session's first logon may spend on the search for its open orders.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(3);
 
+/// The first feature levels that have tags of orders, and leases.
+const TAGS_SINCE: u32 = 3;
+const LEASES_SINCE: u32 = 4;
+
 /// The orders and requests of one connection.
 #[derive(Debug)]
 pub struct Orders {
@@ -56,7 +60,8 @@ pub struct Orders {
     events: Events,
     /// The ledger's last event at logon. Status requests wait until it has been reported.
     head: u64,
-    /// The session's number for cancel on disconnect; 0 if that is off.
+    /// The tag of the session's orders; 0 if the cluster has no such tags. Orders have it even without cancel on
+    /// disconnect, which may be enabled while they are open.
     session_id: u64,
     /// Whether [`Self::respond`] has work left that needs no further input.
     has_backlog: bool,
@@ -111,12 +116,14 @@ impl Orders {
     pub async fn start(
         client: Client,
         config: Arc<SessionConfig>,
+        day: u32,
         recovery: Recovery,
         history: History,
     ) -> Result<Self, Error> {
-        let lookup = Lookup { client: client.clone(), config: Arc::clone(&config) };
+        let lookup = Lookup { client: client.clone(), config: Arc::clone(&config), day };
         let (table, head) = Box::pin(recover(&lookup, &recovery)).await?;
         let events = Box::pin(Events::after(&client, &table.cursor, config.accounts.clone())).await?;
+        let has_tags = config.cancel_on_disconnect_seconds > 0 || client.has_feature_level(TAGS_SINCE).await?;
         Ok(Self {
             names: Names::new(client.clone()),
             events,
@@ -130,21 +137,22 @@ impl Orders {
             queue: RequestQueue::default(),
             commands: Commands::new(client),
             head,
-            session_id: if config.cancel_on_disconnect_seconds == 0 { 0 } else { keys::session_id(&config.comp_id) },
+            session_id: if has_tags { keys::session_id(&config.comp_id) } else { 0 },
             has_backlog: false,
             config,
         })
     }
 
-    /// Starts the ledger's timers for the session's orders. The leader renews them while the command stream is alive, so
-    /// they also fire if this gateway is killed or paused.
+    /// Requests a lease for each of the session's accounts. The leader renews them while the command stream is alive, so
+    /// they also end if this gateway is killed or paused.
     pub async fn register_cancel_on_disconnect(&mut self) -> Result<(), Error> {
         let (session_id, seconds) = (self.session_id, self.config.cancel_on_disconnect_seconds);
         if seconds == 0 {
             return Ok(());
         }
+        let lease_id = if self.reporter.lookup.client.has_feature_level(LEASES_SINCE).await? { session_id } else { 0 };
         let command = |&account_id: &u64| {
-            let timer = api::CancelSessionAfter { account_id, session_id, seconds, while_connected: true };
+            let timer = api::CancelSessionAfter { account_id, session_id, seconds, while_connected: true, lease_id };
             let body = Some(api::command::Body::CancelSessionAfter(timer));
             api::Command { id: id_to_bytes(random_id()), linked: false, body }
         };

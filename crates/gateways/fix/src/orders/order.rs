@@ -52,11 +52,9 @@ pub struct Order {
     /// The client's TimeInForce, if known, for an order that had to become good-for-auction below feature level 4.
     #[prost(string, tag = "12")]
     pub auction_time_in_force: String,
-}
-
-/// Returns Side(54).
-pub const fn side_code(side: Side) -> &'static str {
-    if matches!(side, Side::Buy) { "1" } else { "2" }
+    /// The trading day on which the order got `cl_ord_id`, as YYYYMMDD; 0 without a schedule.
+    #[prost(uint32, tag = "13")]
+    pub day: u32,
 }
 
 fn nonzero(number: u64) -> Option<u64> {
@@ -91,6 +89,7 @@ impl Order {
             trail: order.trail,
             trail_rate: order.trail_rate,
             protection_rate: order.protection_rate,
+            short_sale: order.short_sale,
             ..api::NewOrder::default()
         };
         Self {
@@ -157,6 +156,15 @@ impl Order {
         }
     }
 
+    /// Returns Side(54).
+    pub fn side(&self) -> &'static str {
+        match self.terms.side() {
+            Side::Buy => "1",
+            _ if self.terms.short_sale => "5",
+            _ => "2",
+        }
+    }
+
     /// Returns OrdType(40).
     pub const fn ord_type(&self) -> &'static str {
         match (self.terms.pricing, self.has_stop()) {
@@ -195,7 +203,7 @@ impl Order {
             .with(tags::ORD_STATUS, self.status())
             .with(tags::ACCOUNT, self.terms.account_id)
             .with(tags::SYMBOL, &instrument.symbol)
-            .with(tags::SIDE, side_code(self.terms.side()));
+            .with(tags::SIDE, self.side());
         self.with_terms(report, instrument)
             .with(tags::LEAVES_QTY, instrument.quantity(self.open))
             .with(tags::CUM_QTY, instrument.quantity(self.filled))

@@ -198,6 +198,7 @@ impl Reporter {
         cause: Cause<'_>,
     ) -> Result<Option<Body>, Error> {
         let previous = std::mem::replace(&mut order.cl_ord_id, cl_ord_id.to_owned());
+        order.day = keys::day_of(cause.key);
         Ok(Some(self.report(order, exec_type, cause).await?.0.with(tags::ORIG_CL_ORD_ID, previous)))
     }
 
@@ -214,11 +215,12 @@ impl Reporter {
         if let Some(Event::OrderTermsSet(set)) = cause.following.first().and_then(|next| next.body.as_ref()) {
             let api::OrderTermsSet { stop_price, display_quantity, trail, trail_rate, stop_worst_price, .. } = *set;
             terms = api::NewOrder { stop_price, display_quantity, trail, trail_rate, stop_worst_price, ..terms };
-            terms.protection_rate = set.protection_rate;
+            (terms.protection_rate, terms.short_sale) = (set.protection_rate, set.short_sale);
         }
         // The id is copied, because a slice would keep the whole response in memory.
         let mut order =
             Order { id: cause.sequence, ..Order::new(event.client_order_id.to_vec().into(), cl_ord_id, terms) };
+        order.day = keys::day_of(cause.key);
         if let Some(request) = request.filter(|request| request.cl_ord_id == order.cl_ord_id) {
             order.auction_time_in_force.clone_from(&request.auction_time_in_force);
         }

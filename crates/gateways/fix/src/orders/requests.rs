@@ -9,7 +9,7 @@ use counterfoil_client::names::LookupError;
 use counterfoil_proto::convert;
 
 use super::failure::{Failure, RequestError, invalid};
-use super::keys::{self, CL_ORD_ID_BYTES_MAX};
+use super::keys::CL_ORD_ID_BYTES_MAX;
 use super::lookup::Lookup;
 use super::order::Order;
 use super::queue::is_retry;
@@ -18,6 +18,9 @@ use crate::codec::Message;
 use crate::instruments::Instrument;
 use crate::tags;
 
+/// The first feature level at which the ledger records short sales.
+const SHORT_SALES_SINCE: u32 = 4;
+
 impl Orders {
     /// Returns the commands for a request, and sets the request's `account_id` and `order`.
     pub(super) async fn translate(&mut self, request: &mut Request) -> Result<Vec<api::Command>, RequestError> {
@@ -25,7 +28,7 @@ impl Orders {
             let rule = format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
             return Err(invalid(rule).into());
         }
-        let id = keys::join(&self.config.comp_id, request.cl_ord_id());
+        let id = self.reporter.lookup.key(request.cl_ord_id());
         let bodies = match request.message.msg_type() {
             "D" => vec![self.new_order(request, id.clone()).await?],
             "q" => self.mass_cancel(request).await?,
@@ -84,6 +87,9 @@ impl Orders {
         let instrument = self.instrument(&request.message).await?;
         let terms = terms::parse(&request.message, &instrument)?;
         let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
+        if terms.short_sale && !self.reporter.lookup.client.has_feature_level(SHORT_SALES_SINCE).await? {
+            return Err(invalid("Side 5 (sell short) requires feature level 4").into());
+        }
         let mut order = Order::new(id, request.cl_ord_id().to_owned(), terms);
         if matches!(terms.time_in_force(), TimeInForce::AtTheOpen | TimeInForce::AtTheClose) {
             Box::pin(terms::adapt_to_level(self.lookup_after_flush().await?, &mut order)).await?;
@@ -148,9 +154,14 @@ impl Orders {
             .collect())
     }
 
-    /// Returns the order that has this ClOrdID now, or will have it if a request in flight succeeds.
+    /// Returns the order that got this ClOrdID today and still has it.
+    fn todays_order(&self, cl_ord_id: &str) -> Option<&Order> {
+        self.reporter.table.by_cl_ord_id(cl_ord_id).filter(|order| order.day == self.reporter.lookup.day)
+    }
+
+    /// Like [`Self::todays_order`], or the order that will have this ClOrdID if a request in flight succeeds.
     fn recent_order(&self, cl_ord_id: &str) -> Option<&Order> {
-        self.reporter.table.by_cl_ord_id(cl_ord_id).or_else(|| self.queue.order_of(cl_ord_id))
+        self.todays_order(cl_ord_id).or_else(|| self.queue.order_of(cl_ord_id))
     }
 
     /// Finds the order that a request identifies by OrderID, or by any of its ClOrdIDs in `tag`.
@@ -164,13 +175,16 @@ impl Orders {
         let recent = cl_ord_id.and_then(|cl_ord_id| self.recent_order(cl_ord_id));
         // If a resent request was executed before, the order now has the request's own ClOrdID.
         let recent = recent.or_else(|| self.recent_order(request.get(tags::CL_ORD_ID)?).filter(|_| is_retry(request)));
+        // OrderID tells today's order from one that had the same ClOrdID on an earlier day.
+        let of_earlier_day = order_id.and_then(|id| self.reporter.table.get(id));
+        let recent = of_earlier_day.filter(|order| Some(order.cl_ord_id.as_str()) == cl_ord_id).or(recent);
         let order = match (recent, self.reporter.table.cursor.lookup_id(order_id, cl_ord_id), cl_ord_id) {
             (Some(order), ..) => Some(order.clone()),
             (None, Some(id), _) => self.order_by_id(id, cl_ord_id).await?,
             (None, None, Some(cl_ord_id)) => {
                 match Box::pin(self.reporter.lookup.order_id(account_id, cl_ord_id)).await? {
                     Some(id) => self.order_by_id(id, Some(cl_ord_id)).await?,
-                    None => None,
+                    None => self.reporter.table.by_cl_ord_id(cl_ord_id).cloned(),
                 }
             }
             (None, None, None) => None,

@@ -26,7 +26,7 @@ struct Checkpoint {
 pub struct OrderTable {
     pub cursor: Cursor,
     orders: BTreeMap<u64, Box<Order>>,
-    /// Order ids by current ClOrdID.
+    /// Order ids by current ClOrdID. If several trading days have used a ClOrdID, the latest counts.
     ids: HashMap<String, u64>,
     /// The ended orders, in the order in which they ended.
     ended: VecDeque<u64>,
@@ -105,6 +105,7 @@ impl OrderTable {
     /// Adds or updates an order.
     pub fn put(&mut self, order: Order) {
         let (id, has_ended, cl_ord_id) = (order.id, order.open == 0, order.cl_ord_id.clone());
+        let is_latest = self.by_cl_ord_id(&cl_ord_id).is_none_or(|other| other.day <= order.day);
         let previous = self.orders.insert(id, Box::new(order));
         if has_ended && previous.as_ref().is_none_or(|previous| previous.open > 0) {
             self.ended.push_back(id);
@@ -112,7 +113,9 @@ impl OrderTable {
         if let Some(previous) = previous.filter(|previous| previous.cl_ord_id != cl_ord_id) {
             self.unindex(&previous);
         }
-        self.ids.insert(cl_ord_id, id);
+        if is_latest {
+            self.ids.insert(cl_ord_id, id);
+        }
         self.changed.insert(id);
     }
 }

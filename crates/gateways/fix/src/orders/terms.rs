@@ -14,6 +14,8 @@ use crate::tags;
 const AUCTION_KINDS_SINCE: u32 = 4;
 /// The first feature level that has protected market orders.
 const PROTECTION_SINCE: u32 = 4;
+/// Side(54) of a short sale.
+const SELL_SHORT: &str = "5";
 const MILLISECOND: u64 = 1_000_000;
 const DAY_NANOSECONDS: u64 = 86_400_000_000_000;
 /// The ledger's rates are in millionths.
@@ -24,8 +26,8 @@ pub fn side(request: &Message) -> Result<Side, Failure> {
     match request.get(tags::SIDE) {
         None => Ok(Side::Unspecified),
         Some("1") => Ok(Side::Buy),
-        Some("2") => Ok(Side::Sell),
-        Some(_) => Err(invalid("Side(54) must be 1 (buy) or 2 (sell)")),
+        Some("2" | SELL_SHORT) => Ok(Side::Sell),
+        Some(_) => Err(invalid("Side(54) must be 1 (buy), 2 (sell) or 5 (sell short)")),
     }
 }
 
@@ -54,6 +56,7 @@ pub fn parse(request: &Message, instrument: &Instrument) -> Result<api::NewOrder
     let mut terms = api::NewOrder {
         market_id: instrument.market_id,
         side: side(request)?.into(),
+        short_sale: request.get(tags::SIDE) == Some(SELL_SHORT),
         quantity: quantity(tags::ORDER_QTY)?,
         pricing: pricing(request, ord_type, instrument)?,
         time_in_force: time_in_force(request, ord_type)?.into(),
@@ -154,6 +157,7 @@ fn is_for_auction(terms: &api::NewOrder) -> bool {
 pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) -> Result<(), Failure> {
     let old = &order.terms;
     let changes = [
+        (tags::SIDE, new.short_sale != old.short_sale),
         (tags::ORD_TYPE, request.get(tags::ORD_TYPE) != Some(order.ord_type())),
         (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force && !(is_for_auction(new) && is_for_auction(old))),
         // Compare in milliseconds, because the client may repeat the time from a report, which has that precision.

@@ -10,7 +10,6 @@ use std::time::Duration;
 use bytes::BytesMut;
 use tokio::io::{AsyncWriteExt as _, DuplexStream};
 use tokio::time::{sleep, timeout};
-use tokio_util::sync::CancellationToken;
 
 use super::*;
 use crate::connection::{Application, Connection, Responses, first_message};
@@ -75,7 +74,7 @@ async fn accept(mut stream: DuplexStream, dictionary: &'static Dictionary, dir: 
     let mut session = Session::new(dictionary, outbox, store.next_incoming());
     session.log_on(&logon, true);
     let connection = Connection::new(session, store, Echo::default(), RateLimit::new(0), input);
-    connection.run(stream, &CancellationToken::new()).await.ok()
+    connection.run(stream, &|| None).await.ok()
 }
 
 /// Replaces `<TIME±SECONDS>`, and adds BodyLength and CheckSum unless the script sets them.

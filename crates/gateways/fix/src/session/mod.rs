@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 pub use self::outbox::Outbox;
-use crate::codec::{Body, Message, Timestamp, VERSION};
+use crate::codec::{Body, Encoding, Message, Timestamp, VERSION};
 use crate::dictionary::Dictionary;
 use crate::error::Error;
 use crate::reject::{self, Violation};
@@ -184,6 +184,7 @@ impl Session {
 
     /// Processes a message from the client. Returns it if it is the next message for the application.
     pub fn receive(&mut self, message: Message) -> Option<Message> {
+        let message = if self.outbox.encoding == Encoding::Latin1 { message.decode_latin1() } else { message };
         self.note_activity();
         if self.stage != Stage::Active {
             self.receive_after_logout(&message);

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use crate::codec::{Body, Header, Timestamp};
+use crate::codec::{Body, Encoding, Header, Timestamp};
 use crate::metrics::SessionMetrics;
 use crate::store::StoredMessage;
 use crate::tags;
@@ -13,6 +13,7 @@ use crate::tags;
 /// The outgoing half of a session.
 #[derive(Debug)]
 pub struct Outbox {
+    pub encoding: Encoding,
     own_comp_id: String,
     client_comp_id: String,
     next_seq_num: u64,
@@ -28,6 +29,7 @@ pub struct Outbox {
 impl Outbox {
     pub fn new(own_comp_id: &str, client_comp_id: &str, next_seq_num: u64, metrics: SessionMetrics) -> Self {
         Self {
+            encoding: Encoding::default(),
             own_comp_id: own_comp_id.to_owned(),
             client_comp_id: client_comp_id.to_owned(),
             next_seq_num,
@@ -81,7 +83,7 @@ impl Outbox {
     fn write(&mut self, body: &Body, seq_num: u64, original_time: Option<Timestamp>) -> Timestamp {
         let (sender, target, time) = (&self.own_comp_id, &self.client_comp_id, Timestamp::now());
         tracing::trace!(seq_num, body = ?body.to_string(), "sending");
-        body.write(Header { sender, target, seq_num, time, original_time }, &mut self.bytes);
+        body.write_as(self.encoding, Header { sender, target, seq_num, time, original_time }, &mut self.bytes);
         self.last_sent = Instant::now();
         self.metrics.sent.inc();
         time

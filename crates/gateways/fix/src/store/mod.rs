@@ -78,6 +78,7 @@ pub struct Store {
     /// This owner's [`Reservation::limit`]; 0 before its first commit.
     limit: u64,
     epoch: u64,
+    day: u32,
 }
 
 /// Creates a directory for stores.
@@ -123,7 +124,8 @@ impl Store {
         // A crash of the process can truncate the last commit, and a crash of the host can leave anything.
         let is_valid = contents.end == End::Clean || (contents.end == End::Incomplete && previous.limit > 0);
         let last = contents.commits.last().filter(|_| is_valid || may_be_stale);
-        let &Commit { next_incoming, mut next_outgoing, .. } = last.ok_or_else(|| segment.corruption(&contents))?;
+        let &Commit { next_incoming, mut next_outgoing, day, .. } =
+            last.ok_or_else(|| segment.corruption(&contents))?;
         let file = File::options().append(true).open(segment.path(dir))?;
         file.set_len(contents.bytes)?;
         let mut room = options.segment_bytes.saturating_sub(contents.bytes);
@@ -134,7 +136,8 @@ impl Store {
         }
         let checkpoints = contents.commits.into_iter().map(|commit| commit.application).collect();
         let (dir, epoch) = (dir.to_owned(), segment.epoch);
-        let store = Self { dir, options, lock, segment, file, room, next_incoming, next_outgoing, limit: 0, epoch };
+        let store =
+            Self { dir, options, lock, segment, file, room, next_incoming, next_outgoing, limit: 0, epoch, day };
         Ok((store, Recovery { checkpoints, may_be_stale }))
     }
 
@@ -151,6 +154,11 @@ impl Store {
 
     pub const fn next_outgoing(&self) -> u64 {
         self.next_outgoing
+    }
+
+    /// Returns [`Commit::day`] as of the store's opening.
+    pub const fn day(&self) -> u32 {
+        self.day
     }
 
     /// Restarts both sequences at 1. The next commit, which must be a snapshot, discards the stored messages.

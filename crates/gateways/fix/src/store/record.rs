@@ -22,6 +22,9 @@ pub struct Commit {
     /// The application's changes since the previous commit. In a segment's first commit, its complete state.
     #[prost(bytes = "vec", tag = "4")]
     pub application: Vec<u8>,
+    /// The trading day of the sequence numbers, as YYYYMMDD; 0 if no schedule has reset them yet.
+    #[prost(uint32, tag = "5")]
+    pub day: u32,
 }
 
 /// A message that can be resent.

@@ -109,6 +109,10 @@ impl Transcript {
             self.fork();
             return Ok(());
         }
+        if line == "elect" {
+            self.bench.elections += 1;
+            return Ok(());
+        }
         if let Some(numbers) = line.strip_prefix("lost ") {
             return self.set_lost(numbers);
         }

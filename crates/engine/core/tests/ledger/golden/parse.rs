@@ -349,6 +349,8 @@ impl<'a, 'n> Parser<'a, 'n> {
                 }
                 "activation" => terms.push(OrderTerm::Activation(Price(self.decimal("a price", places)?))),
                 "session" => terms.push(OrderTerm::Session(SessionId(self.decimal("a session", 0)?))),
+                "short" => terms.push(OrderTerm::ShortSale(true)),
+                "lease" => terms.push(OrderTerm::Lease(self.lease()?)),
                 "then" => terms.push(OrderTerm::StopLeg(self.pricing(known)?)),
                 "buys" => purchase = Some(self.known_purchase()?.0),
                 "post-only" => order.post_only = true,

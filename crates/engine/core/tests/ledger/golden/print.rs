@@ -158,6 +158,8 @@ impl Printer<'_> {
                     OrderTerm::TrailRate(rate) => format!("trails by {}%", decimal((*rate).into(), 4)),
                     OrderTerm::Activation(price) => format!("activates at {}", decimal(price.0.into(), scale)),
                     OrderTerm::Protection(rate) => format!("is protected by {}%", decimal((*rate).into(), 4)),
+                    OrderTerm::ShortSale(_) => "is a short sale".to_owned(),
+                    OrderTerm::Lease(lease) => format!("under {}", super::venue::lease_name(*lease)),
                     OrderTerm::Session(session) => format!("in session {session}"),
                     OrderTerm::StopLeg(leg) => {
                         let kind = if matches!(leg, Pricing::Limit(_)) { "@" } else { "worst" };

@@ -10,7 +10,7 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::EventBody;
-use counterfoil_core::types::{Amount, Code, Day, MarketId, Price, Quantity, SessionId, Text, Timestamp};
+use counterfoil_core::types::{Amount, Code, Day, LeaseId, MarketId, Price, Quantity, SessionId, Text, Timestamp};
 
 use crate::golden::START;
 use crate::golden::names::{Market, Names};
@@ -198,7 +198,15 @@ impl Parser<'_, '_> {
     fn session_timer(&mut self) -> Result<Body> {
         let (account, session) = (self.known_account()?, SessionId(self.decimal("a session", 0)?));
         let seconds = self.decimal("seconds", 0)? as u32;
-        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds }))
+        let lease = if self.eat("lease") { Some(self.lease()?) } else { None };
+        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease }))
+    }
+
+    /// Parses a lease's id: `7` if a client chose it, or `anonymous 7`.
+    pub(super) fn lease(&mut self) -> Result<LeaseId> {
+        let is_anonymous = self.eat("anonymous");
+        let id = self.decimal("a lease", 0)?;
+        Ok(if is_anonymous { LeaseId::anonymous(id) } else { LeaseId(id) })
     }
 }
 
@@ -258,7 +266,8 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
         },
         EventBody::SessionTimerSet(it) => {
             let state = it.at.map_or("is off".to_owned(), |at| format!("fires at {}", time(at)));
-            format!("timer of {} session {} {state}", names.account_name(it.account), it.session)
+            let timer = it.lease.map_or("timer".to_owned(), lease_name);
+            format!("{timer} of {} session {} {state}", names.account_name(it.account), it.session)
         }
         _ => return None,
     })
@@ -302,10 +311,16 @@ pub fn open_orders(ledger: &Ledger, symbol: &str, names: &Names, out: &mut Strin
     write_lines(lines, out);
 }
 
-/// Writes an account's running session timers.
+pub fn lease_name(lease: LeaseId) -> String {
+    let kind = if lease.is_anonymous() { "anonymous " } else { "" };
+    format!("lease {kind}{}", lease.0 & (u64::MAX >> 1))
+}
+
+/// Writes an account's running session timers and its leases.
 pub fn timers(ledger: &Ledger, account: &str, names: &Names, out: &mut String) {
-    let timers = ledger.session_timers(names.account(account));
-    write_lines(timers.map(|(session, at)| format!("session {session} fires at {}", time(at))), out);
+    let timers = ledger.session_timers(names.account(account)).map(|(session, at)| (format!("session {session}"), at));
+    let leases = ledger.leases(names.account(account)).map(|(lease, _, at)| (lease_name(lease), at));
+    write_lines(timers.chain(leases).map(|(name, at)| format!("{name} fires at {}", time(at))), out);
 }
 
 /// Writes the lines of a query's result, or `none`.

@@ -134,7 +134,7 @@ pub const COLUMNS: [(&str, &[Scenario]); 21] = [
 ];
 
 fn session_timer(session: SessionId) -> Body {
-    Body::CancelSessionAfter(CancelSessionAfter { account: TRADER, session, seconds: 10 })
+    Body::CancelSessionAfter(CancelSessionAfter { account: TRADER, session, seconds: 10, lease: None })
 }
 
 fn meet_ask_below_the_band(case: &mut Case) {

@@ -124,6 +124,9 @@ impl Model {
         if at.is_none() && self.session_timers.contains_key(&(account, SessionId(0))) {
             events.push(self.set_session_timer(account, SessionId(0), 0));
         }
+        if at.is_none() {
+            events.extend(self.disable_leases(account, SessionId(0)));
+        }
         events
     }
 
@@ -131,7 +134,7 @@ impl Model {
         let at = (seconds > 0).then(|| after(self.time, seconds));
         self.session_timers.remove(&(account, session));
         self.session_timers.extend(at.map(|at| ((account, session), at)));
-        EventBody::SessionTimerSet(SessionTimerSet { account, session, at })
+        EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None })
     }
 
     pub(super) fn end_session(&mut self, account: AccountId, session: SessionId) -> Vec<EventBody> {

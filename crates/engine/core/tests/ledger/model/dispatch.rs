@@ -144,7 +144,7 @@ impl Model {
             }
             Body::MassCancel(mass) => self.mass_cancel(mass, CancelReason::MassCancel),
             Body::CancelAllAfter(set) => self.cancel_all_after(set),
-            Body::CancelSessionAfter(set) => vec![self.set_session_timer(set.account, set.session, set.seconds)],
+            Body::CancelSessionAfter(set) => self.cancel_session_after(set),
             Body::ReportTrade(report) => self.report_trade(report),
             Body::ConfirmTrade(confirm) => self.confirm(confirm),
             Body::WithdrawTrade(withdraw) => vec![self.end_report(withdraw.report, ReportState::Withdrawn)],

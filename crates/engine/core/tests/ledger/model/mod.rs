@@ -15,6 +15,7 @@ mod disassembly;
 mod dispatch;
 mod inventory;
 mod item_updates;
+mod leases;
 mod limits;
 mod lot_terms;
 mod lots;
@@ -47,8 +48,9 @@ use counterfoil_core::command::{
 use counterfoil_core::event::{EventBody, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
 use counterfoil_core::types::{
-    AccountId, AccountState, AccountType, Amount, AssetId, CancelReason, Code, CommandId, Day, MarketId, MetadataEntry,
-    OrderId, Phase, PlantId, Price, PrincipalId, PurchaseId, Quantity, Sequence, SessionId, TimeInForce, Timestamp,
+    AccountId, AccountState, AccountType, Amount, AssetId, CancelReason, Code, CommandId, Day, LeaseId, MarketId,
+    MetadataEntry, OrderId, Phase, PlantId, Price, PrincipalId, PurchaseId, Quantity, Sequence, SessionId, TimeInForce,
+    Timestamp,
 };
 
 use lots::{Lot, Movement};
@@ -117,6 +119,9 @@ pub struct Model {
     pub groups: BTreeMap<AccountId, Code>,
     pub assigned_tiers: BTreeMap<AccountId, Code>,
     pub session_timers: BTreeMap<(AccountId, SessionId), Timestamp>,
+    pub leases: Vec<leases::Lease>,
+    /// The number of changes of leader so far.
+    pub elections: u64,
     /// The open trade reports.
     pub reports: BTreeMap<Sequence, TradeReport>,
     /// Every trade, including the cancelled ones.
@@ -190,6 +195,7 @@ enum Due {
     Lot(AssetId, Code),
     Session(AccountId, SessionId),
     Report(Sequence),
+    Lease(AccountId, LeaseId),
 }
 
 /// Compares two commands that have the same key: by their request hashes, if either has one.
@@ -224,6 +230,7 @@ impl Model {
                 Due::Phase(market) => self.change_as_scheduled(market, at, &mut events),
                 Due::RandomEnd(market) | Due::Auction(market) => self.end_timed_auction(market, &mut events),
                 Due::Session(account, session) => events = self.end_session(account, session),
+                Due::Lease(account, id) => events = self.lease_due(account, id),
                 Due::Report(id) => self.report_due(id, &mut events),
                 Due::Order(id) => self.cancel(id, CancelReason::Expired, &mut events),
                 Due::Pending(id) if self.held_legs(id).is_ok() => events = self.end_hold(id, LegChange::Expired),
@@ -270,6 +277,7 @@ impl Model {
             .chain(self.phase_deadlines())
             .chain(lots)
             .chain(sessions)
+            .chain(self.leases.iter().map(|it| (it.ends_at, Due::Lease(it.account, it.id))))
             .chain(reports)
             .min()
     }

@@ -106,6 +106,8 @@ impl Model {
     pub(super) fn check_enter_order(&self, enter: &EnterOrder, rejections: &mut Vec<Rejection>) {
         let terms = OrderTerms::of(&enter.terms);
         let (mut stops, display) = ([terms.stop, terms.trail, terms.activation].into_iter().flatten(), terms.display);
+        let has_ended = terms.lease.is_some_and(|id| self.lease(enter.order.account, id).is_none());
+        rejections.extend(has_ended.then_some(Rejection::LeaseEnded));
         let new = self.with_protection(enter);
         rejections.extend(new.is_none().then_some(Rejection::NoMarketPrice));
         self.check_order(new.as_ref().unwrap_or(&enter.order), terms, rejections);
@@ -121,6 +123,10 @@ impl Model {
         let mut order =
             Order { terms, display, session: terms.session, activation: terms.activation, ..self.draft(id, &new) };
         let NewOrder { account, market, .. } = enter.order;
+        order.lease = terms.lease;
+        if let Some(lease) = self.leases.iter_mut().find(|it| (it.account, Some(it.id)) == (account, terms.lease)) {
+            lease.superseded_at = None;
+        }
         let set = OrderTermsSet { order: order.id, account, market, terms: enter.terms.clone() };
         let accepted = OrderAccepted { id, order: new };
         let mut events = vec![EventBody::OrderAccepted(accepted), EventBody::OrderTermsSet(Box::new(set))];

@@ -54,6 +54,7 @@ pub struct Order {
     /// The activation price with which the order was entered.
     pub activation: Option<Price>,
     pub session: Option<SessionId>,
+    pub lease: Option<counterfoil_core::types::LeaseId>,
 }
 
 impl Order {
@@ -226,6 +227,7 @@ impl Model {
             trails_since: None,
             activation: None,
             session: None,
+            lease: None,
         }
     }
 

@@ -1,0 +1,270 @@
+//! Leases, which implement cancel on disconnect.
+//!
+//! A connection holds a lease and renews it. Its orders belong to the lease, and are cancelled when the lease ends. An
+//! order under a lease that has ended is rejected. No client can renew a lease while there is no leader, so a new leader
+//! extends each lease once.
+//!
+//! A client that chooses its lease's id resumes the lease on a new connection. Any other client gets a new *anonymous*
+//! lease on each connection, and the ledger must tell its reconnection from another client's arrival. A new lease
+//! therefore *supersedes* the anonymous leases of its session, until they show that their clients are alive. A lease that
+//! is still superseded at its end leaves its orders to the session, and the session's last lease cancels them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::tags::OrderTags;
+use super::terms::{LeaseKey, TermsKey};
+use crate::codec::record;
+use crate::command::CancelSessionAfter;
+use crate::event::{Effects, EventBody, SessionTimerSet};
+use crate::figures::Figure;
+use crate::injected_bugs::{self, Bug};
+use crate::ledger::{Deadline, Due, Ledger};
+use crate::rejection::Rejection;
+use crate::types::{AccountId, LeaseId, OrderId, SessionId, Term, Timestamp};
+
+/// The maximum number of leases per account.
+const LEASES_MAX: usize = 1 << 10;
+
+/// The longest extension after a change of leader, in seconds. Any client notices a lost leader within this time.
+const GRACE_SECONDS_MAX: u32 = 10;
+
+/// The time for which a node may still renew the lease of a client that has fallen silent, in nanoseconds.
+const SILENT_RENEWALS: u64 = 3_000_000_000;
+
+record! {
+    /// A lease that has not ended.
+    #[derive(Copy)]
+    pub struct Lease {
+        /// The session that the lease was granted for.
+        pub session: SessionId,
+        /// The timeout, in seconds.
+        pub seconds: u32,
+        /// The time at which the lease ends unless it is renewed.
+        pub ends_at: Timestamp,
+        /// The Raft term in which `ends_at` was set.
+        pub term: Term,
+        /// The time at which a newer lease superseded this one.
+        pub superseded_at: Option<Timestamp>,
+        /// Whether the session's timer was disabled since the last renewal. The lease then cancels nothing.
+        pub is_disabled: bool,
+    }
+}
+
+impl Lease {
+    /// Returns whether the lease also covers those orders of a session that belong to no lease.
+    fn covers(&self, id: LeaseId, session: SessionId) -> bool {
+        self.session == session && !self.is_disabled && (id.is_anonymous() || session != SessionId(0))
+    }
+}
+
+/// The leases, and the lease of each open order that was entered under one.
+#[derive(Debug, Default)]
+pub(super) struct Leases {
+    pub(super) orders: OrderTags<LeaseId>,
+    by_key: BTreeMap<LeaseKey, Lease>,
+}
+
+impl Leases {
+    fn of(&self, account: AccountId) -> impl Iterator<Item = (LeaseId, Lease)> {
+        let key = |lease| LeaseKey { account, lease: LeaseId(lease) };
+        self.by_key.range(key(0)..=key(u64::MAX)).map(|(key, lease)| (key.lease, *lease))
+    }
+
+    fn anonymous(&self, account: AccountId, session: SessionId) -> Vec<(LeaseId, Lease)> {
+        self.of(account).filter(|(id, lease)| id.is_anonymous() && lease.covers(*id, session)).collect()
+    }
+
+    fn is_owned(&self, account: AccountId, order: OrderId) -> bool {
+        self.orders.get(order).is_some_and(|lease| self.by_key.contains_key(&LeaseKey { account, lease }))
+    }
+}
+
+impl LeaseKey {
+    const fn deadline(self, lease: &Lease) -> Deadline {
+        Deadline { at: lease.ends_at, due: Due::Lease(self.account, self.lease) }
+    }
+}
+
+impl Ledger {
+    /// Returns the id, the session and the end of each lease that can cancel an account's orders, in id order.
+    pub fn leases(&self, account: AccountId) -> impl Iterator<Item = (LeaseId, SessionId, Timestamp)> {
+        let enabled = self.terms.leases.of(account).filter(|(_, lease)| !lease.is_disabled);
+        enabled.map(|(id, lease)| (id, lease.session, lease.ends_at))
+    }
+
+    pub(crate) fn lease_deadlines(&self) -> impl Iterator<Item = Deadline> {
+        self.terms.leases.by_key.iter().map(|(key, lease)| key.deadline(lease))
+    }
+
+    /// Grants, renews or releases a lease. The orders of a released lease stay open.
+    pub(super) fn set_lease(
+        &mut self,
+        set: &CancelSessionAfter,
+        id: LeaseId,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let CancelSessionAfter { account, session, seconds, .. } = *set;
+        let key = LeaseKey { account, lease: id };
+        let Some(ends_at) = self.time_after(seconds) else {
+            self.remove_lease(key, session, effects);
+            return Ok(());
+        };
+        let before = self.terms.leases.by_key.get(&key).copied();
+        let evicted = if before.is_none() { self.lease_to_evict(account)? } else { None };
+        let is_recent = |at: &Timestamp| self.time().0 - at.0 <= SILENT_RENEWALS;
+        let superseded_at = before.and_then(|before| before.superseded_at).filter(is_recent);
+        let lease = Lease { session, seconds, ends_at, term: self.term, superseded_at, is_disabled: false };
+        self.publish_lease(key, lease, effects);
+        if let Some((id, evicted)) = evicted {
+            self.remove_lease(LeaseKey { account, lease: id }, evicted.session, effects);
+        }
+        if before.is_none() && lease.covers(id, session) {
+            self.take_over_session(key, session, effects);
+        }
+        Ok(())
+    }
+
+    /// Returns the lease that must make room for a new one, if any. A client that often reconnects leaves many leases.
+    fn lease_to_evict(&self, account: AccountId) -> Result<Option<(LeaseId, Lease)>, Rejection> {
+        if self.terms.leases.of(account).count() < LEASES_MAX {
+            return Ok(None);
+        }
+        let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.superseded_at.is_some());
+        let evicted = unused.min_by_key(|(_, lease)| lease.ends_at);
+        let figures = [Figure::MaximumCount(LEASES_MAX as u64)];
+        evicted.map(Some).ok_or_else(|| self.explain(Rejection::SessionTimersAboveMax, figures))
+    }
+
+    /// Makes a new lease replace its session's timer, and supersede the session's other anonymous leases.
+    fn take_over_session(&mut self, key: LeaseKey, session: SessionId, effects: &mut Effects) {
+        self.stop_running_timer(key.account, session, effects);
+        for (id, older) in self.terms.leases.anonymous(key.account, session) {
+            if id != key.lease {
+                let superseded = Lease { superseded_at: Some(self.time()), ..older };
+                self.store_lease(LeaseKey { lease: id, ..key }, Some(superseded));
+            }
+        }
+    }
+
+    /// Disables a session's anonymous leases until their next renewals. They stand for the session's timer.
+    pub(super) fn disable_anonymous_leases(&mut self, account: AccountId, session: SessionId, effects: &mut Effects) {
+        for (id, lease) in self.terms.leases.anonymous(account, session) {
+            self.publish_lease(LeaseKey { account, lease: id }, Lease { is_disabled: true, ..lease }, effects);
+        }
+    }
+
+    /// Rejects an order whose lease has ended.
+    pub(super) fn check_lease(&self, account: AccountId, lease: LeaseId) -> Result<(), Rejection> {
+        let exists = self.terms.leases.by_key.contains_key(&LeaseKey { account, lease });
+        if exists || injected_bugs::is_active(Bug::OrderOutlivesLease) { Ok(()) } else { Err(Rejection::LeaseEnded) }
+    }
+
+    /// Records the lease of a new order, if the order is still open. The order shows that the lease's client is alive.
+    pub(super) fn join_lease(&mut self, account: AccountId, order: OrderId, id: LeaseId) {
+        let key = LeaseKey { account, lease: id };
+        if let Some(&lease) = self.terms.leases.by_key.get(&key).filter(|lease| lease.superseded_at.is_some()) {
+            self.store_lease(key, Some(Lease { superseded_at: None, ..lease }));
+        }
+        if self.order(order).is_some() {
+            self.terms.leases.orders.insert(account, id, order);
+            self.store_term(TermsKey::LeaseOf(order), Some(id));
+        }
+    }
+
+    /// Ends a lease whose time has come, or extends it if the leader has changed since its last renewal.
+    pub(crate) fn lease_due(&mut self, account: AccountId, id: LeaseId, effects: &mut Effects) {
+        let key = LeaseKey { account, lease: id };
+        let lease = self.terms.leases.by_key[&key];
+        if lease.is_disabled {
+            return self.remove_lease(key, lease.session, effects);
+        }
+        if lease.term != self.term {
+            let ends_at = self.time_after(lease.seconds.min(GRACE_SECONDS_MAX)).expect("a lease has a timeout");
+            return self.publish_lease(key, Lease { ends_at, term: self.term, ..lease }, effects);
+        }
+        let has_successor =
+            self.terms.leases.of(account).any(|(other, it)| other != id && it.covers(other, lease.session));
+        if lease.superseded_at.is_none() || !has_successor {
+            let mut orders: BTreeSet<_> = self.terms.leases.orders.orders(account, id).collect();
+            if lease.covers(id, lease.session) && !has_successor {
+                let of_session = self.orders_of_session(account, lease.session).into_iter();
+                orders.extend(of_session.filter(|order| !self.terms.leases.is_owned(account, *order)));
+            }
+            if injected_bugs::is_active(Bug::LeaseCancelsOthers) {
+                orders
+                    .extend(self.orders(account).filter_map(|it| self.terms.leases.orders.get(it.id).and(Some(it.id))));
+            }
+            self.cancel_on_timeout(account, orders, effects);
+        }
+        self.remove_lease(key, lease.session, effects);
+    }
+
+    /// Moves a lease's times, when the ledger's time is set back.
+    pub(crate) fn move_lease(&mut self, account: AccountId, id: LeaseId, moved: impl Fn(Timestamp) -> Timestamp) {
+        let key = LeaseKey { account, lease: id };
+        let lease = self.terms.leases.by_key[&key];
+        let superseded_at = lease.superseded_at.map(&moved);
+        self.store_lease(key, Some(Lease { ends_at: moved(lease.ends_at), superseded_at, ..lease }));
+    }
+
+    fn publish_lease(&mut self, key: LeaseKey, lease: Lease, effects: &mut Effects) {
+        self.store_lease(key, Some(lease));
+        let at = (!lease.is_disabled).then_some(lease.ends_at);
+        let set = SessionTimerSet { account: key.account, session: lease.session, at, lease: Some(key.lease) };
+        self.emit(EventBody::SessionTimerSet(set), effects);
+    }
+
+    fn remove_lease(&mut self, key: LeaseKey, session: SessionId, effects: &mut Effects) {
+        self.store_lease(key, None);
+        let set = SessionTimerSet { account: key.account, session, at: None, lease: Some(key.lease) };
+        self.emit(EventBody::SessionTimerSet(set), effects);
+    }
+
+    fn store_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {
+        self.index_lease(key, lease);
+        self.store_term(TermsKey::Lease(key), lease);
+    }
+
+    pub(super) fn index_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {
+        if let Some(before) = self.terms.leases.by_key.remove(&key) {
+            self.deadlines.remove(&key.deadline(&before));
+        }
+        self.terms.leases.by_key.extend(lease.map(|lease| (key, lease)));
+        self.deadlines.extend(lease.map(|lease| key.deadline(&lease)));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::Body;
+    use crate::fixture::{ANN, Exchange};
+
+    fn grant(lease: LeaseId, seconds: u32) -> Body {
+        Body::CancelSessionAfter(CancelSessionAfter {
+            account: ANN,
+            session: SessionId(0),
+            seconds,
+            lease: Some(lease),
+        })
+    }
+
+    #[test]
+    fn only_a_superseded_lease_makes_room_at_the_limit() {
+        let mut exchange = Exchange::new();
+        exchange.raise();
+        let [first, second, third] = [1, 2, 3].map(LeaseId::anonymous);
+        exchange.propose(false, (2..LEASES_MAX as u64).map(|id| grant(LeaseId(id), 5)).collect());
+        for lease in [first, second, third] {
+            exchange.accept(grant(lease, 60));
+        }
+        let anonymous = |exchange: &Exchange| -> Vec<_> {
+            exchange.ledger.leases(ANN).map(|(id, ..)| id).filter(|id| id.is_anonymous()).collect()
+        };
+        assert_eq!(anonymous(&exchange), [second, third]);
+        exchange.accept(grant(LeaseId(1), 5));
+        assert_eq!(anonymous(&exchange), [third]);
+        assert_eq!(exchange.expect_rejection(grant(first, 60)), Rejection::SessionTimersAboveMax);
+        exchange.accept(grant(third, 90));
+    }
+}

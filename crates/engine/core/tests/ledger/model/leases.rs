@@ -1,0 +1,116 @@
+//! Leases.
+
+use counterfoil_core::command::CancelSessionAfter;
+use counterfoil_core::event::{EventBody, MassCancelled, SessionTimerSet};
+use counterfoil_core::types::{AccountId, CancelReason, LeaseId, SessionId, Timestamp};
+
+use super::Model;
+use super::trading::Order;
+
+const SECOND: u64 = 1_000_000_000;
+
+#[derive(Debug, Clone, Copy)]
+pub struct Lease {
+    pub account: AccountId,
+    pub id: LeaseId,
+    pub ends_at: Timestamp,
+    pub superseded_at: Option<Timestamp>,
+    session: SessionId,
+    seconds: u64,
+    elections: u64,
+    is_disabled: bool,
+}
+
+impl Lease {
+    /// Returns whether the lease stands for a session's timer.
+    fn stands_for(&self, account: AccountId, session: SessionId) -> bool {
+        let is_private = !self.id.is_anonymous() && self.session == SessionId(0);
+        (self.account, self.session) == (account, session) && !self.is_disabled && !is_private
+    }
+
+    fn event(&self, at: Option<Timestamp>) -> EventBody {
+        let Self { account, session, id, .. } = *self;
+        EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: Some(id) })
+    }
+}
+
+impl Model {
+    pub(super) fn lease(&self, account: AccountId, id: LeaseId) -> Option<usize> {
+        self.leases.iter().position(|it| (it.account, it.id) == (account, id))
+    }
+
+    fn add_lease(&mut self, lease: Lease) -> EventBody {
+        self.leases.push(lease);
+        self.leases.sort_by_key(|it| it.id);
+        lease.event(Some(lease.ends_at))
+    }
+
+    pub(super) fn cancel_session_after(&mut self, set: &CancelSessionAfter) -> Vec<EventBody> {
+        let CancelSessionAfter { account, session, seconds, lease } = *set;
+        let Some(id) = lease else {
+            let mut events = vec![self.set_session_timer(account, session, seconds)];
+            if seconds == 0 {
+                events.extend(self.disable_leases(account, session));
+            }
+            return events;
+        };
+        let before = self.lease(account, id).map(|index| self.leases.remove(index));
+        let (now, seconds) = (self.time, u64::from(seconds));
+        let lease = Lease {
+            account,
+            id,
+            session,
+            seconds,
+            ends_at: Timestamp(now.0 + seconds * SECOND),
+            superseded_at: before.and_then(|it| it.superseded_at).filter(|at| now.0 <= at.0 + 3 * SECOND),
+            elections: self.elections,
+            is_disabled: false,
+        };
+        if seconds == 0 {
+            return vec![lease.event(None)];
+        }
+        let mut stopped = None;
+        if before.is_none() && lease.stands_for(account, session) {
+            for older in self.leases.iter_mut().filter(|it| it.id.is_anonymous() && it.stands_for(account, session)) {
+                older.superseded_at = Some(now);
+            }
+            stopped = self
+                .session_timers
+                .contains_key(&(account, session))
+                .then(|| self.set_session_timer(account, session, 0));
+        }
+        [self.add_lease(lease)].into_iter().chain(stopped).collect()
+    }
+
+    pub(super) fn disable_leases(&mut self, account: AccountId, session: SessionId) -> Vec<EventBody> {
+        let mut events = Vec::new();
+        for lease in self.leases.iter_mut().filter(|it| it.id.is_anonymous() && it.stands_for(account, session)) {
+            lease.is_disabled = true;
+            events.push(lease.event(None));
+        }
+        events
+    }
+
+    pub(super) fn lease_due(&mut self, account: AccountId, id: LeaseId) -> Vec<EventBody> {
+        let lease = self.leases.remove(self.lease(account, id).expect("the lease is due"));
+        if !lease.is_disabled && lease.elections < self.elections {
+            let ends_at = Timestamp(self.time.0 + lease.seconds.min(10) * SECOND);
+            return vec![self.add_lease(Lease { ends_at, elections: self.elections, ..lease })];
+        }
+        let mut events = Vec::new();
+        let is_last = !self.leases.iter().any(|it| it.stands_for(account, lease.session));
+        if !lease.is_disabled && (is_last || lease.superseded_at.is_none()) {
+            let others: Vec<_> = self.leases.iter().filter(|it| it.account == account).map(|it| Some(it.id)).collect();
+            let clears_session = is_last && lease.stands_for(account, lease.session);
+            let is_in_session = |it: &Order| lease.session == SessionId(0) || it.session == Some(lease.session);
+            let is_cancelled = |it: &Order| {
+                it.new.account == account
+                    && (it.lease == Some(id) || (clears_session && is_in_session(it) && !others.contains(&it.lease)))
+            };
+            let count = self.cancel_all(is_cancelled, CancelReason::NotCalledAgain, &mut events);
+            events.push(EventBody::MassCancelled(MassCancelled { account, market: None, side: None, count }));
+        }
+        events.push(lease.event(None));
+        events
+    }
+}

@@ -1,0 +1,374 @@
+//! Cancel on disconnect: while a session's client responds, the node renews the leases that the session registered.
+//!
+//! The ledger owns the leases, and this module only renews them. The orders are therefore cancelled whether the client,
+//! the connection or the leader fails. A frozen client's kernel keeps its connection open, so an open session is not
+//! enough: the client must also send data, if only the responses to the node's HTTP/2 pings.
+//!
+//! At feature level 3 a registration is a session timer instead, and at level 2 the account's dead man's switch.
+
+mod renewal;
+mod silence;
+#[cfg(test)]
+mod tests;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use tokio::time::sleep_until;
+
+pub(crate) use self::renewal::{Renewal, submit_own};
+pub use self::silence::SilenceDetector;
+use crate::connection::Activity;
+use crate::errors::ApiError;
+use crate::limits::SESSION_TIMERS_MAX;
+use counterfoil_core::command::CancelAllAfter;
+use counterfoil_core::rules::LEASES_SINCE;
+use counterfoil_core::types::LeaseId;
+use counterfoil_machine::{self as machine, Instant};
+use counterfoil_proto::convert::{Invalid, Reason};
+use counterfoil_proto::v1 as pb;
+use pb::command::Body;
+
+/// Renewals per timeout period, so that one or two may be late.
+const RENEWALS_PER_TIMEOUT: u32 = 3;
+
+/// The first feature level that has session timers.
+const LEVEL_SESSION_TIMERS: u32 = 3;
+
+/// A command that sets or clears a timer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TimerCommand {
+    key: TimerKey,
+    seconds: u32,
+    while_connected: bool,
+    /// The lease that the command names or, in a registration, that the session holds.
+    lease: Option<LeaseId>,
+    /// Whether the session did not hold `lease` before this command.
+    is_new_lease: bool,
+    /// Identifies the command's request. The session numbers the requests that contain timer commands.
+    request: u64,
+    /// The command's index in its request.
+    index: usize,
+}
+
+/// An account id, with the session id of a `CancelSessionAfter` command or `None` for `CancelAllAfter`.
+type TimerKey = (u64, Option<u64>);
+
+impl TimerCommand {
+    fn of(command: &pb::Command, request: u64, index: usize) -> Option<Self> {
+        let (key, seconds, while_connected, lease_id) = match command.body {
+            Some(Body::CancelAllAfter(it)) => ((it.account_id, None), it.seconds, it.while_connected, 0),
+            Some(Body::CancelSessionAfter(it)) => {
+                ((it.account_id, Some(it.session_id)), it.seconds, it.while_connected, it.lease_id)
+            }
+            _ => return None,
+        };
+        let lease = (lease_id != 0).then_some(LeaseId(lease_id));
+        Some(Self { key, seconds, while_connected, lease, is_new_lease: false, request, index })
+    }
+
+    const fn is_registration(&self) -> bool {
+        self.while_connected && self.seconds > 0
+    }
+
+    /// Returns the command that sets this timer, or this lease, to `seconds`.
+    fn body(&self, seconds: u32) -> Body {
+        session_timer(self.key.0, self.key.1.unwrap_or_default(), seconds)
+    }
+}
+
+/// Returns the path of the field with which a command requests cancel on disconnect, if it does.
+pub fn requesting_field(command: &pb::Command) -> Option<&'static str> {
+    TimerCommand::of(command, 0, 0).filter(|timer| timer.while_connected).map(|timer| match timer.key {
+        (_, None) => "cancel_all_after.while_connected",
+        (_, Some(_)) => "cancel_session_after.while_connected",
+    })
+}
+
+/// Commands that the node sends on behalf of a session, with the lease of each.
+#[derive(Debug, Default)]
+pub struct NodeCommands {
+    /// The commands, with random ids.
+    pub commands: Vec<pb::Command>,
+    /// The lease of each command.
+    pub leases: Vec<Option<LeaseId>>,
+}
+
+impl NodeCommands {
+    fn push(&mut self, body: Body, lease: Option<LeaseId>) {
+        self.commands.push(with_random_id(body));
+        self.leases.push(lease);
+    }
+}
+
+/// The effect of one request on a session's timers and leases.
+#[derive(Debug, Default)]
+pub struct Changes {
+    /// The request's timer commands.
+    pub timers: Vec<TimerCommand>,
+    /// The lease to put each of the request's commands under. It is empty if the session has no registrations.
+    pub leases: Vec<Option<LeaseId>>,
+    /// The grants to execute before the request. The client's own commands have no effect if they are duplicates.
+    pub grants: NodeCommands,
+    /// The releases to execute after the request.
+    pub releases: NodeCommands,
+}
+
+/// The timers and leases that one session renews.
+#[derive(Debug)]
+pub struct CancelTimers {
+    /// The latest registration of each timer. A timer with a timeout of zero is disabled by the next renewal.
+    registered: BTreeMap<TimerKey, TimerCommand>,
+    /// The number of requests with timer commands so far.
+    requests: u64,
+    /// Whether the `CancelAllAfter` timers were registered while the cluster was below [`LEVEL_SESSION_TIMERS`]. They
+    /// then use the accounts' dead man's switches instead of session timers.
+    uses_switches: bool,
+    /// The time of the next renewal, or `None` if there are no timers.
+    next_renewal: Option<Instant>,
+    /// The time at which the first lease ends unless it is renewed, or `None` if there are no leases.
+    first_lease_end: Option<Instant>,
+    detector: SilenceDetector,
+}
+
+impl CancelTimers {
+    /// Creates the timers of a session on the connection that has this activity.
+    pub fn new(activity: Activity) -> Self {
+        Self {
+            registered: BTreeMap::new(),
+            requests: 0,
+            uses_switches: false,
+            next_renewal: None,
+            first_lease_end: None,
+            detector: SilenceDetector::new(activity),
+        }
+    }
+
+    /// Returns the effect of a request. If the feature level supports session timers, also rewrites each
+    /// `CancelAllAfter` with `while_connected` to `CancelSessionAfter` for session 0. A command with zero seconds is not
+    /// rewritten, because it already disables both the switch and that timer.
+    ///
+    /// # Errors
+    /// Returns an error if the session would have too many timers.
+    pub fn prepare(&mut self, commands: &mut [pb::Command], level: impl FnOnce() -> u32) -> Result<Changes, ApiError> {
+        let timers: Vec<_> =
+            commands.iter().enumerate().filter_map(|(index, it)| TimerCommand::of(it, self.requests, index)).collect();
+        let mut changes = Changes { timers, ..Changes::default() };
+        if changes.timers.is_empty() && self.registered.is_empty() {
+            return Ok(changes);
+        }
+        changes.leases = vec![None; commands.len()];
+        // The leases that the session holds after this request, for each timer that the request sets.
+        let mut held = BTreeMap::new();
+        if !changes.timers.is_empty() {
+            let level = level();
+            self.admit(&changes.timers, level)?;
+            if !self.uses_switches {
+                commands.iter_mut().for_each(rewrite_registration);
+            }
+            if level >= LEASES_SINCE {
+                held = self.assign_leases(&mut changes);
+            }
+        }
+        let lease_of = |key| held.get(&key).copied().unwrap_or_else(|| self.registered.get(&key)?.lease);
+        for (command, lease) in commands.iter().zip(&mut changes.leases) {
+            if let Some(Body::NewOrder(order @ pb::NewOrder { lease_id: 0, .. })) = &command.body {
+                let sessions = [Some(order.session_id), Some(0), None];
+                *lease = sessions.into_iter().find_map(|session| lease_of((order.account_id, session)));
+            }
+        }
+        Ok(changes)
+    }
+
+    /// Counts a request that has timer commands, unless it would exceed the limit.
+    fn admit(&mut self, timers: &[TimerCommand], level: u32) -> Result<(), Invalid> {
+        let added = timers.iter().filter(|it| it.is_registration() && !self.registered.contains_key(&it.key));
+        if self.registered.len() + added.count() > SESSION_TIMERS_MAX {
+            let message = format!("would give the session more than {SESSION_TIMERS_MAX} cancel-on-disconnect timers");
+            return Err(Invalid::new("commands", Reason::TooMany, message));
+        }
+        self.requests += 1;
+        if self.registered.is_empty() {
+            self.uses_switches = level < LEVEL_SESSION_TIMERS;
+        }
+        Ok(())
+    }
+
+    /// Gives each registration a lease. Returns the lease that each of the request's timers has afterwards.
+    fn assign_leases(&self, changes: &mut Changes) -> BTreeMap<TimerKey, Option<LeaseId>> {
+        let mut held = BTreeMap::new();
+        let mut replaced = Vec::new();
+        // Until the next renewal, these are still dead man's switches.
+        let is_switch = |timer: &TimerCommand| self.uses_switches && timer.key.1.is_none();
+        for timer in changes.timers.iter_mut().filter(|timer| !is_switch(timer)) {
+            let before = held.get(&timer.key).copied().unwrap_or_else(|| self.registered.get(&timer.key)?.lease);
+            let is_disabling = timer.seconds == 0 && timer.key.1.is_some();
+            if timer.lease.is_none() && (timer.is_registration() || is_disabling) {
+                timer.lease = before.or_else(|| timer.is_registration().then(|| LeaseId::anonymous(machine::random())));
+                changes.leases[timer.index] = timer.lease;
+            }
+            timer.is_new_lease = timer.lease != before;
+            if timer.is_registration() {
+                changes.grants.push(timer.body(timer.seconds), timer.lease);
+            }
+            replaced.extend(before.map(|lease| (*timer, lease)));
+            held.insert(timer.key, timer.lease.filter(|_| timer.is_registration()));
+        }
+        for (timer, lease) in replaced {
+            // A command that names the lease has left it to the client's own renewals.
+            let is_taken_over = timer.lease == Some(lease) && timer.seconds > 0 && !timer.while_connected;
+            if held[&timer.key] != Some(lease) && !is_taken_over {
+                changes.releases.push(timer.body(0), Some(lease));
+            }
+        }
+        held
+    }
+
+    /// Returns whether these commands could stop a renewal.
+    pub fn may_be_stopped_by(&self, commands: &[pb::Command]) -> bool {
+        !self.registered.is_empty() && commands.iter().any(|command| TimerCommand::of(command, 0, 0).is_some())
+    }
+
+    /// Starts or stops renewals. Pass only the commands of a valid request, because one invalid command would
+    /// invalidate every later batch of renewals.
+    pub fn note(&mut self, commands: &[TimerCommand]) {
+        for &command in commands {
+            let had_timer = self.registered.remove(&command.key).is_some_and(|before| before.lease.is_none());
+            if command.is_registration() {
+                self.insert(command);
+            } else if had_timer && !command.while_connected && command.key.1.is_none() && !self.uses_switches {
+                // This `CancelAllAfter` ends the renewals, but sets only the dead man's switch. Disable session timer 0
+                // too. Otherwise that timer would fire, because the client does not renew it in its next session
+                // either.
+                self.insert(TimerCommand { seconds: 0, ..command });
+            }
+        }
+        self.stop_if_empty();
+    }
+
+    /// Stops renewing the timers that were registered by a request's rejected commands. A timer that a later command
+    /// has registered again is still renewed. Returns the releases of their new leases, which the node may have granted.
+    pub fn forget_rejected(&mut self, commands: &[TimerCommand], rejections: &[bool]) -> NodeCommands {
+        let mut releases = NodeCommands::default();
+        for command in commands.iter().filter(|it| rejections.get(it.index) == Some(&true)) {
+            let is_same = |it: &TimerCommand| (it.request, it.index) == (command.request, command.index);
+            if self.registered.get(&command.key).is_some_and(is_same) {
+                self.registered.remove(&command.key);
+                if command.is_new_lease {
+                    releases.push(command.body(0), command.lease);
+                }
+            }
+        }
+        self.stop_if_empty();
+        releases
+    }
+
+    fn stop_if_empty(&mut self) {
+        if self.registered.is_empty() {
+            (self.next_renewal, self.first_lease_end) = (None, None);
+        }
+    }
+
+    /// Registers a timer. This can make the next renewal earlier, but never later.
+    fn insert(&mut self, command: TimerCommand) {
+        self.registered.insert(command.key, command);
+        self.next_renewal = self.next_renewal.into_iter().chain([renewal_time(command.seconds)]).min();
+        self.first_lease_end = self.first_lease_end.into_iter().chain(lease_end(&command)).min();
+    }
+
+    /// Waits until [`Self::has_lost_lease`] and [`Self::renewals`] must be called.
+    pub async fn due(&self) {
+        let Some(renewal) = self.next_renewal else { return std::future::pending().await };
+        let check = self.detector.next_check;
+        sleep_until(if self.detector.is_silent() { check } else { check.min(renewal) }).await;
+    }
+
+    /// Returns whether a lease has gone without a renewal for its whole timeout. A renewal would grant it again, and the
+    /// client would not learn that its orders were cancelled.
+    pub fn has_lost_lease(&self) -> bool {
+        self.first_lease_end.is_some_and(|end| end <= Instant::now())
+    }
+
+    /// Stops all renewals.
+    pub fn clear(&mut self) {
+        self.registered.clear();
+        self.stop_if_empty();
+    }
+
+    /// Returns the renewal commands. There are none if no renewal is due, or if the client is silent. Commands that
+    /// disable a timer or a switch are needed only once, but every call returns them until [`Self::note_submitted`] is
+    /// called.
+    pub fn renewals(&mut self, level: u32) -> NodeCommands {
+        let now = Instant::now();
+        if self.detector.next_check <= now {
+            self.detector.check();
+        }
+        let mut renewals = NodeCommands::default();
+        if self.detector.is_silent() || self.next_renewal.is_none_or(|due| due > now) {
+            return renewals;
+        }
+        let keeps_switches = self.uses_switches && level < LEVEL_SESSION_TIMERS;
+        for (&(account_id, session), timer) in &mut self.registered {
+            if session.is_none() && self.uses_switches {
+                // After an upgrade, the switch is disabled and the session timer takes over.
+                let seconds = if keeps_switches { timer.seconds } else { 0 };
+                let switch = pb::CancelAllAfter { account_id, seconds, while_connected: true };
+                renewals.push(Body::CancelAllAfter(switch), None);
+            }
+            if level >= LEASES_SINCE && timer.seconds > 0 {
+                // After an upgrade, a lease replaces the session timer.
+                timer.lease.get_or_insert_with(|| LeaseId::anonymous(machine::random()));
+            }
+            if session.is_some() || !keeps_switches {
+                renewals.push(timer.body(timer.seconds), timer.lease);
+            }
+        }
+        self.schedule();
+        renewals
+    }
+
+    /// Records that the renewals for this feature level were queued.
+    pub fn note_submitted(&mut self, level: u32) {
+        self.uses_switches &= level < LEVEL_SESSION_TIMERS;
+        self.registered.retain(|_, command| command.seconds > 0);
+        self.first_lease_end = self.registered.values().filter_map(lease_end).min();
+        self.schedule();
+    }
+
+    fn schedule(&mut self) {
+        // Treat a timeout of zero (a timer to disable) as one second, so that an overloaded node does not retry in a
+        // busy loop.
+        self.next_renewal = self.registered.values().map(|command| command.seconds.max(1)).min().map(renewal_time);
+    }
+}
+
+/// Rewrites a registration by `CancelAllAfter`. An invalid command stays as it is, so that the error names the field
+/// that the client sent.
+fn rewrite_registration(command: &mut pb::Command) {
+    if let Some(Body::CancelAllAfter(it)) = command.body
+        && it.while_connected
+        && it.account_id != 0
+        && (1..=CancelAllAfter::SECONDS_MAX).contains(&it.seconds)
+    {
+        command.body = Some(session_timer(it.account_id, 0, it.seconds));
+    }
+}
+
+fn renewal_time(seconds: u32) -> Instant {
+    Instant::now() + Duration::from_secs(seconds.into()) / RENEWALS_PER_TIMEOUT
+}
+
+/// Returns the time at which a registration's lease ends if it is renewed now.
+fn lease_end(command: &TimerCommand) -> Option<Instant> {
+    command.lease.map(|_| Instant::now() + Duration::from_secs(command.seconds.into()))
+}
+
+const fn session_timer(account_id: u64, session_id: u64, seconds: u32) -> Body {
+    let timer = pb::CancelSessionAfter { account_id, session_id, seconds, while_connected: true, lease_id: 0 };
+    Body::CancelSessionAfter(timer)
+}
+
+fn with_random_id(body: Body) -> pb::Command {
+    let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
+    pb::Command { id: id.to_be_bytes().to_vec().into(), linked: false, body: Some(body) }
+}

@@ -1,0 +1,69 @@
+//! Submits a session's renewals to the sequencer.
+
+use tonic::Status;
+
+use super::{CancelTimers, NodeCommands};
+use crate::auth::authenticate::Caller;
+use crate::batch::leased_batch;
+use crate::commands::Commands;
+use crate::errors::ApiError;
+use crate::sequencer::{Lane, PendingOutcome};
+
+/// The parts of a session that renew its cancel-on-disconnect timers.
+pub(crate) struct Renewal<'a> {
+    pub commands: &'a Commands,
+    pub caller: &'a Caller,
+    /// The session's final status.
+    pub ended: &'a mut Option<Result<(), Status>>,
+}
+
+impl Renewal<'_> {
+    /// Renews the timers without waiting for the result, because the next renewal makes up for a lost one. A node that
+    /// is no longer the leader cannot renew the timers. It ends the session, so that even an idle client learns that it
+    /// must reconnect. The loss of a lease ends the session for the same reason.
+    pub fn renew(&mut self, timers: &mut CancelTimers) {
+        if timers.has_lost_lease() {
+            timers.clear();
+            self.ended.get_or_insert(Err(ApiError::SessionClosed.into()));
+            return;
+        }
+        let level = self.caller.access_policy().level;
+        let renewals = timers.renewals(level);
+        if renewals.commands.is_empty() {
+            return;
+        }
+        if let Err(api_error) = self.commands.sequencer.check_serving() {
+            self.ended.get_or_insert(Err(api_error.into()));
+            return;
+        }
+        if submit_own(self.commands, self.caller, renewals, None).is_ok() {
+            timers.note_submitted(level);
+        }
+    }
+
+    /// Keeps renewing the timers until `response` is ready. The original result of a retried command may be in the
+    /// archive, and a slow object store must not cancel the orders of a connected client.
+    pub async fn during<T>(mut self, timers: &mut CancelTimers, mut response: impl Future<Output = T> + Unpin) -> T {
+        loop {
+            tokio::select! {
+                biased;
+                response = &mut response => return response,
+                // Boxed to keep the session's future small. The block runs only if the response is not ready.
+                () = async { Box::pin(timers.due()).await } => self.renew(timers),
+            }
+        }
+    }
+}
+
+/// Queues commands that the node sends in the caller's name.
+pub(crate) fn submit_own(
+    service: &Commands,
+    caller: &Caller,
+    NodeCommands { commands, leases }: NodeCommands,
+    lane: Option<&Lane>,
+) -> Result<PendingOutcome, ApiError> {
+    // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
+    let caller = caller.prepaid(commands.len());
+    let (batch, _) = leased_batch(commands, &leases, usize::MAX, &caller, || service.sequencer.now())?;
+    service.sequencer.submit(batch, lane)
+}

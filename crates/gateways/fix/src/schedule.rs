@@ -1,0 +1,95 @@
+//! A session's daily schedule.
+
+use counterfoil_proto::time_zones;
+use jiff::civil::{Date, Time};
+use jiff::tz::TimeZone;
+
+use crate::codec::Timestamp;
+use crate::config::SessionConfig;
+
+/// The hours in which a session may be logged on. Each start begins a new trading day.
+#[derive(Debug, Clone)]
+pub struct Schedule {
+    start: Time,
+    end: Time,
+    zone: TimeZone,
+}
+
+/// One day of a schedule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct TradingDay {
+    /// The local date on which the day starts, as YYYYMMDD.
+    pub date: u32,
+    pub start: Timestamp,
+    pub end: Timestamp,
+}
+
+fn time_of_day(key: &str, text: &str) -> Result<Time, String> {
+    let time = Time::strptime("%H:%M:%S", text).or_else(|_| Time::strptime("%H:%M", text));
+    time.map_err(|_| format!("{key} must be a time of day, such as \"17:00\""))
+}
+
+impl Schedule {
+    /// Returns a session's schedule, if it has one.
+    pub fn of(config: &SessionConfig) -> Result<Option<Self>, String> {
+        let Some(start) = &config.start_time else {
+            let is_partial = config.end_time.is_some() || config.time_zone.is_some();
+            return if is_partial { Err("end_time and time_zone require start_time".to_owned()) } else { Ok(None) };
+        };
+        let zone = time_zones::find(config.time_zone.as_deref().unwrap_or("UTC"));
+        Ok(Some(Self {
+            start: time_of_day("start_time", start)?,
+            end: time_of_day("end_time", config.end_time.as_ref().unwrap_or(start))?,
+            zone: zone.ok_or("time_zone must be an IANA name, such as \"America/New_York\"")?,
+        }))
+    }
+
+    /// Returns the trading day that is in progress at a time, if any.
+    pub fn day_at(&self, now: Timestamp) -> Option<TradingDay> {
+        let today = self.zone.to_datetime(jiff::Timestamp::from_nanosecond(now.0.into()).ok()?).date();
+        let mut days = [today, today.yesterday().ok()?].into_iter().filter_map(|date| self.day_of(date));
+        days.find(|day| (day.start..day.end).contains(&now))
+    }
+
+    fn day_of(&self, date: Date) -> Option<TradingDay> {
+        let at = |date: Date, time| {
+            let nanoseconds = self.zone.to_timestamp(date.to_datetime(time)).ok()?.as_nanosecond();
+            Some(Timestamp(nanoseconds.try_into().ok()?))
+        };
+        let last_date = if self.start < self.end { date } else { date.tomorrow().ok()? };
+        let number = date.strftime("%Y%m%d").to_string().parse().ok()?;
+        Some(TradingDay { date: number, start: at(date, self.start)?, end: at(last_date, self.end)? })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn day_at(start: &str, end: Option<&str>, now: &str) -> Option<(u32, String)> {
+        let config = SessionConfig {
+            start_time: Some(start.to_owned()),
+            end_time: end.map(str::to_owned),
+            time_zone: Some("America/New_York".to_owned()),
+            ..SessionConfig::default()
+        };
+        let day = Schedule::of(&config).unwrap().unwrap().day_at(Timestamp::parse(now).unwrap())?;
+        Some((day.date, format!("{:.14}", day.end.to_string())))
+    }
+
+    #[test]
+    fn a_day_follows_the_local_clock() {
+        for (start, end, now, expected) in [
+            ("08:00", Some("17:00"), "20270104-12:59:59", None),
+            ("08:00", Some("17:00"), "20270104-13:00:00", Some((20_270_104, "20270104-22:00"))),
+            ("08:00", Some("17:00"), "20270104-22:00:00", None),
+            ("18:00", Some("17:00"), "20270105-12:00:00", Some((20_270_104, "20270105-22:00"))),
+            ("17:00", None, "20270104-22:00:00", Some((20_270_104, "20270105-22:00"))),
+            // Clocks go forward on 14 March, and skip 02:30.
+            ("17:00", None, "20270314-12:00:00", Some((20_270_313, "20270314-21:00"))),
+            ("02:30", None, "20270314-07:15:00", Some((20_270_313, "20270314-07:30"))),
+        ] {
+            assert_eq!(day_at(start, end, now), expected.map(|(date, end)| (date, end.to_owned())), "{start} {now}");
+        }
+    }
+}

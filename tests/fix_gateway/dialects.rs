@@ -1,0 +1,49 @@
+//! The variations with which counterparties send the same request.
+
+use super::support::{Trader, Venue};
+
+const SESSIONS: &str = "session = [
+    { comp_id = 'ANN', accounts = [1001] },
+    { comp_id = 'LATIN', accounts = [1002], encoding = 'latin-1' },
+    { comp_id = 'COPY', kind = 'drop_copy', accounts = [1001] },
+]";
+const TERMS: &str = "38=1|40=2|44=10|59=1";
+
+#[test]
+fn descriptive_tags_are_ignored_and_tags_with_an_effect_are_rejected() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.is_latin1 = true;
+    let harmless = ["63=0", "107=Apple|461=ESXXXX", "454=2|455=a|456=1|455=b|456=4", "9001=desk|9001=4", "58=Zürich"];
+    for (number, fields) in harmless.iter().enumerate() {
+        ann.send(&format!("D|11={number}|{fields}|{TERMS}")).expect("8|150=0");
+        ann.send(&format!("F|11=cancel-{number}|41={number}|{fields}")).expect("8|150=4");
+        ann.send(&format!("1|{fields}|112=x")).expect("0|112=x");
+    }
+    for field in ["110=1", "63=6", "64=20270105", "168=20270105-00:00:00", "388=0", "854=1", "1138=1"] {
+        let (tag, _) = field.split_once('=').unwrap();
+        ann.send(&format!("D|11=x|{TERMS}|{field}")).expect(&format!("3|371={tag}"));
+    }
+    // A report could not repeat this ClOrdID in UTF-8.
+    ann.send(&format!("D|11=é|{TERMS}")).expect("3|371=11|373=6");
+    let mut latin = Trader::log_on(&gateway.address, "LATIN");
+    latin.is_latin1 = true;
+    latin.send(&format!("D|11=é|{TERMS}")).expect("8|150=0|11=é");
+    latin.send("F|11=ü|41=é").expect("8|150=4|11=ü|41=é");
+}
+
+#[test]
+fn every_route_reports_a_short_sale() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let report = ann.send("D|11=a|54=5|38=2|40=2|44=100|59=1").expect("8|150=0|54=5");
+    let mut copy = Trader::log_on(&gateway.address, "COPY");
+    venue.ctl("order place --account 1002 --market AAPL/USD --side buy --quantity 1 --limit 100");
+    ann.expect("8|150=F|54=5");
+    copy.expect("8|150=F|54=5");
+    assert_eq!(venue.ctl(&format!("order get {}", report.get(37).unwrap()))["order"]["shortSale"], true);
+    ann.send("G|11=b|41=a|54=2|38=3|40=2|44=100").expect("9|434=2");
+    ann.send("F|11=c|41=a|54=5").expect("8|150=4|54=5");
+}

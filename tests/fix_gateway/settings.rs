@@ -1,0 +1,78 @@
+//! Schedules, and changes of the configuration.
+
+use std::time::Instant;
+
+use counterfoil_fix::codec::Timestamp;
+use nix::sys::signal::Signal;
+
+use super::support::{LOGON, Trader, Venue, connect};
+use crate::support::dev::TIMEOUT;
+
+const TERMS: &str = "38=1|40=2|44=10|59=1";
+const SECOND: u64 = 1_000_000_000;
+
+/// Returns the time of day that is `seconds` from now, in UTC.
+fn clock(seconds: i64) -> String {
+    Timestamp(Timestamp::now().0.saturating_add_signed(seconds * SECOND.cast_signed())).to_string()[9..17].to_owned()
+}
+
+#[test]
+fn a_new_trading_day_restarts_sequence_numbers_and_cl_ord_ids() {
+    let venue = Venue::start(&[]);
+    let (start, closed) = (clock(8), format!("start_time = '{}', end_time = '{}'", clock(600), clock(900)));
+    let gateway = venue.gateway(&format!(
+        "session = [{{ comp_id = 'ANN', accounts = [1001], start_time = '{start}' }}, {{ comp_id = 'LATE', {closed} }}]"
+    ));
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let first = ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=0");
+    let first_sent = first.get(52).unwrap();
+    ann.send(&format!("D|11=overnight|{TERMS}")).expect("8|150=0");
+    let mut late = Trader::new(connect(&gateway.address), "LATE");
+    late.send(&format!("{LOGON}|141=Y")).expect("5|58=the Logon is outside the session's hours");
+    ann.expect("5|58=the trading day has ended");
+    assert!(ann.send("5").receive().is_none());
+
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send(&format!("D|43=Y|122={first_sent}|11=overnight|{TERMS}")).expect("j|379=overnight");
+    ann.send("D|11=1|38=1|40=2|44=10.001|59=1").expect("8|150=8|103=11|39=8");
+    let second = ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=0");
+    assert_ne!(first.get(37), second.get(37));
+    ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=8|103=6");
+    ann.send("5").expect("5");
+    ann.reconnect(&gateway).expect("A|34=7");
+    let [first, second] = [&first, &second].map(|report| report.get(37).unwrap());
+    ann.send(&format!("F|11=2|41=1|37={first}")).expect(&format!("8|150=4|37={first}"));
+    ann.send("F|11=3|41=1").expect(&format!("8|150=4|37={second}"));
+    ann.send("F|11=4|41=overnight").expect("8|150=4|41=overnight");
+}
+
+#[test]
+fn a_reload_logs_out_only_the_sessions_that_changed() {
+    let venue = Venue::start(&[]);
+    let sessions = |more: &str| format!("session = [{{ comp_id = 'BOB', accounts = [1002] }}, {more}]");
+    let gateway = venue.gateway(&sessions("{ comp_id = 'ANN', accounts = [1001] }, { comp_id = 'OLD' }"));
+    let [mut ann, mut bob, mut old] = ["ANN", "BOB", "OLD"].map(|comp_id| Trader::log_on(&gateway.address, comp_id));
+    ann.send(&format!("D|11=earlier|{TERMS}")).expect("8|150=0");
+    venue.configure(&sessions(
+        "{ comp_id = 'ANN', accounts = [1001], cancel_on_disconnect_seconds = 2 }, { comp_id = 'NEW' }",
+    ));
+    gateway.signal(Signal::SIGHUP);
+    for changed in [&mut ann, &mut old] {
+        changed.expect("5|58=the session's configuration has changed");
+        assert!(changed.send("5").receive().is_none());
+    }
+    assert!(old.reconnect(&gateway).receive().is_none());
+    Trader::log_on(&gateway.address, "NEW");
+
+    // An invalid file changes nothing.
+    venue.configure("session = [{ comp_id = 'BOB' }, { comp_id = 'BOB' }]");
+    gateway.signal(Signal::SIGHUP);
+    ann.reconnect(&gateway).expect("A");
+    drop(ann);
+    let deadline = Instant::now() + TIMEOUT;
+    while venue.ctl("order list --account 1001")["orders"].as_array().is_some_and(|orders| !orders.is_empty()) {
+        assert!(Instant::now() < deadline, "the order from before cancel on disconnect was not cancelled");
+        std::thread::sleep(std::time::Duration::from_millis(200));
+    }
+    bob.send("1|112=alive").expect("0|112=alive");
+}

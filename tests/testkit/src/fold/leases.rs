@@ -1,0 +1,81 @@
+//! Audits leases: no order outlives its lease, and the end of a lease cancels no order of another.
+
+use counterfoil_core::command::{Body, Command, OrderTerms};
+use counterfoil_core::event::{EventBody, Record, SessionTimerSet};
+use counterfoil_core::types::{AccountId, LeaseId, SessionId, Term, Timestamp};
+
+use super::Fold;
+
+/// A lease that has not ended.
+#[derive(Debug, Clone, Copy)]
+pub struct Lease {
+    /// The session.
+    pub session: SessionId,
+    /// The time at which the lease ends.
+    pub ends_at: Timestamp,
+    /// The term in which the lease was last renewed or extended.
+    pub term: Term,
+    /// Whether the lease cancels nothing at its end.
+    pub is_disabled: bool,
+}
+
+impl Fold {
+    /// Audits a record whose other events have been added.
+    pub(super) fn audit_leases(&mut self, record: &Record, command: Option<&Command>) {
+        for body in record.view().bodies() {
+            match body {
+                EventBody::OrderTermsSet(set) => {
+                    let lease = OrderTerms::of(&set.terms).lease;
+                    let exists = lease.is_none_or(|id| self.venue.leases.contains_key(&(set.account, id)));
+                    assert!(exists, "an order was accepted after its lease had ended: {record:?}");
+                }
+                EventBody::SessionTimerSet(set @ SessionTimerSet { lease: Some(id), .. }) => {
+                    self.set_lease(set, *id, record, command);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn set_lease(&mut self, set: &SessionTimerSet, id: LeaseId, record: &Record, command: Option<&Command>) {
+        let key = (set.account, id);
+        let before = self.venue.leases.remove(&key);
+        let names_lease =
+            |command: &Command| matches!(&command.body, Body::CancelSessionAfter(it) if it.lease.is_some());
+        match (set.at, command) {
+            (Some(ends_at), _) => {
+                let is_extension = before.is_some_and(|before| before.term != record.stamp.term);
+                assert!(command.is_some() || is_extension, "only a new leader extends a lease: {record:?}");
+                let lease = Lease { session: set.session, ends_at, term: record.stamp.term, is_disabled: false };
+                self.venue.leases.insert(key, lease);
+            }
+            (None, Some(command)) if names_lease(command) => {}
+            (None, Some(_)) => {
+                _ = self.venue.leases.insert(key, Lease { is_disabled: true, ..before.expect("a lease") })
+            }
+            (None, None) => self.check_lease_end(key, before.expect("a lease"), record),
+        }
+    }
+
+    fn check_lease_end(&self, (account, id): (AccountId, LeaseId), lease: Lease, record: &Record) {
+        assert!(lease.ends_at <= record.stamp.time, "a lease ended early: {record:?}");
+        for body in record.view().bodies() {
+            let EventBody::OrderCancelled(cancelled) = body else { continue };
+            let owner = self.orders[&cancelled.order].terms.lease;
+            let is_of_another = owner.is_some_and(|owner| self.venue.leases.contains_key(&(account, owner)));
+            assert!(!is_of_another, "the end of a lease cancelled an order of another: {record:?}");
+        }
+        if lease.is_disabled {
+            return;
+        }
+        assert_eq!(lease.term, record.stamp.term, "a change of leader ended a lease: {record:?}");
+        let is_successor = |(key, other): (&(AccountId, LeaseId), &Lease)| {
+            key.0 == account && other.session == lease.session && !other.is_disabled
+        };
+        if !(id.is_anonymous() && self.venue.leases.iter().any(is_successor)) {
+            let mut open = self.open.iter().map(|order| &self.orders[order]);
+            let outlives = open.any(|order| (order.account, order.terms.lease) == (account, Some(id)));
+            assert!(!outlives, "an order outlived its lease: {record:?}");
+        }
+    }
+}
