@@ -184,10 +184,13 @@ def test_fine_prices_fees_per_unit_and_self_trade_groups(cluster: DevCluster, cl
     terms = m.CreateMarket(base_asset_id="ORE", quote_asset_id="USD", fee_account_id=FEES, tick="0.00001", lot="0.1")
     client.execute(replace(terms, market_id=fine, symbol="FINE", price_decimals=3, quantity_max=1000, notional_max=100_000))
     client.execute(m.AmendMarket(market_id=fine, unit_fees=m.UnitFees(taker_per_unit="0.005", minimum="0.25")))
-    assert client.get_fee_rates(account_id=BUYER, market_id=fine).unit_fees.taker_per_unit == Decimal("0.005")
+    assert (unit_fees := client.get_fee_rates(account_id=BUYER, market_id=fine).unit_fees)
+    assert unit_fees.taker_per_unit == Decimal("0.005")
     trade_id = trade(client, fine, "10.08345")
     with Client(cluster.endpoints) as other:
-        found = other.get_trade(trade_id=trade_id).trade.terms
+        assert (settled := other.get_trade(trade_id=trade_id).trade)
+        assert (found := settled.terms)
+        assert found.fees
         assert (found.price, found.notional, found.fees.buyer_fee) == (Decimal("10.08345"), Decimal("15.13"), Decimal("0.25"))
         assert other.get_market(market_id=fine).tick == Decimal("0.00001")
     for group, status in (("FIRM", m.OrderStatus.CANCELLED), ("", m.OrderStatus.FILLED)):
@@ -195,4 +198,5 @@ def test_fine_prices_fees_per_unit_and_self_trade_groups(cluster: DevCluster, cl
             client.execute(m.AssignSelfTradeGroup(account_id=account, group=group))
         client.execute(m.NewOrder(account_id=SELLER, market_id=market, side=m.Side.SELL, quantity=1, limit_price=5))
         order = m.NewOrder(account_id=BUYER, market_id=market, side=m.Side.BUY, quantity=1, protection_rate=0)
-        assert client.execute(order).order.status == status
+        assert (result := client.execute(order).order)
+        assert result.status == status
