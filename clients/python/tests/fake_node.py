@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import queue
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import grpc
+from google.protobuf.wrappers_pb2 import Int32Value
 from ports import free_port
 
 from counterfoil.error_details_pb2 import BadRequest, ErrorInfo, Status
 from counterfoil.v1 import cluster_pb2, cluster_pb2_grpc, commands_pb2, commands_pb2_grpc, queries_pb2, queries_pb2_grpc
 
 LEDGER = "0123456789abcdef"
+# The statuses of `grpc.health.v1`.
+SERVING = 1
+NOT_SERVING = 2
 
 
 class NodeError(Exception):
@@ -57,6 +62,9 @@ class FakeNode(
         self.status_calls = 0
         self.ledgers: list[str] = []
         self.clusters: list[str] = []
+        # The statuses for the open `Health/Watch` calls to send, one queue per call. None ends a call.
+        self.health_watches: list[queue.SimpleQueue[int | None]] = []
+        self.health_checks = 0
         self.port = free_port()
         self.endpoint = f"127.0.0.1:{self.port}"
         # Set on shutdown, to release handlers that block to simulate an unresponsive node.
@@ -69,12 +77,32 @@ class FakeNode(
         self._server.add_generic_rpc_handlers(
             [grpc.method_handlers_generic_handler("counterfoil.v1.TradingService", positions)]
         )
+        health = {
+            "Check": grpc.unary_unary_rpc_method_handler(self._check_health),
+            "Watch": grpc.unary_stream_rpc_method_handler(self._watch_health),
+        }
+        self._server.add_generic_rpc_handlers([grpc.method_handlers_generic_handler("grpc.health.v1.Health", health)])
         assert self._server.add_insecure_port(self.endpoint), f"port {self.port} is in use: set COUNTERFOIL_TEST_PORTS"
         self._server.start()
 
     def stop(self) -> None:
         self.is_over.set()
         self._server.stop(None).wait()
+
+    def _check_health(self, request: bytes, context: grpc.ServicerContext) -> bytes:
+        self.health_checks += 1
+        return Int32Value(value=NOT_SERVING).SerializeToString()
+
+    def _watch_health(self, request: bytes, context: grpc.ServicerContext) -> Iterator[bytes]:
+        statuses: queue.SimpleQueue[int | None] = queue.SimpleQueue()
+        if not context.add_callback(lambda: statuses.put(None)):
+            return
+        self.health_watches.append(statuses)
+        try:
+            for status in iter(statuses.get, None):
+                yield Int32Value(value=status).SerializeToString()
+        finally:
+            self.health_watches.remove(statuses)
 
     def _greet(self, context: grpc.ServicerContext) -> None:
         named = dict(context.invocation_metadata()).get("counterfoil-ledger-id", "")

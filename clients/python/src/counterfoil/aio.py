@@ -77,7 +77,8 @@ class AsyncClient(AsyncCalls):
     ) -> AsyncStream[Record]:
         """Streams records from `from_sequence`, then live, with failover. By default, starts at the first iteration."""
         current = streams.StreamTimeline(timeline if from_sequence else "")
-        return AsyncStream(streams.records(self._core, from_sequence, event_filter, current), from_sequence, current)
+        start = streams.StreamStart(self._core, from_sequence)
+        return AsyncStream(streams.records(self._core, start, event_filter, current), from_sequence, current, start)
 
     def watch_trades(
         self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False, timeline: str = ""
@@ -87,7 +88,8 @@ class AsyncClient(AsyncCalls):
         With `cancellations`, a cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
         """
         current = streams.StreamTimeline(timeline if from_sequence else "")
-        return AsyncStream(streams.trades(self._core, market_id, from_sequence, cancellations, current), from_sequence, current)
+        start = streams.StreamStart(self._core, from_sequence)
+        return AsyncStream(streams.trades(self._core, market_id, start, cancellations, current), from_sequence, current, start)
 
     def watch_book(self, *, market_id: int) -> AsyncIterator[books.Book]:
         """Yields the book aggregated by price level, initially and after every change."""
@@ -163,8 +165,15 @@ class AsyncSession:
 class AsyncStream(Generic[T]):
     """A live stream of records or trades. To resume later, open a new stream with `next_sequence` and `timeline`."""
 
-    def __init__(self, batches: Any, from_sequence: int, timeline: streams.StreamTimeline | None = None) -> None:
+    def __init__(
+        self,
+        batches: Any,
+        from_sequence: int,
+        timeline: streams.StreamTimeline | None = None,
+        start: streams.StreamStart | None = None,
+    ) -> None:
         self._batches = batches
+        self._start = start
         self._timeline = timeline or streams.StreamTimeline()
         self.next_sequence = from_sequence
 
@@ -172,6 +181,13 @@ class AsyncStream(Generic[T]):
     def timeline(self) -> str:
         """The text to save with `next_sequence`, so that a node can refuse a position that a restore has discarded."""
         return self._timeline.text
+
+    async def subscribe(self) -> AsyncStream[T]:
+        """Starts the stream now instead of at its first iteration, and returns it. The stream misses no later event."""
+        if self._start is not None:
+            first = await self._start.resolve()
+            self.next_sequence = self.next_sequence or first
+        return self
 
     async def __aiter__(self) -> AsyncIterator[T]:
         items: Sequence[T]

@@ -79,7 +79,8 @@ class Client(Calls):
     def watch(self, *, from_sequence: int = 0, event_filter: EventFilter | None = None, timeline: str = "") -> Stream[Record]:
         """Streams records from `from_sequence`, then live, with failover. By default, starts at the first iteration."""
         current = streams.StreamTimeline(timeline if from_sequence else "")
-        return Stream(streams.records(self._core, from_sequence, event_filter, current), from_sequence, current)
+        start = streams.StreamStart(self._core, from_sequence)
+        return Stream(streams.records(self._core, start, event_filter, current), from_sequence, current, start)
 
     def watch_trades(
         self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False, timeline: str = ""
@@ -89,7 +90,8 @@ class Client(Calls):
         With `cancellations`, a cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
         """
         current = streams.StreamTimeline(timeline if from_sequence else "")
-        return Stream(streams.trades(self._core, market_id, from_sequence, cancellations, current), from_sequence, current)
+        start = streams.StreamStart(self._core, from_sequence)
+        return Stream(streams.trades(self._core, market_id, start, cancellations, current), from_sequence, current, start)
 
     def watch_book(self, *, market_id: int) -> Iterator[books.Book]:
         """Yields the book aggregated by price level, initially and after every change."""
@@ -185,8 +187,15 @@ class Session:
 class Stream(Generic[T]):
     """A live stream of records or trades. To resume later, open a new stream with `next_sequence` and `timeline`."""
 
-    def __init__(self, batches: Any, from_sequence: int, timeline: streams.StreamTimeline | None = None) -> None:
+    def __init__(
+        self,
+        batches: Any,
+        from_sequence: int,
+        timeline: streams.StreamTimeline | None = None,
+        start: streams.StreamStart | None = None,
+    ) -> None:
         self._batches = batches
+        self._start = start
         self._timeline = timeline or streams.StreamTimeline()
         self.next_sequence = from_sequence
 
@@ -194,6 +203,13 @@ class Stream(Generic[T]):
     def timeline(self) -> str:
         """The text to save with `next_sequence`, so that a node can refuse a position that a restore has discarded."""
         return self._timeline.text
+
+    def subscribe(self) -> Stream[T]:
+        """Starts the stream now instead of at its first iteration, and returns it. The stream misses no later event."""
+        if self._start is not None:
+            first = background.run(self._start.resolve())
+            self.next_sequence = self.next_sequence or first
+        return self
 
     def __iter__(self) -> Iterator[T]:
         items: Sequence[T]

@@ -13,6 +13,7 @@ from .codec import Codec, Scope, body_field
 from .commands import Command
 from .errors import CommandRejected, CounterfoilError, NoAnswer, ProtocolBroken, RequestRefused, ResultsUndecodable
 from .facts import Facts, MissingFact
+from .failover import FailoverDetector
 from .ledger import Ledger
 from .levels import Levels
 from .lookup import look_up, look_up_accounts
@@ -55,6 +56,7 @@ class Core:
     def __init__(self, nodes: Nodes, options: Options, token: str | None = None, cluster_id: str | None = None) -> None:
         self.nodes, self.options = nodes, options
         self.ledger, self.facts = Ledger(token, cluster_id), Facts()
+        self.detector = FailoverDetector(nodes, self.ledger)
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
         self.levels = Levels(self.stubs, self.ledger)
@@ -69,8 +71,7 @@ class Core:
             await self.ledger.read_id(call)
             return response
 
-        _, response = await call_with_retries(self.nodes, self.options.deadline, self.options.attempt, one)
-        return response
+        return await call_with_retries(self.nodes, self.detector, self.options, one)
 
     async def with_facts(self, work: Callable[[], T]) -> T:
         """Runs `work`, fetching each fact that it is missing and retrying until it succeeds."""
@@ -112,7 +113,7 @@ class Core:
                     return record.events[0]
             raise ProtocolBroken(f"the stream from sequence {sequence} ended without an event")
 
-        return (await call_with_retries(self.nodes, self.options.deadline, self.options.attempt, one))[1]
+        return await call_with_retries(self.nodes, self.detector, self.options, one)
 
     async def query(self, method: Method, part: str, request: dict[str, Any]) -> Any:
         """Sends a request with the given fields. Returns the response's field `part`, or all of it if `part` is empty."""
@@ -198,4 +199,5 @@ class Core:
             return await self._convert_each(self.codec.decode_result, encoded, results)
 
     async def close(self) -> None:
+        await self.detector.close()
         await self.nodes.close()

@@ -121,6 +121,10 @@ class Nodes:
             return grpc.aio.insecure_channel(endpoint, options=self._options)
         return grpc.aio.secure_channel(endpoint, self._credentials, options=self._options)
 
+    def configured(self) -> list[Node]:
+        """Returns the nodes whose endpoints the client was given."""
+        return self._nodes[: self._given]
+
     def current(self) -> Node:
         """Returns the node that receives the next request."""
         return self._nodes[self._current]

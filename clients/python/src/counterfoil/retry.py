@@ -6,12 +6,14 @@ import asyncio
 import random
 import time
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
+from typing import Any, TypeVar
 
 import grpc
 
 from .errors import NoAnswer, Refusal, RequestRefused
+from .failover import FailoverDetector
 from .nodes import Node, Nodes
+from .options import Options
 
 T = TypeVar("T")
 
@@ -47,13 +49,16 @@ class LastError:
 
 
 async def call_with_retries(
-    nodes: Nodes, deadline: float, attempt: float, call: Callable[[Node, float], Awaitable[T]]
-) -> tuple[Node, T]:
-    """Returns the node that responded and its response. `call` receives a node and a timeout.
+    nodes: Nodes, detector: FailoverDetector, options: Options, call: Callable[[Node, float], Awaitable[T]]
+) -> T:
+    """Returns the first successful response. `call` receives a node and a timeout.
 
     A node that does not respond within `attempt` may be down or merely slow. The request is therefore hedged: it is also sent
-    to another node, and the first response wins. Earlier attempts keep running until the deadline.
+    to another node, and the first response wins. Earlier attempts keep running until the deadline. If `detector` finds that the
+    node is hung, the request is sent to the leader at once.
     """
+    deadline = options.deadline
+    attempt = options.attempt
     started = time.monotonic()
     backoff, last = Backoff(), LastError()
     in_flight: dict[asyncio.Future[T], Node] = {}
@@ -67,7 +72,12 @@ async def call_with_retries(
             if node is not None:
                 in_flight[asyncio.ensure_future(call(node, left))] = node
             timeout = min(attempt, left)
-            done, _ = await asyncio.wait(in_flight, timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+            sent = time.monotonic()
+            hung: asyncio.Future[Any] = asyncio.ensure_future(detector.monitor_call(node or nodes.current()))
+            try:
+                done, _ = await asyncio.wait([*in_flight, hung], timeout=timeout, return_when=asyncio.FIRST_COMPLETED)
+            finally:
+                hung.cancel()
             if not done:
                 for node in in_flight.values():
                     message = f"no response within {timeout:.1f} seconds"
@@ -76,10 +86,16 @@ async def call_with_retries(
                 # A request that is slow on one node is probably slow on the next one too.
                 attempt *= 2
                 continue
+            done.discard(hung)
+            if not done:
+                # The node is hung, and the leader is now the current node.
+                continue
             response = done.pop()
             node = in_flight.pop(response)
             try:
-                return node, response.result()
+                result: T = response.result()
+                detector.latency = time.monotonic() - sent
+                return result
             except grpc.RpcError as error:
                 refusal = Refusal.of_call(error)
             if not refusal.is_retryable:

@@ -1,8 +1,8 @@
 """A pipelined session: requests are sent without waiting, and each receives one response, in order.
 
-If the stream breaks or stalls, or its node loses leadership, the session opens a new stream and retries all in-flight requests
-in order. Commands keep their ids, so those already executed return their original results, and the rest are executed now. A
-timer command with `while_connected` is tied to one stream, so the session renews it on each new stream.
+If the stream breaks or stalls, or its node hangs or loses leadership, the session opens a new stream and retries all in-flight
+requests in order. Commands keep their ids, so those already executed return their original results, and the rest are executed
+now. A timer command with `while_connected` is tied to one stream, so the session renews it on each new stream.
 """
 
 from __future__ import annotations
@@ -233,8 +233,9 @@ class Session:
         writing = asyncio.ensure_future(self._write(node, call))
         try:
             # gRPC reports stream errors to the reader, so there is no need to wait for the writer.
-            done, _ = await asyncio.wait((reading, watching), return_when=asyncio.FIRST_COMPLETED)
-            return done.pop().result()
+            with self._core.detector.monitor(node) as hung:
+                await asyncio.wait((reading, watching, hung), return_when=asyncio.FIRST_COMPLETED)
+            return next(end for end in (reading, watching, hung) if end.done()).result()
         finally:
             for task in (reading, watching, writing):
                 task.cancel()

@@ -9,12 +9,13 @@ from dataclasses import dataclass
 from types import SimpleNamespace
 from typing import Any
 
-import grpc
+import grpc.aio
 
 from . import fork
 from .codec import Scope
 from .core import Core
 from .errors import NoAnswer, Refusal, RequestRefused
+from .failover import NodeHung, unless_hung
 from .fields import Time, integer
 from .messages import Candle, EventFilter, MarketStatistics, Record, Trade
 from .nodes import Node
@@ -81,17 +82,20 @@ async def responses(
         opened: float | None = None
         try:
             request = next_request()
-            await core.levels.check(node, request, core.options.attempt)
-            call = method.start(channel, request, core.ledger.metadata() + timeline.metadata())
-            timeline.receive(await call.initial_metadata() or ())
-            opened = time.monotonic()
-            await core.ledger.read_id(call)
-            async for response in call:
-                failing_since, backoff = None, Backoff()
-                timeline.text = getattr(response, "timeline", "") or timeline.text
-                yield response
-                fork.check()
+            with core.detector.monitor(node) as hung:
+                await unless_hung(hung, core.levels.check(node, request, core.options.attempt))
+                call = method.start(channel, request, core.ledger.metadata() + timeline.metadata())
+                timeline.receive(await unless_hung(hung, call.initial_metadata()) or ())
+                opened = time.monotonic()
+                await core.ledger.read_id(call)
+                while (response := await unless_hung(hung, call.read())) is not grpc.aio.EOF:
+                    failing_since, backoff = None, Backoff()
+                    timeline.text = getattr(response, "timeline", "") or timeline.text
+                    yield response
+                    fork.check()
             refusal = Refusal(grpc.StatusCode.UNAVAILABLE, "the node ended the stream")
+        except NodeHung as error:
+            refusal = error.refusal
         except grpc.RpcError as error:
             refusal = Refusal.of_call(error)
         finally:
@@ -119,18 +123,27 @@ def resume_after(item: Record | Trade, current: int) -> int:
     return item.events[-1].sequence + 1
 
 
-async def next_sequence(core: Core) -> int:
-    """Returns the sequence that the next event will have."""
-    page = queries_pb2.ListAssetsRequest(page=queries_pb2.Page(size=1))
-    return int((await core.stubs.query.ListAssets(page)).position.sequence) + 1
+class StreamStart:
+    """The first sequence of a stream. "From now" is resolved only once, or a stream that reconnects would skip events."""
+
+    def __init__(self, core: Core, from_sequence: int) -> None:
+        self._core = core
+        self._sequence = 0 if from_sequence is None else from_sequence
+
+    async def resolve(self) -> int:
+        if not integer(self._sequence, "from_sequence"):
+            page = queries_pb2.ListAssetsRequest(page=queries_pb2.Page(size=1))
+            response = await self._core.stubs.query.ListAssets(page)
+            # A concurrent call may have resolved the start in the meantime.
+            self._sequence = self._sequence or response.position.sequence + 1
+        return integer(self._sequence, "from_sequence")
 
 
 async def records(
-    core: Core, from_sequence: int, event_filter: EventFilter | None, timeline: StreamTimeline
+    core: Core, start: StreamStart, event_filter: EventFilter | None, timeline: StreamTimeline
 ) -> AsyncGenerator[tuple[Sequence[Record], int], None]:
-    """Yields batches of records from `from_sequence`, each with the sequence from which to resume after the batch."""
-    # Resolve "from now" once. Requesting it again after a failure would skip the events in between.
-    resume = integer(0 if from_sequence is None else from_sequence, "from_sequence") or await next_sequence(core)
+    """Yields batches of records from `start`, each with the sequence from which to resume after the batch."""
+    resume = await start.resolve()
     chosen = None if event_filter is None else await core.encode_request(event_filter, events_pb2.EventFilter.DESCRIPTOR)
     begun: Any = None
 
@@ -153,11 +166,11 @@ async def records(
 
 
 async def trades(
-    core: Core, market_id: int, from_sequence: int, cancellations: bool, timeline: StreamTimeline
+    core: Core, market_id: int, start: StreamStart, cancellations: bool, timeline: StreamTimeline
 ) -> AsyncGenerator[tuple[Sequence[Trade], int], None]:
-    """Yields batches of a market's trades from `from_sequence`, in the same form as `records`."""
+    """Yields batches of a market's trades from `start`, in the same form as `records`."""
     market_id = integer(market_id, "market_id")
-    resume = integer(0 if from_sequence is None else from_sequence, "from_sequence") or await next_sequence(core)
+    resume = await start.resolve()
 
     def next_request() -> Any:
         return market_data_pb2.StreamTradesRequest(market_id=market_id, from_sequence=resume)
