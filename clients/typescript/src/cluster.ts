@@ -1,5 +1,6 @@
 /** The state that a client's calls share: the endpoints, the current node and the credentials. */
 
+import { NodeMonitor } from "./failover.js";
 import type { ClientOptions } from "./options.js";
 
 const FAILOVER_MS = 3_000;
@@ -17,6 +18,7 @@ export class Cluster {
   /** The node that receives new requests. */
   endpoint: string;
   readonly #endpoints: string[];
+  readonly #monitors = new Map<string, NodeMonitor>();
 
   constructor(options: ClientOptions) {
     if (!Array.isArray(options?.endpoints) || options.endpoints.length === 0) {
@@ -29,6 +31,14 @@ export class Cluster {
     this.failoverMs = Math.min(checkDuration("failoverMs", options.failoverMs ?? FAILOVER_MS), DELAY_MAX_MS);
     this.#endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];
     this.endpoint = this.#endpoints[0] as string;
+    for (const endpoint of this.#endpoints) {
+      const others = this.#endpoints.filter((other) => other !== endpoint);
+      this.#monitors.set(endpoint, new NodeMonitor(this, endpoint, others));
+    }
+  }
+
+  monitor(endpoint: string): NodeMonitor {
+    return this.#monitors.get(endpoint) as NodeMonitor;
   }
 
   token(): string | undefined {

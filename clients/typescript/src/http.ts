@@ -2,10 +2,12 @@
 
 import { type Cluster, DELAY_MAX_MS } from "./cluster.js";
 import { decode, encode } from "./codec.js";
-import { connectionFailed, type ErrorBody, RequestError } from "./errors.js";
+import { RequestError } from "./errors.js";
+import type { Waiter } from "./failover.js";
 import type { Calls } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
 import type { CallOptions } from "./options.js";
+import { post } from "./post.js";
 import { type Attempt, Retry } from "./retry.js";
 
 export async function call(
@@ -30,8 +32,12 @@ export async function call(
       };
       const timer = setTimeout(abort, limitMs);
       retry.signal.addEventListener("abort", abort);
+      const monitor = cluster.monitor(attempt.endpoint);
+      const waiter = callWaiter(cluster, attempt, controller);
+      if (isIdempotent) monitor.add(waiter);
       try {
-        return decode(output, await post(cluster, attempt, path, body, controller.signal));
+        const response = post(cluster, attempt, path, body, controller.signal);
+        return decode(output, await response.finally(() => monitor.remove(waiter)));
       } catch (error) {
         // A node that used up the deadline may be hung.
         if (retry.signal.aborted && !retry.isCancelled) cluster.failOver(attempt.endpoint);
@@ -51,29 +57,15 @@ export async function call(
   }
 }
 
-async function post(
-  cluster: Cluster,
-  attempt: Attempt,
-  path: string,
-  body: string,
-  signal: AbortSignal,
-): Promise<unknown> {
-  const headers: Record<string, string> = { "content-type": "application/json" };
-  if (attempt.token) headers.authorization = `Bearer ${attempt.token}`;
-  if (cluster.ledgerId) headers["counterfoil-ledger-id"] = cluster.ledgerId;
-  if (cluster.options.clusterId) headers["counterfoil-cluster-id"] = cluster.options.clusterId;
-  if (cluster.options.finePrices) headers["counterfoil-fine-prices"] = "1";
-  const send = cluster.options.fetch ?? fetch;
-  const init: RequestInit = { method: "POST", headers, body, signal, redirect: "error" };
-  const response = await send(`${attempt.endpoint}/v1/${path}`, init).catch((error: Error) => {
-    // Node.js reports every network error as "fetch failed", with the details in its cause.
-    throw connectionFailed(
-      `${attempt.endpoint}: ${(error.cause instanceof Error && error.cause.message) || error.message}`,
-    );
-  });
-  const json = (await response.json().catch(() => undefined)) as Partial<ErrorBody> | undefined;
-  if (response.ok && json) return json;
-  if (typeof json?.code === "string" && json.reason) throw new RequestError(json as ErrorBody);
-  // A proxy responded, or the connection broke during the response.
-  throw connectionFailed(`${attempt.endpoint}: HTTP status ${response.status} without a valid body`);
+/** Returns the waiter of one attempt, which `controller` aborts. */
+function callWaiter(cluster: Cluster, attempt: Attempt, controller: AbortController): Waiter {
+  return {
+    ping(signal: AbortSignal): void {
+      // GetCaller is exempt from quotas and load limits. An error response also shows that the node is alive.
+      post(cluster, attempt, METHODS.GetCaller.path, "{}", signal).catch(() => undefined);
+    },
+    onHung(): void {
+      controller.abort(new Error("no response, and another node has become the leader"));
+    },
+  };
 }

@@ -13,6 +13,8 @@ export interface CallOptions {
 
 /** The timeline options apply to `Watch` and `StreamTrades`. */
 export interface StreamOptions extends CallOptions {
+  /** Called when a node has accepted the subscription, also after a reconnect. The stream misses no later event. */
+  onLive?: () => void;
   /** The timeline that was saved with `fromSequence`. The stream fails if a restore has discarded that position. */
   timeline?: string;
   /** Receives the timeline to save with the positions of the following messages. */

@@ -2,6 +2,7 @@
 
 import type { Cluster } from "./cluster.js";
 import { connectionFailed, type ErrorBody, RequestError } from "./errors.js";
+import type { NodeMonitor, Waiter } from "./failover.js";
 
 /** The number of checks for silence per `failoverMs`. Counting checks tolerates timers that a browser delays. */
 const SILENT_CHECKS_MAX = 4;
@@ -14,6 +15,7 @@ const PARAMS_BYTES_MAX = 2 ** 20 - 128;
 export interface ServerMessage {
   id?: number;
   ping?: number;
+  pong?: number;
   ledgerId?: string;
   acceptsTimeline?: boolean;
   open?: { fromSequence?: string; timeline?: string };
@@ -47,7 +49,7 @@ export function checkSize(params: string): string {
 }
 
 /** A connection to one node. It closes when its last call ends. */
-export class Socket {
+export class Socket implements Waiter {
   readonly endpoint: string;
   isClosed = false;
   /** The `timeoutFactor` for the next connection. A large message on a slow link looks like silence. */
@@ -55,6 +57,7 @@ export class Socket {
   #timeoutFactor: number;
   #checks = 0;
   readonly #cluster: Cluster;
+  readonly #monitor: NodeMonitor;
   readonly #socket: WebSocket;
   readonly #listeners = new Map<number, Listener>();
   readonly #watchdog: ReturnType<typeof setInterval>;
@@ -68,6 +71,7 @@ export class Socket {
   constructor(cluster: Cluster, endpoint: string, timeoutFactor = 1) {
     this.#timeoutFactor = timeoutFactor;
     this.#cluster = cluster;
+    this.#monitor = cluster.monitor(endpoint);
     this.endpoint = endpoint;
     this.#socket = (cluster.options.createWebSocket ?? createWebSocket)(
       `${endpoint.replace("http", "ws")}/v1/websocket`,
@@ -83,6 +87,16 @@ export class Socket {
       this.#close(connectionFailed(`${endpoint}: ${this.#unsent ? hint : "the connection was lost"}`));
     };
     this.#watchdog = setInterval(() => this.#checkSilence(), cluster.failoverMs / SILENT_CHECKS_MAX);
+    this.#monitor.add(this);
+  }
+
+  /** Sends the current time, which the node returns in its pong. Does nothing during the handshake. */
+  ping(): void {
+    if (!this.#unsent) this.#send(`{"ping":${Math.floor(performance.now())}}`);
+  }
+
+  onHung(error: RequestError): void {
+    this.#close(error);
   }
 
   start(
@@ -128,6 +142,7 @@ export class Socket {
     if (this.#checks > STARTUP_CHECKS) this.#timeoutFactor = 1;
     try {
       const message = JSON.parse(text) as ServerMessage;
+      this.#monitor.recordResponse(message.pong);
       this.#cluster.ledgerId ??= message.ledgerId;
       if (message.ping !== undefined) this.#heartbeat(message.ping);
       else if (message.id !== undefined) this.#deliver(message.id, message, text.length);
@@ -168,7 +183,7 @@ export class Socket {
       const limitMs = this.#cluster.failoverMs * this.#timeoutFactor;
       this.#close(connectionFailed(`${this.endpoint}: no response within ${limitMs} ms`));
     } else if (this.#silentChecks > 1) {
-      this.#send('{"ping":0}');
+      this.ping();
     }
   }
 
@@ -177,6 +192,7 @@ export class Socket {
     this.isClosed = true;
     this.#unsent = undefined;
     clearInterval(this.#watchdog);
+    this.#monitor.remove(this);
     this.#socket.close();
     const listeners = [...this.#listeners.values()];
     this.#listeners.clear();

@@ -53,6 +53,7 @@ export class Subscriber {
               timeline = reported;
               options.onTimeline?.(reported);
             }
+            if (message.open) options.onLive?.();
             if (data) yield data as Streams[Name]["response"];
           }
         } catch (error) {

@@ -14,7 +14,8 @@ const unreachable = () => Promise.reject(new Error("refused"));
 function scripted(t, options = {}) {
   const sockets = [];
   const createWebSocket = (url) => {
-    const socket = { url, sent: [], send: (text) => socket.sent.push(JSON.parse(text)), close() {} };
+    const socket = { url, sent: [], close() {} };
+    socket.send = (text) => text.startsWith('{"ping"') || socket.sent.push(JSON.parse(text));
     socket.reply = (message) => socket.onmessage({ data: JSON.stringify({ id: 2, ...message }) });
     sockets.push(socket);
     return socket;
