@@ -380,7 +380,7 @@ fn a_market_has_fine_prices_fees_per_unit_and_self_trade_groups() {
         &[],
     );
     venue.check(0, "fee-tier list", &["MM PENNY 0 0 -0.002 0.003"]);
-    venue.check_events(&["tick 0.0001 USD", "price 0.4321 USD, quantity 400 AMZN, notional 172.84 USD"]);
+    venue.check_events(&["tick 0.0001 USD", "price 0.4321 USD, quantity 400 AMZN, taker side BUY"]);
     venue.check(1, "--output json book PENNY", &["--fine-prices"]);
     assert_eq!(venue.number("--fine-prices book PENNY", "/asks/0/price"), 4_321);
 }
@@ -394,4 +394,19 @@ fn a_one_off_session_is_added_and_removed() {
     venue.check(0, "market hours AAPL/USD", &[&format!("one-off sessions {date} 10:00-11:00, 18:00-19:00")]);
     venue.check(0, &format!("market hours AAPL/USD --remove-session {date}"), &[]);
     venue.check(2, &format!("market hours AAPL/USD --remove-session {date}"), &["has no one-off session"]);
+}
+
+#[test]
+fn daily_candles_keep_their_trading_dates_after_the_hours_are_removed() {
+    let venue = Venue::start();
+    // The date in this zone is not the date in UTC.
+    let zone = if TimeZone::UTC.to_datetime(Timestamp::now()).hour() < 11 { "Etc/GMT+12" } else { "Etc/GMT-14" };
+    let hours = "--open 00:00 --close 00:00 --days mon,tue,wed,thu,fri,sat,sun";
+    venue.check(0, &format!("market hours AAPL/USD {hours} --zone {zone}"), &[]);
+    venue.place("--account 1001 --side buy --quantity 1 --limit 100");
+    venue.place("--account 1002 --side sell --quantity 1 --limit 100");
+    let candles = || venue.dev.ctl(&["market", "candles", "AAPL/USD", "--interval", "1d"])["candles"].clone();
+    let before = candles();
+    venue.check(0, "market hours AAPL/USD --none", &[]);
+    assert_eq!((candles(), before.as_array().map(Vec::len)), (before.clone(), Some(1)));
 }

@@ -43,7 +43,7 @@ fn every_route_reports_a_short_sale() {
     venue.ctl("order place --account 1002 --market AAPL/USD --side buy --quantity 1 --limit 100");
     ann.expect("8|150=F|54=5");
     copy.expect("8|150=F|54=5");
-    assert_eq!(venue.ctl(&format!("order get {}", report.get(37).unwrap()))["order"]["shortSale"], true);
+    assert_eq!(venue.ctl(&format!("order get {}", report.get(37).unwrap()))["order"]["short_sale"], true);
     ann.send("G|11=b|41=a|54=2|38=3|40=2|44=100").expect("9|434=2");
     ann.send("F|11=c|41=a|54=5").expect("8|150=4|54=5");
 }

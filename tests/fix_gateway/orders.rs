@@ -87,6 +87,7 @@ fn every_order_type_works_on_the_demo_gateway() {
     let mut copy = Trader::log_on(&address, "DROPCOPY");
     ann.send("D|11=open|38=1|40=2|44=70|59=2").expect("8|150=0|59=2");
     copy.expect("8|11=open|59=2");
+    ann.send("G|11=close|41=open|38=1|40=2|44=70|59=7").expect("9|11=close|434=2");
     venue.ctl("market phase AAPL/USD continuous");
     ann.expect("8|11=open|151=0");
     let soon = Timestamp(Timestamp::now().0 + 4_000_000_000);

@@ -30,6 +30,8 @@ pub struct Fill {
     pub withheld: i128,
     /// The most that the fee account refunds to the seller.
     pub refund: i128,
+    /// The most that the fee account pays as a rebate out of the taker's minimum fee.
+    pub prepaid: i128,
 }
 
 impl Fill {
@@ -46,7 +48,7 @@ impl Fill {
         let room = (i128::from(terms.maximum.0) * MILLION - taker.exact - taker.revised.0).max(0);
         let funded = if terms.maximum.0 == 0 { of_taker } else { of_taker.min(room) };
         let of_maker = self.accrual(maker.schedule.rates.maker.0.max(-taker_rate), maker.schedule.unit_fees.maker);
-        let from_taker = charged.paid - taker.paid;
+        let from_taker = charged.paid - taker.paid + self.prepaid;
         [charged, self.charge_one(maker, of_maker.max(-funded), -from_taker.max(0))]
     }
 
@@ -72,11 +74,19 @@ impl Payer {
         (if minimum > 0 { owed.max(minimum.into()) } else { owed }) - self.paid - self.revised.1
     }
 
+    /// Returns the part of the minimum that the order has paid and not accrued.
+    pub fn prepaid(self) -> i128 {
+        let accrued = -(-self.exact - self.revised.0).div_euclid(MILLION);
+        ((self.paid + self.revised.1).min(self.schedule.unit_fees.minimum.0.into()) - accrued.max(0)).max(0)
+    }
+
     /// Returns what a trade records about the order before it.
-    pub fn recorded(self, is_taker: bool) -> Option<OrderFees> {
+    pub fn recorded(self, is_taker: bool, withheld: i128) -> Option<OrderFees> {
         let fees @ UnitFees { maker, taker, minimum, maximum } = self.schedule.unit_fees;
         let (per_unit, paid) = (if is_taker { taker } else { maker }, Amount(self.paid as i64));
-        (fees != UnitFees::default()).then_some(OrderFees { per_unit, minimum, maximum, accrued: self.exact, paid })
+        let withheld = if self.side == Side::Sell { withheld as i32 } else { 0 };
+        let recorded = OrderFees { per_unit, minimum, maximum, accrued: self.exact, paid, withheld };
+        (fees != UnitFees::default()).then_some(recorded)
     }
 
     /// Returns the order's terms after a replace that loses its priority. Bounds apply to all of an order's fills.
@@ -87,8 +97,8 @@ impl Payer {
 }
 
 /// Returns what a trade records about its orders.
-pub fn recorded(taker: Payer, maker: Payer) -> TradeUnitFees {
-    let (of_taker, of_maker) = (taker.recorded(true), maker.recorded(false));
+pub fn recorded(taker: Payer, maker: Payer, withheld: i128) -> TradeUnitFees {
+    let (of_taker, of_maker) = (taker.recorded(true, withheld), maker.recorded(false, withheld));
     let (buyer, seller) = if taker.side == Side::Buy { (of_taker, of_maker) } else { (of_maker, of_taker) };
     TradeUnitFees { buyer, seller }
 }
@@ -100,9 +110,16 @@ pub fn share(terms: &TradeTerms, side: Side, whole: i128) -> Option<(OrderFees, 
         Side::Buy => (it.buyer, it.unit_fees.buyer?, terms.fees.buyer),
         Side::Sell => (it.seller, it.unit_fees.seller?, terms.fees.seller),
     };
-    let fill =
-        Fill { notional: terms.notional.0.into(), quantity: terms.quantity.0.into(), whole, withheld: 0, refund: 0 };
-    (order.minimum.0 > 0 || order.maximum.0 > 0).then(|| (order, (fill.accrual(rate.0, order.per_unit), fee.0.into())))
+    let fill = Fill {
+        notional: terms.notional.0.into(),
+        quantity: terms.quantity.0.into(),
+        whole,
+        withheld: 0,
+        refund: 0,
+        prepaid: 0,
+    };
+    let accrual = fill.accrual(rate.0, order.per_unit) + i128::from(order.withheld) * MILLION;
+    (order.minimum.0 > 0 || order.maximum.0 > 0).then(|| (order, (accrual, fee.0.into())))
 }
 
 /// Returns an order's revised totals after one of its fills is replaced with `new`, or with nothing.

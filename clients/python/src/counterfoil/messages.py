@@ -534,6 +534,8 @@ class Rejection(OpenEnum):
     # The order or the trade is in a market with `price_decimals`, and the request has no header `counterfoil-fine-
     # prices: 1`.
     FINE_PRICES = 180
+    # The order's lease has ended, or was never granted. Enable cancel on disconnect again, and send a new order.
+    LEASE_ENDED = 181
 
 
 class Source(OpenEnum):
@@ -3201,8 +3203,14 @@ class CancelSessionAfter:
     session_id: int = 0
     # The timeout from now, up to 86,400 seconds. 0 disables the timer.
     seconds: Lifetime = Lifetime()
-    # Whether the node renews the timer while the client responds; allowed only in a session.
+    # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. From
+    # feature level 4, the timer is a lease of this connection, and the orders that the connection enters for this
+    # account and `session_id` belong to the lease.
     while_connected: bool = False
+    # Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below
+    # 2^63, and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own
+    # orders.
+    lease_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3811,6 +3819,10 @@ class NewOrder:
     # price at which the order starts to execute: the best opposite price, an auction's reference price, or the stop
     # price. In millionths, up to 1,000,000. Events and queries also report the resulting `worst_price`.
     protection_rate: int | None = None
+    # The account's lease whose end cancels the order. If 0, a session with cancel on disconnect uses its own lease.
+    lease_id: int = 0
+    # Marks a sell order as a short sale, for reports. The account still needs the units, or a credit limit.
+    short_sale: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3826,9 +3838,8 @@ class CancelAllAfter:
     seconds: Lifetime = Lifetime()
     # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
     # orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-    # timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with
-    # `session_id` 0) instead of the dead man's switch. The next CancelAllAfter for the account in the same session
-    # replaces this setting.
+    # timer. From feature level 3, the command acts as CancelSessionAfter with `session_id` 0, and does not set the dead
+    # man's switch. The next CancelAllAfter for the account in the same session replaces this setting.
     while_connected: bool = False
 
 
@@ -4166,6 +4177,8 @@ class OrderTermsSet:
     activation_price: Copyable = Copyable()
     session_id: int = 0
     protection_rate: int | None = None
+    lease_id: int = 0
+    short_sale: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4302,6 +4315,8 @@ class SessionTimerSet:
     session_id: int = 0
     # The cancellation time, in nanoseconds since the Unix epoch; 0 if the timer was disabled or has fired.
     cancel_at: Timestamp = Timestamp()
+    # The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node.
+    lease_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4496,6 +4511,10 @@ class Order:
     details_unavailable: bool = False
     # For a protected market order: the rate, as in NewOrder.
     protection_rate: int | None = None
+    # The lease under which the order was entered.
+    lease_id: int = 0
+    # The order is marked as a short sale.
+    short_sale: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6482,6 +6501,8 @@ class SessionTimer:
     session_id: int = 0
     # The time at which the timer fires unless it is renewed, in nanoseconds since the Unix epoch.
     cancel_at: Timestamp = Timestamp()
+    # The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node.
+    lease_id: int = 0
 
 
 EventKind: TypeAlias = Literal[

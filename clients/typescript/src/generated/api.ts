@@ -298,7 +298,8 @@ export type Rejection =
   | "REJECTION_PARTS_UNKNOWN"
   | "REJECTION_NO_MARKET_PRICE"
   | "REJECTION_PRICE_DECIMALS_ABOVE_MAX"
-  | "REJECTION_FINE_PRICES";
+  | "REJECTION_FINE_PRICES"
+  | "REJECTION_LEASE_ENDED";
 
 /** How an item is procured. */
 export type Source =
@@ -3491,8 +3492,13 @@ export interface CancelSessionAfter {
   sessionId: bigint;
   /** The timeout from now, up to 86,400 seconds. 0 disables the timer. */
   seconds: number;
-  /** Whether the node renews the timer while the client responds; allowed only in a session. */
+  /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. From
+   * feature level 4, the timer is a lease of this connection, and the orders that the connection enters for this
+   * account and `session_id` belong to the lease. */
   whileConnected: boolean;
+  /** Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below 2^63,
+   * and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own orders. */
+  leaseId: bigint;
 }
 
 /** Sets a timer that cancels the orders that an account entered with one `session_id`. It is independent of the
@@ -3504,8 +3510,13 @@ export interface CancelSessionAfterInput {
   sessionId?: bigint;
   /** The timeout from now, up to 86,400 seconds. 0 disables the timer. */
   seconds?: number;
-  /** Whether the node renews the timer while the client responds; allowed only in a session. */
+  /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. From
+   * feature level 4, the timer is a lease of this connection, and the orders that the connection enters for this
+   * account and `session_id` belong to the lease. */
   whileConnected?: boolean;
+  /** Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below 2^63,
+   * and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own orders. */
+  leaseId?: bigint;
 }
 
 /** Reports a trade that was agreed elsewhere, such as a block trade (FIX TradeCaptureReport). It settles delivery versus
@@ -4444,6 +4455,10 @@ export interface NewOrder {
    * at which the order starts to execute: the best opposite price, an auction's reference price, or the stop price. In
    * millionths, up to 1,000,000. Events and queries also report the resulting `worst_price`. */
   protectionRate?: number;
+  /** The account's lease whose end cancels the order. If 0, a session with cancel on disconnect uses its own lease. */
+  leaseId: bigint;
+  /** Marks a sell order as a short sale, for reports. The account still needs the units, or a credit limit. */
+  shortSale: boolean;
 }
 
 /** Enters an order (FIX NewOrderSingle). The command id is the client order id. */
@@ -4502,6 +4517,10 @@ export interface NewOrderInput {
    * at which the order starts to execute: the best opposite price, an auction's reference price, or the stop price. In
    * millionths, up to 1,000,000. Events and queries also report the resulting `worst_price`. */
   protectionRate?: number;
+  /** The account's lease whose end cancels the order. If 0, a session with cancel on disconnect uses its own lease. */
+  leaseId?: bigint;
+  /** Marks a sell order as a short sale, for reports. The account still needs the units, or a credit limit. */
+  shortSale?: boolean;
 }
 
 /** Sets a dead man's switch: all open orders of the account are cancelled after a timeout, unless a new CancelAllAfter
@@ -4513,8 +4532,8 @@ export interface CancelAllAfter {
   seconds: number;
   /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
    * orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-   * timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with
-   * `session_id` 0) instead of the dead man's switch. The next CancelAllAfter for the account in the same session
+   * timer. From feature level 3, the command acts as CancelSessionAfter with `session_id` 0, and does not set the
+   * dead man's switch. The next CancelAllAfter for the account in the same session
    * replaces this setting. */
   whileConnected: boolean;
 }
@@ -4528,8 +4547,8 @@ export interface CancelAllAfterInput {
   seconds?: number;
   /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
    * orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-   * timer. At feature level 3, the command sets the account-wide cancel-on-disconnect timer (CancelSessionAfter with
-   * `session_id` 0) instead of the dead man's switch. The next CancelAllAfter for the account in the same session
+   * timer. From feature level 3, the command acts as CancelSessionAfter with `session_id` 0, and does not set the
+   * dead man's switch. The next CancelAllAfter for the account in the same session
    * replaces this setting. */
   whileConnected?: boolean;
 }
@@ -5025,6 +5044,8 @@ export interface OrderTermsSet {
   activationPrice: bigint;
   sessionId: bigint;
   protectionRate?: number;
+  leaseId: bigint;
+  shortSale: boolean;
 }
 
 /** The hidden quantity of an iceberg order changed. A trade changes only the displayed quantity, so it does not by
@@ -5138,6 +5159,8 @@ export interface SessionTimerSet {
   sessionId: bigint;
   /** The cancellation time, in nanoseconds since the Unix epoch; 0 if the timer was disabled or has fired. */
   cancelAt: bigint;
+  /** The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node. */
+  leaseId: bigint;
 }
 
 /** An auction determined its clearing price. Its trades follow. If self-trade prevention cancels an order, the orders
@@ -5326,6 +5349,10 @@ export interface Order {
   detailsUnavailable: boolean;
   /** For a protected market order: the rate, as in NewOrder. */
   protectionRate?: number;
+  /** The lease under which the order was entered. */
+  leaseId: bigint;
+  /** The order is marked as a short sale. */
+  shortSale: boolean;
 }
 
 export interface PendingTransfer {
@@ -8209,6 +8236,9 @@ export interface MarketPosition {
   markPrice: bigint;
   /** The market's base asset. */
   assetId: number;
+  /** Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the balance
+   * next reaches zero. `realised` + `unrealised` is still exact. */
+  costIsEstimate: boolean;
 }
 
 export interface ListPositionsRequestInput {
@@ -8309,6 +8339,8 @@ export interface SessionTimer {
   sessionId: bigint;
   /** The time at which the timer fires unless it is renewed, in nanoseconds since the Unix epoch. */
   cancelAt: bigint;
+  /** The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node. */
+  leaseId: bigint;
 }
 
 /** The request and the response of each method. */

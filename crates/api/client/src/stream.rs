@@ -84,3 +84,29 @@ impl Reconnect {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::collections::HashMap;
+
+    use tonic::Code;
+    use tonic_types::{ErrorDetails, StatusExt as _};
+
+    use super::*;
+    use crate::connect::ClientOptions;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_stream_reports_a_failure_of_the_archive_at_the_deadline_and_then_changes_nodes() {
+        let client = Client::new(&["http://a:1", "http://b:2"], ClientOptions::default()).expect("endpoints");
+        let details = ErrorDetails::with_error_info("ARCHIVE_UNAVAILABLE", "counterfoil", HashMap::new());
+        let status = Status::with_error_details(Code::Unavailable, "the archive is down", details);
+        let failure = || Interruption::Failed("http://a:1".to_owned(), status.clone().into());
+        let (mut reconnect, mut tries) = (Reconnect::new(), 0);
+        while reconnect.pause(&client, failure()).await.is_ok() {
+            tries += 1;
+            assert_eq!(client.nodes.current().0, "http://a:1");
+        }
+        assert!((15..=30).contains(&tries), "{tries}");
+        assert_eq!(client.nodes.current().0, "http://b:2");
+    }
+}

@@ -305,6 +305,8 @@ numbered! {
         FinePrices = 180,
         /// The order's lease has ended, or was never granted.
         LeaseEnded = 181,
+        /// The new worst price of a protected order is beyond its protection.
+        PriceBeyondProtection = 182,
     }
 }
 

@@ -65,6 +65,11 @@ pub async fn report_stopped(reporter: &HealthReporter) {
     report_status(reporter, ServingStatus::NotServing).await;
 }
 
+/// Ends the watches of the `leader` service. Every client with a stream has one, which would delay a graceful shutdown.
+pub async fn end_leader_watches(mut reporter: HealthReporter) {
+    reporter.clear_service_status(LEADER).await;
+}
+
 /// Reports the same status for the node and all of its services.
 async fn report_status(reporter: &HealthReporter, status: ServingStatus) {
     for service in std::iter::once(&"").chain(SERVICES) {

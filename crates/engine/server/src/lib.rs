@@ -363,6 +363,7 @@ impl Server {
         let signal = async move {
             shutdown.await;
             health::report_stopped(&reporter).await;
+            health::end_leader_watches(reporter).await;
             stop_streams.cancel();
         };
         let serving =

@@ -39,8 +39,8 @@ pub enum Verb {
     Tickers(ListArgs),
     /// Set or show the trading hours, which change the market's phase automatically
     Hours(Box<hours::Args>),
-    /// Set or show the price bands, which limit how far from a reference price an order may trade. Setting only one
-    /// band removes the other
+    /// Set or show the price bands, which limit how far from a reference price an order may trade. An omitted
+    /// band stays as it is
     #[command(group = clap::ArgGroup::new("bands").multiple(true))]
     Bands {
         /// Market symbol or id

@@ -220,7 +220,9 @@ impl Fold {
         let earned = ((sold + exact) / unit - sold / unit) as i64;
         let rounds = self.rounds(&market);
         assert!(rounds || (exact == i128::from(paid) * unit && earned == paid), "exact: {trade:?}");
-        let refund = i128::from(rounds && self.could_spend_one(market.fee_account, market.quote, postings));
+        let could_pay = |amount| self.could_spend(market.fee_account, market.quote, amount, postings);
+        let refund = i128::from(rounds && could_pay(1));
+        let prepaid = self.orders[&trade.taker].payer().prepaid();
         let whole = 10_i128.pow(self.assets[&market.base].scale.into());
         let fill = Fill {
             notional: paid.into(),
@@ -228,6 +230,7 @@ impl Fold {
             whole,
             withheld: (paid - earned).into(),
             refund,
+            prepaid: if could_pay(prepaid + refund) { prepaid } else { 0 },
         };
         let [taker, maker] = [trade.taker, trade.maker].map(|id| self.orders[&id].payer());
         let [charged_taker, charged_maker] = fill.charge(taker, maker);
@@ -246,7 +249,10 @@ impl Fold {
         let taker_rate = taker.schedule.rates.taker;
         let rates = FeeRates { maker: maker.schedule.rates.maker.max(FeeRate(-taker_rate.0)), taker: taker_rate };
         assert_eq!(trade.rates, Some(rates).filter(|_| self.level >= 4));
-        assert_eq!(trade.unit_fees.as_deref().copied().unwrap_or_default(), fees::recorded(taker, maker));
+        assert_eq!(
+            trade.unit_fees.as_deref().copied().unwrap_or_default(),
+            fees::recorded(taker, maker, fill.withheld)
+        );
         assert_ne!(trade.maker_account, trade.taker_account, "self-trade");
         let groups = [trade.maker_account, trade.taker_account].map(|account| self.venue.groups.get(&account));
         assert!(groups[0].is_none() || groups[0] != groups[1], "self-trade in a group: {trade:?}");
@@ -317,13 +323,13 @@ impl Fold {
     }
 
     /// Returns whether an account could spend one unit before these postings. Always false for a lot-tracked asset.
-    fn could_spend_one(&self, account: AccountId, asset: AssetId, postings: &[Posting]) -> bool {
+    fn could_spend(&self, account: AccountId, asset: AssetId, amount: i128, postings: &[Posting]) -> bool {
         let terms = &self.accounts[&account];
         let credit = terms.terms.get(&asset).map_or(0, |terms| terms.0);
         let own = postings.iter().filter(|posting| (posting.account, posting.asset) == (account, asset));
         let change: i128 = own.map(|posting| i128::from(posting.amount.0) - i128::from(posting.hold.0)).sum();
         let available = self.balances.get(&(account, asset)).map_or(0, FoldBalance::available) - change;
-        !self.is_tracked(asset) && (terms.issuer || available + i128::from(credit) >= 1)
+        !self.is_tracked(asset) && (terms.issuer || available + i128::from(credit) >= amount)
     }
 
     fn close(&mut self, id: OrderId) {

@@ -100,13 +100,17 @@ impl Fold {
         self.move_day_orders(set.market, scheduled);
     }
 
-    /// Gives a market's day orders the close of its new hours, unless the phase that they schedule for now is closed.
+    /// Gives a market's day orders the close of its new hours. Outside those hours, only the orders of that date move.
     pub(super) fn move_day_orders(&mut self, market: MarketId, scheduled: Option<Phase>) {
         let close = self.schedule.iter().find(|((of, _), phase)| *of == market && **phase == Phase::Closed);
-        let Some((&(_, at), _)) = close.filter(|_| self.level >= 4 && scheduled != Some(Phase::Closed)) else { return };
+        let Some((&(_, at), _)) = close.filter(|_| self.level >= 4) else { return };
+        let calendar = self.venue.calendars.get(&market);
+        let date_of = |end: Timestamp| calendar.map(|it| crate::calendar::date_at(it, Timestamp(end.0 - 1)));
         for id in &self.open {
             let order = self.orders.get_mut(id).expect("known");
-            if (order.market, order.time_in_force) == (market, TimeInForce::Day) {
+            let is_same_day = calendar.is_some() && order.expires_at.and_then(date_of) == date_of(at);
+            let is_day_order = (order.market, order.time_in_force) == (market, TimeInForce::Day);
+            if is_day_order && (scheduled != Some(Phase::Closed) || is_same_day) {
                 order.expires_at = Some(at);
             }
         }

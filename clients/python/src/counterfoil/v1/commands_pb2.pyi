@@ -476,7 +476,7 @@ class ReverseTransfer(_message.Message):
     def __init__(self, original_id: _Optional[bytes] = ..., transfer: _Optional[_Union[Transfer, _Mapping]] = ...) -> None: ...
 
 class NewOrder(_message.Message):
-    __slots__ = ("account_id", "market_id", "side", "quantity", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "stop_price", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "trail_rate", "activation_price", "session_id", "expires_after_seconds", "protection_rate")
+    __slots__ = ("account_id", "market_id", "side", "quantity", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "stop_price", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "trail_rate", "activation_price", "session_id", "expires_after_seconds", "protection_rate", "lease_id", "short_sale")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     SIDE_FIELD_NUMBER: _ClassVar[int]
@@ -498,6 +498,8 @@ class NewOrder(_message.Message):
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AFTER_SECONDS_FIELD_NUMBER: _ClassVar[int]
     PROTECTION_RATE_FIELD_NUMBER: _ClassVar[int]
+    LEASE_ID_FIELD_NUMBER: _ClassVar[int]
+    SHORT_SALE_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     market_id: int
     side: _types_pb2.Side
@@ -519,7 +521,9 @@ class NewOrder(_message.Message):
     session_id: int
     expires_after_seconds: int
     protection_rate: int
-    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., quantity: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., stop_price: _Optional[int] = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., expires_after_seconds: _Optional[int] = ..., protection_rate: _Optional[int] = ...) -> None: ...
+    lease_id: int
+    short_sale: bool
+    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., quantity: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., stop_price: _Optional[int] = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., expires_after_seconds: _Optional[int] = ..., protection_rate: _Optional[int] = ..., lease_id: _Optional[int] = ..., short_sale: bool = ...) -> None: ...
 
 class CancelAllAfter(_message.Message):
     __slots__ = ("account_id", "seconds", "while_connected")

@@ -370,7 +370,7 @@ class OrderAccepted(_message.Message):
     def __init__(self, client_order_id: _Optional[bytes] = ..., order: _Optional[_Union[_commands_pb2.NewOrder, _Mapping]] = ...) -> None: ...
 
 class OrderTermsSet(_message.Message):
-    __slots__ = ("order_id", "account_id", "market_id", "stop_price", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "trail_rate", "activation_price", "session_id", "protection_rate")
+    __slots__ = ("order_id", "account_id", "market_id", "stop_price", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "trail_rate", "activation_price", "session_id", "protection_rate", "lease_id", "short_sale")
     ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
@@ -383,6 +383,8 @@ class OrderTermsSet(_message.Message):
     ACTIVATION_PRICE_FIELD_NUMBER: _ClassVar[int]
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     PROTECTION_RATE_FIELD_NUMBER: _ClassVar[int]
+    LEASE_ID_FIELD_NUMBER: _ClassVar[int]
+    SHORT_SALE_FIELD_NUMBER: _ClassVar[int]
     order_id: int
     account_id: int
     market_id: int
@@ -395,7 +397,9 @@ class OrderTermsSet(_message.Message):
     activation_price: int
     session_id: int
     protection_rate: int
-    def __init__(self, order_id: _Optional[int] = ..., account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., stop_price: _Optional[int] = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., protection_rate: _Optional[int] = ...) -> None: ...
+    lease_id: int
+    short_sale: bool
+    def __init__(self, order_id: _Optional[int] = ..., account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., stop_price: _Optional[int] = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., protection_rate: _Optional[int] = ..., lease_id: _Optional[int] = ..., short_sale: bool = ...) -> None: ...
 
 class OrderDisplayed(_message.Message):
     __slots__ = ("order_id", "account_id", "market_id", "shown", "open", "queued")
@@ -528,14 +532,16 @@ class CancelAllSet(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., cancel_all_at: _Optional[int] = ...) -> None: ...
 
 class SessionTimerSet(_message.Message):
-    __slots__ = ("account_id", "session_id", "cancel_at")
+    __slots__ = ("account_id", "session_id", "cancel_at", "lease_id")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     CANCEL_AT_FIELD_NUMBER: _ClassVar[int]
+    LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     session_id: int
     cancel_at: int
-    def __init__(self, account_id: _Optional[int] = ..., session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ...) -> None: ...
+    lease_id: int
+    def __init__(self, account_id: _Optional[int] = ..., session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ..., lease_id: _Optional[int] = ...) -> None: ...
 
 class AuctionEnded(_message.Message):
     __slots__ = ("market_id", "price", "quantity")

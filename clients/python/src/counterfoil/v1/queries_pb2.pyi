@@ -151,7 +151,7 @@ class Account(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., state: _Optional[_Union[_types_pb2.AccountState, str]] = ..., issuer: bool = ..., restricted: bool = ..., user_data: _Optional[bytes] = ..., name: _Optional[str] = ..., type: _Optional[_Union[_accounting_pb2.AccountType, str]] = ..., normal_side: _Optional[_Union[_accounting_pb2.EntrySide, str]] = ..., metadata: _Optional[_Iterable[_Union[_accounting_pb2.MetadataEntry, _Mapping]]] = ..., self_trade_group: _Optional[str] = ...) -> None: ...
 
 class Order(_message.Message):
-    __slots__ = ("order_id", "client_order_id", "account_id", "market_id", "side", "status", "quantity", "filled", "open", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "filled_notional", "fees", "reserved", "accepted_at", "end_reason", "principal_id", "stop_price", "waiting", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "client_order_key", "trail_rate", "activation_price", "session_id", "details_unavailable", "protection_rate")
+    __slots__ = ("order_id", "client_order_id", "account_id", "market_id", "side", "status", "quantity", "filled", "open", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "filled_notional", "fees", "reserved", "accepted_at", "end_reason", "principal_id", "stop_price", "waiting", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "client_order_key", "trail_rate", "activation_price", "session_id", "details_unavailable", "protection_rate", "lease_id", "short_sale")
     ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
@@ -186,6 +186,8 @@ class Order(_message.Message):
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     DETAILS_UNAVAILABLE_FIELD_NUMBER: _ClassVar[int]
     PROTECTION_RATE_FIELD_NUMBER: _ClassVar[int]
+    LEASE_ID_FIELD_NUMBER: _ClassVar[int]
+    SHORT_SALE_FIELD_NUMBER: _ClassVar[int]
     order_id: int
     client_order_id: bytes
     account_id: int
@@ -220,7 +222,9 @@ class Order(_message.Message):
     session_id: int
     details_unavailable: bool
     protection_rate: int
-    def __init__(self, order_id: _Optional[int] = ..., client_order_id: _Optional[bytes] = ..., account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., status: _Optional[_Union[_types_pb2.OrderStatus, str]] = ..., quantity: _Optional[int] = ..., filled: _Optional[int] = ..., open: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., filled_notional: _Optional[int] = ..., fees: _Optional[int] = ..., reserved: _Optional[int] = ..., accepted_at: _Optional[int] = ..., end_reason: _Optional[_Union[_types_pb2.CancelReason, str]] = ..., principal_id: _Optional[int] = ..., stop_price: _Optional[int] = ..., waiting: bool = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., client_order_key: _Optional[str] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., details_unavailable: bool = ..., protection_rate: _Optional[int] = ...) -> None: ...
+    lease_id: int
+    short_sale: bool
+    def __init__(self, order_id: _Optional[int] = ..., client_order_id: _Optional[bytes] = ..., account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., status: _Optional[_Union[_types_pb2.OrderStatus, str]] = ..., quantity: _Optional[int] = ..., filled: _Optional[int] = ..., open: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., filled_notional: _Optional[int] = ..., fees: _Optional[int] = ..., reserved: _Optional[int] = ..., accepted_at: _Optional[int] = ..., end_reason: _Optional[_Union[_types_pb2.CancelReason, str]] = ..., principal_id: _Optional[int] = ..., stop_price: _Optional[int] = ..., waiting: bool = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., client_order_key: _Optional[str] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., details_unavailable: bool = ..., protection_rate: _Optional[int] = ..., lease_id: _Optional[int] = ..., short_sale: bool = ...) -> None: ...
 
 class PendingTransfer(_message.Message):
     __slots__ = ("transfer_id", "transfer", "sequence")

@@ -222,9 +222,11 @@ class GetCancelTimersResponse(_message.Message):
     def __init__(self, cancel_all_at: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionTimer, _Mapping]]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class SessionTimer(_message.Message):
-    __slots__ = ("session_id", "cancel_at")
+    __slots__ = ("session_id", "cancel_at", "lease_id")
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     CANCEL_AT_FIELD_NUMBER: _ClassVar[int]
+    LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     session_id: int
     cancel_at: int
-    def __init__(self, session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ...) -> None: ...
+    lease_id: int
+    def __init__(self, session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ..., lease_id: _Optional[int] = ...) -> None: ...

@@ -229,6 +229,7 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_NO_MARKET_PRICE: _ClassVar[Rejection]
     REJECTION_PRICE_DECIMALS_ABOVE_MAX: _ClassVar[Rejection]
     REJECTION_FINE_PRICES: _ClassVar[Rejection]
+    REJECTION_LEASE_ENDED: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -423,6 +424,7 @@ REJECTION_PARTS_UNKNOWN: Rejection
 REJECTION_NO_MARKET_PRICE: Rejection
 REJECTION_PRICE_DECIMALS_ABOVE_MAX: Rejection
 REJECTION_FINE_PRICES: Rejection
+REJECTION_LEASE_ENDED: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

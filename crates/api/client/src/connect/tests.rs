@@ -134,19 +134,6 @@ async fn a_call_retries_a_failure_of_the_archive_slowly_on_the_same_node() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn a_stream_reports_a_failure_of_the_archive_at_the_deadline_and_then_changes_nodes() {
-    let client = crate::Client::new(&["http://a:1", "http://b:2"], ClientOptions::default()).expect("endpoints");
-    let (nodes, mut reconnect, mut tries) = (&client.nodes, crate::stream::Reconnect::new(), 0);
-    let failure = || crate::stream::Interruption::Failed("http://a:1".to_owned(), archive_unavailable().into());
-    while reconnect.pause(&client, failure()).await.is_ok() {
-        tries += 1;
-        assert_eq!(nodes.current().0, "http://a:1");
-    }
-    assert!((15..=30).contains(&tries), "{tries}");
-    assert_eq!(nodes.current().0, "http://b:2");
-}
-
-#[tokio::test(start_paused = true)]
 async fn a_later_timeout_does_not_hide_an_error_reason() {
     let options = ClientOptions { deadline: Duration::from_secs(5), attempt: Duration::from_secs(1) };
     let nodes = Nodes::new(&["http://a:1"], dial_tcp()).expect("endpoints");

@@ -59,13 +59,14 @@ impl Ledger {
         let mut cancellation = Cancellation { at: self.next_sequence(), correction: None, position };
         let traded =
             self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.markets[market].base);
-        self.post_movements(reversal, traded, effects);
+        self.position_movements(&[reversal, settlement].concat(), traded);
+        self.post_movements(reversal, effects);
         self.revise_fees(market, &trade, corrected.as_ref(), effects);
         self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), effects);
         if let Some(terms) = corrected {
             let correction = SettledTrade { id: self.next_sequence(), terms, corrects: trade.id, ..trade };
             cancellation.correction = Some(correction.id);
-            self.post_movements(settlement, traded, effects);
+            self.post_movements(settlement, effects);
             self.emit(EventBody::TradeSettled(Box::new(correction)), effects);
         }
         self.capture.cancellations.insert(trade.id, cancellation);

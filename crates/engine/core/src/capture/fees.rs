@@ -10,7 +10,7 @@ use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeRates, TradeTerms, Tr
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::trading::{Fill, MarketEntry, Party};
+use crate::trading::{FeeFunds, Fill, MarketEntry, Party};
 use crate::types::{AccountId, Amount, MarketId, Quantity, Side};
 
 /// The most by which an order's other fills usually change the fee of one fill: one unit for rounding the fee, and one
@@ -26,22 +26,24 @@ fn scaled(amount: Amount, numerator: i64, denominator: i64) -> Result<Amount, Re
 impl FeeBasis {
     /// Returns the fees of a trade. `taker` is `None` for a reported trade. `withheld` is the part of the notional that
     /// rounding withholds from the seller.
-    pub(super) fn fees(self, fill: Fill<'_>, taker: Option<Side>, withheld: i128) -> TradeFees {
+    pub(super) fn fees(self, fill: Fill<'_>, taker: Option<Side>, withheld: i32) -> TradeFees {
         let rates = match self {
             Self::Rates(rates) => rates,
             Self::Fixed(fees) => return fees,
         };
         let TradeUnitFees { buyer, seller } = rates.unit_fees;
-        let buyer = Party { side: Side::Buy, rate: rates.buyer, order: buyer.unwrap_or_default(), withheld: 0 };
-        let seller = Party { side: Side::Sell, rate: rates.seller, order: seller.unwrap_or_default(), withheld };
+        let buyer = Party { side: Side::Buy, rate: rates.buyer, order: buyer.unwrap_or_default() };
+        let seller =
+            Party { side: Side::Sell, rate: rates.seller, order: OrderFees { withheld, ..seller.unwrap_or_default() } };
+        let funds = |taker: Party| FeeFunds { refund: 0, prepaid: taker.order.prepaid() };
         match taker {
             None => TradeFees { buyer: fill.fee_alone(buyer), seller: fill.fee_alone(seller) },
             Some(Side::Buy) => {
-                let [buyer, seller] = fill.fees(buyer, seller, 0);
+                let [buyer, seller] = fill.fees(buyer, seller, funds(buyer));
                 TradeFees { buyer: buyer.paid, seller: seller.paid }
             }
             Some(Side::Sell) => {
-                let [seller, buyer] = fill.fees(seller, buyer, 0);
+                let [seller, buyer] = fill.fees(seller, buyer, funds(seller));
                 TradeFees { buyer: buyer.paid, seller: seller.paid }
             }
         }
@@ -70,10 +72,14 @@ impl TradeTerms {
 /// Returns the fees that a trade has with these terms. In the book, the seller receives the exact value rounded down,
 /// and the difference from the notional is part of its fee.
 fn fees_of(market: &MarketEntry, trade: &SettledTrade, basis: FeeBasis) -> TradeFees {
-    let TradeTerms { price, quantity, notional, .. } = trade.terms;
-    let exact = u128::from(price.0) * u128::from(quantity.0);
-    let is_rounded = trade.is_from_book() && !exact.is_multiple_of(market.base_unit.into());
-    basis.fees(Fill { market, notional: notional.0, quantity }, trade.taker_side, is_rounded.into())
+    let fill = Fill { market, notional: trade.terms.notional.0, quantity: trade.terms.quantity };
+    basis.fees(fill, trade.taker_side, withheld(market, trade))
+}
+
+/// Returns the amount that rounding withholds from a trade's seller, without regard to the orders' other fills.
+fn withheld(market: &MarketEntry, trade: &SettledTrade) -> i32 {
+    let exact = u128::from(trade.terms.price.0) * u128::from(trade.terms.quantity.0);
+    (trade.is_from_book() && !exact.is_multiple_of(market.base_unit.into())).into()
 }
 
 /// Returns the old fees in proportion to a new notional. They stay the same if the old notional is zero, which happens
@@ -142,6 +148,10 @@ impl Ledger {
         }
         let fee_basis = if reprices { self.fee_basis(market, trade) } else { None };
         let mut terms = TradeTerms { price, quantity, notional, fee_basis, ..trade.terms };
+        let withheld = withheld(market, &SettledTrade { terms, ..*trade });
+        if let Some(FeeBasis::Rates(rates)) = &mut terms.fee_basis {
+            rates.unit_fees.seller = rates.unit_fees.seller.map(|order| OrderFees { withheld, ..order });
+        }
         terms.fees = match fee_basis {
             Some(basis) => fees_of(market, &SettledTrade { terms, ..*trade }, basis),
             None => fees_in_proportion(&trade.terms, notional)?,

@@ -1,5 +1,7 @@
 //! The amounts that a trade moves, and their postings.
 
+use std::collections::BTreeMap;
+
 use crate::event::{Effects, TradeTerms};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -89,17 +91,26 @@ impl Ledger {
         .map(|(owner, asset, amount)| Movement { owner, asset, amount, hold: 0 })
     }
 
-    /// Posts the movements. Debits go first, because lot tracking and the overflow bounds on balances both rely on that
-    /// order. `traded` is the base asset, if the accounts' positions already include its movements.
-    pub(super) fn post_movements(&mut self, mut movements: Movements, traded: Option<Slot>, effects: &mut Effects) {
+    /// Applies the net effect of movements to positions, as transfers. `traded` is the base asset, if the accounts'
+    /// positions already include its movements.
+    pub(super) fn position_movements(&mut self, movements: &[Movement], traded: Option<Slot>) {
+        let mut net = BTreeMap::new();
+        for movement in movements.iter().filter(|it| Some(it.asset) != traded && self.positions.is_valued(it.asset)) {
+            *net.entry((movement.owner, movement.asset)).or_insert(0) += i128::from(movement.amount);
+        }
+        for ((owner, asset), amount) in net.into_iter().filter(|(_, amount)| *amount != 0) {
+            let balance = self.balance_slot(owner, asset);
+            self.transfer_position(balance, amount);
+        }
+    }
+
+    /// Posts movements that the positions already include. Debits go first, because lot tracking and the overflow bounds
+    /// on balances both rely on that order.
+    pub(super) fn post_movements(&mut self, mut movements: Movements, effects: &mut Effects) {
         movements.sort_by_key(|movement| movement.amount >= 0);
         for Movement { owner, asset, amount, hold } in movements.into_iter().filter(|it| it.amount != 0) {
             let balance = self.balance_slot(owner, asset);
-            if traded == Some(asset) {
-                self.post_without_position(balance, amount, hold, effects);
-            } else {
-                self.post(balance, amount, hold, effects);
-            }
+            self.post_without_position(balance, amount, hold, effects);
         }
     }
 }

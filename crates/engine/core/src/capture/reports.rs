@@ -178,7 +178,8 @@ impl Ledger {
         }
         let market = self.markets.slot(report.terms.market).expect("markets are never removed");
         let traded = self.position_reported_trade(market, &report.terms).then_some(self.markets[market].base);
-        self.post_movements(movements, traded, effects);
+        self.position_movements(&movements, traded);
+        self.post_movements(movements, effects);
         let id = self.next_sequence();
         let trade = SettledTrade {
             id,

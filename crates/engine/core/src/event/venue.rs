@@ -137,6 +137,8 @@ record! {
         pub accrued: i128,
         /// The fees that the earlier fills paid.
         pub paid: Amount,
+        /// The part of this trade's notional that rounding withheld from a seller.
+        pub withheld: i32,
     }
 }
 

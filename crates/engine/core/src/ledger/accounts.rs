@@ -249,7 +249,7 @@ impl Ledger {
     #[inline]
     pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
         if amount != 0 && self.positions.is_valued(self.balances.entries[balance].asset) {
-            self.transfer_position(balance, amount);
+            self.transfer_position(balance, amount.into());
         }
         self.post_without_position(balance, amount, hold, effects);
     }

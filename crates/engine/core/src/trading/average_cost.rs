@@ -34,6 +34,8 @@ record! {
         pub reduced_at: Sequence,
         /// The balance when the asset got its first price.
         pub opening_quantity: i64,
+        /// The last event before that price. The record is void if the price was cancelled, and another one is the first.
+        pub opened_at: Sequence,
     }
 }
 

@@ -97,6 +97,8 @@ record! {
         4 => pub day: Option<TradingDay>,
         /// Who last set the phase, apart from suspensions and price bands.
         5 => pub phase_set_by: Option<PhaseSetter>,
+        /// Whether the market had trading days before its calendar was removed.
+        6 => pub had_days: bool,
     }
 }
 
@@ -192,6 +194,12 @@ impl Ledger {
     #[must_use]
     pub fn trading_day(&self, market: MarketId) -> Option<TradingDay> {
         self.markets.find(market)?.control.state.day
+    }
+
+    /// Returns whether any of a market's trades can have a trading date.
+    #[must_use]
+    pub fn has_trading_dates(&self, market: MarketId) -> bool {
+        self.markets.find(market).is_some_and(|it| it.control.state.day.is_some() || it.control.state.had_days)
     }
 
     /// Returns the cause of a market's phase, or `None` if the phase has not changed since the market's creation or since

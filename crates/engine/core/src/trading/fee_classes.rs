@@ -16,7 +16,7 @@ use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::table::Slot;
-use crate::types::{OrderId, Quantity, Side};
+use crate::types::{OrderId, Price, Quantity, Side};
 
 /// The fee classes of one market.
 #[derive(Debug)]
@@ -120,9 +120,19 @@ impl MarketEntry {
 
     /// Returns what a trade records about its orders' fees per unit.
     #[inline]
-    pub(super) fn unit_fees_of_trade(&self, [taker, maker]: [&Order; 2]) -> Option<Box<TradeUnitFees>> {
+    pub(super) fn unit_fees_of_trade(
+        &self,
+        [taker, maker]: [&Order; 2],
+        price: Price,
+        quantity: Quantity,
+        notional: i64,
+    ) -> Option<Box<TradeUnitFees>> {
         self.has_unit_fees([taker, maker]).then(|| {
-            let terms = |order, is_taker| self.unit_fees(order).map(|_| self.order_fees(order, is_taker));
+            let terms = |order: &Order, is_taker| {
+                let withheld =
+                    if order.side == Side::Sell { self.withheld(order, price, quantity, notional) } else { 0 };
+                self.unit_fees(order).map(|_| OrderFees { withheld, ..self.order_fees(order, is_taker) })
+            };
             let (of_taker, of_maker) = (terms(taker, true), terms(maker, false));
             let (buyer, seller) = if taker.side == Side::Buy { (of_taker, of_maker) } else { (of_maker, of_taker) };
             Box::new(TradeUnitFees { buyer, seller })

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use super::markets::MarketEntry;
 use super::matching::{MATCHES_MAX, fill_quantity};
 use super::settle::terms;
+use super::unit_fees::FeeFunds;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::types::{AccountId, Quantity, SelfTradePrevention};
@@ -65,8 +66,11 @@ impl Ledger {
             if quantity != offered.min(taker.open) {
                 return false;
             }
-            // A rounding refund from the fee account does not affect the filled quantity.
-            let (notional, [fee, maker_fee]) = terms(market, [&taker, maker], price, quantity, 0);
+            // A rounding refund from the fee account does not affect the filled quantity. Assume the largest rebate.
+            let has_unit_fees = market.has_unit_fees([&taker; 2]);
+            let prepaid = if has_unit_fees { market.standing_fees(&taker, true).prepaid() } else { 0 };
+            let (notional, [fee, maker_fee]) =
+                terms(market, [&taker, maker], price, quantity, FeeFunds { refund: 0, prepaid });
             if price > limit {
                 // The seller's position already includes the proceeds at its limit price. Add the gain from the better
                 // price, plus one unit for each slice whose amounts may be rounded up.

@@ -23,7 +23,7 @@ use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
 
 /// The number of reported prices that a market keeps, so that it still has a mark after cancellations.
-const REPORTED_PRICES_MAX: usize = 8;
+const REPORTED_PRICES_MAX: usize = 9;
 
 /// The positions of all accounts.
 #[derive(Debug)]
@@ -55,6 +55,8 @@ record! {
         pub revised: FinePrice,
         /// The last event before the price.
         pub at: Sequence,
+        /// `revised` is the price of the market at this event, or of the trade that follows `at`.
+        pub priced_at: Sequence,
     }
 }
 
@@ -130,12 +132,12 @@ impl MarketEntry {
 
 impl Opening {
     const fn new(currency: AssetId, price: FinePrice, at: Sequence) -> Self {
-        Self { currency, price, revised: price, at }
+        Self { currency, price, revised: price, at, priced_at: at }
     }
 
     /// Returns whether a position started from this price, and not from an earlier one that was cancelled.
     fn has_started(self, position: &Position) -> bool {
-        position.average.run_through.max(position.reduced_at) >= self.at
+        position.opened_at == self.at
     }
 
     /// Returns a position as if it had started from the revised price.
@@ -170,6 +172,7 @@ impl Opening {
             fees: 0,
             reduced_at: Sequence(0),
             opening_quantity: balance.posted.0,
+            opened_at: self.at,
         }
     }
 }
@@ -238,9 +241,12 @@ impl Ledger {
     ) -> bool {
         let entry = &self.markets[market];
         self.positions.opening(entry.base).is_some_and(|opening| {
-            // The first price is that of the next event or, at an upgrade, that of the newest trade.
+            // After an upgrade or a cancellation, the first price is that of the newest trade at that time.
+            let (at, end) = (opening.priced_at, opening.priced_at.plus(1));
+            let report = entry.reported.iter().rfind(|report| report.original <= at);
             let is_source = trade.original == opening.at.plus(1)
-                || trade.original == self.standing_trade_before(entry.market.id, opening.at.plus(1), history, effects);
+                || trade.original == self.standing_trade_before(entry.market.id, end, history, effects)
+                || report.is_some_and(|report| report.original == trade.original);
             is_source && entry.fine(trade.terms.price) == opening.revised
         })
     }
@@ -262,8 +268,8 @@ impl Ledger {
             return;
         };
         if was_first {
-            let revised = new.map_or(mark, |price| entry.fine(price));
-            self.set_opening(asset, Some(Opening { revised, ..opening }));
+            let (revised, priced_at) = new.map_or((mark, self.sequence()), |new| (entry.fine(new), opening.priced_at));
+            self.set_opening(asset, Some(Opening { revised, priced_at, ..opening }));
         }
     }
 
@@ -306,12 +312,12 @@ impl Ledger {
 
     /// Applies a transfer that is about to be posted to a balance of a valued asset.
     #[inline(never)]
-    pub(crate) fn transfer_position(&mut self, balance: Slot, amount: i64) {
+    pub(crate) fn transfer_position(&mut self, balance: Slot, quantity: i128) {
         let asset = self.balances.entries[balance].asset;
         let mark = self.mark_of(asset);
         let (whole, at) = (self.whole_unit(asset), self.next_sequence());
         let (position, held) = self.position_mut(balance);
-        let (quantity, price) = (i128::from(amount), mark.unwrap_or(position.average.price));
+        let price = mark.unwrap_or(position.average.price);
         position.apply(held, Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }, at);
     }
 
@@ -319,10 +325,14 @@ impl Ledger {
     pub(crate) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
         let at = self.next_sequence();
         self.note_price(market, terms.price);
-        if self.has(Rule::Positions) && self.markets[market].reference_price().is_none() {
+        if self.has(Rule::Positions) {
             let reported = &mut self.markets[market].reported;
             reported.push(ReportedPrice { original: at, price: terms.price });
-            reported.drain(..reported.len().saturating_sub(REPORTED_PRICES_MAX));
+            if reported.len() > REPORTED_PRICES_MAX {
+                // The oldest entry now stands for all earlier trades, so no cancellation may remove it.
+                reported.remove(0);
+                reported[0].original = Sequence(0);
+            }
             self.store_reported_prices(market);
         }
         self.change_positions(market, terms, |entry, side, position, held| {

@@ -3,7 +3,7 @@
 //!
 //! | Order | Starts to execute at |
 //! | --- | --- |
-//! | In continuous trading | The best opposite price, or else the reference price |
+//! | In continuous trading | The best opposite price within the bands, or else the reference price |
 //! | For an auction | The reference price, or else the best opposite price |
 //! | With a stop | The stop price |
 //!
@@ -42,7 +42,11 @@ impl MarketEntry {
     fn starting_price(&self, side: Side, terms: &OrderTerms) -> Option<Price> {
         let (best, reference) = (self.book.side(side.opposite()).best_price(), self.reference_price());
         if !terms.has_stop() {
-            return if self.collects() { reference.or(best) } else { best.or(reference) };
+            // An order that rests beyond a band, on the side that favours this order, trades at the band's edge.
+            let range = self.price_range();
+            let at_edge =
+                |best: Price| if side == Side::Buy { best.max(*range.start()) } else { best.min(*range.end()) };
+            return if self.collects() { reference.or(best) } else { best.map(at_edge).or(reference) };
         }
         if terms.stop.is_some() {
             return terms.stop;
@@ -89,6 +93,25 @@ impl Ledger {
         let on_tick =
             || Some(market.protected_price(order.side, order.limit()?, 0)).filter(|_| self.is_protected_stop(order));
         stop.map_or_else(on_tick, |stop| self.protected_stop_price(market, order, stop))
+    }
+
+    /// Rejects a replace that gives a protected order a worst price which its protection would override.
+    #[cold]
+    pub(super) fn check_protection(
+        &self,
+        market: Slot,
+        old: &Order,
+        price: Price,
+        stop: Option<Price>,
+    ) -> Result<(), Rejection> {
+        if !self.terms.protections.contains_key(&old.id) || old.accepts(price) {
+            return Ok(());
+        }
+        let fixed = self.stop_of(old.id).filter(|stop| !stop.trails()).map(|stop| stop.price);
+        let worst = stop.or(fixed).and_then(|stop| self.protected_stop_price(&self.markets[market], old, stop));
+        let is_within =
+            worst.is_some_and(|worst| Order { pricing: Pricing::MarketToPrice(worst), ..*old }.accepts(price));
+        if is_within { Ok(()) } else { Err(Rejection::PriceBeyondProtection) }
     }
 
     /// Returns the pricing of a protected order that is triggered at a stop price, if that is tighter than its own.

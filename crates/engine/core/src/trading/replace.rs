@@ -48,6 +48,9 @@ impl Ledger {
         let quantity = amend.quantity.unwrap_or(Quantity(old.filled.0 + old.open.0));
         let mut new = Order { quantity, pricing, open: Quantity(quantity.0.saturating_sub(old.filled.0)), ..old };
         self.check_new_terms(market, slot, &new, amend.stop)?;
+        if let Some(price) = amend.price.filter(|_| !self.terms.protections.is_empty()) {
+            self.check_protection(market, &old, price, amend.stop)?;
+        }
         let change = self.plan_change(market, slot, &mut new)?;
 
         if let Some(price) = amend.stop {

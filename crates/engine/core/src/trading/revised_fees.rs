@@ -29,14 +29,15 @@ impl TradeTerms {
         } else {
             (rates.seller, rates.unit_fees.seller?)
         };
-        (order.minimum.max(order.maximum) > Amount(0)).then_some(Party { side, rate, order, withheld: 0 })
+        (order.minimum.max(order.maximum) > Amount(0)).then_some(Party { side, rate, order })
     }
 
     /// Returns what the trade adds to the totals of one side, if its fee has bounds.
     fn share(&self, market: &MarketEntry, side: Side) -> Option<FeeTotals> {
         let fill = Fill { market, notional: self.notional.0, quantity: self.quantity };
         let paid = if side == Side::Buy { self.fees.buyer } else { self.fees.seller };
-        Some(FeeTotals { accrued: fill.accrual(self.bounded_party(side)?), paid })
+        let party = self.bounded_party(side)?;
+        Some(FeeTotals { accrued: fill.accrual(party) + party.order.rounding(), paid })
     }
 }
 

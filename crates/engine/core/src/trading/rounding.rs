@@ -19,7 +19,7 @@
 
 use super::fees::{Fee, rates_of_trade};
 use super::markets::MarketEntry;
-use super::unit_fees::{FeeTotals, Fill, Party};
+use super::unit_fees::{FeeFunds, FeeTotals, Fill, Party};
 use crate::command::Pricing;
 use crate::event::OrderFees;
 use crate::ledger::Ledger;
@@ -78,21 +78,47 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
-    /// Returns the amount that the fee account of a fractional market can refund in a trade.
+impl MarketEntry {
+    /// Returns the part of a fill's notional that the seller does not receive because of rounding: -1, 0 or 1.
     #[cold]
-    pub(super) fn rounding_refund(&self, market: Slot) -> i64 {
+    pub(super) fn withheld(&self, seller: &Order, price: Price, quantity: Quantity, notional: i64) -> i32 {
+        let earned = self.exact_with_carry(seller, price, quantity) / u128::from(self.base_unit);
+        i32::try_from(i128::from(notional) - earned.cast_signed()).expect("each side rounds by less than a unit")
+    }
+
+    /// Returns the exact value of a fill, plus the fraction of a quote unit that the order's earlier fills left.
+    fn exact_with_carry(&self, order: &Order, price: Price, quantity: Quantity) -> u128 {
+        let earlier = if self.fractions { self.split(order).1 } else { 0 };
+        earlier + u128::from(price.0) * u128::from(quantity.0)
+    }
+
+    /// Returns an order's terms for its next fill, with the totals of its fills that stand.
+    pub(super) fn standing_fees(&self, order: &Order, is_taker: bool) -> OrderFees {
+        let executed = self.order_fees(order, is_taker);
+        let FeeTotals { accrued, paid } =
+            self.revised_fees(order.id).plus(FeeTotals { accrued: executed.accrued, paid: executed.paid });
+        OrderFees { accrued, paid, ..executed }
+    }
+}
+
+impl Ledger {
+    /// Returns the amounts that a market's fee account can pay back in a trade of this taker.
+    #[cold]
+    pub(super) fn fee_funds(&self, market: Slot, taker: &Order) -> FeeFunds {
         let market = &self.markets[market];
-        // Never refund if the quote asset is lot-tracked: the refund would split an inventory lot of the fee account,
+        // Never pay if the quote asset is lot-tracked: the payment would split an inventory lot of the fee account,
         // which `fill_or_kill` does not count towards the match limit.
-        let can_refund = !self.balances.tracks_lots(market.quote)
-            && self.check_spend(market.fee_account, market.quote, ROUNDING_REFUND_MAX).is_ok();
-        if can_refund { ROUNDING_REFUND_MAX } else { 0 }
+        let can_pay = |amount| {
+            !self.balances.tracks_lots(market.quote)
+                && self.check_spend(market.fee_account, market.quote, amount).is_ok()
+        };
+        let refund = if market.fractions && can_pay(ROUNDING_REFUND_MAX) { ROUNDING_REFUND_MAX } else { 0 };
+        let prepaid = market.standing_fees(taker, true).prepaid();
+        FeeFunds { refund, prepaid: if prepaid > 0 && can_pay(prepaid.saturating_add(refund)) { prepaid } else { 0 } }
     }
 }
 
 /// Returns a trade's notional and the taker's and maker's fees, in a fractional market or with fees per unit.
-/// `rounding_refund` is the amount that the fee account can refund.
 #[cold]
 #[inline(never)]
 pub(super) fn terms(
@@ -100,28 +126,20 @@ pub(super) fn terms(
     [taker, maker]: [&Order; 2],
     price: Price,
     quantity: Quantity,
-    rounding_refund: i64,
+    funds: FeeFunds,
 ) -> (i64, [Fee; 2]) {
     let buyer = if taker.side == Side::Buy { taker } else { maker };
     let notional = market.cost(buyer, price, quantity).expect("the cost is within the buyer's reservation");
     let unit = u128::from(market.base_unit);
-    // The exact value of this fill, plus the fraction of a quote unit that the order's earlier fills left.
-    let exact = |order| {
-        let earlier = if market.fractions { market.split(order).1 } else { 0 };
-        earlier + u128::from(price.0) * u128::from(quantity.0)
-    };
-    let party = |order: &Order, rate, is_taker, exact: u128| {
-        let withheld = if order.side == Side::Sell { i128::from(notional) - (exact / unit).cast_signed() } else { 0 };
-        let executed = market.order_fees(order, is_taker);
-        let FeeTotals { accrued, paid } =
-            market.revised_fees(order.id).plus(FeeTotals { accrued: executed.accrued, paid: executed.paid });
-        Party { side: order.side, rate, order: OrderFees { accrued, paid, ..executed }, withheld }
+    let party = |order: &Order, rate, is_taker| {
+        let withheld = if order.side == Side::Sell { market.withheld(order, price, quantity, notional) } else { 0 };
+        Party { side: order.side, rate, order: OrderFees { withheld, ..market.standing_fees(order, is_taker) } }
     };
     let rates = rates_of_trade(market, taker, maker);
-    let [taker_exact, maker_exact] = [taker, maker].map(exact);
+    let [taker_exact, maker_exact] = [taker, maker].map(|order| market.exact_with_carry(order, price, quantity));
     let revised = [taker, maker].map(|order| market.revised_fees(order.id).accrued);
-    let (taker, maker) = (party(taker, rates.taker, true, taker_exact), party(maker, rates.maker, false, maker_exact));
-    let mut fees = Fill { market, notional, quantity }.fees(taker, maker, rounding_refund);
+    let (taker, maker) = (party(taker, rates.taker, true), party(maker, rates.maker, false));
+    let mut fees = Fill { market, notional, quantity }.fees(taker, maker, funds);
     fees.iter_mut().zip(revised).for_each(|(fee, revised)| fee.accrued -= revised);
     if market.fractions {
         for (fee, exact) in fees.iter_mut().zip([taker_exact, maker_exact]) {

@@ -8,6 +8,7 @@ use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::positions::Deal;
 use super::rounding;
+use super::unit_fees::FeeFunds;
 use super::unit_fees::Role;
 use crate::event::{Effects, EventBody, Trade};
 use crate::ledger::Ledger;
@@ -40,14 +41,14 @@ impl Ledger {
     ) -> u32 {
         self.touch(Table::Order, maker_slot);
         self.touch(Table::Market, market);
-        let rounding_refund = if self.markets[market].fractions { self.rounding_refund(market) } else { 0 };
+        let may_pay_back = self.markets[market].fractions || self.markets[market].has_unit_fees([&taker.order; 2]);
+        let funds = if may_pay_back { self.fee_funds(market, &taker.order) } else { FeeFunds::default() };
         let records_rates = self.has(Rule::CorrectionsRepriced);
         let entry = &mut self.markets[market];
         let maker = &mut self.orders.entries[maker_slot];
         let rates = records_rates.then(|| fees::rates_of_trade(entry, &taker.order, &maker.order));
-        let unit_fees = entry.unit_fees_of_trade([&taker.order, &maker.order]);
-        let (notional, [taker_fee, maker_fee]) =
-            terms(entry, [&taker.order, &maker.order], price, quantity, rounding_refund);
+        let (notional, [taker_fee, maker_fee]) = terms(entry, [&taker.order, &maker.order], price, quantity, funds);
+        let unit_fees = entry.unit_fees_of_trade([&taker.order, &maker.order], price, quantity, notional);
         let taker_leg = fill(entry, taker, quantity, notional, taker_fee);
         let maker_leg = fill(entry, maker, quantity, notional, maker_fee);
         entry.book.side_mut(maker.order.side).reduce(maker.level, quantity);
@@ -106,8 +107,8 @@ impl Ledger {
         self.receive(fee_account, quote, fees, effects);
     }
 
-    /// Posts the quote debits for the special cases of a fractional market: a fill that the buyer has already paid for
-    /// through rounding, and a refund from the fee account. The function is not inlined, so that it does not slow down
+    /// Posts the quote debits for two special cases: a fill that the buyer has already paid for
+    /// through rounding, and a payment from the fee account. The function is not inlined, so that it does not slow down
     /// settlement in other markets.
     #[cold]
     #[inline(never)]
@@ -135,18 +136,17 @@ impl Ledger {
     }
 }
 
-/// Returns a trade's notional and the taker's and maker's fees. `rounding_refund` is the amount that the fee account
-/// can refund (see [`rounding`]).
+/// Returns a trade's notional and the taker's and maker's fees.
 #[inline]
 pub(super) fn terms(
     market: &MarketEntry,
     [taker, maker]: [&Order; 2],
     price: Price,
     quantity: Quantity,
-    rounding_refund: i64,
+    funds: FeeFunds,
 ) -> (i64, [Fee; 2]) {
     if market.fractions || market.has_unit_fees([taker, maker]) {
-        return rounding::terms(market, [taker, maker], price, quantity, rounding_refund);
+        return rounding::terms(market, [taker, maker], price, quantity, funds);
     }
     let notional = market.notional(price, quantity).expect("the maker's notional was checked at order entry");
     (notional, fees::of_trade(market, taker, maker, notional).into())

@@ -116,17 +116,25 @@ impl Ledger {
             }
         };
         let close = self.schedule.next_close(entry.market.id);
-        self.update_control(market, |state| state.day = day);
-        // If the hours say that the market is closed now, their next close belongs to another day.
-        if let Some(close) = close.filter(|_| scheduled != Some(Phase::Closed)) {
-            self.move_day_orders(market, close);
+        self.update_control(market, |state| {
+            state.had_days |= state.day.is_some() && day.is_none();
+            state.day = day;
+        });
+        if let Some(close) = close {
+            self.move_day_orders(market, close, scheduled == Some(Phase::Closed));
         }
     }
 
-    /// Sets the expiry time of a market's day orders. Emits no events.
-    fn move_day_orders(&mut self, market: Slot, close: Timestamp) {
-        let orders = self.market_open_orders(self.markets[market].market.id);
-        let moved = orders.filter(|order| order.time_in_force == TimeInForce::Day && order.expires_at != Some(close));
+    /// Sets the expiry time of a market's day orders. Emits no events. If the hours say that the market is closed now,
+    /// their next close may belong to another day, so only the orders of that day move.
+    fn move_day_orders(&mut self, market: Slot, close: Timestamp, is_outside_hours: bool) {
+        let id = self.markets[market].market.id;
+        let date_of = |end: Timestamp| Some(self.running_calendar(id)?.trading_date_at(Timestamp(end.0 - 1)).0);
+        let date = date_of(close);
+        let moves = |end: Timestamp| end != close && (!is_outside_hours || (date.is_some() && date_of(end) == date));
+        let orders = self.market_open_orders(id);
+        let moved =
+            orders.filter(|order| order.time_in_force == TimeInForce::Day && order.expires_at.is_some_and(moves));
         let slots: Vec<Slot> = moved.map(|order| self.orders.slot(order.id).expect("the order is open")).collect();
         for slot in slots {
             self.touch(Table::Order, slot);

@@ -65,7 +65,27 @@ impl UnitFees {
     }
 }
 
+/// The amounts that the fee account can pay back in a trade.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct FeeFunds {
+    /// For a unit that [rounding](super::rounding) has withheld from the seller.
+    pub refund: i64,
+    /// For a rebate that the taker has paid for in advance, through its minimum fee.
+    pub prepaid: i64,
+}
+
 impl OrderFees {
+    /// Returns the amount that rounding withholds, in 10⁻⁶ quote units. It counts as a fee.
+    pub(super) fn rounding(self) -> i128 {
+        i128::from(self.withheld) * i128::from(FeeRate::UNIT)
+    }
+
+    /// Returns the part of the minimum fee that the order has paid, and not accrued yet.
+    pub(crate) fn prepaid(self) -> i64 {
+        let ahead = i128::from(self.paid.min(self.minimum).0) - rounded_up(self.accrued).max(0);
+        i64::try_from(ahead.max(0)).expect("it is at most the minimum")
+    }
+
     /// Returns the total fee of an order that has a fill and has accrued this much.
     fn owed(self, accrued: i128) -> i128 {
         let bound = |bound: Amount, default: i64| i128::from(if bound > Amount(0) { bound.0 } else { default });
@@ -94,8 +114,6 @@ pub struct Party {
     pub side: Side,
     pub rate: FeeRate,
     pub order: OrderFees,
-    /// The part of the notional that rounding withholds from a seller. It counts as a fee.
-    pub withheld: i128,
 }
 
 /// A trade whose fees are to be determined.
@@ -107,9 +125,8 @@ pub struct Fill<'a> {
 }
 
 impl Fill<'_> {
-    /// Returns the fees of the taker and the maker. `refund` is the amount that the fee account can refund to the seller
-    /// (see [`rounding`](super::rounding)).
-    pub fn fees(self, taker: Party, maker: Party, refund: i64) -> [Fee; 2] {
+    /// Returns the fees of the taker and the maker.
+    pub fn fees(self, taker: Party, maker: Party, FeeFunds { refund, prepaid }: FeeFunds) -> [Fee; 2] {
         let taker_accrues = self.accrual(taker);
         let taker_fee = self.fee(taker, taker_accrues, if taker.side == Side::Sell { -refund } else { 0 });
         // A rebate is limited to what the taker will pay for, which is nothing beyond its maximum.
@@ -120,7 +137,7 @@ impl Fill<'_> {
                 taker_accrues.min(room.max(0))
             }
         };
-        let from_taker = taker_fee.paid.0;
+        let from_taker = taker_fee.paid.0.saturating_add(prepaid);
         let least = if maker.side == Side::Sell { (-from_taker).saturating_sub(refund) } else { -from_taker.max(0) };
         [taker_fee, self.fee(maker, self.accrual(maker).max(-funded), least)]
     }
@@ -137,7 +154,7 @@ impl Fill<'_> {
 
     /// Returns one side's fee, which is at least `least`.
     fn fee(self, party: Party, accrues: i128, least: i64) -> Fee {
-        let accrued = party.order.accrued.saturating_add(accrues + party.withheld * i128::from(FeeRate::UNIT));
+        let accrued = party.order.accrued.saturating_add(accrues + party.order.rounding());
         let accrued = accrued.clamp(-ACCRUED_MAX, ACCRUED_MAX);
         let most = if party.side == Side::Sell { self.notional } else { i64::MAX };
         let due = (party.order.owed(accrued) - i128::from(party.order.paid.0)).clamp(least.into(), most.into());

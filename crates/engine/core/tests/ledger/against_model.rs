@@ -40,7 +40,7 @@ struct Features {
 }
 
 /// The number of proposals after which the leader changes.
-const PROPOSALS_PER_TERM: u64 = 150;
+const PROPOSALS_PER_TERM: u64 = 30;
 
 /// A core and a model that receive the same commands.
 pub struct Pair {

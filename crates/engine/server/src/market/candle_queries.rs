@@ -101,7 +101,7 @@ impl MarketData {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let filters = [u64::from(req.market_id), u64::from(req.interval_seconds), req.from_time, req.until_time];
         let page = PageQuery::of(req.page.as_ref(), "candles", &filters)?;
-        let inspect = move |ledger: &Ledger| Some((ledger.market_rank(market)?, ledger.trading_day(market).is_some()));
+        let inspect = move |ledger: &Ledger| Some((ledger.market_rank(market)?, ledger.has_trading_dates(market)));
         let state_read = self.reads.inspect(consistency, inspect).await?;
         let (rank, has_dates) = state_read.value.ok_or_else(|| no_market(market))?;
         let created = Creation::Market(rank);
@@ -123,14 +123,15 @@ impl MarketData {
         let market = request::market_id(call.req.market_id, "market_id")?;
         let interval = Interval::of(call.req.interval_seconds, "interval_seconds")?;
         self.check_market_exists(market).await?;
-        let inspect = move |ledger: &Ledger| (ledger.time(), ledger.trading_day(market));
-        let (now, day) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
+        let inspect =
+            move |ledger: &Ledger| (ledger.time(), ledger.trading_day(market), ledger.has_trading_dates(market));
+        let (now, day, has_dates) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
         let start = match (call.req.from_time, day) {
             (0, Some(day)) if interval >= Interval::DAY => interval.begin_of(Day(day.date.0 - 1).end()),
             (0, _) => interval.begin_of(now),
             (time, _) => Timestamp(time),
         };
-        let feed = CandleFeed::new(market, interval, start, self.reads.last()).with_trading_dates(day.is_some());
+        let feed = CandleFeed::new(market, interval, start, self.reads.last()).with_trading_dates(has_dates);
         let resume = Resume::default();
         let begin = (self.clone(), UpdateThrottle::new(&self.reads), feed, resume.clone());
         let responses = try_unfold(begin, async |(data, mut throttle, mut feed, resume)| {

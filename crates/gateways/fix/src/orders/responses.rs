@@ -13,13 +13,9 @@ use crate::codec::{Body, Message, Timestamp};
 use crate::error::Error;
 use crate::tags;
 
-/// Returns whether a retry of a request can become another command. A resend is the same request by definition, but
-/// another version or configuration of the gateway may have translated it. Other commands depend on the current state of
-/// their order or market.
-fn may_translate_differently(request: &Message) -> bool {
-    request.flag(tags::POSS_DUP_FLAG)
-        || request.msg_type() == "G"
-        || (request.msg_type() == "D" && request.get(tags::PRICE).is_none())
+/// Returns whether the command for a request depends on the current state of its order or market.
+fn depends_on_state(request: &Message) -> bool {
+    request.msg_type() == "G" || (request.msg_type() == "D" && request.get(tags::PRICE).is_none())
 }
 
 impl Orders {
@@ -33,7 +29,7 @@ impl Orders {
         // If the order or the market has changed since the first execution, a retry can fail or become a different
         // command. The result of the first execution is then used instead.
         let differs = results.iter().flatten().any(|it| it.rejection() == Rejection::IdReused);
-        if (results.is_err() || (differs && may_translate_differently(&request.message)))
+        if (results.is_err() || (differs && depends_on_state(&request.message)))
             && is_retry(&request.message)
             && let Some(original) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
         {

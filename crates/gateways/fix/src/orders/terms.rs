@@ -156,10 +156,12 @@ fn is_for_auction(terms: &api::NewOrder) -> bool {
 /// Rejects a replacement that changes anything except the quantity, the price and the stop price.
 pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) -> Result<(), Failure> {
     let old = &order.terms;
+    // Below feature level 4, the ledger has at-the-open and at-the-close orders as good-for-auction orders.
+    let is_adapted = old.time_in_force() == TimeInForce::GoodForAuction && is_for_auction(new);
     let changes = [
         (tags::SIDE, new.short_sale != old.short_sale),
         (tags::ORD_TYPE, request.get(tags::ORD_TYPE) != Some(order.ord_type())),
-        (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force && !(is_for_auction(new) && is_for_auction(old))),
+        (tags::TIME_IN_FORCE, new.time_in_force != old.time_in_force && !is_adapted),
         // Compare in milliseconds, because the client may repeat the time from a report, which has that precision.
         (tags::EXPIRE_TIME, new.expires_at / MILLISECOND != old.expires_at / MILLISECOND),
         (tags::EXPIRE_DATE, new.expires_at != old.expires_at),

@@ -39,7 +39,7 @@ fn share(amount: impl Into<i128>, numerator: impl Into<i128>, denominator: impl 
 
 /// Returns one side of a trade as an order that has only these terms.
 fn payer(side: Side, rate: FeeRate, recorded: Option<OrderFees>) -> Payer {
-    let OrderFees { per_unit, minimum, maximum, accrued, paid } = recorded.unwrap_or_default();
+    let OrderFees { per_unit, minimum, maximum, accrued, paid, .. } = recorded.unwrap_or_default();
     let unit_fees = UnitFees { maker: per_unit, taker: per_unit, minimum, maximum };
     let schedule = FeeSchedule { rates: FeeRates { maker: rate, taker: rate }, unit_fees };
     Payer { side, schedule, exact: accrued, paid: paid.0.into(), revised: (0, 0) }
@@ -109,8 +109,13 @@ impl Model {
         };
         // Only a report uses the current fees per unit, and both of its sides are takers.
         let [of_buyer, of_seller] = schedules
-            .map(|schedule| Payer { side: Side::Buy, schedule, exact: 0, paid: 0, revised: (0, 0) }.recorded(true));
+            .map(|schedule| Payer { side: Side::Buy, schedule, exact: 0, paid: 0, revised: (0, 0) }.recorded(true, 0));
         TradeRates { buyer, seller, unit_fees: TradeUnitFees { buyer: of_buyer, seller: of_seller } }
+    }
+
+    fn is_rounded(&self, terms: &TradeTerms, taker: Option<Side>) -> bool {
+        let market = &self.market(terms.market).expect("a trade's market exists").0;
+        taker.is_some() && i128::from(terms.price.0) * i128::from(terms.quantity.0) % self.unit(market) != 0
     }
 
     /// Returns the fees of a trade without the rounding of its orders' other fills. A reported trade has no taker.
@@ -120,18 +125,17 @@ impl Model {
             FeeBasis::Fixed(fees) => return fees,
         };
         let market = &self.market(terms.market).expect("a trade's market exists").0;
-        let is_rounded = i128::from(terms.price.0) * i128::from(terms.quantity.0) % self.unit(market) != 0;
         let fill = self.fill(market, terms.notional.0.into(), terms.quantity.0.into());
-        let fill = Fill { withheld: (is_rounded && taker.is_some()).into(), ..fill };
+        let fill = Fill { withheld: self.is_rounded(terms, taker).into(), ..fill };
         let buyer = payer(Side::Buy, rates.buyer, rates.unit_fees.buyer);
         let seller = payer(Side::Sell, rates.seller, rates.unit_fees.seller);
         let alone =
             |it: Payer| fill.charge_one(it, fill.accrual(it.schedule.rates.taker.0, it.schedule.unit_fees.taker), 0);
         let charged = match taker {
             None => [alone(buyer), alone(seller)],
-            Some(Side::Buy) => fill.charge(buyer, seller),
+            Some(Side::Buy) => Fill { prepaid: buyer.prepaid(), ..fill }.charge(buyer, seller),
             Some(Side::Sell) => {
-                let [seller, buyer] = fill.charge(seller, buyer);
+                let [seller, buyer] = Fill { prepaid: seller.prepaid(), ..fill }.charge(seller, buyer);
                 [buyer, seller]
             }
         };
@@ -324,7 +328,11 @@ impl Model {
             expected.buyer.0.abs_diff(old.fees.buyer.0) <= 2 && expected.seller.0.abs_diff(old.fees.seller.0) <= 2;
         let fee_basis = old.fee_basis.or(Some(current).filter(|_| fits && self.level >= 4));
         let notional = self.notional(old.market, price, quantity);
-        let new = TradeTerms { price, quantity, notional, fee_basis, ..*old };
+        let mut new = TradeTerms { price, quantity, notional, fee_basis, ..*old };
+        let withheld = self.is_rounded(&new, trade.taker_side).into();
+        if let Some(FeeBasis::Rates(rates)) = &mut new.fee_basis {
+            rates.unit_fees.seller = rates.unit_fees.seller.map(|it| OrderFees { withheld, ..it });
+        }
         let fee = |fee: Amount| if old.notional.0 == 0 { fee } else { share(fee.0, notional.0, old.notional.0) };
         let scaled = TradeFees { buyer: fee(old.fees.buyer), seller: fee(old.fees.seller) };
         let fees = fee_basis.map_or(scaled, |basis| self.fees_alone(&new, basis, trade.taker_side));

@@ -7,7 +7,7 @@ use counterfoil_core::types::{SessionId, Side};
 
 use super::stops::stop_amended;
 use super::trading::{display_rejection, lose_hidden};
-use super::{AccountId, CancelReason, Model, Order, Quantity, Sequence, after};
+use super::{AccountId, CancelReason, Model, Order, Price, Quantity, Sequence, after};
 
 impl Model {
     /// Returns the order after the replace. The new quantity is its total, including the filled quantity.
@@ -50,6 +50,13 @@ impl Model {
             let is_fixed = old.terms.stop.is_some() && !old.trails() && old.reached.is_none();
             rejections.extend((!is_fixed).then_some(Rejection::NoStopPrice));
             rejections.extend((!stop.0.is_multiple_of(market.tick.0)).then_some(Rejection::PriceNotOnTick));
+        }
+        if let Some((price, rate)) = replace.price.zip(old.terms.protection) {
+            let at_stop =
+                order.terms.stop.filter(|_| !old.trails()).map(|stop| self.protected_price(&old.new, stop, rate));
+            let is_beyond = |worst: Price| if old.new.side == Side::Buy { price > worst } else { price < worst };
+            let is_overridden = old.limit().into_iter().chain(at_stop).all(is_beyond);
+            rejections.extend(is_overridden.then_some(Rejection::PriceBeyondProtection));
         }
         rejections.extend(self.phase_rejection(&order.new, *phase, old.terms.waits()));
         self.check_terms(market, &order, rejections);

@@ -149,17 +149,21 @@ impl Model {
         }
     }
 
-    /// Gives a market's day the date and the close of its new hours, unless the phase that they schedule for now is closed.
+    /// Gives a market's day the date and the close of its new hours. `scheduled` is the phase that they have for now.
     pub(super) fn adjust_day(&mut self, market: MarketId, scheduled: Option<Phase>) {
         let (old, today) = (self.control(market).date, self.trading_date(market, self.time));
         self.control_mut(market).date = match today {
             Some(_) if self.intended_phase(market) == Phase::Closed => old,
             today => today.and(old.or(today)),
         };
-        let close = self.scheduled_close(market).filter(|_| self.level >= 4 && scheduled != Some(Phase::Closed));
-        for order in &mut self.orders {
-            if (order.new.market, order.new.time_in_force) == (market, TimeInForce::Day) {
-                order.new.expires_at = close.or(order.new.expires_at);
+        let Some(close) = self.scheduled_close(market).filter(|_| self.level >= 4) else { return };
+        for index in 0..self.orders.len() {
+            let order = &self.orders[index].new;
+            let date_of = |end: Timestamp| self.trading_date(market, Timestamp(end.0 - 1));
+            let is_same_day = date_of(close).is_some() && order.expires_at.and_then(date_of) == date_of(close);
+            let is_day_order = (order.market, order.time_in_force) == (market, TimeInForce::Day);
+            if is_day_order && (scheduled != Some(Phase::Closed) || is_same_day) {
+                self.orders[index].new.expires_at = Some(close);
             }
         }
     }

@@ -27,7 +27,11 @@ impl Model {
         let reference = self.reference_price(new.market);
         let start = match terms.stop {
             Some(stop) => stop,
-            None if !terms.has_stop() && self.trades(new.market) => best.or(reference)?,
+            None if !terms.has_stop() && self.trades(new.market) => {
+                let (lowest, highest) = self.price_range(new.market).into_inner();
+                best.map(|best| if new.side == Side::Buy { best.max(lowest) } else { best.min(highest) })
+                    .or(reference)?
+            }
             None if !terms.has_stop() => reference.or(best)?,
             None if new.side == Side::Sell => Price(0),
             None => {

@@ -110,7 +110,14 @@ impl Model {
 
     /// Returns a fill without rounding.
     pub(super) fn fill(&self, market: &CreateMarket, notional: i128, quantity: i128) -> Fill {
-        Fill { notional, quantity, whole: 10_i128.pow(self.scale(market.base).into()), withheld: 0, refund: 0 }
+        Fill {
+            notional,
+            quantity,
+            whole: 10_i128.pow(self.scale(market.base).into()),
+            withheld: 0,
+            refund: 0,
+            prepaid: 0,
+        }
     }
 
     pub(super) fn asset_held(&self, order: &Order) -> AssetId {
@@ -480,14 +487,18 @@ impl Model {
         let earned = (seller.exact + exact) / unit - seller.exact / unit;
         // The fee account can refund a unit that rounding withheld earlier.
         let rounds = self.rounds(&market);
-        let mut rejections = Vec::new();
-        self.check_spend(market.fee_account, market.quote, 1, &mut rejections);
-        let refund = i128::from(rounds && rejections.is_empty() && !self.is_tracked(market.quote));
+        let can_pay = |amount| {
+            let mut rejections = Vec::new();
+            self.check_spend(market.fee_account, market.quote, amount, &mut rejections);
+            rejections.is_empty() && !self.is_tracked(market.quote)
+        };
+        let refund = i128::from(rounds && can_pay(1));
+        let prepaid = Some(taker.payer().prepaid()).filter(|prepaid| can_pay(prepaid + refund)).unwrap_or(0);
         // A rebate's rate never exceeds the taker's rate.
         let taker_rate = taker.fees.rates.taker;
         let maker_rate = maker.fees.rates.maker.max(FeeRate(-taker_rate.0));
-        let unit_fees = fees::recorded(taker.payer(), maker.payer());
-        let fill = Fill { withheld: paid - earned, refund, ..self.fill(&market, paid, quantity) };
+        let unit_fees = fees::recorded(taker.payer(), maker.payer(), paid - earned);
+        let fill = Fill { withheld: paid - earned, refund, prepaid, ..self.fill(&market, paid, quantity) };
         let charged = fill.charge(taker.payer(), maker.payer());
         let (taker_fee, maker_fee) = (charged[0].paid - taker.fee_paid, charged[1].paid - maker.fee_paid);
         for (order, charged) in [&mut *taker, &mut maker].into_iter().zip(charged) {
