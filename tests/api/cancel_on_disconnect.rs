@@ -129,8 +129,13 @@ async fn the_rust_client_keeps_a_session_timer_across_streams_and_loses_only_tha
     let endpoints = [proxy(&node.endpoint, &hung).await, node.endpoint.clone()];
     let client = Client::new(&endpoints, ClientOptions::default()).expect("a client");
     let mut session = client.session(SessionOptions { stall: Duration::from_secs(1), ..SessionOptions::default() });
-    let timer =
-        pb::CancelSessionAfter { account_id: BOB, session_id: 5, seconds: 2, while_connected: true, lease_id: 0 };
+    let timer = pb::CancelSessionAfter {
+        account_id: BOB,
+        session_id: 5,
+        seconds: 2,
+        while_connected: true,
+        ..Default::default()
+    };
     let place = |session_id| command(Body::NewOrder(pb::NewOrder { session_id, ..order(BOB, pb::Side::Buy, 1, 90) }));
     for commands in [vec![command(Body::CancelSessionAfter(timer)), place(5)], vec![place(6), place(0)]] {
         session.sender.send(commands).await.expect("an open session");

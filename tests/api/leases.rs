@@ -19,8 +19,11 @@ use super::node::{BOB, MARKET, TIMEOUT, TestCluster, TestNode, command, order, s
 use super::sessions::TestSession;
 
 fn register(lease_id: u64, seconds: u32) -> pb::Command {
-    let timer = pb::CancelSessionAfter { account_id: BOB, session_id: 0, seconds, while_connected: true, lease_id };
-    command(Body::CancelSessionAfter(timer))
+    command(Body::CancelSessionAfter(registration(lease_id, seconds)))
+}
+
+fn registration(lease_id: u64, seconds: u32) -> pb::CancelSessionAfter {
+    pb::CancelSessionAfter { account_id: BOB, seconds, while_connected: true, lease_id, ..Default::default() }
 }
 
 fn place(session_id: u64) -> pb::Command {
@@ -92,6 +95,41 @@ async fn the_end_of_a_lease_ends_its_session_and_rejects_its_orders() {
     let end = timeout(TIMEOUT, session.responses.next()).await.expect("the session ends");
     assert_eq!(end.expect("a status").expect_err("an error").code(), tonic::Code::Aborted);
     drop(session);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_lease_that_has_ended_is_not_resumed() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let mut session = TestSession::open(node).await;
+    let resume = command(Body::CancelSessionAfter(pb::CancelSessionAfter { renew_only: true, ..registration(7, 1) }));
+    let mut results = send(&mut session, vec![resume, place(1)]).await;
+    // The node's renewals do not grant the lease either.
+    sleep(Duration::from_millis(500)).await;
+    results.extend(send(&mut session, vec![place(2)]).await);
+    assert_eq!(results.iter().map(|it| it.rejection()).collect::<Vec<_>>(), [pb::Rejection::LeaseEnded; 3]);
+    send(&mut session, vec![register(7, 600), place(3)]).await;
+    assert_eq!(open_orders(node, BOB).await, [3]);
+    drop(session);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_mistaken_registration_leaves_orders_protected() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let mut first = TestSession::open(node).await;
+    let granted = register(7, 600);
+    send(&mut first, vec![granted.clone(), place(1)]).await;
+    first.send(2, vec![register(8, 600)]).await;
+    assert_eq!(first.next().await.error.expect("an error").field, "commands[0].cancel_session_after.lease_id");
+    drop(first);
+    let mut second = TestSession::open(node).await;
+    let results = send(&mut second, vec![pb::Command { id: granted.id, ..register(7, 2) }]).await;
+    assert_eq!(results[0].rejection(), pb::Rejection::IdReused);
+    wait_for_orders(node, BOB, &[]).await;
+    drop(second);
     cluster.stop().await;
 }
 

@@ -18,10 +18,12 @@ fn descriptive_tags_are_ignored_and_tags_with_an_effect_are_rejected() {
     let harmless = ["63=0", "107=Apple|461=ESXXXX", "454=2|455=a|456=1|455=b|456=4", "9001=desk|9001=4", "58=Zürich"];
     for (number, fields) in harmless.iter().enumerate() {
         ann.send(&format!("D|11={number}|{fields}|{TERMS}")).expect("8|150=0");
-        ann.send(&format!("F|11=cancel-{number}|41={number}|{fields}")).expect("8|150=4");
+        ann.send(&format!("F|11=cancel-{number}|41={number}|40=2|44=10|59=1|{fields}")).expect("8|150=4");
         ann.send(&format!("1|{fields}|112=x")).expect("0|112=x");
     }
-    for field in ["110=1", "63=6", "64=20270105", "168=20270105-00:00:00", "388=0", "854=1", "1138=1"] {
+    for field in
+        ["110=1", "63=6", "64=20270105", "65=WI", "202=190", "168=20270105-00:00:00", "388=0", "854=1", "1138=1"]
+    {
         let (tag, _) = field.split_once('=').unwrap();
         ann.send(&format!("D|11=x|{TERMS}|{field}")).expect(&format!("3|371={tag}"));
     }
@@ -45,5 +47,6 @@ fn every_route_reports_a_short_sale() {
     copy.expect("8|150=F|54=5");
     assert_eq!(venue.ctl(&format!("order get {}", report.get(37).unwrap()))["order"]["short_sale"], true);
     ann.send("G|11=b|41=a|54=2|38=3|40=2|44=100").expect("9|434=2");
+    ann.send("q|11=all|530=7|54=5").expect("r|531=0");
     ann.send("F|11=c|41=a|54=5").expect("8|150=4|54=5");
 }

@@ -34,12 +34,13 @@ fn a_new_trading_day_restarts_sequence_numbers_and_cl_ord_ids() {
 
     let mut ann = Trader::log_on(&gateway.address, "ANN");
     ann.send(&format!("D|43=Y|122={first_sent}|11=overnight|{TERMS}")).expect("j|379=overnight");
+    ann.send(&format!("D|97=Y|11=overnight|60={first_sent}|{TERMS}")).expect("j|379=overnight");
     ann.send("D|11=1|38=1|40=2|44=10.001|59=1").expect("8|150=8|103=11|39=8");
     let second = ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=0");
     assert_ne!(first.get(37), second.get(37));
     ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=8|103=6");
     ann.send("5").expect("5");
-    ann.reconnect(&gateway).expect("A|34=7");
+    ann.reconnect(&gateway).expect("A|34=8");
     let [first, second] = [&first, &second].map(|report| report.get(37).unwrap());
     ann.send(&format!("F|11=2|41=1|37={first}")).expect(&format!("8|150=4|37={first}"));
     ann.send("F|11=3|41=1").expect(&format!("8|150=4|37={second}"));
@@ -75,4 +76,53 @@ fn a_reload_logs_out_only_the_sessions_that_changed() {
         std::thread::sleep(std::time::Duration::from_millis(200));
     }
     bob.send("1|112=alive").expect("0|112=alive");
+}
+
+#[test]
+fn a_session_ends_with_its_lease_and_keeps_its_orders_once_the_setting_is_off() {
+    let venue = Venue::start(&[]);
+    let sessions = |seconds: u32| {
+        format!("session = [{{ comp_id = 'ANN', accounts = [1001], cancel_on_disconnect_seconds = {seconds} }}]")
+    };
+    let gateway = venue.gateway(&sessions(4));
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let timers = || venue.ctl("order timers --account 1001")["sessions"].as_array().cloned().unwrap_or_default();
+    let lease = timers()[0]["lease_id"].to_string();
+    venue.ctl(&format!("order cancel-all-after --account 1001 --lease {} 0", lease.trim_matches('"')));
+    ann.send(&format!("D|11=late|{TERMS}")).expect("8|150=8");
+    ann.expect("5|58=the lease for cancel on disconnect has ended; log on again");
+    ann.reconnect(&gateway).expect("A");
+    ann.send(&format!("D|11=kept|{TERMS}")).expect("8|150=0");
+
+    venue.configure(&sessions(0));
+    gateway.signal(Signal::SIGHUP);
+    ann.expect("5|58=the session's configuration has changed");
+    assert!(ann.send("5").receive().is_none());
+    ann.reconnect(&gateway).expect("A");
+    assert!(timers().is_empty());
+    ann.send("H|11=kept").expect("8|150=I|39=0");
+}
+
+#[test]
+fn an_account_that_returns_to_a_session_has_the_orders_of_the_ledger() {
+    let venue = Venue::start(&[]);
+    let sessions = |accounts: &str| format!("session = [{{ comp_id = 'ANN', accounts = [{accounts}] }}]");
+    let gateway = venue.gateway(&sessions("1001, 1002"));
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let gone = ann.send(&format!("D|11=gone|{TERMS}")).expect("8|150=0");
+    ann.send(&format!("D|11=kept|{TERMS}")).expect("8|150=0");
+    let change_to = |ann: &mut Trader, accounts: &str| {
+        venue.configure(&sessions(accounts));
+        gateway.signal(Signal::SIGHUP);
+        ann.expect("5|58=the session's configuration has changed");
+        assert!(ann.send("5").receive().is_none());
+        ann.reconnect(&gateway).expect("A");
+    };
+    change_to(&mut ann, "1002");
+    venue.ctl(&format!("order cancel --account 1001 {}", gone.get(37).unwrap()));
+    ann.send(&format!("D|11=other|{TERMS}")).expect("8|150=0");
+    change_to(&mut ann, "1001, 1002");
+    ann.send("H|11=gone").expect("8|150=I|39=4|151=0");
+    ann.send("AF|584=all|585=7|1=1001").expect("8|150=I|11=kept|911=1");
+    ann.send("F|11=cancel|41=kept").expect("8|150=4");
 }

@@ -16,7 +16,7 @@ import pytest
 from fake_node import FakeNode, respond, session_error
 
 from counterfoil import AsyncClient, Client, Command, NoAnswer, Options, RequestRefused
-from counterfoil.messages import CancelAllAfter, CancelSessionAfter, Transfer
+from counterfoil.messages import CancelAllAfter, CancelSessionAfter, Rejection, Transfer
 
 Start = Callable[[], FakeNode]
 
@@ -105,6 +105,27 @@ def test_each_session_timer_is_renewed_separately(fake_node: Start) -> None:
         session.send_batch([*calls, CancelSessionAfter(account_id=1, session_id=8), CancelAllAfter(account_id=1, seconds=60)])
         renewed = [command.cancel_session_after for command in renewals.get(timeout=30).commands]
     assert [(call.session_id, call.seconds, call.while_connected) for call in renewed] == [(0, 9, True), (7, 9, True)]
+
+
+def test_a_session_ends_if_its_lease_cannot_be_resumed(fake_node: Start) -> None:
+    node = fake_node()
+    renewals = []
+
+    def reject(requests: Iterator[Any]) -> Iterator[Any]:
+        renewals.append(next(requests))
+        response = respond(renewals[0])
+        response.results[0].rejection = Rejection.LEASE_ENDED.value
+        yield response
+
+    def close_after_one(requests: Iterator[Any]) -> Iterator[Any]:
+        node.session = reject
+        yield respond(next(requests))
+
+    node.session = close_after_one
+    with Client(node.endpoint) as client, pytest.raises(RequestRefused, match="LEASE_ENDED"), client.session() as session:
+        session.send(CancelSessionAfter(account_id=1, seconds=9, while_connected=True, lease_id=7)).result(5)
+        session.send(transfers(1)[0]).result(30)
+    assert renewals[0].commands[0].cancel_session_after.renew_only
 
 
 def test_an_invalid_request_does_not_fail_others(fake_node: Start) -> None:

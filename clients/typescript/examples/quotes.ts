@@ -6,7 +6,8 @@ export async function run(client: Client, log: (line: string) => void): Promise<
   const [accountId, marketId, sessionId] = [1002n, "AMZN/USD", 7n];
   const quote = { accountId, marketId, sessionId, quantity: 10n };
   const session = client.session();
-  await session.execute({ cancelSessionAfter: { accountId, sessionId, seconds: 5, whileConnected: true } });
+  const lease = { accountId, sessionId, leaseId: sessionId, seconds: 5, whileConnected: true };
+  await session.execute({ cancelSessionAfter: lease });
   await session.execute({ newOrder: { ...quote, side: "BUY", limitPrice: 219_90n } });
 
   for await (const { bids, asks } of client.book(marketId)) {

@@ -197,6 +197,8 @@ export class Session {
       if (key === undefined) continue;
       const kind = command.cancelAllAfter ? "cancelAllAfter" : "cancelSessionAfter";
       const timer: CancelSessionAfterInput = { ...command[kind] };
+      // A lease that ends during a reconnection must not be granted again.
+      if (timer.leaseId) timer.renewOnly = true;
       if (timer.whileConnected && timer.seconds && !results[index]?.rejection) this.#timers.set(key, { [kind]: timer });
       else this.#timers.delete(key);
     }

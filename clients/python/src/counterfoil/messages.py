@@ -536,6 +536,8 @@ class Rejection(OpenEnum):
     FINE_PRICES = 180
     # The order's lease has ended, or was never granted. Enable cancel on disconnect again, and send a new order.
     LEASE_ENDED = 181
+    # The new worst price of a protected market order is beyond its protection. Cancel the order, and enter another.
+    PRICE_BEYOND_PROTECTION = 182
 
 
 class Source(OpenEnum):
@@ -3211,6 +3213,9 @@ class CancelSessionAfter:
     # 2^63, and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own
     # orders.
     lease_id: int = 0
+    # Rejects the command with LEASE_ENDED if `lease_id` has ended, instead of granting the lease again. Set it when you
+    # resume a lease, so that orders that were delayed by the reconnection are rejected too.
+    renew_only: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

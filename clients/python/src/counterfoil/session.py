@@ -22,6 +22,7 @@ from .core import Core
 from .errors import NoAnswer, ProtocolBroken, Refusal, RequestRefused
 from .facts import MissingFact
 from .ids import new_id
+from .messages import Rejection
 from .nodes import Node
 from .retry import Backoff
 from .v1 import commands_pb2, commands_pb2_grpc
@@ -79,6 +80,14 @@ class Request:
             if kind in ("cancel_all_after", "cancel_session_after"):
                 call = getattr(command, kind)
                 yield (call.account_id, getattr(call, "session_id", None)), call, index
+
+
+def _check_renewed(results: Sequence[Any]) -> None:
+    """Ends the session if the renewal of a timer was rejected, because its orders would not be protected."""
+    for result in results:
+        if result.rejection:
+            message = f"failed to register a timer again: {Rejection(result.rejection).name}"
+            raise RequestRefused(Refusal(grpc.StatusCode.ABORTED, message, "SESSION_CLOSED"))
 
 
 class Session:
@@ -206,7 +215,9 @@ class Session:
             request = Request(0, [])
             for (_, session_id), call in cancel_timers[first : first + _COALESCE_MAX]:
                 kind = "cancel_all_after" if session_id is None else "cancel_session_after"
-                request.message.commands.add(id=new_id(), **{kind: call})
+                command = request.message.commands.add(id=new_id(), **{kind: call})
+                if session_id is not None and call.lease_id:
+                    command.cancel_session_after.renew_only = True
             self._in_flight.appendleft(request)
             self._idle.clear()
 
@@ -330,7 +341,9 @@ class Session:
             raise ProtocolBroken(f"received {len(response.results)} results for {len(request.message.commands)} commands")
         self._in_flight.popleft()
         self._reopened = 0
-        if refusal is None:
+        if refusal is None and not request.parts:
+            _check_renewed(response.results)
+        elif refusal is None:
             for key, call, index in request.cancel_timers():
                 self._cancel_timers.pop(key, None)
                 if call.while_connected and call.seconds and not response.results[index].rejection:

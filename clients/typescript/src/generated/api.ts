@@ -299,7 +299,8 @@ export type Rejection =
   | "REJECTION_NO_MARKET_PRICE"
   | "REJECTION_PRICE_DECIMALS_ABOVE_MAX"
   | "REJECTION_FINE_PRICES"
-  | "REJECTION_LEASE_ENDED";
+  | "REJECTION_LEASE_ENDED"
+  | "REJECTION_PRICE_BEYOND_PROTECTION";
 
 /** How an item is procured. */
 export type Source =
@@ -3499,6 +3500,9 @@ export interface CancelSessionAfter {
   /** Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below 2^63,
    * and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own orders. */
   leaseId: bigint;
+  /** Rejects the command with LEASE_ENDED if `lease_id` has ended, instead of granting the lease again. Set it when you
+   * resume a lease, so that orders that were delayed by the reconnection are rejected too. */
+  renewOnly: boolean;
 }
 
 /** Sets a timer that cancels the orders that an account entered with one `session_id`. It is independent of the
@@ -3517,6 +3521,9 @@ export interface CancelSessionAfterInput {
   /** Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below 2^63,
    * and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own orders. */
   leaseId?: bigint;
+  /** Rejects the command with LEASE_ENDED if `lease_id` has ended, instead of granting the lease again. Set it when you
+   * resume a lease, so that orders that were delayed by the reconnection are rejected too. */
+  renewOnly?: boolean;
 }
 
 /** Reports a trade that was agreed elsewhere, such as a block trade (FIX TradeCaptureReport). It settles delivery versus

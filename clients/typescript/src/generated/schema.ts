@@ -172,7 +172,7 @@ export const MESSAGES: Readonly<Record<string, string>> = {
   OneOffSession: "date:string periods:TradingPeriod:list",
   TradingPeriod: "openMinute:number closeMinute:number",
   EarlyClose: "date:string closeMinute:number",
-  CancelSessionAfter: "accountId:bigint sessionId:bigint seconds:number whileConnected:boolean leaseId:bigint",
+  CancelSessionAfter: "accountId:bigint sessionId:bigint seconds:number whileConnected:boolean leaseId:bigint renewOnly:boolean",
   ReportTrade: "marketId:number buyerAccountId:bigint sellerAccountId:bigint price:bigint quantity:bigint reporter:string:optional settlesAt:bigint fees:TradeFees:optional",
   TradeFees: "buyerFee:bigint sellerFee:bigint",
   ConfirmTrade: "accountId:bigint reportId:bigint",

@@ -250,7 +250,7 @@ impl Driver {
             registrations.remove(&key);
         }
         let command = |body| api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
-        let commands: Vec<_> = registrations.into_values().map(command).collect();
+        let commands: Vec<_> = registrations.into_values().map(resumed).map(command).collect();
         for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
             self.pending.push_front(Pending::new(INTERNAL_REQUEST, commands.to_vec()));
         }
@@ -398,7 +398,7 @@ impl Driver {
         self.pending.pop_front();
         (self.progress, self.reopened) = (Instant::now(), 0);
         if response.request_number == INTERNAL_REQUEST {
-            return results.map(drop).map_err(|refusal| StreamEnd::Fatal(ClientError::Refused(refusal)));
+            return results.and_then(|it| check_resumed(&it)).map_err(|it| StreamEnd::Fatal(ClientError::Refused(it)));
         }
         let reply = Answer { request_number: response.request_number, results };
         self.to_user.send(Ok(reply)).await.map_err(|_| StreamEnd::Done)
@@ -417,6 +417,28 @@ fn timer(command: &api::Command) -> Option<(TimerKey, bool)> {
         }
         _ => None,
     }
+}
+
+/// Returns a registration for a new stream. A lease that has ended in the meantime must not be granted again.
+fn resumed(registration: Body) -> Body {
+    match registration {
+        Body::CancelSessionAfter(it) => {
+            Body::CancelSessionAfter(api::CancelSessionAfter { renew_only: it.lease_id != 0, ..it })
+        }
+        other => other,
+    }
+}
+
+/// Fails if a registration was rejected, because the session must not continue without its protection.
+fn check_resumed(results: &[api::CommandResult]) -> Result<(), Refusal> {
+    let Some(rejected) = results.iter().find(|result| result.rejection != 0) else { return Ok(()) };
+    Err(Refusal {
+        code: tonic::Code::Aborted,
+        reason: "SESSION_CLOSED".to_owned(),
+        field: String::new(),
+        message: format!("failed to register a timer again: {}", crate::rejections::name(rejected.rejection)),
+        leader: None,
+    })
 }
 
 /// Returns the next response, or waits indefinitely if the stream is not open yet.

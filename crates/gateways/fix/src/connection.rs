@@ -8,9 +8,10 @@ use bytes::{Buf as _, BytesMut};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
-use crate::codec::{BODY_BYTES_MAX, Body, Frame, Message, decode};
+use crate::codec::{BODY_BYTES_MAX, Body, Frame, Message, Timestamp, decode};
 use crate::error::Error;
 use crate::rate_limit::{Admission, RateLimit};
+use crate::schedule::SessionDay;
 use crate::session::{Session, Stage};
 use crate::store::{Commit, Store};
 
@@ -125,7 +126,7 @@ pub struct Connection<A> {
     input: BytesMut,
     output: Output,
     /// The trading day that the commits record.
-    pub day: u32,
+    pub day: SessionDay,
 }
 
 impl<A: Application> Connection<A> {
@@ -312,7 +313,9 @@ impl<A: Application> Connection<A> {
     fn commit(&mut self, next_incoming: u64, application: Vec<u8>) -> Result<(), Error> {
         let (messages, bytes) = self.session.outbox.take();
         let next_outgoing = self.session.outbox.next_seq_num();
-        self.store.commit(&Commit { next_incoming, next_outgoing, messages, application, day: self.day })?;
+        let SessionDay { date: day, start: Timestamp(day_start) } = self.day;
+        let Timestamp(time) = Timestamp::now();
+        self.store.commit(&Commit { next_incoming, next_outgoing, messages, application, day, day_start, time })?;
         self.output.bytes.extend_from_slice(&bytes);
         self.output.waiting_since.get_or_insert_with(Instant::now);
         Ok(())

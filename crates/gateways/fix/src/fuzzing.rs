@@ -74,6 +74,14 @@ pub fn store_seeds() -> Vec<Vec<u8>> {
         (table.checkpoint(true), vec![StoredMessage { seq_num: 1, time: 1, body: Body::new("8") }]);
     vec![
         application.clone(),
-        record::encode(&Commit { next_incoming: 1, next_outgoing: 2, messages, application, day: 1 }),
+        record::encode(&Commit {
+            next_incoming: 1,
+            next_outgoing: 2,
+            messages,
+            application,
+            day: 1,
+            day_start: 1,
+            time: 2,
+        }),
     ]
 }

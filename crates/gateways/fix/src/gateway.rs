@@ -22,7 +22,7 @@ use tokio_util::task::TaskTracker;
 use tonic::transport::server::Connected as _;
 use tracing::Instrument as _;
 
-use crate::codec::{Body, Header, Message, Timestamp};
+use crate::codec::{Body, Encoding, Header, Message, Timestamp};
 use crate::config::{Config, SessionConfig};
 use crate::connection::{Connection, first_message};
 use crate::dictionary::DICTIONARY;
@@ -30,7 +30,7 @@ use crate::error::{Error, UNAVAILABLE};
 use crate::profiles::{Profile, Profiles};
 use crate::rate_limit::RateLimit;
 use crate::schedule::TradingDay;
-use crate::services::{Services, SessionDay};
+use crate::services::Services;
 use crate::session::{Outbox, Session, Stage, check_logon};
 use crate::store::{self, Recovery, Store, StoreOptions};
 use crate::{logon, tags};
@@ -243,10 +243,13 @@ impl Acceptor {
         let mut input = BytesMut::new();
         let logon = timeout(LOGON_TIMEOUT, first_message(stream, &mut input)).await;
         let logon = logon.map_err(|_| Error::session(format!("no Logon arrived within {LOGON_TIMEOUT:?}")))??;
+        let profile = self.profiles.get(logon.get(tags::SENDER_COMP_ID).unwrap_or_default());
+        let is_latin1 = profile.as_ref().is_some_and(|profile| profile.config.encoding == Encoding::Latin1);
+        let logon = if is_latin1 { logon.decode_latin1() } else { logon };
         check_logon(&logon, &self.config.comp_id, &DICTIONARY)?;
         let comp_id = logon.get(tags::SENDER_COMP_ID).unwrap_or_default();
         let unknown = || Error::session(format!("unknown SenderCompID {:.64}", comp_id.escape_debug().to_string()));
-        let profile = self.profiles.get(comp_id).ok_or_else(unknown)?;
+        let profile = profile.ok_or_else(unknown)?;
         tracing::Span::current().record("session", comp_id);
         let peer = TlsListener::<TcpListener>::peer(stream);
         let start = async {
@@ -289,13 +292,13 @@ impl Acceptor {
         let closed = || Error::session("the Logon is outside the session's hours");
         let today = schedule.as_ref().map(|it| it.day_at(Timestamp::now()).ok_or_else(closed)).transpose()?;
         let (store, recovery) = self.lock_store(config).await?;
-        let day = SessionDay::after_logon(store.day(), today, logon);
+        let day = store.day().after_logon(store.last_used(), today, logon);
         let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, store.next_outgoing(), metrics.clone());
         outbox.encoding = config.encoding;
         let mut session = Session::new(&DICTIONARY, outbox, store.next_incoming());
         let mut services = Services::start(client, config, day, recovery, store.history()).await?;
-        session.log_on(logon, config.reset_on_logon || day.date != store.day());
-        let date = if session.stage() == Stage::Active { day.date } else { store.day() };
+        session.log_on(logon, config.reset_on_logon || day != store.day());
+        let day = if session.stage() == Stage::Active { day } else { store.day() };
         if session.stage() == Stage::Active {
             // A failed Logon must not postpone the cancellation of the session's orders.
             services.register_cancel_on_disconnect().await?;
@@ -304,7 +307,7 @@ impl Acceptor {
         }
         let mut connection =
             Connection::new(session, store, services, RateLimit::new(config.messages_per_second), input);
-        connection.day = date;
+        connection.day = day;
         Ok(Started { connection, profile: Arc::clone(profile), today })
     }
 

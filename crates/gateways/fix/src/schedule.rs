@@ -4,8 +4,9 @@ use counterfoil_proto::time_zones;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 
-use crate::codec::Timestamp;
+use crate::codec::{Message, Timestamp};
 use crate::config::SessionConfig;
+use crate::tags;
 
 /// The hours in which a session may be logged on. Each start begins a new trading day.
 #[derive(Debug, Clone)]
@@ -22,6 +23,31 @@ pub struct TradingDay {
     pub date: u32,
     pub start: Timestamp,
     pub end: Timestamp,
+}
+
+/// The trading day that a session's sequence numbers and ClOrdIDs belong to.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct SessionDay {
+    /// The date, as YYYYMMDD; 0 if no schedule has reset the session yet.
+    pub date: u32,
+    /// A request that was sent before this time may have been executed under an earlier day's key.
+    pub start: Timestamp,
+}
+
+impl SessionDay {
+    /// Returns the day that follows this one, which was last used at `last_used`. A session that gets a schedule keeps its
+    /// sequence until the client starts again at 1.
+    pub fn after_logon(self, last_used: Timestamp, today: Option<TradingDay>, logon: &Message) -> Self {
+        let next = today.filter(|today| today.date > self.date && (self.date != 0 || logon.seq_num() == 1));
+        next.map_or(self, |today| Self { date: today.date, start: today.start.max(last_used) })
+    }
+
+    /// Returns whether a request is resent from an earlier day.
+    pub fn is_after(self, request: &Message) -> bool {
+        let marks = [(tags::POSS_DUP_FLAG, tags::ORIG_SENDING_TIME), (tags::POSS_RESEND, tags::TRANSACT_TIME)];
+        let is_earlier = |tag| request.get(tag).and_then(Timestamp::parse).is_some_and(|time| time < self.start);
+        marks.into_iter().any(|(flag, time)| request.flag(flag) && is_earlier(time))
+    }
 }
 
 fn time_of_day(key: &str, text: &str) -> Result<Time, String> {
@@ -75,6 +101,17 @@ mod tests {
         };
         let day = Schedule::of(&config).unwrap().unwrap().day_at(Timestamp::parse(now).unwrap())?;
         Some((day.date, format!("{:.14}", day.end.to_string())))
+    }
+
+    #[test]
+    fn a_first_schedule_refuses_what_was_sent_without_it() {
+        let at = |time: &str| Timestamp::parse(&format!("20270104-{time}")).unwrap();
+        let today = TradingDay { date: 20_270_104, start: at("08:00:00"), end: at("17:00:00") };
+        let logon = Message::from_text("35=A|34=1|").unwrap();
+        let day = SessionDay { date: 0, start: Timestamp(0) }.after_logon(at("12:00:00"), Some(today), &logon);
+        let is_refused = |time| day.is_after(&Message::from_text(&format!("35=D|43=Y|122=20270104-{time}|")).unwrap());
+        assert_eq!(["11:59:59", "12:00:01"].map(is_refused), [true, false]);
+        assert_eq!(day.after_logon(at("13:00:00"), Some(today), &logon), day);
     }
 
     #[test]

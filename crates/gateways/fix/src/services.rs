@@ -5,42 +5,18 @@ use std::sync::Arc;
 use counterfoil_client::Client;
 use tokio::sync::mpsc;
 
-use crate::codec::{Body, Message, Timestamp};
+use crate::codec::{Body, Message};
 use crate::config::{SessionConfig, SessionKind};
 use crate::connection::{Application, Responses};
 use crate::error::Error;
 use crate::market_data::MarketData;
 use crate::orders::Orders;
-use crate::schedule::TradingDay;
+use crate::reject;
+use crate::schedule::SessionDay;
 use crate::store::{History, Recovery};
-use crate::{reject, tags};
 
 /// The number of market data messages that may wait for the connection.
 const UPDATES_MAX: usize = 256;
-
-/// The trading day that a connection's sequence numbers and ClOrdIDs belong to.
-#[derive(Debug, Clone, Copy)]
-pub struct SessionDay {
-    /// The date, as YYYYMMDD; 0 if no schedule has reset the session yet.
-    pub date: u32,
-    /// The start of the day, if it is known.
-    start: Option<Timestamp>,
-}
-
-impl SessionDay {
-    /// Returns the day of a session that was last used on the `stored` date. A session that gets a schedule keeps its
-    /// sequence until the client starts again at 1.
-    pub fn after_logon(stored: u32, today: Option<TradingDay>, logon: &Message) -> Self {
-        let today = today.filter(|today| today.date >= stored && (stored != 0 || logon.seq_num() == 1));
-        Self { date: today.map_or(stored, |today| today.date), start: today.map(|today| today.start) }
-    }
-
-    /// Returns whether a request is resent from an earlier day. It may have been executed under that day's key.
-    fn is_after(self, request: &Message) -> bool {
-        let first_sent = request.get(tags::ORIG_SENDING_TIME).and_then(Timestamp::parse);
-        request.flag(tags::POSS_DUP_FLAG) && first_sent.is_some_and(|time| Some(time) < self.start)
-    }
-}
 
 /// The gateway's application.
 pub struct Services {

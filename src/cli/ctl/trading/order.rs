@@ -244,6 +244,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                     seconds,
                     while_connected,
                     lease_id: lease.unwrap_or(0),
+                    renew_only: false,
                 }),
             };
             context.execute(key, body).await

@@ -67,12 +67,14 @@ impl Generator {
             VenueKind::Calendar if fold.level >= 4 => self.calendar(rng, fold, market),
             VenueKind::Hours | VenueKind::Calendar => self.hours(rng, market),
             VenueKind::AmendOrder => self.amend_order(rng, fold),
-            VenueKind::SessionTimer => Body::CancelSessionAfter(CancelSessionAfter {
-                account: self.account(rng),
-                session: SessionId(rng.below(3)),
-                seconds: u32::from(rng.chance(85)),
-                lease: (fold.level >= 4 && rng.chance(60)).then(|| self.lease(rng)),
-            }),
+            VenueKind::SessionTimer => {
+                let account = self.account(rng);
+                let session = SessionId(rng.below(3));
+                let seconds = u32::from(rng.chance(85));
+                let lease = (fold.level >= 4 && rng.chance(60)).then(|| self.lease(rng));
+                let renew_only = session == SessionId(2) && lease.is_some_and(|lease| !lease.is_anonymous());
+                Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only })
+            }
             VenueKind::Confirm | VenueKind::Withdraw if !fold.venue.reports.is_empty() || rng.chance(10) => {
                 self.answer_report(rng, fold, kind == VenueKind::Confirm)
             }

@@ -230,6 +230,7 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_PRICE_DECIMALS_ABOVE_MAX: _ClassVar[Rejection]
     REJECTION_FINE_PRICES: _ClassVar[Rejection]
     REJECTION_LEASE_ENDED: _ClassVar[Rejection]
+    REJECTION_PRICE_BEYOND_PROTECTION: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -425,6 +426,7 @@ REJECTION_NO_MARKET_PRICE: Rejection
 REJECTION_PRICE_DECIMALS_ABOVE_MAX: Rejection
 REJECTION_FINE_PRICES: Rejection
 REJECTION_LEASE_ENDED: Rejection
+REJECTION_PRICE_BEYOND_PROTECTION: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

@@ -219,18 +219,20 @@ class EarlyClose(_message.Message):
     def __init__(self, date: _Optional[str] = ..., close_minute: _Optional[int] = ...) -> None: ...
 
 class CancelSessionAfter(_message.Message):
-    __slots__ = ("account_id", "session_id", "seconds", "while_connected", "lease_id")
+    __slots__ = ("account_id", "session_id", "seconds", "while_connected", "lease_id", "renew_only")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     SECONDS_FIELD_NUMBER: _ClassVar[int]
     WHILE_CONNECTED_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
+    RENEW_ONLY_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     session_id: int
     seconds: int
     while_connected: bool
     lease_id: int
-    def __init__(self, account_id: _Optional[int] = ..., session_id: _Optional[int] = ..., seconds: _Optional[int] = ..., while_connected: bool = ..., lease_id: _Optional[int] = ...) -> None: ...
+    renew_only: bool
+    def __init__(self, account_id: _Optional[int] = ..., session_id: _Optional[int] = ..., seconds: _Optional[int] = ..., while_connected: bool = ..., lease_id: _Optional[int] = ..., renew_only: bool = ...) -> None: ...
 
 class ReportTrade(_message.Message):
     __slots__ = ("market_id", "buyer_account_id", "seller_account_id", "price", "quantity", "reporter", "settles_at", "fees")

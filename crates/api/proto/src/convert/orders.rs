@@ -46,8 +46,10 @@ two_way! {
         session_id: session,
         seconds = at_most(CancelAllAfter::SECONDS_MAX),
         lease_id: lease,
+        renew_only,
     }
-    unmapped { while_connected };
+    unmapped { while_connected }
+    check renews_a_lease;
 }
 
 oneof! {
@@ -269,6 +271,10 @@ fn order_is_consistent(it: &NewOrder) -> Validated<()> {
         forbid(it.expires_at.is_some(), "expires_at", "is allowed only for good-till-date orders")?;
     }
     forbid(it.post_only && !rests_in_book(it.time_in_force), "post_only", RESTING_ONLY)
+}
+
+fn renews_a_lease(it: &CancelSessionAfter) -> Validated<()> {
+    ensure(it.lease.is_some() || !it.renew_only, "lease_id", Reason::Missing, "is required with renew_only")
 }
 
 fn amends_something(it: &AmendOrder) -> Validated<()> {

@@ -93,7 +93,7 @@ impl EnterOrder {
 
 impl CancelSessionAfter {
     pub(super) const fn since(&self) -> u32 {
-        if self.lease.is_some() { LEASES_SINCE } else { 3 }
+        if self.lease.is_some() || self.renew_only { LEASES_SINCE } else { 3 }
     }
 }
 

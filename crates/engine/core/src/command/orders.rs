@@ -267,5 +267,7 @@ record! {
     optional {
         /// The lease to grant, renew or, with zero seconds, release. The command then sets no session timer.
         1 => pub lease: Option<LeaseId>,
+        /// Whether the command is rejected if `lease` has ended, instead of granting it again.
+        2 => pub renew_only: bool,
     }
 }

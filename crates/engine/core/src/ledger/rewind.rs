@@ -127,6 +127,7 @@ mod tests {
             account: BOB,
             session: SessionId(1),
             lease: None,
+            renew_only: false,
             seconds: 60,
         }));
         let Timestamp(end) = exchange.ledger.next_deadline().expect("the auction ends");

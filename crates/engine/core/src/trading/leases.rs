@@ -110,6 +110,9 @@ impl Ledger {
             return Ok(());
         };
         let before = self.terms.leases.by_key.get(&key).copied();
+        if before.is_none() && set.renew_only {
+            return Err(Rejection::LeaseEnded);
+        }
         let evicted = if before.is_none() { self.lease_to_evict(account)? } else { None };
         let is_recent = |at: &Timestamp| self.time().0 - at.0 <= SILENT_RENEWALS;
         let superseded_at = before.and_then(|before| before.superseded_at).filter(is_recent);
@@ -246,6 +249,7 @@ mod tests {
             session: SessionId(0),
             seconds,
             lease: Some(lease),
+            renew_only: false,
         })
     }
 

@@ -48,7 +48,7 @@ impl Ledger {
         set: &CancelSessionAfter,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let CancelSessionAfter { account, session, seconds, lease } = *set;
+        let CancelSessionAfter { account, session, seconds, lease, .. } = *set;
         self.known_account(account)?;
         if let Some(lease) = lease {
             return self.set_lease(set, lease, effects);
@@ -162,6 +162,7 @@ mod tests {
             session: SessionId(session as u64),
             seconds,
             lease: None,
+            renew_only: false,
         })
     }
 

@@ -45,6 +45,8 @@ pub struct TimerCommand {
     lease: Option<LeaseId>,
     /// Whether the session did not hold `lease` before this command.
     is_new_lease: bool,
+    /// Whether the command must not grant `lease` again.
+    renew_only: bool,
     /// Identifies the command's request. The session numbers the requests that contain timer commands.
     request: u64,
     /// The command's index in its request.
@@ -56,15 +58,17 @@ type TimerKey = (u64, Option<u64>);
 
 impl TimerCommand {
     fn of(command: &pb::Command, request: u64, index: usize) -> Option<Self> {
-        let (key, seconds, while_connected, lease_id) = match command.body {
-            Some(Body::CancelAllAfter(it)) => ((it.account_id, None), it.seconds, it.while_connected, 0),
-            Some(Body::CancelSessionAfter(it)) => {
-                ((it.account_id, Some(it.session_id)), it.seconds, it.while_connected, it.lease_id)
+        let (session, timer) = match command.body {
+            Some(Body::CancelAllAfter(pb::CancelAllAfter { account_id, seconds, while_connected })) => {
+                (None, pb::CancelSessionAfter { account_id, seconds, while_connected, ..Default::default() })
             }
+            Some(Body::CancelSessionAfter(timer)) => (Some(timer.session_id), timer),
             _ => return None,
         };
+        let pb::CancelSessionAfter { account_id, seconds, while_connected, lease_id, renew_only, .. } = timer;
+        let key = (account_id, session);
         let lease = (lease_id != 0).then_some(LeaseId(lease_id));
-        Some(Self { key, seconds, while_connected, lease, is_new_lease: false, request, index })
+        Some(Self { key, seconds, while_connected, lease, is_new_lease: false, renew_only, request, index })
     }
 
     const fn is_registration(&self) -> bool {
@@ -74,6 +78,16 @@ impl TimerCommand {
     /// Returns the command that sets this timer, or this lease, to `seconds`.
     fn body(&self, seconds: u32) -> Body {
         session_timer(self.key.0, self.key.1.unwrap_or_default(), seconds)
+    }
+
+    /// Returns the command that renews this timer. Only an anonymous lease is granted again after its end.
+    fn renewal(&self) -> Body {
+        match (self.body(self.seconds), self.lease) {
+            (Body::CancelSessionAfter(timer), Some(lease)) if !lease.is_anonymous() => {
+                Body::CancelSessionAfter(pb::CancelSessionAfter { lease_id: lease.0, renew_only: true, ..timer })
+            }
+            (body, _) => body,
+        }
     }
 }
 
@@ -149,7 +163,7 @@ impl CancelTimers {
     /// rewritten, because it already disables both the switch and that timer.
     ///
     /// # Errors
-    /// Returns an error if the session would have too many timers.
+    /// Returns an error if the session would have too many timers, or two leases for one timer.
     pub fn prepare(&mut self, commands: &mut [pb::Command], level: impl FnOnce() -> u32) -> Result<Changes, ApiError> {
         let timers: Vec<_> =
             commands.iter().enumerate().filter_map(|(index, it)| TimerCommand::of(it, self.requests, index)).collect();
@@ -167,7 +181,7 @@ impl CancelTimers {
                 commands.iter_mut().for_each(rewrite_registration);
             }
             if level >= LEASES_SINCE {
-                held = self.assign_leases(&mut changes);
+                held = self.assign_leases(&mut changes)?;
             }
         }
         let lease_of = |key| held.get(&key).copied().unwrap_or_else(|| self.registered.get(&key)?.lease);
@@ -195,13 +209,18 @@ impl CancelTimers {
     }
 
     /// Gives each registration a lease. Returns the lease that each of the request's timers has afterwards.
-    fn assign_leases(&self, changes: &mut Changes) -> BTreeMap<TimerKey, Option<LeaseId>> {
+    fn assign_leases(&self, changes: &mut Changes) -> Result<BTreeMap<TimerKey, Option<LeaseId>>, Invalid> {
         let mut held = BTreeMap::new();
         let mut replaced = Vec::new();
         // Until the next renewal, these are still dead man's switches.
         let is_switch = |timer: &TimerCommand| self.uses_switches && timer.key.1.is_none();
         for timer in changes.timers.iter_mut().filter(|timer| !is_switch(timer)) {
             let before = held.get(&timer.key).copied().unwrap_or_else(|| self.registered.get(&timer.key)?.lease);
+            if before.zip(timer.lease).is_some_and(|(held, named)| held != named) {
+                let field = format!("commands[{}].cancel_session_after.lease_id", timer.index);
+                let message = "differs from the lease that the session holds for this account and session_id";
+                return Err(Invalid::not_allowed(&field, message));
+            }
             let is_disabling = timer.seconds == 0 && timer.key.1.is_some();
             if timer.lease.is_none() && (timer.is_registration() || is_disabling) {
                 timer.lease = before.or_else(|| timer.is_registration().then(|| LeaseId::anonymous(machine::random())));
@@ -209,7 +228,8 @@ impl CancelTimers {
             }
             timer.is_new_lease = timer.lease != before;
             if timer.is_registration() {
-                changes.grants.push(timer.body(timer.seconds), timer.lease);
+                let grant = if timer.renew_only { timer.renewal() } else { timer.body(timer.seconds) };
+                changes.grants.push(grant, timer.lease);
             }
             replaced.extend(before.map(|lease| (*timer, lease)));
             held.insert(timer.key, timer.lease.filter(|_| timer.is_registration()));
@@ -221,7 +241,7 @@ impl CancelTimers {
                 changes.releases.push(timer.body(0), Some(lease));
             }
         }
-        held
+        Ok(held)
     }
 
     /// Returns whether these commands could stop a renewal.
@@ -247,14 +267,16 @@ impl CancelTimers {
     }
 
     /// Stops renewing the timers that were registered by a request's rejected commands. A timer that a later command
-    /// has registered again is still renewed. Returns the releases of their new leases, which the node may have granted.
+    /// has registered again is still renewed. So is a lease that could not be resumed: it has ended, and the
+    /// session's orders must still be put under it and rejected. Returns the releases of the anonymous leases that the node
+    /// may have granted for the rejected commands.
     pub fn forget_rejected(&mut self, commands: &[TimerCommand], rejections: &[bool]) -> NodeCommands {
         let mut releases = NodeCommands::default();
-        for command in commands.iter().filter(|it| rejections.get(it.index) == Some(&true)) {
+        for command in commands.iter().filter(|it| !it.renew_only && rejections.get(it.index) == Some(&true)) {
             let is_same = |it: &TimerCommand| (it.request, it.index) == (command.request, command.index);
             if self.registered.get(&command.key).is_some_and(is_same) {
                 self.registered.remove(&command.key);
-                if command.is_new_lease {
+                if command.is_new_lease && command.lease.is_some_and(LeaseId::is_anonymous) {
                     releases.push(command.body(0), command.lease);
                 }
             }
@@ -283,8 +305,8 @@ impl CancelTimers {
         sleep_until(if self.detector.is_silent() { check } else { check.min(renewal) }).await;
     }
 
-    /// Returns whether a lease has gone without a renewal for its whole timeout. A renewal would grant it again, and the
-    /// client would not learn that its orders were cancelled.
+    /// Returns whether a lease has gone without a renewal for its whole timeout. The client must learn that its orders
+    /// may have been cancelled.
     pub fn has_lost_lease(&self) -> bool {
         self.first_lease_end.is_some_and(|end| end <= Instant::now())
     }
@@ -320,7 +342,7 @@ impl CancelTimers {
                 timer.lease.get_or_insert_with(|| LeaseId::anonymous(machine::random()));
             }
             if session.is_some() || !keeps_switches {
-                renewals.push(timer.body(timer.seconds), timer.lease);
+                renewals.push(timer.renewal(), timer.lease);
             }
         }
         self.schedule();
@@ -364,7 +386,14 @@ fn lease_end(command: &TimerCommand) -> Option<Instant> {
 }
 
 const fn session_timer(account_id: u64, session_id: u64, seconds: u32) -> Body {
-    let timer = pb::CancelSessionAfter { account_id, session_id, seconds, while_connected: true, lease_id: 0 };
+    let timer = pb::CancelSessionAfter {
+        account_id,
+        session_id,
+        seconds,
+        while_connected: true,
+        lease_id: 0,
+        renew_only: false,
+    };
     Body::CancelSessionAfter(timer)
 }
 

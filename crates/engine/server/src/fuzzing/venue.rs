@@ -60,6 +60,7 @@ pub(super) fn commands() -> Vec<Body> {
         Body::AmendOrder(pb::AmendOrder { account_id, order, quantity: 2, limit_price: 3, stop_price: 4 }),
         Body::CancelSessionAfter(pb::CancelSessionAfter {
             lease_id: 9,
+            renew_only: true,
             account_id,
             session_id: 2,
             seconds: 9,

@@ -48,20 +48,17 @@ const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
     452..=453,
     523..=523,
     802..=803,
-    // The instrument, which Symbol identifies: its other ids, issuer, description, class, maturity, strike and locale.
+    // The instrument, which Symbol identifies: its other ids, issuer, description, class and locale. A suffix, a
+    // maturity or a strike would name another instrument than Symbol alone, so those tags are rejected.
     22..=22,
     48..=48,
-    65..=65,
     106..=107,
     167..=167,
-    200..=202,
-    205..=207,
-    231..=231,
+    207..=207,
     348..=351,
     454..=456,
     460..=461,
     470..=472,
-    541..=541,
     762..=762,
     // Regulatory tags of later versions: ManualOrderIndicator, CustDirectedOrder, ReceivedDeptID,
     // CustOrderHandlingInst, OrderHandlingInstSource, OrderOrigination, PartyRoleQualifier, OrderAttributes.
@@ -74,4 +71,10 @@ const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
 
 pub fn is_descriptive(tag: u32, value: &[u8]) -> bool {
     DESCRIPTIVE.iter().any(|tags| tags.contains(&tag)) || (tag == SETTL_TYPE && !DEFERRED_SETTLEMENTS.contains(&value))
+}
+
+/// Returns whether a tag of an OrderCancelRequest only repeats the order's Currency, OrdType, Price, TimeInForce or
+/// StopPx. A cancel must not fail because of them.
+pub fn repeats_order(msg_type: &str, tag: u32) -> bool {
+    msg_type == "F" && matches!(tag, 15 | 40 | 44 | 59 | 99)
 }

@@ -71,7 +71,8 @@ impl Dictionary {
     pub fn validate(&self, message: &Message) -> Result<(), Violation> {
         let body = self.messages.get(message.msg_type());
         let is_checked = |&(tag, value): &(u32, &[u8])| {
-            body.is_some_and(|body| has_member(body, tag)) || !(self.is_ignored)(tag, value)
+            let is_ignored = || (self.is_ignored)(tag, value) || descriptive::repeats_order(message.msg_type(), tag);
+            body.is_some_and(|body| has_member(body, tag)) || !is_ignored()
         };
         let mut fields = message.fields().filter(is_checked).peekable();
         let missing_in_header = self.section(&self.header, &mut fields, None)?;

@@ -12,8 +12,8 @@ pub struct Cursor {
     /// The last event that has been reported or skipped.
     #[prost(uint64, tag = "1")]
     pub reported: u64,
-    /// An upper bound on the ids of the session's open orders that were entered before the store was created. Such an
-    /// order is missing from the table until it changes.
+    /// An upper bound on the ids of the session's open orders that were entered before the store was created, or before
+    /// their account was added to the session. Such an order is missing from the table until it changes.
     #[prost(uint64, tag = "2")]
     pub origin: u64,
     /// The last event that a failed host may have reported without storing the report.
@@ -34,6 +34,12 @@ pub struct Cursor {
     /// The text with which `Watch` resumes; empty if no node has reported one.
     #[prost(string, tag = "8")]
     pub stream_timeline: String,
+    /// Whether the last logon enabled cancel on disconnect.
+    #[prost(bool, tag = "9")]
+    pub has_leases: bool,
+    /// A hash of the session's accounts at the last logon. Version 0.2.0 did not store it.
+    #[prost(fixed64, optional, tag = "10")]
+    pub accounts_hash: Option<u64>,
 }
 
 /// The ledger as a logon finds it.

@@ -48,6 +48,12 @@ pub fn of_record(record: &api::Record) -> &str {
     annotated.or_else(|| as_text(&record.command_id)).unwrap_or_default()
 }
 
+/// Returns a hash of a list of accounts.
+pub fn accounts_hash(accounts: &[u64]) -> u64 {
+    let bytes: Vec<u8> = accounts.iter().flat_map(|account| account.to_be_bytes()).collect();
+    derived_id(&[b"fix accounts", &bytes]).0 as u64
+}
+
 /// Returns the number that tags a session's orders, and is the id of its lease: between 1 and 2^63.
 pub fn session_id(comp_id: &str) -> u64 {
     (derived_id(&[b"fix", comp_id.as_bytes()]).0 as u64 >> 1).max(1)

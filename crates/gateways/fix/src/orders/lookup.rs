@@ -67,26 +67,27 @@ impl Lookup {
         Ok(None)
     }
 
-    /// Returns the id of the session's newest open order, or 0 if it has none.
-    pub async fn newest_open_order(&self) -> Result<u64, ClientError> {
+    /// Returns the ids of the session's open orders, in ascending order.
+    pub async fn open_orders(&self) -> Result<Vec<u64>, ClientError> {
         let mut scopes: Vec<_> = self.config.accounts.iter().map(|account_id| (*account_id, 0)).collect();
         if scopes.is_empty() {
             scopes.extend(listed_markets(&self.client).await?.iter().map(|market| (0, market.market_id)));
         }
-        let searches = stream::iter(scopes).map(|(account_id, market_id)| self.newest_in(account_id, market_id));
-        let ids: Vec<u64> = searches.buffer_unordered(QUERIES_MAX).try_collect().await?;
-        Ok(ids.into_iter().max().unwrap_or(0))
+        let searches = stream::iter(scopes).map(|(account_id, market_id)| self.open_in(account_id, market_id));
+        let mut ids: Vec<u64> = searches.buffer_unordered(QUERIES_MAX).try_concat().await?;
+        ids.sort_unstable();
+        Ok(ids)
     }
 
-    async fn newest_in(&self, account_id: u64, market_id: u32) -> Result<u64, ClientError> {
-        let page = Some(api::Page { size: PAGE_SIZE, token: String::new(), descending: true });
+    async fn open_in(&self, account_id: u64, market_id: u32) -> Result<Vec<u64>, ClientError> {
+        let page = Some(api::Page { size: PAGE_SIZE, ..Default::default() });
         let mut pages = self.client.pages(api::ListOrdersRequest { account_id, market_id, page, ..Default::default() });
+        let mut ids = Vec::new();
         while let Some(page) = pages.next().await? {
-            if let Some(own) = page.orders.iter().find(|order| self.cl_ord_id(&order.client_order_key).is_some()) {
-                return Ok(own.order_id);
-            }
+            let own = page.orders.iter().filter(|order| self.cl_ord_id(&order.client_order_key).is_some());
+            ids.extend(own.map(|order| order.order_id));
         }
-        Ok(0)
+        Ok(ids)
     }
 
     /// Returns one of the session's orders, with its first ClOrdID and its current terms. Only the fills with a

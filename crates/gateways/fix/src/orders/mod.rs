@@ -65,6 +65,8 @@ pub struct Orders {
     session_id: u64,
     /// Whether [`Self::respond`] has work left that needs no further input.
     has_backlog: bool,
+    /// Whether a new order was rejected because the connection's lease has ended.
+    has_lost_lease: bool,
 }
 
 /// Directs the client to the leader, which saves a hop for commands and events, and compares the ledger with `known`.
@@ -91,8 +93,8 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
     // A session with an empty store has open orders only if its earlier store was removed. Orders with ids above the
     // newest of these need no query to find out whether they are the session's. The search runs before `head` is read,
     // so that it cannot miss an order that is still open at `head`.
-    let newest = match is_new && !lookup.is_drop_copy() {
-        true => timeout(SEARCH_TIMEOUT, lookup.newest_open_order()).await.ok().and_then(Result::ok),
+    let open = match is_new && !lookup.is_drop_copy() {
+        true => timeout(SEARCH_TIMEOUT, lookup.open_orders()).await.ok().and_then(Result::ok),
         false => None,
     };
     let mut table = OrderTable::restore(&recovery.checkpoints)?;
@@ -100,7 +102,7 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
     let ledger = follow_leader(&lookup.client, cursor.history()).await?;
     let head = ledger.sequence;
     if is_new {
-        *cursor = Cursor::at(ledger, newest.unwrap_or(head));
+        *cursor = Cursor::at(ledger, open.map_or(head, |ids| ids.last().copied().unwrap_or(0)));
     } else {
         cursor.resume(ledger, recovery.may_be_stale)?;
     }
@@ -108,6 +110,12 @@ async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u6
         tracing::warn!("the session's previous host failed; execution reports may repeat, with PossResend(97)=Y");
         cursor.uncertain = head;
     }
+    let accounts_hash = keys::accounts_hash(&lookup.config.accounts);
+    if cursor.accounts_hash.replace(accounts_hash).is_some_and(|before| before != accounts_hash) {
+        cursor.origin = head;
+    }
+    // The session gets no events of other accounts, so its copies of their orders would become wrong.
+    table.retain(|order| lookup.config.covers(order.terms.account_id));
     Ok((table, head))
 }
 
@@ -139,20 +147,29 @@ impl Orders {
             head,
             session_id: if has_tags { keys::session_id(&config.comp_id) } else { 0 },
             has_backlog: false,
+            has_lost_lease: false,
             config,
         })
     }
 
     /// Requests a lease for each of the session's accounts. The leader renews them while the command stream is alive, so
-    /// they also end if this gateway is killed or paused.
+    /// they also end if this gateway is killed or paused. If the setting was turned off, releases the previous leases.
     pub async fn register_cancel_on_disconnect(&mut self) -> Result<(), Error> {
         let (session_id, seconds) = (self.session_id, self.config.cancel_on_disconnect_seconds);
-        if seconds == 0 {
+        let had_leases = std::mem::replace(&mut self.reporter.table.cursor.has_leases, seconds > 0);
+        if seconds == 0 && !had_leases {
             return Ok(());
         }
         let lease_id = if self.reporter.lookup.client.has_feature_level(LEASES_SINCE).await? { session_id } else { 0 };
         let command = |&account_id: &u64| {
-            let timer = api::CancelSessionAfter { account_id, session_id, seconds, while_connected: true, lease_id };
+            let timer = api::CancelSessionAfter {
+                account_id,
+                session_id,
+                seconds,
+                while_connected: true,
+                lease_id,
+                renew_only: false,
+            };
             let body = Some(api::command::Body::CancelSessionAfter(timer));
             api::Command { id: id_to_bytes(random_id()), linked: false, body }
         };
@@ -204,6 +221,9 @@ impl Orders {
 
     /// Sends the current batch of commands, and appends the messages that are due.
     pub async fn respond(&mut self, out: &mut Vec<Body>) -> Result<(), Error> {
+        if self.has_lost_lease {
+            return Err(Error::session("the lease for cancel on disconnect has ended; log on again"));
+        }
         self.commands.flush().await?;
         while self.commands.receive().now_or_never().transpose()?.is_some() {}
         for _ in 0..STEPS_MAX {

@@ -147,7 +147,7 @@ impl Orders {
             self.account(&request.message).await?.map_or_else(|| self.config.accounts.clone(), |id| vec![id]);
         request.account_id = *accounts.first().ok_or_else(|| invalid("Account(1) is required"))?;
         let market_id = self.market_scope(&request.message, tags::MASS_CANCEL_REQUEST_TYPE).await?;
-        let side = terms::side(&request.message)?.into();
+        let side = terms::side_filter(&request.message)?.into();
         Ok(accounts
             .into_iter()
             .map(|account_id| Body::MassCancel(api::MassCancel { account_id, market_id, side }))
@@ -184,7 +184,7 @@ impl Orders {
             (None, None, Some(cl_ord_id)) => {
                 match Box::pin(self.reporter.lookup.order_id(account_id, cl_ord_id)).await? {
                     Some(id) => self.order_by_id(id, Some(cl_ord_id)).await?,
-                    None => self.reporter.table.by_cl_ord_id(cl_ord_id).cloned(),
+                    None => self.reporter.table.of_any_day(cl_ord_id).cloned(),
                 }
             }
             (None, None, None) => None,

@@ -72,7 +72,10 @@ impl Orders {
         self.reporter.table.cursor.mark_sent(*sequence);
         match outcome {
             Outcome::Success => {}
-            Outcome::Failure(failure) => out.push(Box::pin(self.rejection(request, failure)).await?),
+            Outcome::Failure(failure) => {
+                self.has_lost_lease |= *failure == Rejection::LeaseEnded.into() && !is_retry(message);
+                out.push(Box::pin(self.rejection(request, failure)).await?);
+            }
             Outcome::MassCancel { count, failure: Some(failure) } => {
                 out.push(failure.response(message, None).with(tags::TOTAL_AFFECTED_ORDERS, count));
             }
@@ -138,8 +141,22 @@ impl Orders {
         Ok(vec![report.with_some(tags::ORD_STATUS_REQ_ID, request.get(tags::ORD_STATUS_REQ_ID))])
     }
 
+    /// Reads the open orders from the ledger that are older than the session's knowledge of their accounts.
+    async fn open_orders_outside_table(&self) -> Result<Vec<Order>, RequestError> {
+        let (table, lookup) = (&self.reporter.table, &self.reporter.lookup);
+        let mut orders = Vec::new();
+        if table.cursor.origin > 0 {
+            for id in lookup.open_orders().await? {
+                if id <= table.cursor.origin && table.get(id).is_none() {
+                    orders.extend(lookup.order(id, u64::MAX).await?);
+                }
+            }
+        }
+        Ok(orders)
+    }
+
     async fn mass_status(&mut self, request: &Message) -> Result<Vec<Body>, RequestError> {
-        let (account_id, side) = (self.account(request).await?, terms::side(request)?);
+        let (account_id, side) = (self.account(request).await?, terms::side_filter(request)?);
         let market_id = self.market_scope(request, tags::MASS_STATUS_REQ_TYPE).await?;
         let request_id = request.get(tags::MASS_STATUS_REQ_ID).unwrap_or_default();
         // The length is limited because every report repeats the id.
@@ -147,7 +164,8 @@ impl Orders {
             return Err(invalid(format!("MassStatusReqID(584) must have at most {CL_ORD_ID_BYTES_MAX} bytes")).into());
         }
         let mut reports = Vec::new();
-        for order in self.reporter.table.open() {
+        let missing = self.open_orders_outside_table().await?;
+        for order in missing.iter().chain(self.reporter.table.open()) {
             if account_id.is_none_or(|id| id == order.terms.account_id)
                 && [0, order.terms.market_id].contains(&market_id)
                 && [Side::Unspecified, order.terms.side()].contains(&side)

@@ -20,6 +20,9 @@ struct Checkpoint {
     cursor: Option<Cursor>,
     #[prost(message, repeated, tag = "2")]
     orders: Vec<Order>,
+    /// The ids of orders to remove before `orders` are added.
+    #[prost(uint64, repeated, tag = "3")]
+    removed: Vec<u64>,
 }
 
 #[derive(Debug, Default)]
@@ -33,6 +36,7 @@ pub struct OrderTable {
     /// The OrdStatus of evicted orders, by id. Checkpoints do not include it.
     evicted: BTreeMap<u64, char>,
     changed: BTreeSet<u64>,
+    removed: Vec<u64>,
 }
 
 impl OrderTable {
@@ -43,6 +47,7 @@ impl OrderTable {
             let checkpoint = Checkpoint::decode(bytes.as_slice());
             let checkpoint = checkpoint.map_err(|_| Error::session("the session's stored orders are unreadable"))?;
             table.cursor = checkpoint.cursor.unwrap_or(table.cursor);
+            checkpoint.removed.into_iter().for_each(|id| table.remove(id));
             checkpoint.orders.into_iter().for_each(|order| table.put(order));
             table.trim();
         }
@@ -62,7 +67,23 @@ impl OrderTable {
             self.changed.iter().filter_map(|id| self.get(*id)).cloned().collect()
         };
         self.trim();
-        Checkpoint { cursor: Some(self.cursor.clone()), orders }.encode_to_vec()
+        let removed = std::mem::take(&mut self.removed);
+        Checkpoint { cursor: Some(self.cursor.clone()), orders, removed }.encode_to_vec()
+    }
+
+    /// Removes the orders for which `keeps` returns false.
+    pub fn retain(&mut self, keeps: impl Fn(&Order) -> bool) {
+        let ids: Vec<u64> = self.orders.values().filter(|order| !keeps(order)).map(|order| order.id).collect();
+        ids.iter().for_each(|id| self.remove(*id));
+        self.removed.extend(ids);
+    }
+
+    fn remove(&mut self, id: u64) {
+        let Some(order) = self.orders.remove(&id) else { return };
+        self.unindex(&order);
+        if order.open == 0 {
+            self.ended.retain(|ended| *ended != id);
+        }
     }
 
     /// Evicts the oldest ended orders. Their final state must be in a checkpoint.
@@ -96,6 +117,11 @@ impl OrderTable {
 
     pub fn by_cl_ord_id(&self, cl_ord_id: &str) -> Option<&Order> {
         self.get(*self.ids.get(cl_ord_id)?)
+    }
+
+    /// Also finds an open order whose ClOrdID was used again on a later day, by an order that no longer has it.
+    pub fn of_any_day(&self, cl_ord_id: &str) -> Option<&Order> {
+        self.by_cl_ord_id(cl_ord_id).or_else(|| self.open().find(|order| order.cl_ord_id == cl_ord_id))
     }
 
     pub fn open(&self) -> impl Iterator<Item = &Order> {

@@ -31,6 +31,14 @@ pub fn side(request: &Message) -> Result<Side, Failure> {
     }
 }
 
+/// Returns the Side(54) of a mass request. The ledger cannot select short sales, and must not select all sales instead.
+pub fn side_filter(request: &Message) -> Result<Side, Failure> {
+    match request.get(tags::SIDE) {
+        None | Some("1" | "2") => side(request),
+        Some(_) => Err(invalid("Side(54) must be 1 (buy) or 2 (sell, including short sales)")),
+    }
+}
+
 fn positive(text: &str, tag: u32, scale: u32) -> Result<u64, Failure> {
     let units = Decimal::units(text, scale).filter(|units| (1..=i64::MAX.cast_unsigned()).contains(units));
     units.ok_or_else(|| {

@@ -27,7 +27,9 @@ use tokio::runtime::{Handle, RuntimeFlavor};
 pub use self::record::{Commit, StoredMessage};
 use self::record::{End, Reservation};
 use self::segment::Segment;
+use crate::codec::Timestamp;
 use crate::error::Error;
+use crate::schedule::SessionDay;
 
 /// The number of bytes appended to a segment after which a new segment starts.
 const SEGMENT_BYTES: u64 = 8 << 20;
@@ -78,7 +80,8 @@ pub struct Store {
     /// This owner's [`Reservation::limit`]; 0 before its first commit.
     limit: u64,
     epoch: u64,
-    day: u32,
+    day: SessionDay,
+    last_used: Timestamp,
 }
 
 /// Creates a directory for stores.
@@ -124,7 +127,7 @@ impl Store {
         // A crash of the process can truncate the last commit, and a crash of the host can leave anything.
         let is_valid = contents.end == End::Clean || (contents.end == End::Incomplete && previous.limit > 0);
         let last = contents.commits.last().filter(|_| is_valid || may_be_stale);
-        let &Commit { next_incoming, mut next_outgoing, day, .. } =
+        let &Commit { next_incoming, mut next_outgoing, day, day_start, time, .. } =
             last.ok_or_else(|| segment.corruption(&contents))?;
         let file = File::options().append(true).open(segment.path(dir))?;
         file.set_len(contents.bytes)?;
@@ -136,8 +139,22 @@ impl Store {
         }
         let checkpoints = contents.commits.into_iter().map(|commit| commit.application).collect();
         let (dir, epoch) = (dir.to_owned(), segment.epoch);
-        let store =
-            Self { dir, options, lock, segment, file, room, next_incoming, next_outgoing, limit: 0, epoch, day };
+        let day = SessionDay { date: day, start: Timestamp(day_start) };
+        let last_used = Timestamp(time);
+        let store = Self {
+            dir,
+            options,
+            lock,
+            segment,
+            file,
+            room,
+            next_incoming,
+            next_outgoing,
+            limit: 0,
+            epoch,
+            day,
+            last_used,
+        };
         Ok((store, Recovery { checkpoints, may_be_stale }))
     }
 
@@ -156,9 +173,14 @@ impl Store {
         self.next_outgoing
     }
 
-    /// Returns [`Commit::day`] as of the store's opening.
-    pub const fn day(&self) -> u32 {
+    /// Returns the trading day as of the store's opening.
+    pub const fn day(&self) -> SessionDay {
         self.day
+    }
+
+    /// Returns the time of the previous owner's last commit.
+    pub const fn last_used(&self) -> Timestamp {
+        self.last_used
     }
 
     /// Restarts both sequences at 1. The next commit, which must be a snapshot, discards the stored messages.

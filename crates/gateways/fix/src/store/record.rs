@@ -25,6 +25,12 @@ pub struct Commit {
     /// The trading day of the sequence numbers, as YYYYMMDD; 0 if no schedule has reset them yet.
     #[prost(uint32, tag = "5")]
     pub day: u32,
+    /// The start of `day` for this session, in nanoseconds since the Unix epoch.
+    #[prost(uint64, tag = "6")]
+    pub day_start: u64,
+    /// The time of the commit, in nanoseconds since the Unix epoch. Version 0.2.0 did not store it.
+    #[prost(uint64, tag = "7")]
+    pub time: u64,
 }
 
 /// A message that can be resent.

@@ -15,7 +15,13 @@ fn send(store: &mut Store, count: usize) {
     for seq_num in (store.next_outgoing()..).take(count) {
         let messages = vec![StoredMessage { seq_num, time: 1, body: Body::new("8").with(17, seq_num) }];
         store
-            .commit(&Commit { next_incoming: 1, next_outgoing: seq_num + 1, messages, application: vec![1], day: 0 })
+            .commit(&Commit {
+                next_incoming: 1,
+                next_outgoing: seq_num + 1,
+                messages,
+                application: vec![1],
+                ..Commit::default()
+            })
             .unwrap();
     }
 }

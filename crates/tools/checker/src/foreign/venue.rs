@@ -55,6 +55,7 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
             seconds: u32::try_from(it.cancel_at.saturating_sub(record.time) / NANOSECONDS).ok()?,
             while_connected: false,
             lease_id: it.lease_id,
+            renew_only: false,
         }),
         (Event::TradeReported(report), _) => return report_command(&report, record, ledger),
         (Event::TradeCancelled(it), _) => cancellation(&it.trade?, record)?,

@@ -199,7 +199,8 @@ impl Parser<'_, '_> {
         let (account, session) = (self.known_account()?, SessionId(self.decimal("a session", 0)?));
         let seconds = self.decimal("seconds", 0)? as u32;
         let lease = if self.eat("lease") { Some(self.lease()?) } else { None };
-        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease }))
+        let renew_only = self.eat("renew-only");
+        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only }))
     }
 
     /// Parses a lease's id: `7` if a client chose it, or `anonymous 7`.

@@ -134,7 +134,13 @@ pub const COLUMNS: [(&str, &[Scenario]); 21] = [
 ];
 
 fn session_timer(session: SessionId) -> Body {
-    Body::CancelSessionAfter(CancelSessionAfter { account: TRADER, session, seconds: 10, lease: None })
+    Body::CancelSessionAfter(CancelSessionAfter {
+        account: TRADER,
+        session,
+        seconds: 10,
+        lease: None,
+        renew_only: false,
+    })
 }
 
 fn meet_ask_below_the_band(case: &mut Case) {

@@ -5,8 +5,8 @@ use counterfoil_core::command::{AmendOrder, CancelAllAfter, MassCancel, Pricing}
 use counterfoil_core::event::{CancelAllSet, EventBody, MassCancelled, OrderReplaced, SessionTimerSet};
 use counterfoil_core::types::{SessionId, Side};
 
+use super::icebergs::{display_rejection, lose_hidden};
 use super::stops::stop_amended;
-use super::trading::{display_rejection, lose_hidden};
 use super::{AccountId, CancelReason, Model, Order, Price, Quantity, Sequence, after};
 
 impl Model {

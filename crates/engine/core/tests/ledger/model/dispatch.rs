@@ -71,7 +71,7 @@ impl Model {
                 rejections.extend(unknown.then_some(Rejection::UnknownMarket));
             }
             Body::CancelAllAfter(set) => self.check_known(set.account, &mut rejections),
-            Body::CancelSessionAfter(set) => self.check_known(set.account, &mut rejections),
+            Body::CancelSessionAfter(set) => self.check_renewal(set, &mut rejections),
             Body::DefinePlant(_) | Body::SetCalendar(_) | Body::DefineItem(_) | Body::DefineBom(_) => {
                 self.check_definition(&command.body, &mut rejections);
             }

@@ -1,5 +1,6 @@
 //! Leases.
 
+use counterfoil_core::Rejection;
 use counterfoil_core::command::CancelSessionAfter;
 use counterfoil_core::event::{EventBody, MassCancelled, SessionTimerSet};
 use counterfoil_core::types::{AccountId, CancelReason, LeaseId, SessionId, Timestamp};
@@ -45,8 +46,15 @@ impl Model {
         lease.event(Some(lease.ends_at))
     }
 
+    pub(super) fn check_renewal(&self, set: &CancelSessionAfter, rejections: &mut Vec<Rejection>) {
+        self.check_known(set.account, rejections);
+        if set.renew_only && set.seconds > 0 && set.lease.is_some_and(|id| self.lease(set.account, id).is_none()) {
+            rejections.push(Rejection::LeaseEnded);
+        }
+    }
+
     pub(super) fn cancel_session_after(&mut self, set: &CancelSessionAfter) -> Vec<EventBody> {
-        let CancelSessionAfter { account, session, seconds, lease } = *set;
+        let CancelSessionAfter { account, session, seconds, lease, .. } = *set;
         let Some(id) = lease else {
             let mut events = vec![self.set_session_timer(account, session, seconds)];
             if seconds == 0 {

@@ -13,6 +13,7 @@ mod capture;
 mod changes;
 mod disassembly;
 mod dispatch;
+mod icebergs;
 mod inventory;
 mod item_updates;
 mod leases;

@@ -6,7 +6,7 @@ use counterfoil_core::event::{EventBody, OrderAccepted, OrderTermsSet, OrderTrig
 use counterfoil_core::types::{Phase, Price, Side, TimeInForce};
 use counterfoil_testkit::revision::{Revision, Stop, StopChange, newest_trade};
 
-use super::trading::display_rejection;
+use super::icebergs::display_rejection;
 use super::{CancelReason, CommandId, MarketId, Model, Order, Quantity, Sequence, VENUE_RULES};
 
 /// A price, and the market's newest trade at the time.

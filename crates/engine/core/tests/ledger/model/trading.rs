@@ -3,14 +3,14 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{CreateMarket, FeeRates, FeeSchedule, NewOrder, OrderTerms, Pricing, TradeFees};
 use counterfoil_core::event::{
-    EventBody, FeeBasis, OrderAccepted, OrderCancelled, OrderDisplayed, OrderReduced, SettledTrade, Trade, TradeRates,
-    TradeTerms,
+    EventBody, FeeBasis, OrderAccepted, OrderCancelled, OrderReduced, SettledTrade, Trade, TradeRates, TradeTerms,
 };
 use counterfoil_core::types::{
     FeeRate, Price, PrincipalId, PurchaseId, SelfTradePrevention, SessionId, Side, TimeInForce,
 };
 use counterfoil_testkit::fees::{self, Fill, Payer};
 
+use super::icebergs::{displayed, lose_hidden};
 use super::{
     AccountId, Amount, AssetId, CancelReason, CommandId, MarketId, Model, OrderId, OrderRef, Quantity, Sequence,
 };
@@ -583,23 +583,4 @@ impl Model {
             None => vec![Rejection::UnknownOrder, Rejection::OrderNotOpen],
         }
     }
-}
-
-fn displayed(order: &Order, queued: bool) -> EventBody {
-    let NewOrder { account, market, .. } = order.new;
-    let (shown, open) = (Quantity(order.shown as u64), Quantity(order.open as u64));
-    EventBody::OrderDisplayed(Box::new(OrderDisplayed { order: order.id, account, market, shown, open, queued }))
-}
-
-/// Updates the display of a reduced order that keeps its priority. The hidden quantity is reduced first.
-pub(super) fn lose_hidden(order: &mut Order, less: i128) -> Option<EventBody> {
-    let hid_some = less > 0 && order.open + less > order.shown;
-    order.shown = order.shown.min(order.open);
-    hid_some.then(|| displayed(order, false))
-}
-
-pub(super) fn display_rejection(display: Quantity, quantity: Quantity, lot: Quantity) -> Option<Rejection> {
-    let is_small = u128::from(display.0) * 100 < u128::from(quantity.0);
-    let not_in_lots = !display.0.is_multiple_of(lot.0);
-    if not_in_lots { Some(Rejection::QuantityNotInLots) } else { is_small.then_some(Rejection::DisplayTooSmall) }
 }

@@ -81,7 +81,13 @@ fn terms() -> Vec<Body> {
         Body::SetFeeTier(Box::new(SetFeeTier { tier, market: None, rates, unit_fees: Default::default() })),
         Body::AssignFeeTier(Box::new(AssignFeeTier { account: BUYER, tier: Some(tier) })),
         Body::AmendMarket(Box::new(AmendMarket { market, tick: Some(Price(5)), ..AmendMarket::default() })),
-        Body::CancelSessionAfter(CancelSessionAfter { account: BUYER, session: SessionId(1), seconds: 1, lease: None }),
+        Body::CancelSessionAfter(CancelSessionAfter {
+            account: BUYER,
+            session: SessionId(1),
+            seconds: 1,
+            lease: None,
+            renew_only: false,
+        }),
         Body::SuspendMarket(SuspendMarket { market, suspended: true }),
         Body::SuspendMarket(SuspendMarket { market, suspended: false }),
     ]
