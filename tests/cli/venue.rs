@@ -372,7 +372,8 @@ fn a_market_has_fine_prices_fees_per_unit_and_self_trade_groups() {
     venue.check(0, "account set-self-trade-group 1002 FIRM", &[]);
     venue.check(0, "account get 1001", &["FIRM"]);
     venue.check(0, buy, &["cancelled, self-trade"]);
-    venue.check(0, "market amend PENNY --minimum-fee 2", &["--taker-unit-fee was omitted"]);
+    venue.check(0, "market amend PENNY --minimum-fee 2", &[]);
+    venue.check(0, "market get PENNY", &["taker unit fee 0.005 USD minimum fee 2.00 USD maximum fee 9.00 USD"]);
     venue.check(2, "fee-tier set MM --maker-fee 0 --taker-fee 0 --minimum-fee 1", &["--market"]);
     venue.check(
         0,

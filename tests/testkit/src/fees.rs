@@ -46,6 +46,7 @@ impl Fill {
         let charged = self.charge_one(taker, of_taker, 0);
         // The taker funds a rebate, up to its own maximum.
         let room = (i128::from(terms.maximum.0) * MILLION - taker.exact - taker.revised.0).max(0);
+        let room = room.max((charged.paid - taker.paid) * MILLION);
         let funded = if terms.maximum.0 == 0 { of_taker } else { of_taker.min(room) };
         let of_maker = self.accrual(maker.schedule.rates.maker.0.max(-taker_rate), maker.schedule.unit_fees.maker);
         let from_taker = charged.paid - taker.paid + self.prepaid;

@@ -115,7 +115,7 @@ async fn set(
     let (market_id, unit_fees) = match &entry.market {
         Some(market) => {
             let market = context.names.market(market).await?;
-            (market.market.market_id, unit_fees.parse(&market)?)
+            (market.market.market_id, unit_fees.parse(&market, api::UnitFees::default())?)
         }
         None if *unit_fees == UnitFeeOptions::default() => (0, None),
         None => return Err(CliError::usage("--market", "is required for fees that are amounts of its quote asset")),

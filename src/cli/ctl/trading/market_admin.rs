@@ -2,7 +2,7 @@
 
 use super::fee_tier::fee_rate;
 use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
-use super::unit_fees::{self, UnitFeeOptions};
+use super::unit_fees::UnitFeeOptions;
 use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::{optional, positive};
 use crate::cli::ctl::base::{CliError, Context, Key, warn};
@@ -144,12 +144,9 @@ async fn amend(context: &mut Context, args: Amend) -> Result<(), CliError> {
         notional_max: optional("--notional-max", args.notional_max.as_deref(), market.quote.scale)?,
         maker_fee: args.maker_fee,
         taker_fee: args.taker_fee,
-        unit_fees: args.unit_fees.parse(&market)?,
+        unit_fees: args.unit_fees.parse(&market, market.market.unit_fees.unwrap_or_default())?,
     };
     context.execute(args.target.key, Body::AmendMarket(amend)).await?;
-    for (name, old) in unit_fees::NAMES.into_iter().zip(unit_fees::terms(market.market.unit_fees, &market)) {
-        warn_of_reset(&format!("--{}", name.replace(' ', "-")), old.is_some() && amend.unit_fees.is_some());
-    }
     // The amendment has succeeded, so a failure of this read is not an error.
     let response = context.names.get_market(&args.target.market, None).await.ok();
     if let Some(market) = response.and_then(|it| it.market).filter(|it| it.band_low > it.band_high) {

@@ -13,7 +13,7 @@ pub const NAMES: [&str; 4] = ["maker unit fee", "taker unit fee", "minimum fee",
 #[derive(Debug, Default, PartialEq, Eq, clap::Args)]
 pub struct UnitFeeOptions {
     /// Fee for the resting order per whole unit of the base asset, in the quote asset, such as 0.003; a negative fee is a
-    /// rebate. This and the next three options replace each other's earlier values: an omitted one is 0
+    /// rebate
     #[arg(long, value_name = "AMOUNT", allow_hyphen_values = true)]
     maker_unit_fee: Option<String>,
     /// Fee for the incoming order per whole unit of the base asset, in the quote asset
@@ -31,16 +31,18 @@ impl UnitFeeOptions {
     /// The ids of the options.
     pub const IDS: [&str; 4] = ["maker_unit_fee", "taker_unit_fee", "minimum_fee", "maximum_fee"];
 
-    /// Returns the fees, or `None` if no option is given.
-    pub fn parse(&self, market: &Market) -> Result<Option<api::UnitFees>, CliError> {
+    /// Returns the fees, or `None` if no option is given. An omitted option has its value in `current`.
+    pub fn parse(&self, market: &Market, current: api::UnitFees) -> Result<Option<api::UnitFees>, CliError> {
         let scale = market.quote.scale;
-        let per_unit = |option, text: Option<&str>| signed(option, text.unwrap_or("0"), scale + FINE_PLACES);
-        let bound = |option, text: Option<&str>| parse(option, text.unwrap_or("0"), scale);
+        let per_unit = |option, text: Option<&str>| text.map(|it| signed(option, it, scale + FINE_PLACES)).transpose();
+        let bound = |option, text: Option<&str>| text.map(|it| parse(option, it, scale)).transpose();
         let fees = api::UnitFees {
-            maker_per_unit: per_unit("--maker-unit-fee", self.maker_unit_fee.as_deref())?,
-            taker_per_unit: per_unit("--taker-unit-fee", self.taker_unit_fee.as_deref())?,
-            minimum: bound("--minimum-fee", self.minimum_fee.as_deref())?,
-            maximum: bound("--maximum-fee", self.maximum_fee.as_deref())?,
+            maker_per_unit: per_unit("--maker-unit-fee", self.maker_unit_fee.as_deref())?
+                .unwrap_or(current.maker_per_unit),
+            taker_per_unit: per_unit("--taker-unit-fee", self.taker_unit_fee.as_deref())?
+                .unwrap_or(current.taker_per_unit),
+            minimum: bound("--minimum-fee", self.minimum_fee.as_deref())?.unwrap_or(current.minimum),
+            maximum: bound("--maximum-fee", self.maximum_fee.as_deref())?.unwrap_or(current.maximum),
         };
         Ok((*self != Self::default()).then_some(fees))
     }

@@ -63,7 +63,7 @@ impl CalendarEdit {
         let of_each_date = periods.chunk_by(|one, next| one.0 == next.0);
         let sessions = of_each_date.map(|all| counterfoil_core::command::OneOffSession {
             day: all[0].0,
-            periods: all.iter().map(|(_, period)| period.clone()).collect(),
+            periods: all.iter().map(|(_, period)| *period).collect(),
         });
         sessions.collect()
     }

@@ -107,6 +107,7 @@ impl Ledger {
             let route = ledger.route(credit, debit, asset)?;
             ledger.check_funds(route, amount)?;
             ledger.post_leg(route, event, effects);
+            ledger.position_reversal([debit, credit], asset);
             Ok(())
         });
         reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;

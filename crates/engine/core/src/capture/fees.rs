@@ -10,12 +10,8 @@ use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeRates, TradeTerms, Tr
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::trading::{FeeFunds, Fill, MarketEntry, Party};
+use crate::trading::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, MarketEntry, Party};
 use crate::types::{AccountId, Amount, MarketId, Quantity, Side};
-
-/// The most by which an order's other fills usually change the fee of one fill: one unit for rounding the fee, and one
-/// for rounding the notional.
-const CARRIED_ROUNDING_MAX: u64 = 2;
 
 /// Returns `amount × numerator / denominator`, rounded up. `denominator` must be positive.
 fn scaled(amount: Amount, numerator: i64, denominator: i64) -> Result<Amount, Rejection> {
@@ -51,15 +47,6 @@ impl FeeBasis {
 }
 
 impl TradeTerms {
-    /// Returns whether these fees, with those of the orders' other fills, are within the orders' maximum fees.
-    fn has_room_for(&self, fees: TradeFees) -> bool {
-        let Some(FeeBasis::Rates(TradeRates { unit_fees, .. })) = self.fee_basis else { return true };
-        let fits = |order: Option<OrderFees>, Amount(fee)| {
-            order.is_none_or(|it| it.maximum == Amount(0) || it.paid.0.saturating_add(fee) <= it.maximum.0)
-        };
-        fits(unit_fees.buyer, fees.buyer) && fits(unit_fees.seller, fees.seller)
-    }
-
     /// Checks the amounts of a trade whose fees have this basis.
     pub(super) fn check_fees(&self, basis: FeeBasis) -> Result<(), Rejection> {
         match basis {
@@ -141,7 +128,7 @@ impl Ledger {
         let first = first
             .filter(|_| (price, quantity) != (trade.terms.price, trade.terms.quantity) || !trade.terms.has_bounds());
         let is_restored = |first: &TradeTerms| {
-            (first.price, first.quantity) == (price, quantity) && trade.terms.has_room_for(first.fees)
+            (first.price, first.quantity) == (price, quantity) && trade.terms.allows_fees_of(first, market)
         };
         if let Some(first) = first.filter(|first| reprices && is_restored(first)) {
             return Ok(first);
@@ -169,7 +156,7 @@ impl Ledger {
             let current = FeeBasis::Rates(TradeRates { unit_fees: TradeUnitFees::default(), ..rates });
             let expected = fees_of(market, trade, current);
             let difference = expected.buyer.0.abs_diff(fees.buyer.0).max(expected.seller.0.abs_diff(fees.seller.0));
-            (difference <= CARRIED_ROUNDING_MAX).then_some(current)
+            (difference <= CARRIED_ROUNDING_MAX.into()).then_some(current)
         })
     }
 }

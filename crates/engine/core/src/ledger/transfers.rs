@@ -94,6 +94,7 @@ impl Ledger {
             return Err(self.explain_for(Rejection::ReversalAboveTransfer, back.debit, back.asset, figures));
         }
         self.apply_transfer(id, back, true, effects)?;
+        self.position_reversal([back.debit, back.credit], back.asset);
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);
         Ok(())

@@ -145,6 +145,8 @@ impl Ledger {
         self.adjust_trading_day(market, Some(phase));
         if enters {
             self.enter_scheduled_phase(market, phase, effects);
+        } else if phase == Phase::Auction && self.markets[market].is_in_scheduled_auction() {
+            self.record_scheduled_auction(market, phase);
         }
         Ok(())
     }

@@ -64,4 +64,4 @@ pub(crate) use reservation::reservation;
 pub(crate) use schedule::Schedule;
 pub(crate) use stops::ReachedStop;
 pub(crate) use terms::{TermsKey, TradingTerms};
-pub(crate) use unit_fees::{ACCRUED_MAX, FeeFunds, Fill, Party};
+pub(crate) use unit_fees::{ACCRUED_MAX, CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party};

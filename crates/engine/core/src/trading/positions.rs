@@ -23,7 +23,10 @@ use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
 
 /// The number of reported prices that a market keeps, so that it still has a mark after cancellations.
-const REPORTED_PRICES_MAX: usize = 9;
+const REPORTED_PRICES_MAX: usize = 32;
+
+/// Stands for the reported trades whose prices a market no longer keeps. No revision removes it, and it gives no mark.
+const FORGOTTEN_REPORTS: ReportedPrice = ReportedPrice { original: Sequence(0), price: Price(0) };
 
 /// The positions of all accounts.
 #[derive(Debug)]
@@ -57,6 +60,8 @@ record! {
         pub at: Sequence,
         /// `revised` is the price of the market at this event, or of the trade that follows `at`.
         pub priced_at: Sequence,
+        /// Whether the asset had trades before this price, in a market whose currency did not count then.
+        pub follows_trades: bool,
     }
 }
 
@@ -110,7 +115,12 @@ impl Deal {
 impl MarketEntry {
     /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
     fn mark(&self) -> Option<Price> {
-        self.reference_price().or(self.reported.last().map(|report| report.price))
+        let reported = self.reported.last().filter(|report| **report != FORGOTTEN_REPORTS);
+        self.reference_price().or(reported.map(|report| report.price))
+    }
+
+    fn has_trades(&self) -> bool {
+        self.market.last_price.is_some() || !self.reported.is_empty()
     }
 
     /// Returns the value of one step of the market's prices.
@@ -132,7 +142,7 @@ impl MarketEntry {
 
 impl Opening {
     const fn new(currency: AssetId, price: FinePrice, at: Sequence) -> Self {
-        Self { currency, price, revised: price, at, priced_at: at }
+        Self { currency, price, revised: price, at, priced_at: at, follows_trades: false }
     }
 
     /// Returns whether a position started from this price, and not from an earlier one that was cancelled.
@@ -161,6 +171,7 @@ impl Opening {
             run_through: self.at,
             quantity: balance.posted.0,
             opening_weight,
+            is_estimate: self.follows_trades,
             ..Average::default()
         };
         Position {
@@ -261,15 +272,30 @@ impl Ledger {
         let Some(mark) = self.mark_of(asset) else {
             if old.original > self.positions.upgraded_at.unwrap_or_default()
                 && self.horizons().records < opening.at.plus(1)
+                && !self.has_trades_in(asset, opening.currency)
             {
-                self.set_opening(asset, None);
-                self.note_marks(self.positions.assets[asset as usize].markets.clone());
+                self.restart_positions(asset);
             }
             return;
         };
         if was_first {
             let (revised, priced_at) = new.map_or((mark, self.sequence()), |new| (entry.fine(new), opening.priced_at));
             self.set_opening(asset, Some(Opening { revised, priced_at, ..opening }));
+        }
+    }
+
+    fn has_trades_in(&self, asset: Slot, currency: AssetId) -> bool {
+        let mut markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot]);
+        markets.any(|entry| entry.market.quote == currency && entry.has_trades())
+    }
+
+    /// Voids an asset's positions. They start again from the mark in another currency, or else from the next price.
+    fn restart_positions(&mut self, asset: Slot) {
+        self.set_opening(asset, None);
+        self.note_marks(self.positions.assets[asset as usize].markets.clone());
+        if let Some(&opening) = self.positions.opening(asset) {
+            let follows_trades = self.has_trades_in(asset, opening.currency);
+            self.set_opening(asset, Some(Opening { follows_trades, ..opening }));
         }
     }
 
@@ -321,6 +347,19 @@ impl Ledger {
         position.apply(held, Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }, at);
     }
 
+    /// Marks the costs of two accounts as estimates after a reversal, which has counted at the current mark. The state
+    /// does not keep the mark of the original transfer.
+    pub(crate) fn position_reversal(&mut self, accounts: [AccountId; 2], asset: AssetId) {
+        let asset = self.assets.slot(asset).expect("assets are never removed");
+        if self.positions.is_valued(asset) {
+            for account in accounts {
+                let owner = self.accounts.slot(account).expect("accounts are never removed");
+                let balance = self.balance_slot(owner, asset);
+                self.position_mut(balance).0.average.is_estimate = true;
+            }
+        }
+    }
+
     /// Applies a reported trade that is about to be posted. Returns whether it counts as a trade, and not as a transfer.
     pub(crate) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
         let at = self.next_sequence();
@@ -329,9 +368,7 @@ impl Ledger {
             let reported = &mut self.markets[market].reported;
             reported.push(ReportedPrice { original: at, price: terms.price });
             if reported.len() > REPORTED_PRICES_MAX {
-                // The oldest entry now stands for all earlier trades, so no cancellation may remove it.
-                reported.remove(0);
-                reported[0].original = Sequence(0);
+                reported.splice(..2, [FORGOTTEN_REPORTS]);
             }
             self.store_reported_prices(market);
         }

@@ -6,19 +6,35 @@
 use super::markets::MarketEntry;
 use super::reservation::reservation;
 use super::terms::{OrderKey, TermsKey};
-use super::unit_fees::{FeeTotals, Fill, Party};
+use super::unit_fees::{CARRIED_ROUNDING_MAX, FeeTotals, Fill, Party};
 use crate::event::{Effects, FeeBasis, OrderFees, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::{History, Table};
 use crate::table::Slot;
-use crate::types::{Amount, OrderId, Side};
+use crate::types::{Amount, FeeRate, OrderId, Side};
 
 impl TradeTerms {
     /// Returns whether the fee of either side has a minimum or a maximum.
     pub(crate) fn has_bounds(&self) -> bool {
         self.bounded_party(Side::Buy).or(self.bounded_party(Side::Sell)).is_some()
+    }
+
+    /// Returns whether each order with bounds would have paid what it owes, apart from rounding, if this trade had the
+    /// terms `first` again. `self` has the totals of the orders' other fills.
+    pub(crate) fn allows_fees_of(&self, first: &Self, market: &MarketEntry) -> bool {
+        [Side::Buy, Side::Sell].into_iter().all(|side| {
+            let Some((Party { order, .. }, share)) = self.bounded_party(side).zip(first.share(market, side)) else {
+                return true;
+            };
+            let total = FeeTotals { accrued: order.accrued, paid: order.paid }.plus(share);
+            let rounding = i128::from(CARRIED_ROUNDING_MAX) * i128::from(FeeRate::UNIT);
+            let pays_all_proceeds = side == Side::Sell && share.paid == first.notional;
+            let paid = i128::from(total.paid.0);
+            paid <= order.owed(total.accrued + rounding)
+                && (pays_all_proceeds || paid >= order.owed(total.accrued - rounding))
+        })
     }
 
     /// Returns one side's terms, if its fee has bounds.

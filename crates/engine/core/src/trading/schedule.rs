@@ -63,6 +63,15 @@ impl MarketEntry {
         self.control.state.phase_set_by == Some(PhaseSetter::Operator) && self.underlying_phase() != scheduled
     }
 
+    fn is_closed_by_operator(&self) -> bool {
+        self.control.state.phase_set_by == Some(PhaseSetter::Operator) && self.underlying_phase() == Phase::Closed
+    }
+
+    /// Returns whether the market is in an auction that its schedule has started.
+    pub(super) fn is_in_scheduled_auction(&self) -> bool {
+        self.control.state.phase_set_by != Some(PhaseSetter::Operator) && self.underlying_phase() == Phase::Auction
+    }
+
     fn is_halted_by_operator(&self) -> bool {
         self.underlying_phase() == Phase::Halted && !self.control.state.scheduled_halt
     }
@@ -116,16 +125,22 @@ impl Ledger {
         self.markets[market].market.scheduled -= 1;
         if change.phase == Phase::Closed {
             self.schedule_session(market, at);
+        } else if self.markets[market].is_closed_by_operator() && self.starts_session(market, at) == Some(false) {
+            // An operator's close lasts for the rest of the session.
+            return self.set_phase(market, self.markets[market].market.phase, effects);
         }
         self.follow_schedule(market, change, effects);
     }
 
+    /// Returns whether a market's calendar is closed just before a change, or `None` if it follows no calendar.
+    fn starts_session(&self, market: Slot, at: Timestamp) -> Option<bool> {
+        let calendar = self.running_calendar(self.markets[market].market.id)?;
+        Some(calendar.phase_at(Timestamp(at.0.saturating_sub(1))) == Phase::Closed)
+    }
+
     fn follow_schedule(&mut self, market: Slot, change: PhaseChange, effects: &mut Effects) {
         self.record_scheduled_auction(market, change.phase);
-        let before = Timestamp(change.at.0.saturating_sub(1));
-        let opens = self
-            .running_calendar(self.markets[market].market.id)
-            .is_some_and(|it| it.phase_at(before) == Phase::Closed);
+        let opens = self.starts_session(market, change.at) == Some(true);
         if change.phase != Phase::Closed && (opens || self.markets[market].underlying_phase() == Phase::Closed) {
             self.open_trading_day(market, change.at);
         }

@@ -18,6 +18,10 @@ use crate::types::{Amount, FeeRate, Quantity, Side};
 /// [`Order::fee_accrued`](crate::ledger::records::Order::fee_accrued) packs with it.
 pub const ACCRUED_MAX: i128 = 4 * i64::MAX as i128 * FeeRate::UNIT as i128;
 
+/// The most by which an order's other fills usually change the fee of one fill: one unit for rounding the fee, and one
+/// for rounding the notional.
+pub const CARRIED_ROUNDING_MAX: u32 = 2;
+
 record! {
     /// The fees of some of an order's fills.
     #[derive(Copy, Default)]
@@ -87,7 +91,7 @@ impl OrderFees {
     }
 
     /// Returns the total fee of an order that has a fill and has accrued this much.
-    fn owed(self, accrued: i128) -> i128 {
+    pub(super) fn owed(self, accrued: i128) -> i128 {
         let bound = |bound: Amount, default: i64| i128::from(if bound > Amount(0) { bound.0 } else { default });
         rounded_up(accrued).min(bound(self.maximum, i64::MAX)).max(bound(self.minimum, -i64::MAX))
     }
@@ -129,12 +133,13 @@ impl Fill<'_> {
     pub fn fees(self, taker: Party, maker: Party, FeeFunds { refund, prepaid }: FeeFunds) -> [Fee; 2] {
         let taker_accrues = self.accrual(taker);
         let taker_fee = self.fee(taker, taker_accrues, if taker.side == Side::Sell { -refund } else { 0 });
-        // A rebate is limited to what the taker will pay for, which is nothing beyond its maximum.
+        // A rebate is limited to what the taker will pay for, which is nothing beyond its maximum. A corrected fill may
+        // pay although the order's later fills have reached that.
         let funded = match taker.order.maximum {
             Amount(0) => taker_accrues,
             Amount(most) => {
                 let room = (i128::from(most) * i128::from(FeeRate::UNIT)).saturating_sub(taker.order.accrued);
-                taker_accrues.min(room.max(0))
+                taker_accrues.min(room.max(i128::from(taker_fee.paid.0) * i128::from(FeeRate::UNIT)).max(0))
             }
         };
         let from_taker = taker_fee.paid.0.saturating_add(prepaid);

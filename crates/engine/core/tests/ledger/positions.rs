@@ -17,6 +17,19 @@ fn reference(price: u64) -> Body {
     Body::SetReferencePrice(SetReferencePrice { market: BOLT_USD, price: Price(price) })
 }
 
+fn report([buyer, seller]: [AccountId; 2], quantity: u64, price: u64) -> Body {
+    Body::ReportTrade(Box::new(ReportTrade {
+        market: BOLT_USD,
+        buyer,
+        seller,
+        price: Price(price),
+        quantity: Quantity(quantity),
+        reporter: None,
+        settles_at: None,
+        fees: None,
+    }))
+}
+
 fn random_command(rng: &mut Rng, trades: &[Sequence]) -> Body {
     let (quantity, price) = (rng.between(1, 30), rng.between(90, 110));
     let [one, other] = *rng.pick(&[[ANN, BOB], [BOB, ANN]]);
@@ -29,16 +42,7 @@ fn random_command(rng: &mut Rng, trades: &[Sequence]) -> Body {
                 rng.chance(60).then_some(Correction { price: Some(Price(price)), quantity: Some(Quantity(quantity)) });
             Body::CancelTrade(Box::new(CancelTrade { trade: *rng.pick(trades), correction, allow_overdraft: true }))
         }
-        4 => Body::ReportTrade(Box::new(ReportTrade {
-            market: BOLT_USD,
-            buyer: one,
-            seller: other,
-            price: Price(price),
-            quantity: Quantity(quantity),
-            reporter: None,
-            settles_at: None,
-            fees: None,
-        })),
+        4 => report([one, other], quantity, price),
         _ => Body::NewOrder(limit(one, *rng.pick(&[Side::Buy, Side::Sell]), quantity, price)),
     }
 }
@@ -169,4 +173,27 @@ fn the_cost_is_that_of_the_trades_that_stand_unless_it_is_marked_as_an_estimate(
         }
     }
     assert!(exact_after_a_sale > cases(), "{exact_after_a_sale}");
+}
+
+#[test]
+fn a_cancelled_report_never_gives_the_mark() {
+    for (mistakes, mark) in [(30, Some(Price(187))), (40, None)] {
+        let mut exchange = Exchange::new();
+        exchange.raise();
+        exchange.accept(report([ANN, BOB], 1, 187));
+        let mut mistake = |_| {
+            let trade = exchange.ledger.sequence().plus(1);
+            exchange.accept(report([ANN, BOB], 1, 1_870));
+            trade
+        };
+        for trade in (0..mistakes).map(&mut mistake).collect::<Vec<_>>() {
+            exchange.accept(Body::CancelTrade(Box::new(CancelTrade {
+                trade,
+                correction: None,
+                allow_overdraft: false,
+            })));
+        }
+        let position = exchange.ledger.asset_positions(ANN, &BTreeMap::new())[0];
+        assert_eq!((position.mark, position.average_price, position.unrealised), (mark, 187, 0));
+    }
 }

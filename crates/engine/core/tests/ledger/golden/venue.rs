@@ -346,6 +346,7 @@ pub fn positions(ledger: &Ledger, account: &str, names: &Names, out: &mut String
         let mark = it.mark.map_or("none".to_owned(), |mark| price(mark, it.market, names));
         let (quantity, average) =
             (decimal(it.quantity.into(), market.base.scale), decimal(it.average_price, market.places));
+        let average = if it.is_estimate { format!("{average} (estimate)") } else { average };
         format!(
             "{quantity} {symbol} @ {average}, mark {mark}, realised {realised}, unrealised {unrealised}, fees {fees}"
         )

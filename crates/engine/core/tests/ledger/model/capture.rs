@@ -312,13 +312,20 @@ impl Model {
         let (correction, old) = (cancel.correction?, &self.with_other_fills(trade));
         let (price, quantity) = (correction.price.unwrap_or(old.price), correction.quantity.unwrap_or(old.quantity));
         let first = self.find_trade(trade.original).expect("a correction has an original").terms;
-        let exceeds = |side, fee: Amount| {
-            fees::share(old, side, 1).is_some_and(|(it, _)| it.maximum.0 > 0 && it.paid.0 + fee.0 > it.maximum.0)
+        let is_owed = |side| {
+            let whole = self.whole_of(trade);
+            let Some(((others, _), (_, (accrual, fee)))) =
+                fees::share(old, side, whole).zip(fees::share(&first, side, whole))
+            else {
+                return true;
+            };
+            let due = |rounding| payer(side, FeeRate(0), Some(others)).due(accrual + rounding * fees::MILLION);
+            fee <= due(2) && (fee >= due(-2) || (side == Side::Sell && fee == first.notional.0.into()))
         };
         let has_bounds = [Side::Buy, Side::Sell].into_iter().any(|side| fees::share(old, side, 1).is_some());
         let is_refresh = has_bounds && (price, quantity) == (old.price, old.quantity);
-        let has_room = !exceeds(Side::Buy, first.fees.buyer) && !exceeds(Side::Sell, first.fees.seller);
-        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) && has_room && !is_refresh {
+        let is_owed = is_owed(Side::Buy) && is_owed(Side::Sell);
+        if self.level >= 4 && (first.price, first.quantity) == (price, quantity) && is_owed && !is_refresh {
             return Some(first);
         }
         let rates = self.current_rates(old.market, [old.buyer, old.seller], trade.taker_side);

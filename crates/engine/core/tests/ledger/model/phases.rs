@@ -224,7 +224,9 @@ impl Model {
         self.trading_calendars.extend(set.calendar.clone().map(|calendar| (market, calendar)));
         self.adjust_day(market, scheduled);
         let current = scheduled.filter(|_| enters);
-        current.into_iter().for_each(|phase| self.note_scheduled_phase(market, phase));
+        let is_auction = self.intended_phase(market) == Phase::Auction && !self.control(market).is_set_by_operator;
+        let noted = scheduled.filter(|phase| enters || (is_auction && *phase == Phase::Auction));
+        noted.into_iter().for_each(|phase| self.note_scheduled_phase(market, phase));
         if let Some(phase) =
             current.filter(|it| *it != self.intended_phase(market) && !self.is_halted_by_operator(market))
         {
@@ -285,6 +287,12 @@ impl Model {
         }
         let phase = self.schedule.remove(&(market, at)).expect("the phase change is scheduled");
         self.extend_schedule(market, at);
+        let running = self.trading_calendars.get(&market).filter(|it| !it.offsets.is_empty());
+        let is_in_session = running.is_some_and(|it| outlook(it, Timestamp(at.0 - 1)).0 != Phase::Closed);
+        let is_closed = self.control(market).is_set_by_operator && self.intended_phase(market) == Phase::Closed;
+        if is_closed && is_in_session && phase != Phase::Closed {
+            return self.set_phase(market, self.phase(market), events);
+        }
         self.follow_schedule(market, phase, at, events);
     }
 
