@@ -432,11 +432,12 @@ fn resumed(registration: Body) -> Body {
 /// Fails if a registration was rejected, because the session must not continue without its protection.
 fn check_resumed(results: &[api::CommandResult]) -> Result<(), Refusal> {
     let Some(rejected) = results.iter().find(|result| result.rejection != 0) else { return Ok(()) };
+    let name = rejected.rejection().as_str_name().trim_start_matches("REJECTION_");
     Err(Refusal {
         code: tonic::Code::Aborted,
         reason: "SESSION_CLOSED".to_owned(),
         field: String::new(),
-        message: format!("failed to register a timer again: {}", crate::rejections::name(rejected.rejection)),
+        message: format!("failed to register a timer again: {name}"),
         leader: None,
     })
 }

@@ -182,7 +182,7 @@ fn a_cancelled_report_never_gives_the_mark() {
         exchange.raise();
         exchange.accept(report([ANN, BOB], 1, 187));
         let mut mistake = |_| {
-            let trade = exchange.ledger.sequence().plus(1);
+            let trade = exchange.ledger.sequence().plus(2);
             exchange.accept(report([ANN, BOB], 1, 1_870));
             trade
         };

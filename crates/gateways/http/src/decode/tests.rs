@@ -237,6 +237,7 @@ fn every_time_market_and_asset_field_has_a_notation() {
 #[test]
 fn every_account_field_accepts_names() {
     let others = [
+        "lease_id",
         "node_id",
         "order_id",
         "plan_id",
