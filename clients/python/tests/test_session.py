@@ -122,9 +122,10 @@ def test_a_session_ends_if_its_lease_cannot_be_resumed(fake_node: Start) -> None
         yield respond(next(requests))
 
     node.session = close_after_one
-    with Client(node.endpoint) as client, pytest.raises(RequestRefused, match="LEASE_ENDED"), client.session() as session:
+    with Client(node.endpoint) as client, client.session() as session:
         session.send(CancelSessionAfter(account_id=1, seconds=9, while_connected=True, lease_id=7)).result(5)
-        session.send(transfers(1)[0]).result(30)
+        with pytest.raises(RequestRefused, match="LEASE_ENDED"):
+            session.send(transfers(1)[0]).result(30)
     assert renewals[0].commands[0].cancel_session_after.renew_only
 
 
