@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 
 use super::CaptureKey;
 use crate::command::ReportTrade;
-use crate::event::{ReportState, TradeReport};
+use crate::event::{FeeBasis, ReportState, TradeReport};
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::types::{AccountId, Amount, AssetId, MarketId, Sequence, Side, Timestamp};
@@ -155,7 +155,8 @@ impl Ledger {
         let are_known = [terms.buyer, terms.seller].iter().all(|account| self.account(*account).is_some())
             && self.market(terms.market).is_some();
         let has_own_id = report.id == id && id <= self.sequence();
-        if !(is_open && are_known && has_own_id && terms.buyer != terms.seller && terms.check_reportable().is_ok()) {
+        let fees = terms.check_fees(terms.fee_basis.unwrap_or(FeeBasis::Fixed(terms.fees)));
+        if !(is_open && are_known && has_own_id && terms.buyer != terms.seller && fees.is_ok()) {
             return Err(format!("trade report {id} is invalid"));
         }
         self.index_report(report);

@@ -1,7 +1,8 @@
 //! Properties of corrected and cancelled trades, which compare the ledger with a ledger that had other trades.
 
 use counterfoil_core::command::{
-    AmendMarket, Body, CancelTrade, Correction, CreateAsset, CreateMarket, EnterOrder, NewOrder, OrderTerm, UnitFees,
+    AmendMarket, Body, CancelTrade, Correction, CreateAsset, CreateMarket, EnterOrder, NewOrder, OrderTerm,
+    ReportTrade, UnitFees,
 };
 use counterfoil_core::event::EventBody;
 use counterfoil_core::fixture::{ANN, BOB, Exchange, FEES, ISSUER, USD, limit, transfer};
@@ -195,4 +196,25 @@ fn trade_from_level_3_is_corrected_at_the_current_rates_if_they_fit() {
         correct(&mut exchange, id, (10, 10_000));
         assert_eq!(exchange.balance(FEES, USD).0, expected);
     }
+}
+
+#[test]
+fn an_open_report_whose_minimum_fee_exceeds_its_notional_is_restored() {
+    let mut exchange = coins(0, 0);
+    let unit_fees = Some(UnitFees { minimum: Amount(5_000), ..UnitFees::default() });
+    exchange.accept(Body::AmendMarket(Box::new(AmendMarket { market: MARKET, unit_fees, ..AmendMarket::default() })));
+    let events = exchange.accept(Body::ReportTrade(Box::new(ReportTrade {
+        market: MARKET,
+        buyer: ANN,
+        seller: BOB,
+        price: Price(999),
+        quantity: Quantity(100),
+        reporter: Some(Side::Buy),
+        settles_at: None,
+        fees: None,
+    })));
+    let [EventBody::TradeReported(report)] = &events[..] else { panic!("{events:?}") };
+    assert!(report.terms.fees.buyer > report.terms.notional);
+    exchange.restore();
+    assert!(exchange.ledger.open_report(report.id).is_some());
 }
