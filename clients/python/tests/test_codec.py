@@ -16,7 +16,7 @@ from counterfoil.v1 import commands_pb2, events_pb2, production_pb2, types_pb2
 def codec() -> Codec:
     """Returns a codec that knows USD (asset 1, scale 2), a share (asset 2) and their market (1)."""
     facts = Facts()
-    for kind, key, fact in [("scale", 1, 2), ("scale", 2, 0), ("base", 1, 2), ("quote", 1, 1)]:
+    for kind, key, fact in [("scale", 1, 2), ("scale", 2, 0), ("base", 1, 2), ("quote", 1, 1), ("price_decimals", 1, 0)]:
         facts.learn(kind, key, fact)
     return Codec(facts)
 

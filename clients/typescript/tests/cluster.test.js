@@ -18,7 +18,8 @@ test("an amount above 2^53 is transferred exactly, and once although the respons
   let calls = 0;
   const lossy = async (url, init) => {
     const response = await fetch(url, init);
-    return response.ok && ++calls === 1 ? new Response("Bad Gateway", { status: 502 }) : response;
+    const isLost = response.ok && url.endsWith("/Execute") && ++calls === 1;
+    return isLost ? new Response("Bad Gateway", { status: 502 }) : response;
   };
   await client.execute({ createAccount: { accountId: 77n } });
   const transfer = { debitAccountId: 1n, creditAccountId: 77n, assetId: "USD", amount: 2n ** 53n + 1n };
