@@ -250,7 +250,10 @@ impl Driver {
             registrations.remove(&key);
         }
         let command = |body| api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
-        let commands: Vec<_> = registrations.into_values().map(resumed).map(command).collect();
+        let bodies = registrations.into_values();
+        #[cfg(feature = "api-4")]
+        let bodies = bodies.map(resumed);
+        let commands: Vec<_> = bodies.map(command).collect();
         for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
             self.pending.push_front(Pending::new(INTERNAL_REQUEST, commands.to_vec()));
         }
@@ -420,6 +423,7 @@ fn timer(command: &api::Command) -> Option<(TimerKey, bool)> {
 }
 
 /// Returns a registration for a new stream. A lease that has ended in the meantime must not be granted again.
+#[cfg(feature = "api-4")]
 fn resumed(registration: Body) -> Body {
     match registration {
         Body::CancelSessionAfter(it) => {
