@@ -1,12 +1,14 @@
 //! `ctl watch`: streams events.
 
 use std::fmt::Write as _;
+use std::time::Duration;
 
 use crate::cli::ctl::base::keys::key_or_id;
 use crate::cli::ctl::base::{Account, CliError, Context, print};
 use crate::cli::table::time;
 use crate::client::api::event::Body;
 use crate::client::display::{self, Formatter, Labels};
+use crate::client::{Client, ClientError};
 use crate::client::{api, audit};
 use crate::proto::audit::kind_of;
 
@@ -51,7 +53,11 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     loop {
         let response = watch.next().await?;
         if !context.prints_json() {
-            load_labels(context, &mut labels, &response.records).await;
+            let client = context.client.clone();
+            tokio::select! {
+                () = load_labels(context, &mut labels, &response.records) => {}
+                error = loss_of_cluster(&client) => return Err(error.into()),
+            }
         }
         for record in &response.records {
             let sequence = record.position.map_or(0, |position| position.sequence);
@@ -74,6 +80,16 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         }
         if args.to.is_some_and(|to| response.through_sequence >= to) {
             return Ok(());
+        }
+    }
+}
+
+/// Returns once no node responds. Label lookups ignore failures, and each would otherwise wait for the whole timeout.
+async fn loss_of_cluster(client: &Client) -> ClientError {
+    loop {
+        tokio::time::sleep(Duration::from_secs(1)).await;
+        if let Err(error @ ClientError::Deadline { .. }) = client.get_status(api::GetStatusRequest {}).await {
+            return error;
         }
     }
 }
