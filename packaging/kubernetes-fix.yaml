@@ -27,7 +27,7 @@ kind: StatefulSet
 metadata: {name: counterfoil-fix, namespace: counterfoil}
 spec:
   serviceName: fix
-  # A second replica would have its own store, and so other sequence numbers.
+  # More replicas require feature level 4, at which the cluster holds the sessions.
   replicas: 1
   selector:
     matchLabels: {app.kubernetes.io/name: counterfoil-fix}

@@ -106,7 +106,7 @@ task_exports() {
   tests/export/check "$binary" --rounds 40 --seed "$seed" -k test_survives_crashes
 }
 
-## Kills FIX gateways and leaders for five minutes.
+## Kills FIX gateways and leaders for five minutes with shared files, and for five without.
 task_fix() {
   build_debug
   tests/fix/check "$binary" -k crashes --seconds 300

@@ -55,6 +55,7 @@ mod lots;
 mod monitoring;
 mod node;
 mod operations;
+mod order_history;
 mod order_lists;
 mod partition;
 mod planning;

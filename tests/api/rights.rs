@@ -134,7 +134,7 @@ async fn allowed_commands(channel: &Channel, objects: &Objects) -> BTreeMap<Stri
     let bodies = every_command(objects);
     let names: Vec<String> = bodies.iter().map(kind).collect();
     let of = |bodies: Vec<Body>| bodies.into_iter().map(command).collect::<Vec<_>>();
-    let request = pb::SessionRequest { request_number: 1, commands: of(bodies.clone()) };
+    let request = pb::SessionRequest { gateway_owner: 0, request_number: 1, commands: of(bodies.clone()) };
     let session = commands.session(futures::stream::iter([request])).await;
     let batch = match session {
         Err(failure) => {

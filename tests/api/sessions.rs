@@ -25,7 +25,10 @@ impl TestSession {
     }
 
     pub async fn send(&self, request_number: u64, commands: Vec<pb::Command>) {
-        self.requests.send(pb::SessionRequest { request_number, commands }).await.expect("the session is open");
+        self.requests
+            .send(pb::SessionRequest { gateway_owner: 0, request_number, commands })
+            .await
+            .expect("the session is open");
     }
 
     pub async fn next(&mut self) -> pb::SessionResponse {
@@ -46,7 +49,10 @@ async fn responses_arrive_in_request_order() {
     let sender = async move {
         for request_number in 1..=REQUESTS {
             let commands = (0..=request_number % 3).map(|_| transfer_one()).collect();
-            requests.send(pb::SessionRequest { request_number, commands }).await.expect("the session is open");
+            requests
+                .send(pb::SessionRequest { gateway_owner: 0, request_number, commands })
+                .await
+                .expect("the session is open");
         }
     };
     let reader = async {

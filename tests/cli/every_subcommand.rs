@@ -76,8 +76,8 @@ fn the_script_covers_every_subcommand() {
     missing.retain(|leaf| !lines.iter().any(|line| line.starts_with(&format!("{leaf} "))));
     // These require other servers, so tests/export runs them.
     missing.retain(|leaf| !["export postgres", "export webhook"].contains(&leaf.as_str()));
-    // The gateway requires a FIX client, so tests/fix_gateway runs it.
-    missing.retain(|leaf| leaf != "fix");
+    // The gateway requires a FIX client, so tests/fix_gateway runs it and manages its sessions.
+    missing.retain(|leaf| leaf != "fix" && !leaf.starts_with("ctl gateway-session"));
     // The report fails for a cluster of one node, so services.rs runs it.
     missing.retain(|leaf| leaf != "ctl cluster readiness");
     assert!(missing.is_empty(), "add these subcommands to tests/cli/every_subcommand.txt: {missing:#?}");

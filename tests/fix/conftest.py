@@ -42,20 +42,20 @@ def processes():
 
 @pytest.fixture
 def start_gateway(cluster, tmp_path, processes):
-    def start(sessions):
+    def start(sessions, store="store"):
         # With the leader first, killing the leader also breaks the gateway's streams.
         leader = cluster.leader()
         endpoints = [f"127.0.0.1:{cluster.port + (leader - 1 + offset) % NODES}" for offset in range(NODES)]
-        return processes.enter_context(Gateway(cluster.binary, tmp_path, free_port(), endpoints, sessions))
+        return processes.enter_context(Gateway(cluster.binary, tmp_path, free_port(), endpoints, sessions, store=store))
 
     return start
 
 
 @pytest.fixture
 def start_engine(pytestconfig, tmp_path, processes):
-    def start(gateways):
+    def start(gateways, **options):
         ports = {name: [gateway.port for gateway in choices] for name, choices in gateways.items()}
-        engine = processes.enter_context(Engine(pytestconfig.getoption("initiator"), tmp_path, ports))
+        engine = processes.enter_context(Engine(pytestconfig.getoption("initiator"), tmp_path, ports, **options))
         engine.wait_for_logons()
         return engine
 

@@ -14,9 +14,7 @@ SETTINGS = f"""[DEFAULT]
 ConnectionType=initiator
 BeginString=FIX.4.4
 TargetCompID=COUNTERFOIL
-HeartBtInt=30
 ReconnectInterval=1
-LogonTimeout=30
 SocketNodelay=Y
 UseDataDictionary=Y
 DataDictionary={DICTIONARY}
@@ -56,6 +54,17 @@ class Session:
         self.logons, self.is_logged_on = 0, False
         # The application messages that passed QuickFIX's validation and sequence checks.
         self.received = []
+        # The responses by what identifies them, and the pairs of a response and its repetition.
+        self.responses, self.repeated = {}, []
+
+    def receive(self, message):
+        """Discards a known response that has PossResend, as the rules of engagement require."""
+        key = message[35], message.get(17, message.get(11))
+        first = self.responses.setdefault(key, message)
+        if first is not message and message.get(97) == "Y" and message.get(150) != "I":
+            self.repeated.append((first, message))
+        else:
+            self.received.append(message)
 
     def send(self, msg_type, fields):
         """Sends fields that are separated by `|`. While the session is disconnected, QuickFIX stores them for a resend."""
@@ -74,10 +83,11 @@ class Session:
 class Engine:
     """`ports` lists the gateways of each session. QuickFIX tries them in turn."""
 
-    def __init__(self, program, directory, ports):
+    def __init__(self, program, directory, ports, timeout=30):
         self.logs = directory / "quickfix"
         # QuickFIX resets a session at its end time, which must therefore not fall within the test.
         settings = f"{SETTINGS}FileLogPath={self.logs}\nStartTime={timestamp(-60)[-8:]}\nEndTime={timestamp(-120)[-8:]}\n"
+        settings += f"HeartBtInt={timeout}\nLogonTimeout={max(timeout, 10)}\n"
         for name, choices in ports.items():
             settings += f"[SESSION]\nSenderCompID={name}\n"
             for index, port in enumerate(choices):
@@ -99,7 +109,7 @@ class Engine:
             elif message[35] == "3":
                 self.rejects.append(line.replace(SOH, "|"))
             elif message[35] not in ("0", "1", "2", "4", "5", "A"):
-                session.received.append(message)
+                session.receive(message)
 
     def wait_until(self, condition, what):
         """Waits for a condition, and fails at once if either side sends a Reject."""

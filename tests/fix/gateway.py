@@ -1,12 +1,13 @@
 """A `counterfoil fix` process."""
 
 import json
+import shutil
 import subprocess
 from pathlib import Path
 
 
 class Gateway:
-    """Gateways with the same directory share their session store. `sessions` maps each CompID to its settings."""
+    """Gateways with the same directory and `store` share their files. `sessions` maps each CompID to its settings."""
 
     def __init__(
         self,
@@ -16,11 +17,12 @@ class Gateway:
         endpoints: list[str],
         sessions: dict[str, dict],
         certificates: Path | None = None,
+        store: str = "store",
     ) -> None:
-        self.binary, self.port = binary, port
+        self.binary, self.port, self.store = binary, port, directory / store
         self.config, self.log = directory / f"gateway-{port}.toml", directory / f"gateway-{port}.log"
         tables = [
-            ("", {"listen": f"127.0.0.1:{port}", "comp_id": "COUNTERFOIL", "store_dir": str(directory / "store")}),
+            ("", {"listen": f"127.0.0.1:{port}", "comp_id": "COUNTERFOIL", "store_dir": str(self.store)}),
             ("[cluster]", {"endpoints": endpoints} | ({"ca_file": f"{certificates}/node-ca.pem"} if certificates else {})),
             *(("[[session]]", {"comp_id": name, "messages_per_second": 0} | settings) for name, settings in sessions.items()),
         ]
@@ -40,6 +42,9 @@ class Gateway:
     def kill(self) -> None:
         self.process.kill()
         self.process.wait()
+
+    def erase(self) -> None:
+        shutil.rmtree(self.store, ignore_errors=True)
 
     def __enter__(self) -> "Gateway":
         self.start()

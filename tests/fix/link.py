@@ -18,6 +18,9 @@ class Link:
         """Discards everything that the gateway sends on the current connections from now on."""
         self.muted = set(self.clients)
 
+    def is_used(self):
+        return any(not client.is_closing() for client in self.clients)
+
     async def serve(self, listener):
         await (await asyncio.start_server(self.connect, sock=listener)).serve_forever()
 
@@ -25,7 +28,9 @@ class Link:
         self.clients.append(to_client)
         with closing(to_client), suppress(OSError):
             from_gateway, to_gateway = await asyncio.open_connection("127.0.0.1", self.gateway.port, ssl=self.tls)
-            await asyncio.gather(self.relay(from_client, to_gateway), self.relay(from_gateway, to_client))
+            responses = asyncio.create_task(self.relay(from_gateway, to_client))
+            await self.relay(from_client, to_gateway)
+            responses.cancel()
 
     async def relay(self, source, target):
         with closing(target), suppress(OSError):

@@ -1,21 +1,25 @@
-"""QuickFIX trades while gateways and leaders are killed. It rejects nothing, and receives each fill exactly once."""
+"""QuickFIX trades while gateways and leaders fail. It rejects nothing, and receives each fill exactly once."""
 
+import itertools
 import random
+import signal
 import time
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
+import pytest
+
 from cluster import NODES
 from link import Link
 from subscriber import Subscriber
 from support import WAIT_SECONDS
-from trader import ORDER_TYPES, STATUS, TRADE, TRADE_CANCEL, TRADE_CORRECT, Trader
+from trader import ORDER_TYPES, REJECTED, STATUS, TRADE, TRADE_CANCEL, TRADE_CORRECT, Trader
 from venue import list_all
 
 IN_FLIGHT = 40
 # The fields that differ between a report and its drop copy.
-SESSION_TAGS = {9, 10, 34, 43, 52, 56, 122}
+SESSION_TAGS = {9, 10, 34, 43, 52, 56, 97, 122}
 
 
 def crash(cluster, links, engine, seconds, generator):
@@ -41,6 +45,45 @@ def crash(cluster, links, engine, seconds, generator):
                 link.gateway.start()
             kills.update(victims)
     return kills
+
+
+def lose_machines(cluster, links, engine, seconds, generator):
+    """Kills or pauses a gateway, the leader or both, and erases the gateway's files, until the time is up."""
+    end, faults = time.monotonic() + seconds, Counter()
+    sessions = [engine.sessions[name] for name in ("ALICE", "BOB", "COPY", "PRICES")]
+    plan = [("kill", "pause"), ("pause", "kill"), ("kill", None), (None, "kill"), ("pause", None), (None, "pause")]
+    for turn, (gateway_fault, leader_fault) in enumerate(itertools.cycle(plan)):
+        if turn >= 2 and time.monotonic() >= end:
+            return faults
+        time.sleep(generator.uniform(1, 3))
+        leader, link = cluster.leader(), next(link for link in generator.sample(links, 2) if link.is_used())
+        if gateway_fault:
+            link.mute()
+            time.sleep(generator.uniform(0.1, 1.5))
+            link.gateway.process.send_signal(signal.SIGKILL if gateway_fault == "kill" else signal.SIGSTOP)
+            if turn == 0 or generator.random() < 0.7:
+                link.gateway.erase()
+                faults["erase"] += 1
+        if leader_fault:
+            cluster.kill(leader) if leader_fault == "kill" else cluster.nodes[leader].send_signal(signal.SIGSTOP)
+            cluster.leader(leader % NODES + 1, excluded=leader)
+            cluster.start(leader) if leader_fault == "kill" else cluster.nodes[leader].send_signal(signal.SIGCONT)
+        if gateway_fault:
+            engine.wait_until(lambda link=link: not link.is_used(), "the sessions to leave the gateway")
+            time.sleep(0.1)
+            engine.wait_until(lambda: all(each.is_logged_on for each in sessions), "logons at the other gateway")
+            if gateway_fault == "kill":
+                link.gateway.kill()
+                link.gateway.start()
+            link.gateway.process.send_signal(signal.SIGCONT)
+        faults.update(f"{fault} {victim}" for fault, victim in ((gateway_fault, "gateway"), (leader_fault, "leader")) if fault)
+
+
+def check_repetitions(session):
+    """A rejection is built again, so only reports of events must be identical."""
+    for pair in session.repeated:
+        first, second = ({tag: value for tag, value in each.items() if tag not in SESSION_TAGS} for each in pair)
+        assert first == second or first.get(150, REJECTED) == REJECTED, (first, second)
 
 
 def settle(engine, traders):
@@ -116,21 +159,22 @@ def executions(session):
     return {each[17]: {tag: value for tag, value in each.items() if tag not in SESSION_TAGS} for each in reports}
 
 
-def test_survives_crashes(pytestconfig, cluster, market, start_gateway, start_engine):
+@pytest.mark.parametrize("shares_files", [True, False], ids=["shared_files", "separate_machines"])
+def test_survives_crashes(shares_files, pytestconfig, cluster, market, start_gateway, start_engine):
     seed, seconds = pytestconfig.getoption("seed"), pytestconfig.getoption("seconds")
     accounts = {"ALICE": market.buyer, "BOB": market.seller}
     sessions = {name: {"kind": "trading", "accounts": [account]} for name, account in accounts.items()}
     sessions |= {"COPY": {"kind": "drop_copy", "accounts": market.accounts}, "PRICES": {"kind": "market_data"}}
-    links = [Link(start_gateway(sessions)) for _ in range(2)]
+    links = [Link(start_gateway(sessions, "store" if shares_files else f"store-{index}")) for index in range(2)]
     # This gateway is never killed, so that one subscription spans all leader failovers.
     stable = start_gateway({"STABLE": {"kind": "market_data"}})
-    engine = start_engine(dict.fromkeys(sessions, links) | {"STABLE": [stable]})
+    engine = start_engine(dict.fromkeys(sessions, links) | {"STABLE": [stable]}, timeout=30 if shares_files else 3)
     traders = [Trader(engine.sessions[name], market, accounts[name], random.Random(f"{seed}{name}")) for name in accounts]
     subscriber, interrupted = (Subscriber(engine.sessions[name], market) for name in ("STABLE", "PRICES"))
 
     run_auction(market, engine, traders, "at the opening", "CONTINUOUS", "CLOSED")
     with ThreadPoolExecutor() as pool:
-        kills = pool.submit(crash, cluster, links, engine, seconds, random.Random(seed))
+        kills = pool.submit(crash if shares_files else lose_machines, cluster, links, engine, seconds, random.Random(seed))
         trade_until(kills.done, engine, traders)
     print(f"kills: {dict(kills.result())}")
     engine.wait_for_logons()
@@ -162,3 +206,7 @@ def test_survives_crashes(pytestconfig, cluster, market, start_gateway, start_en
     engine.sessions["COPY"].wait_for(150, TRADE_CORRECT, 2)
     assert executions(engine.sessions["COPY"]) == executions(traders[0].session) | executions(traders[1].session)
     subscriber.expect_ledger_trades()
+    for session in engine.sessions.values():
+        print(f"{session.name}: {session.logons} logons, {len(session.repeated)} repeated responses")
+        assert not (shares_files and session.repeated)
+        check_repetitions(session)

@@ -153,7 +153,7 @@ fn a_cl_ord_id_identifies_one_order_in_all_accounts_of_a_session() {
 }
 
 #[test]
-fn late_cancels_and_older_orders_of_other_interfaces_require_no_query() {
+fn an_older_order_of_another_interface_requires_one_query_and_a_late_cancel_none() {
     let venue = Venue::start(&[]);
     venue.sell(1, 100);
     let gateway = venue.gateway("session = [{ comp_id = 'ALL', messages_per_second = 0 }]");
@@ -173,8 +173,9 @@ fn late_cancels_and_older_orders_of_other_interfaces_require_no_query() {
     let (mut stream, mut metrics) = (connect(&format!("127.0.0.1:{}", node.port() + 200)), String::new());
     stream.write_all(b"GET /metrics HTTP/1.0\r\n\r\n").unwrap();
     stream.read_to_string(&mut metrics).unwrap();
-    let was_called = |method| metrics.lines().any(|line| line.contains(method) && line.contains("code=\"OK\""));
-    assert_eq!(["/ListOrders", "/GetOrder"].map(was_called), [true, false]);
+    let reads = metrics.lines().filter(|line| line.contains("Order") && line.contains("code=\"OK\""));
+    let reads: Vec<_> = reads.collect();
+    assert!(matches!(reads[..], [line] if line.contains("/GetOrderStates") && line.ends_with(" 1")), "{reads:?}");
 }
 
 #[test]

@@ -95,11 +95,11 @@ fn reports_that_a_failed_host_did_not_store_are_repeated_under_new_numbers() {
     let gateway = venue.gateway(ANN);
     let mut ann = Trader::log_on(&gateway.address, "ANN");
     let store = venue.dir.path().join("fix/ANN");
-    let on_disk = std::fs::read(store.join("0000000000-0-1.log")).unwrap();
+    let on_disk = std::fs::read(store.join("0000000001-1-1.log")).unwrap();
     let original = ann.send("D|11=a|38=1|40=2|44=10|59=1").expect("8|34=2");
     drop(gateway);
     // The page cache is lost, and the boot id in the lock file is no longer the kernel's.
-    std::fs::write(store.join("0000000000-0-1.log"), on_disk).unwrap();
+    std::fs::write(store.join("0000000001-1-1.log"), on_disk).unwrap();
     let mut lock = std::fs::read(store.join("lock")).unwrap();
     lock[14] = b'x';
     let checksum = crc32c::crc32c(&lock[12..]);
@@ -156,6 +156,8 @@ fn a_store_serves_only_its_own_ledger_and_open_orders_survive_its_removal() {
     }
     drop(gateway);
     std::fs::rename(venue.dir.path().join("fix"), other.dir.path().join("fix")).unwrap();
+    venue.ctl("gateway-session forget fix:ANN");
+    venue.ctl("gateway-session forget fix:ALL");
 
     let gateway = venue.gateway(sessions);
     let traders = ["ANN", "ALL"].map(|comp_id| Trader::log_on(&gateway.address, comp_id));
@@ -170,7 +172,7 @@ fn a_store_serves_only_its_own_ledger_and_open_orders_survive_its_removal() {
     let gateway = other.gateway(sessions);
     Trader::new(connect(&gateway.address), "ANN")
         .send(&format!("{LOGON}|141=Y"))
-        .expect("5|58=the session's store belongs to another ledger; the operator must remove the store");
+        .expect("5|58=the session's state belongs to another ledger; the operator must discard the session");
 }
 
 #[test]

@@ -17,10 +17,36 @@ fn a_session_continues_from_a_level_3_store() {
     // This fill happened after the released gateway had stopped.
     ann.expect("8|34=7|43=|97=|150=F|11=b|14=4|151=5|6=101.00");
 
+    // The cluster now has the session, including the released gateway's messages.
+    ann.send("5").expect("5|34=8");
+    let gateway = venue.diskless_gateway("[[session]]\ncomp_id = 'ANN'\naccounts = [1001]");
+    ann.reconnect(&gateway).expect("A|34=9");
     ann.send("2|7=2|16=4");
     let reports = std::fs::read_to_string(venue.dir.path().join("fix-reports.txt")).unwrap();
     for report in reports.lines() {
         ann.expect(&format!("{report}|43=Y"));
     }
-    ann.send("F|11=c|41=b").expect("8|34=8|150=4|11=c|41=b|14=4");
+    ann.send("F|11=c|41=b").expect("8|34=10|150=4|11=c|41=b|14=4");
+}
+
+#[test]
+fn below_level_4_a_session_uses_its_files_and_counts_only_standing_fills() {
+    let dir = tempfile::tempdir().unwrap();
+    let dev = start_dev(LEVEL_3, dir.path(), free_ports());
+    let venue = Venue { dev, dir };
+    let settings = "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]";
+    let diskless = venue.diskless_gateway(settings);
+    Trader::new(connect(&diskless.address), "ANN")
+        .send(&format!("{LOGON}|141=Y"))
+        .expect("5|58=the gateway requires store_dir until the cluster has feature level 4");
+
+    let gateway = venue.gateway(settings);
+    let mut ann = Trader::new(connect(&gateway.address), "ANN");
+    ann.next_seq_num = 5;
+    ann.send(LOGON).expect("A|34=6");
+    venue.ctl(&format!("trade cancel {}", ann.expect("8|150=F|14=4|151=5").get(527).unwrap()));
+    ann.expect("8|150=H|38=7|14=2|151=5");
+    ann.send("5").expect("5");
+    ann.reconnect(&gateway).expect("A");
+    ann.send("G|11=c|41=b|38=8|40=2|44=102").expect("8|150=5|41=b|38=8|14=2|151=6");
 }

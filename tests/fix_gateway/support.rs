@@ -37,15 +37,22 @@ impl Venue {
 
     /// Writes the gateways' configuration file.
     pub fn configure(&self, settings: &str) {
+        self.configure_diskless(&format!("store_dir = 'fix'\n{settings}"));
+    }
+
+    fn configure_diskless(&self, settings: &str) {
         let endpoints: Vec<_> = self.dev.endpoints().collect();
-        let config =
-            format!("listen = '127.0.0.1:0'\nstore_dir = 'fix'\ncluster.endpoints = {endpoints:?}\n{settings}");
+        let config = format!("listen = '127.0.0.1:0'\ncluster.endpoints = {endpoints:?}\n{settings}");
         std::fs::write(self.dir.path().join("fix.toml"), config).unwrap();
     }
 
-    /// Starts a gateway. All gateways of a venue share their store.
+    /// Starts a gateway that shares its files with the venue's other such gateways.
     pub fn gateway(&self, settings: &str) -> Gateway {
-        self.configure(settings);
+        self.diskless_gateway(&format!("store_dir = 'fix'\n{settings}"))
+    }
+
+    pub fn diskless_gateway(&self, settings: &str) -> Gateway {
+        self.configure_diskless(settings);
         let mut command = self.dev.command(&["fix", "--config", "fix.toml"]);
         let process = command.current_dir(&self.dir).stdout(Stdio::piped()).spawn().unwrap();
         let mut gateway = Gateway { process, address: String::new() };
@@ -130,9 +137,13 @@ impl<S: Read + Write> Trader<S> {
         self
     }
 
+    pub fn flush(&mut self) {
+        self.stream.write_all(&std::mem::take(&mut self.output)).unwrap();
+    }
+
     /// Returns the next message, or `None` after a disconnect.
     pub fn receive(&mut self) -> Option<Message> {
-        self.stream.write_all(&std::mem::take(&mut self.output)).unwrap();
+        self.flush();
         let mut buffer = [0; 4_096];
         loop {
             match decode(&mut self.input) {

@@ -15,7 +15,7 @@ use std::io::IsTerminal as _;
 use clap::Subcommand;
 
 use self::accounting::{account, asset, balance, books, period, posting, report, transaction, transfer};
-use self::admin::{access, archive, backup, cluster, command, watch};
+use self::admin::{access, archive, backup, cluster, command, gateway_session, watch};
 use self::base::{Context, Output, options};
 use self::production::inventory;
 use self::trading::{book, fee_tier, market, order, position, trade};
@@ -108,6 +108,9 @@ enum Noun {
     /// Manage access control: roles, tokens and the audit trail
     #[command(subcommand)]
     Access(access::Verb),
+    /// Show or discard the state that a gateway keeps in the cluster for a session
+    #[command(subcommand)]
+    GatewaySession(gateway_session::Verb),
     /// Show the cluster status, and manage membership and leadership
     #[command(subcommand)]
     Cluster(cluster::Verb),
@@ -158,6 +161,7 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
             Noun::Production(noun) => production::run(context, noun).await,
             Noun::Command(verb) => command::run(context, verb).await,
             Noun::Access(verb) => access::run(context, verb).await,
+            Noun::GatewaySession(verb) => gateway_session::run(context, verb).await,
             Noun::Cluster(verb) => cluster::run(context, verb).await,
             Noun::Archive(verb) => archive::run(context, verb).await,
             Noun::Backup(verb) => backup::run(context, verb).await,

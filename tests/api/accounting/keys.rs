@@ -75,7 +75,11 @@ async fn cancel_on_disconnect_is_renewed_after_a_command_with_a_text_key() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let arm = pb::CancelAllAfter { account_id: BOB, seconds: 3, while_connected: true };
-    let request = pb::SessionRequest { request_number: 1, commands: vec![keyed("arm", Body::CancelAllAfter(arm))] };
+    let request = pb::SessionRequest {
+        gateway_owner: 0,
+        request_number: 1,
+        commands: vec![keyed("arm", Body::CancelAllAfter(arm))],
+    };
     let session = node.commands().session(futures::stream::iter([request]).chain(futures::stream::pending())).await;
     let mut session = session.expect("a session").into_inner();
     let armed = session.message().await.expect("no error").expect("a response").results.remove(0);

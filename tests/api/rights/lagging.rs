@@ -204,7 +204,9 @@ fn fails_with<T>(code: Code, reply: Result<T, Status>) -> Result<(), Status> {
 
 async fn send_in((sender, mut responses): OpenSession) -> Result<(), Status> {
     // If the session has ended, its responses report why.
-    let _ = sender.send(pb::SessionRequest { request_number: 1, commands: vec![operator_command()] }).await;
+    let _ = sender
+        .send(pb::SessionRequest { gateway_owner: 0, request_number: 1, commands: vec![operator_command()] })
+        .await;
     let response = responses.message().await?.expect("a response");
     match response.error {
         Some(error) => Err(Status::new(Code::from_i32(error.status), error.message)),

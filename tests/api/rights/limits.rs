@@ -35,6 +35,7 @@ async fn limit_errors_name_the_limit_and_do_not_affect_other_principals() {
     // The second request uses 100 seconds of quota. Requests before the error are executed, even if they arrive
     // together with the request that fails.
     let request = |(request_number, count)| pb::SessionRequest {
+        gateway_owner: 0,
         request_number,
         commands: (0..count).map(|_| pay(ANN, BOB)).collect(),
     };
@@ -80,7 +81,7 @@ async fn rate_limit_does_not_stop_cancel_on_disconnect_renewals() {
     let arm = Body::CancelAllAfter(pb::CancelAllAfter { account_id: BOB, seconds: 2, while_connected: true });
     let payments = (0..300).map(|_| command(Body::Transfer(transfer(ANN, BOB, USD, 1))));
     let commands = payments.chain([command(arm), buy(BOB, 1, 90)]).collect();
-    let requests = futures::stream::iter([pb::SessionRequest { request_number: 1, commands }]);
+    let requests = futures::stream::iter([pb::SessionRequest { gateway_owner: 0, request_number: 1, commands }]);
     let mut client = CommandServiceClient::new(channel(&pki, "bob", node));
     let mut session = client.session(requests.chain(futures::stream::pending())).await.expect("a session").into_inner();
     session.message().await.expect("a response");

@@ -73,6 +73,8 @@ requests! {
     |_it| ListFeeTiersRequest {}
     |_it| GetFeeRatesRequest { account_id: ANN, market_id: MARKET }
     |_it| GetCancelTimersRequest { account_id: ANN }
+    |it| GetOrderStatesRequest { order_ids: vec![it.order], through_sequence: it.order }
+    |_it| GetGatewaySessionRequest { name: "fix:ANN".to_owned(), principal: "client".to_owned() }
     |_it| ListTickersRequest {}
     |_it| GetPlantRequest { plant_id: PLANT }
     |_it| ListPlantsRequest {}
@@ -172,6 +174,12 @@ fn venue_commands(objects: &Objects) -> Vec<Body> {
         Body::DelistMarket(pb::DelistMarket { market_id: DELISTED_MARKET }),
         Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates: None, unit_fees: None }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: String::new() }),
+        Body::UpdateGatewaySession(pb::UpdateGatewaySession {
+            name: "fix:ANN".to_owned(),
+            action: pb::GatewayAction::Claim.into(),
+            owner: 7,
+            ..Default::default()
+        }),
         Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: String::new() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: false }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 2 }),

@@ -154,6 +154,7 @@ impl Coverage {
                 | EventBody::FeeTierSet(_)
                 | EventBody::FeeTierAssigned(_)
                 | EventBody::SelfTradeGroupAssigned(_)
+                | EventBody::GatewaySessionUpdated(_)
                 | EventBody::MarketSuspended(_)
                 | EventBody::ReferencePriceSet(_)
                 | EventBody::AuctionRulesSet(_)
@@ -352,6 +353,7 @@ pub fn interesting_in_venue() -> Vec<String> {
         "OrderTermsSet session",
         "OrderTermsSet protection",
         "SelfTradeGroupAssigned",
+        "GatewaySessionUpdated",
         "Trade with fees per unit",
         "OrderCancelled MarketAmended",
         "OrderCancelled MarketDelisted",

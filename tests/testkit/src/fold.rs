@@ -392,6 +392,7 @@ impl Fold {
             | EventBody::KeyWindowSet(_)
             | EventBody::RightMissing(_)
             | EventBody::CommandDenied(_)
+            | EventBody::GatewaySessionUpdated(_)
             | EventBody::AuditEntryAdded(_) => {
                 assert!(postings.is_empty(), "access and audit events must have no postings")
             }

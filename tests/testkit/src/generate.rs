@@ -3,6 +3,7 @@
 mod access;
 mod accounting;
 mod calendar;
+mod gateway;
 mod inventory;
 mod master_data;
 mod planning;

@@ -1648,6 +1648,42 @@ class AsyncCalls:
         """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
         return await self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
 
+    async def get_order_states(
+        self,
+        *,
+        order_ids: Sequence[int] = (),
+        through_sequence: int = 0,
+        key_prefix: str = "",
+    ) -> m.GetOrderStatesResponse:
+        """Returns orders as they were at a past event, so that a reader of the event stream need not store them."""
+        return await self._ask(
+            self.stubs.trading.GetOrderStates,
+            "",
+            order_ids=order_ids,
+            through_sequence=through_sequence,
+            key_prefix=key_prefix,
+        )
+
+    async def get_gateway_session(
+        self,
+        *,
+        name: str = "",
+        principal: str = "",
+        saved_at: int = 0,
+        omit_data: bool = False,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetGatewaySessionResponse:
+        """Returns the owner and the saved data of a gateway's session."""
+        return await self._ask(
+            self.stubs.trading.GetGatewaySession,
+            "",
+            name=name,
+            principal=principal,
+            saved_at=saved_at,
+            omit_data=omit_data,
+            consistency=consistency,
+        )
+
 
 class Calls:
     """The unary calls, as blocking methods."""
@@ -3242,3 +3278,39 @@ class Calls:
     ) -> m.GetCancelTimersResponse:
         """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
         return self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
+
+    def get_order_states(
+        self,
+        *,
+        order_ids: Sequence[int] = (),
+        through_sequence: int = 0,
+        key_prefix: str = "",
+    ) -> m.GetOrderStatesResponse:
+        """Returns orders as they were at a past event, so that a reader of the event stream need not store them."""
+        return self._ask(
+            self.stubs.trading.GetOrderStates,
+            "",
+            order_ids=order_ids,
+            through_sequence=through_sequence,
+            key_prefix=key_prefix,
+        )
+
+    def get_gateway_session(
+        self,
+        *,
+        name: str = "",
+        principal: str = "",
+        saved_at: int = 0,
+        omit_data: bool = False,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetGatewaySessionResponse:
+        """Returns the owner and the saved data of a gateway's session."""
+        return self._ask(
+            self.stubs.trading.GetGatewaySession,
+            "",
+            name=name,
+            principal=principal,
+            saved_at=saved_at,
+            omit_data=omit_data,
+            consistency=consistency,
+        )

@@ -106,6 +106,22 @@ class LegChange(OpenEnum):
     EXPIRED = 7
 
 
+class GatewayAction(OpenEnum):
+    """Gateway action."""
+
+    UNSPECIFIED = 0
+    # Takes the session, and creates it if necessary. If another connection owns the session, the claim only contests
+    # it. Unless that owner saves within 3 seconds, the next claim takes the session. GetGatewaySession shows the
+    # outcome.
+    CLAIM = 1
+    # Stores `data`, and responds to a claim.
+    SAVE = 2
+    # Gives up the session, so that the next claim takes it at once.
+    RELEASE = 3
+    # Discards the session's data, and takes the session from its owner.
+    FORGET = 4
+
+
 class AssetKind(OpenEnum):
     """The kind of an asset."""
 
@@ -538,6 +554,12 @@ class Rejection(OpenEnum):
     LEASE_ENDED = 181
     # The new worst price of a protected market order is beyond its protection. Cancel the order, and enter another.
     PRICE_BEYOND_PROTECTION = 182
+    # The command came from a gateway's connection that no longer owns its session.
+    FENCED = 183
+    # The principal has the maximum number of gateway sessions.
+    GATEWAY_SESSIONS_ABOVE_MAX = 184
+    # The principal has no gateway session with this name.
+    UNKNOWN_GATEWAY_SESSION = 185
 
 
 class Source(OpenEnum):
@@ -1274,6 +1296,38 @@ class PeriodClosed:
 
     # The last closed day; empty if no period is closed.
     through_date: Date = Date()
+
+
+@dataclass(frozen=True, kw_only=True)
+class UpdateGatewaySession:
+    """Claims, saves, releases or forgets a gateway's session.
+
+    A session belongs to the caller's principal, which needs any role. A principal has at most 16,384 sessions.
+    """
+
+    # The session's name: up to 256 bytes. The FIX gateway uses "fix:COMPID".
+    name: str = ""
+    action: GatewayAction = GatewayAction.UNSPECIFIED
+    # A random number below 2^63 that identifies the sending connection. FORGET has none.
+    owner: int = 0
+    # For CLAIM: an owner that is known to have stopped, so that the claim need not wait for it.
+    replaces: int = 0
+    # For SAVE: up to 65,536 bytes, which the ledger does not interpret. Each 1,024 bytes count as a command in a quota.
+    data: Bytes = Bytes()
+    # For FORGET: the session's principal, if it is not the caller. It requires the operator role over everything.
+    principal: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class GatewaySessionUpdated:
+    """A gateway's session was claimed, saved, released or forgotten. Only GetGatewaySession returns the saved data."""
+
+    # The command, without its data.
+    update: UpdateGatewaySession | None = None
+    # The session's principal; 0 if the caller had none.
+    principal_id: int = 0
+    # The owner after the command; 0 if there is none.
+    owner: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3504,6 +3558,7 @@ class Command:
     edit_trading_calendar: EditTradingCalendar | None = None
     cancel_market_orders: CancelMarketOrders | None = None
     assign_self_trade_group: AssignSelfTradeGroup | None = None
+    update_gateway_session: UpdateGatewaySession | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4039,6 +4094,9 @@ class EventFilter:
     account_ids: ReferenceList = ReferenceList()
     market_ids: Sequence[int] = ()
     asset_ids: ReferenceList = ReferenceList()
+    # Lets a stream that is far behind skip the records that concern no order or trade of `account_ids`, without reading
+    # them.
+    may_skip_to_orders: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4470,6 +4528,8 @@ class Order:
     status: OrderStatus = OrderStatus.UNSPECIFIED
     # The total quantity, excluding any quantity removed by self-trade prevention.
     quantity: Exact = Exact()
+    # The filled quantity. Like `filled_notional` and `fees`, it follows the cancellation or correction of a trade, from
+    # feature level 4. An open order's `quantity` then changes by as much, so that `open` stays.
     filled: Exact = Exact()
     open: Exact = Exact()
     limit_price: ExactOrNone = ExactOrNone()
@@ -6510,6 +6570,50 @@ class SessionTimer:
     lease_id: int = 0
 
 
+@dataclass(frozen=True, kw_only=True)
+class GetOrderStatesResponse:
+    """Get order states response."""
+
+    # The orders, in request order, without those that did not exist then or that the caller may not read.
+    orders: Sequence[OrderState] = ()
+    # The number of ids that the response covers. It is at least 1. If the orders have very many events, it is less than
+    # the number requested; request the others again.
+    covered: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class OrderState:
+    """An order at a past event."""
+
+    # The order. It has no reservation, and a trailing stop has the stop price with which it was entered.
+    order: Order | None = None
+    # The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix.
+    latest_key: str = ""
+    # The sum of price × quantity over the fills that stand, without rounding, as a decimal integer.
+    filled_value: str = ""
+    # The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it.
+    uncounted_quantity: Exact = Exact()
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetGatewaySessionResponse:
+    """Get gateway session response."""
+
+    # The connection that owns the session; 0 if there is none.
+    owner: int = 0
+    # The time of the claim to which the owner has not responded, in nanoseconds since the Unix epoch; 0 if there is
+    # none.
+    contested_at: Timestamp = Timestamp()
+    # The event that saved `data`, or that discarded the session's data; 0 if there is none.
+    saved_at: int = 0
+    # The time of that event, in nanoseconds since the Unix epoch.
+    saved_time: Timestamp = Timestamp()
+    data: Bytes = Bytes()
+    # The ledger's time, in nanoseconds since the Unix epoch.
+    time: Timestamp = Timestamp()
+    position: Position | None = None
+
+
 EventKind: TypeAlias = Literal[
     "hidden",
     "rejected",
@@ -6595,6 +6699,7 @@ EventKind: TypeAlias = Literal[
     "fee_tier_set",
     "fee_tier_assigned",
     "self_trade_group_assigned",
+    "gateway_session_updated",
     "market_suspended",
     "reference_price_set",
     "auction_rules_set",
@@ -6701,6 +6806,7 @@ EventBody: TypeAlias = (
     | SetFeeTier
     | AssignFeeTier
     | AssignSelfTradeGroup
+    | GatewaySessionUpdated
     | SuspendMarket
     | SetReferencePrice
     | SetAuctionRules
@@ -6820,4 +6926,5 @@ CommandBody: TypeAlias = (
     | EditTradingCalendar
     | CancelMarketOrders
     | AssignSelfTradeGroup
+    | UpdateGatewaySession
 )

@@ -86,6 +86,12 @@ export type LegChange =
   | "LEG_CHANGE_VOIDED"
   | "LEG_CHANGE_EXPIRED";
 
+export type GatewayAction =
+  | "GATEWAY_ACTION_CLAIM"
+  | "GATEWAY_ACTION_SAVE"
+  | "GATEWAY_ACTION_RELEASE"
+  | "GATEWAY_ACTION_FORGET";
+
 /** The kind of an asset. */
 export type AssetKind =
   | "ASSET_KIND_CURRENCY"
@@ -300,7 +306,10 @@ export type Rejection =
   | "REJECTION_PRICE_DECIMALS_ABOVE_MAX"
   | "REJECTION_FINE_PRICES"
   | "REJECTION_LEASE_ENDED"
-  | "REJECTION_PRICE_BEYOND_PROTECTION";
+  | "REJECTION_PRICE_BEYOND_PROTECTION"
+  | "REJECTION_FENCED"
+  | "REJECTION_GATEWAY_SESSIONS_ABOVE_MAX"
+  | "REJECTION_UNKNOWN_GATEWAY_SESSION";
 
 /** How an item is procured. */
 export type Source =
@@ -1020,6 +1029,48 @@ export interface Annotations {
 export interface PeriodClosed {
   /** The last closed day; empty if no period is closed. */
   throughDate: string;
+}
+
+/** Claims, saves, releases or forgets a gateway's session. A session belongs to the caller's principal, which needs any
+ * role. A principal has at most 16,384 sessions. */
+export interface UpdateGatewaySession {
+  /** The session's name: up to 256 bytes. The FIX gateway uses "fix:COMPID". */
+  name: string;
+  action?: GatewayAction;
+  /** A random number below 2^63 that identifies the sending connection. FORGET has none. */
+  owner: bigint;
+  /** For CLAIM: an owner that is known to have stopped, so that the claim need not wait for it. */
+  replaces: bigint;
+  /** For SAVE: up to 65,536 bytes, which the ledger does not interpret. Each 1,024 bytes count as a command in a quota. */
+  data: string;
+  /** For FORGET: the session's principal, if it is not the caller. It requires the operator role over everything. */
+  principal: string;
+}
+
+/** Claims, saves, releases or forgets a gateway's session. A session belongs to the caller's principal, which needs any
+ * role. A principal has at most 16,384 sessions. */
+export interface UpdateGatewaySessionInput {
+  /** The session's name: up to 256 bytes. The FIX gateway uses "fix:COMPID". */
+  name?: string;
+  action?: Short<GatewayAction, "GATEWAY_ACTION_">;
+  /** A random number below 2^63 that identifies the sending connection. FORGET has none. */
+  owner?: bigint;
+  /** For CLAIM: an owner that is known to have stopped, so that the claim need not wait for it. */
+  replaces?: bigint;
+  /** For SAVE: up to 65,536 bytes, which the ledger does not interpret. Each 1,024 bytes count as a command in a quota. */
+  data?: string;
+  /** For FORGET: the session's principal, if it is not the caller. It requires the operator role over everything. */
+  principal?: string;
+}
+
+/** A gateway's session was claimed, saved, released or forgotten. Only GetGatewaySession returns the saved data. */
+export interface GatewaySessionUpdated {
+  /** The command, without its data. */
+  update?: UpdateGatewaySession;
+  /** The session's principal; 0 if the caller had none. */
+  principalId: number;
+  /** The owner after the command; 0 if there is none. */
+  owner: bigint;
 }
 
 /** The position in the log at which a command was applied or a read was served. */
@@ -3749,6 +3800,8 @@ export interface SessionRequestInput {
   requestNumber?: bigint;
   /** The commands to execute: 1 to 8,190. */
   commands?: ReadonlyArray<CommandInput>;
+  /** If set, each new command is rejected with FENCED unless this connection owns one of the caller's gateway sessions. */
+  gatewayOwner?: bigint;
 }
 
 export interface SessionResponse {
@@ -3887,6 +3940,7 @@ export interface Command {
   editTradingCalendar?: EditTradingCalendar;
   cancelMarketOrders?: CancelMarketOrders;
   assignSelfTradeGroup?: AssignSelfTradeGroup;
+  updateGatewaySession?: UpdateGatewaySession;
 }
 
 /** A command and its idempotency key. */
@@ -4002,6 +4056,7 @@ export interface CommandInput {
   editTradingCalendar?: EditTradingCalendarInput;
   cancelMarketOrders?: CancelMarketOrdersInput;
   assignSelfTradeGroup?: AssignSelfTradeGroupInput;
+  updateGatewaySession?: UpdateGatewaySessionInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -4787,6 +4842,9 @@ export interface EventFilter {
   accountIds: bigint[];
   marketIds: number[];
   assetIds: number[];
+  /** Lets a stream that is far behind skip the records that concern no order or trade of `account_ids`, without reading
+   * them. */
+  maySkipToOrders: boolean;
 }
 
 /** A filter for records. A record must match every list that is not empty. Only the parts of a record that the caller
@@ -4796,6 +4854,9 @@ export interface EventFilterInput {
   accountIds?: ReadonlyArray<bigint | string>;
   marketIds?: ReadonlyArray<number | string>;
   assetIds?: ReadonlyArray<number | string>;
+  /** Lets a stream that is far behind skip the records that concern no order or trade of `account_ids`, without reading
+   * them. */
+  maySkipToOrders?: boolean;
 }
 
 export interface WatchResponse {
@@ -4999,6 +5060,7 @@ export interface Event {
   keyWindowSet?: SetKeyWindow;
   lotsResolved?: LotResolution;
   selfTradeGroupAssigned?: AssignSelfTradeGroup;
+  gatewaySessionUpdated?: GatewaySessionUpdated;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -5310,6 +5372,8 @@ export interface Order {
   status?: OrderStatus;
   /** The total quantity, excluding any quantity removed by self-trade prevention. */
   quantity: bigint;
+  /** The filled quantity. Like `filled_notional` and `fees`, it follows the cancellation or correction of a trade, from
+   * feature level 4. An open order's `quantity` then changes by as much, so that `open` stays. */
   filled: bigint;
   open: bigint;
   limitPrice?: bigint;
@@ -8350,6 +8414,61 @@ export interface SessionTimer {
   leaseId: bigint;
 }
 
+export interface GetOrderStatesRequestInput {
+  /** 1 to 1,000 orders. */
+  orderIds?: ReadonlyArray<bigint>;
+  /** The last event to count. */
+  throughSequence?: bigint;
+  /** Only text keys that start with this text count for `latest_key`. */
+  keyPrefix?: string;
+}
+
+export interface GetOrderStatesResponse {
+  /** The orders, in request order, without those that did not exist then or that the caller may not read. */
+  orders: OrderState[];
+  /** The number of ids that the response covers. It is at least 1. If the orders have very many events, it is less than
+   * the number requested; request the others again. */
+  covered: number;
+}
+
+/** An order at a past event. */
+export interface OrderState {
+  /** The order. It has no reservation, and a trailing stop has the stop price with which it was entered. */
+  order?: Order;
+  /** The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix. */
+  latestKey: string;
+  /** The sum of price × quantity over the fills that stand, without rounding, as a decimal integer. */
+  filledValue: string;
+  /** The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it. */
+  uncountedQuantity: bigint;
+}
+
+export interface GetGatewaySessionRequestInput {
+  name?: string;
+  /** The session's principal, if it is not the caller. It requires permission to read everything. */
+  principal?: string;
+  /** Returns the data that was saved at this position, instead of the latest. */
+  savedAt?: bigint;
+  /** Omits `data` and `saved_time`. */
+  omitData?: boolean;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetGatewaySessionResponse {
+  /** The connection that owns the session; 0 if there is none. */
+  owner: bigint;
+  /** The time of the claim to which the owner has not responded, in nanoseconds since the Unix epoch; 0 if there is none. */
+  contestedAt: bigint;
+  /** The event that saved `data`, or that discarded the session's data; 0 if there is none. */
+  savedAt: bigint;
+  /** The time of that event, in nanoseconds since the Unix epoch. */
+  savedTime: bigint;
+  data: string;
+  /** The ledger's time, in nanoseconds since the Unix epoch. */
+  time: bigint;
+  position?: Position;
+}
+
 /** The request and the response of each method. */
 export interface Calls {
   /** Executes one command. */
@@ -8559,6 +8678,10 @@ export interface Calls {
   GetFeeRates: { request: GetFeeRatesRequestInput; response: GetFeeRatesResponse };
   /** Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers. */
   GetCancelTimers: { request: GetCancelTimersRequestInput; response: GetCancelTimersResponse };
+  /** Returns orders as they were at a past event, so that a reader of the event stream need not store them. */
+  GetOrderStates: { request: GetOrderStatesRequestInput; response: GetOrderStatesResponse };
+  /** Returns the owner and the saved data of a gateway's session. */
+  GetGatewaySession: { request: GetGatewaySessionRequestInput; response: GetGatewaySessionResponse };
 }
 
 /** The request and the response of each method. */

@@ -88,7 +88,7 @@ pub struct SessionReceiver {
 }
 
 impl Session {
-    pub(crate) fn open(client: &Client, options: SessionOptions) -> Self {
+    pub(crate) fn open(client: &Client, options: SessionOptions, template: api::SessionRequest) -> Self {
         let in_flight = options.in_flight.max(1);
         let (requests, from_user) = mpsc::channel(in_flight);
         let (to_user, responses) = mpsc::channel(in_flight);
@@ -98,6 +98,7 @@ impl Session {
                 ..client.clone()
             },
             options: SessionOptions { in_flight, ..options },
+            template,
             from_user,
             to_user,
             pending: VecDeque::new(),
@@ -144,6 +145,8 @@ impl Drop for SessionReceiver {
 struct Driver {
     client: Client,
     options: SessionOptions,
+    /// The fields that every request has.
+    template: api::SessionRequest,
     from_user: mpsc::Receiver<Vec<api::Command>>,
     to_user: mpsc::Sender<Result<Answer, ClientError>>,
     pending: VecDeque<Pending>,
@@ -168,8 +171,10 @@ struct Pending {
 }
 
 impl Pending {
-    fn new(request_number: u64, commands: Vec<api::Command>) -> Self {
-        let request = api::SessionRequest { request_number, commands };
+    fn new(template: &api::SessionRequest, request_number: u64, commands: Vec<api::Command>) -> Self {
+        let mut request = template.clone();
+        request.request_number = request_number;
+        request.commands = commands;
         Self { encoded: request.to_bytes(), request, refusal: None }
     }
 }
@@ -255,7 +260,7 @@ impl Driver {
         let bodies = bodies.map(resumed);
         let commands: Vec<_> = bodies.map(command).collect();
         for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
-            self.pending.push_front(Pending::new(INTERNAL_REQUEST, commands.to_vec()));
+            self.pending.push_front(Pending::new(&self.template, INTERNAL_REQUEST, commands.to_vec()));
         }
     }
 
@@ -352,11 +357,11 @@ impl Driver {
             return Ok(());
         };
         self.accepted += 1;
-        let pending = Pending::new(self.accepted, commands);
+        let pending = Pending::new(&self.template, self.accepted, commands);
         let pending = match self.client.check_level(api::SessionRequest::RPC, &pending.encoded).await {
             Ok(()) => pending,
             Err(ClientError::Refused(refusal)) => {
-                Pending { refusal: Some(refusal), ..Pending::new(self.accepted, Vec::new()) }
+                Pending { refusal: Some(refusal), ..Pending::new(&self.template, self.accepted, Vec::new()) }
             }
             Err(error) => return Err(error),
         };
@@ -458,6 +463,14 @@ impl Client {
     /// Opens a pipelined session.
     #[must_use]
     pub fn session(&self, options: SessionOptions) -> Session {
-        Session::open(self, options)
+        Session::open(self, options, api::SessionRequest::default())
+    }
+
+    /// Like [`Self::session`], but new commands are rejected with `FENCED` unless `gateway_owner` owns one of the
+    /// caller's gateway sessions. Zero sets no condition.
+    #[cfg(feature = "api-4")]
+    #[must_use]
+    pub fn fenced_session(&self, options: SessionOptions, gateway_owner: u64) -> Session {
+        Session::open(self, options, api::SessionRequest { gateway_owner, ..Default::default() })
     }
 }

@@ -10,6 +10,7 @@ mod archive;
 mod calendar;
 mod capture;
 mod forms;
+mod gateway;
 mod key;
 mod levels;
 mod lots;
@@ -31,8 +32,8 @@ mod venue;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, optional, record};
 use crate::digest::hash64;
 use crate::types::{
-    AccountId, AccountState, Amount, AssetId, AssetKind, Code, CommandId, FeeRate, LeaseId, MarketId, Phase, Price,
-    Quantity, Timestamp,
+    AccountId, AccountState, Amount, AssetId, AssetKind, Code, CommandId, FeeRate, LeaseId, MarketId, OwnerId, Phase,
+    Price, Quantity, Timestamp,
 };
 
 pub use access::*;
@@ -40,6 +41,7 @@ pub use accounting::*;
 pub use archive::*;
 pub use calendar::*;
 pub use capture::*;
+pub use gateway::*;
 pub use key::{CommandKey, Scope};
 pub use lots::*;
 pub use master_data::*;
@@ -369,6 +371,15 @@ impl Command {
             Body::CancelSessionAfter(set) => set.lease = Some(lease),
             other => unreachable!("{other:?} cannot have a lease"),
         }
+    }
+
+    /// Makes the command conditional on `owner` still owning its gateway session. The fingerprint does not change,
+    /// because a retry can come from the next owner.
+    pub fn fence(&mut self, owner: OwnerId) {
+        let fingerprint = self.fingerprint();
+        let annotations = self.annotations.get_or_insert_default();
+        annotations.request_hash = Some(fingerprint);
+        annotations.owner = Some(owner);
     }
 
     /// The offsets do not count, because a retry may reach a leader that has another time zone database.

@@ -9,6 +9,7 @@ mod access;
 mod accounting;
 mod effects;
 mod execution;
+mod gateway;
 mod lots;
 mod plan;
 mod production;
@@ -41,6 +42,7 @@ pub use accounting::{AccountDescribed, LegChange, LegChanged, LegReversed, Perio
 pub(crate) use effects::EffectsMark;
 pub use effects::{Effects, Outcome};
 pub use execution::{ExecType, Execution};
+pub use gateway::GatewaySessionUpdated;
 pub use lots::{BlockedBalance, BlockedStock, LotExpired, LotSet};
 pub use plan::{
     DeliveredLine, DemandDelivered, OrderPeg, PlanClosed, PlanCreated, PlanFirmed, PurchaseClosed, PurchaseLinked,
@@ -258,6 +260,8 @@ tagged! {
         99 => FeeTierAssigned(Box<AssignFeeTier>),
         /// An account was assigned to a self-trade group, or removed from it.
         121 => SelfTradeGroupAssigned(Box<AssignSelfTradeGroup>),
+        /// A gateway's session was claimed, saved, released or forgotten.
+        122 => GatewaySessionUpdated(Box<GatewaySessionUpdated>),
         /// A market was suspended, or its suspension was lifted.
         100 => MarketSuspended(SuspendMarket),
         /// A market's reference price was set.

@@ -14,6 +14,7 @@ pub mod decimal;
 pub mod digest;
 pub mod event;
 pub mod figures;
+pub mod gateway;
 pub mod history;
 pub mod injected_bugs;
 pub mod ledger;
@@ -28,6 +29,7 @@ pub mod trading;
 pub mod types;
 mod volume_summary;
 
+pub use capture::Revision;
 pub use codec::{Decode, DecodeError, Encode, Input, Output, Reader};
 pub use command::Command;
 pub use digest::StateDigest;

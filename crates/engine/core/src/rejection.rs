@@ -307,6 +307,12 @@ numbered! {
         LeaseEnded = 181,
         /// The new worst price of a protected order is beyond its protection.
         PriceBeyondProtection = 182,
+        /// The connection does not own its gateway session.
+        Fenced = 183,
+        /// The principal has the maximum number of gateway sessions.
+        GatewaySessionsAboveMax = 184,
+        /// The principal has no gateway session with this name.
+        UnknownGatewaySession = 185,
     }
 }
 

@@ -125,6 +125,8 @@ pub(crate) enum Rule {
     TradingDays,
     /// The state holds each account's position in every asset that has had a price.
     Positions,
+    /// An order's filled quantity counts only the trades that stand, also when the order is replaced.
+    RevisedOrders,
 }
 
 impl Rule {
@@ -161,7 +163,8 @@ impl Rule {
             | Self::StandingPrices
             | Self::CorrectionsRepriced
             | Self::TradingDays
-            | Self::Positions => 4,
+            | Self::Positions
+            | Self::RevisedOrders => 4,
         }
     }
 }
@@ -192,6 +195,12 @@ impl Ledger {
     pub fn format_level(&self) -> u32 {
         let level = self.header.feature_level;
         if self.forks().is_empty() { level } else { level.max(TIMELINES_SINCE) }
+    }
+
+    /// Returns the last event that can concern an order or a trade at a feature level below 4.
+    #[must_use]
+    pub fn level_4_after(&self) -> Sequence {
+        if self.has(Rule::Positions) { self.positions_upgraded_at().unwrap_or_default() } else { Sequence(u64::MAX) }
     }
 
     /// Returns whether a rule applies at the current feature level.

@@ -84,6 +84,11 @@ newtype! {
     pub struct LeaseId(u64);
 }
 
+newtype! {
+    /// The random id of a gateway's connection, which can own a gateway session. Never zero.
+    pub struct OwnerId(u64);
+}
+
 impl LeaseId {
     /// The lowest id that a node assigns. Clients choose lower ids.
     const ANONYMOUS_MIN: u64 = 1 << 63;

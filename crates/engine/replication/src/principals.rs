@@ -216,7 +216,7 @@ impl Principals {
     /// Returns whether a principal has any role and is not suspended.
     #[must_use]
     pub fn has_any_role(&self, name: PrincipalName) -> bool {
-        self.principal_table().named(name).is_some_and(|entry| !entry.is_suspended() && entry.roles().next().is_some())
+        self.principal_table().named(name).is_some_and(|entry| entry.has_any_role())
     }
 
     /// Returns a token and the name of the principal that it authenticates.

@@ -13,12 +13,15 @@ use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
-use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, PrincipalId, Role, Timestamp};
+use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
 use counterfoil_proto::keys::is_session_id;
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
+
+/// The amount of a gateway session's data that counts as one command.
+const DATA_BYTES_PER_COMMAND: usize = 1_024;
 
 /// The data from a request that its response needs and that the commands' journal records do not contain.
 #[derive(Debug, Default)]
@@ -108,16 +111,17 @@ pub fn batch(
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
-    leased_batch(wire, &[], commands_max, caller, now)
+    session_batch(wire, (&[], None), commands_max, caller, now)
 }
 
-/// Like [`batch`], but puts each command under the lease that has its index in `leases`.
+/// Like [`batch`], but puts each command under the lease that has its index in `leases`, and makes all of them
+/// conditional on a gateway session's `owner`.
 ///
 /// # Errors
 /// Same as [`batch`].
-pub fn leased_batch(
+pub fn session_batch(
     wire: Vec<pb::Command>,
-    leases: &[Option<LeaseId>],
+    (leases, owner): (&[Option<LeaseId>], Option<OwnerId>),
     commands_max: usize,
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
@@ -160,6 +164,9 @@ pub fn leased_batch(
         if command.linked && command_index == last {
             let message = "must not be set on the last command: there is no next command to link to";
             return Err(in_list(Invalid::not_allowed("linked", message)).into());
+        }
+        if let Some(owner) = owner {
+            command.fence(owner);
         }
         check(&command, level, caller)?;
         if let Some(&Some(lease)) = leases.get(command_index) {
@@ -251,6 +258,7 @@ fn leg_amounts(wire: &pb::Command) -> usize {
 fn rate_limit_cost(wire: &pb::Command) -> usize {
     match &wire.body {
         Some(pb::command::Body::Transaction(transaction)) => transaction.legs.len().clamp(1, Transaction::LEGS_MAX),
+        Some(pb::command::Body::UpdateGatewaySession(update)) => 1 + update.data.len() / DATA_BYTES_PER_COMMAND,
         _ => 1,
     }
 }

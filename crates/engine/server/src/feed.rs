@@ -1,9 +1,12 @@
 //! Tails the journal: yields every record from a given sequence, then each new record as it is published.
 
+use std::sync::{Arc, Mutex, PoisonError};
+
 use tokio::sync::watch;
 
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
+use crate::shortcut::Shortcut;
 use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_replication::AppliedPosition;
@@ -15,6 +18,12 @@ const RECORDS_STEP: usize = 4_096;
 /// hand-off.
 const INLINE_EVENTS_MAX: u64 = 128;
 
+/// A reader that lags by at least this many events takes its shortcut, if it has one.
+const SHORTCUT_EVENTS_MIN: u64 = 1_024;
+
+/// The number of records read after a shortcut has skipped at least as many events.
+const RECORDS_AFTER_SKIP: usize = 32;
+
 /// A reader that tails the journal.
 #[derive(Debug)]
 pub struct Feed {
@@ -22,6 +31,7 @@ pub struct Feed {
     published: watch::Receiver<AppliedPosition>,
     next: Sequence,
     step_bytes: usize,
+    shortcut: Option<Arc<Mutex<Shortcut>>>,
 }
 
 impl Feed {
@@ -33,7 +43,13 @@ impl Feed {
         from: Sequence,
         step_bytes: usize,
     ) -> Self {
-        Self { history, published, next: from, step_bytes }
+        Self { history, published, next: from, step_bytes, shortcut: None }
+    }
+
+    /// Lets the reader omit the records that a shortcut skips.
+    #[must_use]
+    pub fn with_shortcut(self, shortcut: Option<Shortcut>) -> Self {
+        Self { shortcut: shortcut.map(|shortcut| Arc::new(Mutex::new(shortcut))), ..self }
     }
 
     /// Waits for at least one record, and returns the next records.
@@ -46,7 +62,17 @@ impl Feed {
             let published = self.published.wait_for(|published| published.sequence >= from);
             let to = published.await.map_err(|_| ApiError::ShuttingDown)?.sequence;
             let (bytes, is_near) = (self.step_bytes, to.0 - from.0 < INLINE_EVENTS_MAX);
-            let read = move |reading: &HistoryReader| reading.records(from, RECORDS_STEP, bytes);
+            let shortcut = self.shortcut.clone().filter(|_| to.0 - from.0 >= SHORTCUT_EVENTS_MIN);
+            let read = move |reading: &HistoryReader| {
+                let first = match &shortcut {
+                    Some(shortcut) => {
+                        shortcut.lock().unwrap_or_else(PoisonError::into_inner).skip(reading, from, to)?
+                    }
+                    None => from,
+                };
+                let is_sparse = first.0 - from.0 >= RECORDS_AFTER_SKIP as u64;
+                reading.records(first, if is_sparse { RECORDS_AFTER_SKIP } else { RECORDS_STEP }, bytes)
+            };
             let records = match is_near.then(|| self.history.read_unwritten(from, to, bytes)).flatten() {
                 Some(records) => records,
                 None => self.history.read(read).await?,

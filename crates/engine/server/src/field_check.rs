@@ -135,7 +135,7 @@ impl SessionFieldCheck {
                 Ok(request) => request,
                 Err(error @ (ApiError::LevelTooLow { .. } | ApiError::Invalid(_))) => {
                     check.errors().pending.push_back((index, error));
-                    pb::SessionRequest { request_number, commands: Vec::new() }
+                    pb::SessionRequest { gateway_owner: 0, request_number, commands: Vec::new() }
                 }
                 Err(error) => {
                     check.errors().last = Some(error);

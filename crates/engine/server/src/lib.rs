@@ -53,6 +53,7 @@ mod reflection;
 mod results;
 pub mod sequencer;
 mod session;
+mod shortcut;
 mod slow_reader;
 mod stream;
 pub mod symbols;

@@ -19,7 +19,7 @@ use futures::{FutureExt as _, Stream};
 use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
-use crate::batch::{RequestMeta, leased_batch};
+use crate::batch::{RequestMeta, session_batch};
 use crate::cancel_on_disconnect::{CancelTimers, Changes, NodeCommands, Renewal, TimerCommand, submit_own};
 use crate::commands::Commands;
 use crate::connection::Activity;
@@ -29,6 +29,7 @@ use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
 use crate::sequencer::{Batch, Lane, Part, PendingOutcome, RequestOutcome};
 use crate::trace::OpenSpan;
 use counterfoil_machine::Instant;
+use counterfoil_proto::convert::FromWire;
 use counterfoil_proto::rpc::Incoming;
 use counterfoil_proto::{Encoded, v1 as pb};
 
@@ -281,7 +282,8 @@ impl Session {
             }
             let changes = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
             let now = || self.commands.sequencer.now();
-            Ok((leased_batch(request.commands, &changes.leases, commands_max, &self.caller, now)?, changes))
+            let owner = FromWire::from_wire(&request.gateway_owner, "gateway_owner")?;
+            Ok((session_batch(request.commands, (&changes.leases, owner), commands_max, &self.caller, now)?, changes))
         });
         let (meta, timers, answer) = match validated {
             Ok(((batch, meta), Changes { timers, grants, releases, .. })) => {
@@ -488,7 +490,7 @@ mod tests {
         let freeze = pb::SetAccountState { account_id: 1, state: pb::AccountState::Frozen.into() };
         let body = Some(pb::command::Body::SetAccountState(freeze));
         let command = pb::Command { id: vec![1; 16].into(), linked: false, body };
-        let request = pb::SessionRequest { request_number: 1, commands: vec![command] };
+        let request = pb::SessionRequest { gateway_owner: 0, request_number: 1, commands: vec![command] };
         let frame = PREFIX_BYTES + prost::Message::encoded_len(&request);
         let config = ServerConfig::default();
         let charged = config.stream_window_bytes as usize / frame * (FRAME_BYTES - frame);

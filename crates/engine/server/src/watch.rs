@@ -19,9 +19,10 @@ use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig, TIMELINES_MAX};
 use crate::position::{ReaderTimeline, StreamStart};
 use crate::progress::{Item, Pick, Progress};
 use crate::reads::Reads;
+use crate::shortcut::Shortcut;
 use crate::stream::ResponseStream;
-use counterfoil_core::Record;
 use counterfoil_core::types::{AccountId, Over, Sequence};
+use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{Invalid, Reason, event};
 use counterfoil_proto::v1 as pb;
@@ -67,16 +68,19 @@ impl Events {
         &self,
         mut call: Authorized<pb::WatchRequest>,
         start: StreamStart,
+        indexed_after: Option<Sequence>,
     ) -> Result<ResponseStream<pb::WatchResponse>, ApiError> {
         let filter = filter(call.req.filter.take())?;
+        let shortcut = indexed_after.map(|after| Shortcut::to_orders_of(&filter.accounts, after));
         let from = start.from;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());
         let pick = Selection { reads, history, caller, filter, from };
         pick.check_filter()?;
-        let (responses, resume) = Progress::new(feed, start, pick).responses(|records, through, timeline| {
-            pb::WatchResponse { records, through_sequence: through.0, timeline_id: String::new(), timeline }
-        });
+        let (responses, resume) =
+            Progress::new(feed.with_shortcut(shortcut), start, pick).responses(|records, through, timeline| {
+                pb::WatchResponse { records, through_sequence: through.0, timeline_id: String::new(), timeline }
+            });
         let ancestry = self.ancestry.clone();
         let responses = responses.and_then(move |response| with_timeline(ancestry.clone(), response));
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
@@ -111,7 +115,12 @@ impl Events {
         let call = Authorized::of(request)?;
         let start = Box::pin(reader.check(&self.ancestry, &self.reads, &self.history, call.req.from_sequence)).await?;
         let timeline = start.metadata()?;
-        Ok(self.records(call, start)?.into_resumable_response(timeline))
+        let indexed_after = if call.req.filter.as_ref().is_some_and(|filter| filter.may_skip_to_orders) {
+            Some(self.reads.inspect(Consistency::Stale, Ledger::level_4_after).await?.value)
+        } else {
+            None
+        };
+        Ok(self.records(call, start, indexed_after)?.into_resumable_response(timeline))
     }
 }
 

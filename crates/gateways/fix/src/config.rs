@@ -32,7 +32,7 @@ pub struct Config {
     pub threads: NonZeroU8,
     /// The gateway's CompID.
     pub comp_id: String,
-    /// The directory of the session stores.
+    /// The directory of the sessions' files; empty if the gateway keeps none.
     pub store_dir: PathBuf,
     /// The amount of each session's log that is kept for resends, in MiB.
     pub store_retention_mib: u32,
@@ -186,9 +186,12 @@ impl Config {
         toml::from_str(&text).map_err(|error| Error::Config(format!("{}: {error}", path.display())))
     }
 
+    pub(crate) fn store_dir(&self) -> Option<&Path> {
+        Some(self.store_dir.as_path()).filter(|dir| !dir.as_os_str().is_empty())
+    }
+
     pub(crate) fn validate(&self) -> Result<(), String> {
         check_comp_id(&self.comp_id)?;
-        require(!self.store_dir.as_os_str().is_empty(), "store_dir is required")?;
         require(self.store_retention_mib > 0, "store_retention_mib must be at least 1")?;
         require(!self.cluster.endpoints.is_empty(), "cluster.endpoints is required")?;
         require(self.cluster.id.is_none() || self.cluster.parsed_id().is_some(), "cluster.id must be hexadecimal")?;

@@ -44,6 +44,8 @@ pub struct Responses {
     pub stored: Vec<Body>,
     /// Messages that are not stored. A ResendRequest gets a gap fill instead.
     pub transient: Vec<Body>,
+    /// Whether a message rejects a request that could succeed if a next owner of the session processed it again.
+    pub must_replicate: bool,
 }
 
 /// The layer above the session protocol. After an error, its state is discarded and only the stored state counts.
@@ -60,8 +62,8 @@ pub trait Application {
     /// Returns the number of requests that have no response yet, and the sequence number of the oldest.
     fn in_flight(&self) -> Option<(usize, u64)>;
 
-    /// Encodes the complete state, or the changes since the last call.
-    fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8>;
+    /// Encodes the state.
+    fn checkpoint(&mut self) -> Vec<u8>;
 
     /// Sets the MsgSeqNum of every request in flight to 1 after a sequence reset, so that these requests still precede
     /// all later ones.
@@ -143,17 +145,18 @@ impl<A: Application> Connection<A> {
     ) -> Result<String, Error> {
         let result = self.serve(&mut stream, stop).await;
         match result {
-            Err(error @ Error::File(..)) => return Err(error),
+            Err(error) if !self.store.is_usable() => return Err(error),
             // The application may have stopped in the middle of a change, so only the Logout is committed.
-            Err(ref error @ (Error::Cluster(_) | Error::Session(_))) if !self.store.needs_snapshot() => {
+            Err(ref error @ (Error::Cluster(_) | Error::Session(_))) => {
                 self.session.abort(&error.client_text());
-                self.commit(self.store.next_incoming(), Vec::new())?;
+                let Commit { next_incoming, application, .. } = self.store.state().state();
+                self.commit(next_incoming, application, false).await?;
             }
             _ => {}
         }
-        // Unlock the store before writing the Logout, so that the client can log on again as soon as it receives it.
+        // Release the store before writing the Logout, so that the client can log on again as soon as it receives it.
         drop(self.application);
-        self.store.close()?;
+        self.store.close().await?;
         let close = async {
             stream.write_all(&self.output.bytes).await?;
             stream.shutdown().await?;
@@ -170,7 +173,7 @@ impl<A: Application> Connection<A> {
         let mut ticks = interval(TICK);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         self.apply_reset();
-        self.checkpoint()?;
+        self.checkpoint(false).await?;
         loop {
             let started = Instant::now();
             let needs_input = self.turn().await?;
@@ -181,6 +184,7 @@ impl<A: Application> Connection<A> {
             if self.session.stage() == Stage::Closed {
                 return Ok(());
             }
+            self.store.advance()?;
             let (can_respond, has_backlog) = (self.can_respond(), !needs_input && self.can_accept());
             tokio::select! {
                 written = self.output.write(&mut writer), if self.output.waiting_since.is_some() => {
@@ -236,13 +240,13 @@ impl<A: Application> Connection<A> {
             }
         }
         if !self.session.outbox.is_empty() || self.session.stage() == Stage::Closed {
-            self.checkpoint()?;
+            self.checkpoint(false).await?;
         }
         if let Some(range) = self.session.outbox.resend_range().filter(|_| self.output.bytes.len() < OUTPUT_BYTES_MAX) {
             let started = Instant::now();
-            let (messages, through) = self.store.messages(range)?;
+            let (messages, through) = self.store.messages(range).await?;
             self.session.outbox.resend(&messages, through);
-            self.checkpoint()?;
+            self.checkpoint(false).await?;
             sleep(TICK.min(started.elapsed() * RESEND_PAUSE_FACTOR)).await;
         }
         Ok(needs_input)
@@ -250,10 +254,10 @@ impl<A: Application> Connection<A> {
 
     /// Sends the application's messages. They are committed at once, together with the state that they reflect.
     async fn respond(&mut self) -> Result<(), Error> {
-        let Responses { stored, transient } = self.application.respond().await?;
+        let Responses { stored, transient, must_replicate } = self.application.respond().await?;
         stored.into_iter().for_each(|body| self.session.outbox.send(body));
         transient.iter().for_each(|body| self.session.outbox.send_transient(body));
-        if self.session.outbox.is_empty() { Ok(()) } else { self.checkpoint() }
+        if self.session.outbox.is_empty() { Ok(()) } else { self.checkpoint(must_replicate).await }
     }
 
     async fn process_input(&mut self) -> Result<bool, Error> {
@@ -266,6 +270,9 @@ impl<A: Application> Connection<A> {
                     frame => (self.receive(frame), self.rate_limit.admit()),
                 },
             };
+            if self.apply_reset() {
+                self.checkpoint(false).await?;
+            }
             if let Some(request) = request {
                 let is_throttled = admission != Admission::Accept;
                 self.session.outbox.metrics().throttled.inc_by(is_throttled.into());
@@ -291,31 +298,34 @@ impl<A: Application> Connection<A> {
         };
         tracing::trace!(fields = ?message, "received");
         self.session.outbox.metrics().received.inc();
-        let request = self.session.receive(message);
-        self.apply_reset();
-        request
+        self.session.receive(message)
     }
 
-    fn apply_reset(&mut self) {
-        if self.session.take_reset() {
+    /// Returns whether the sequence numbers were reset since the last call.
+    fn apply_reset(&mut self) -> bool {
+        let was_reset = self.session.take_reset();
+        if was_reset {
             self.store.reset();
             self.application.forget_seq_nums();
         }
+        was_reset
     }
 
-    fn checkpoint(&mut self) -> Result<(), Error> {
+    async fn checkpoint(&mut self, must_replicate: bool) -> Result<(), Error> {
         let oldest = self.application.in_flight().map_or(u64::MAX, |(_, seq_num)| seq_num);
-        let state = self.application.checkpoint(self.store.needs_snapshot());
-        self.commit(oldest.min(self.session.next_incoming()), state)
+        let state = self.application.checkpoint();
+        self.commit(oldest.min(self.session.next_incoming()), state, must_replicate).await
     }
 
     /// Stores the outbox's messages, and then appends them to the output. No other code adds to the output.
-    fn commit(&mut self, next_incoming: u64, application: Vec<u8>) -> Result<(), Error> {
+    async fn commit(&mut self, next_incoming: u64, application: Vec<u8>, must_replicate: bool) -> Result<(), Error> {
         let (messages, bytes) = self.session.outbox.take();
         let next_outgoing = self.session.outbox.next_seq_num();
         let SessionDay { date: day, start: Timestamp(day_start) } = self.day;
         let Timestamp(time) = Timestamp::now();
-        self.store.commit(&Commit { next_incoming, next_outgoing, messages, application, day, day_start, time })?;
+        let commit =
+            Commit { next_incoming, next_outgoing, messages, application, day, day_start, time, ..Commit::default() };
+        self.store.commit(commit, must_replicate).await?;
         self.output.bytes.extend_from_slice(&bytes);
         self.output.waiting_since.get_or_insert_with(Instant::now);
         Ok(())

@@ -6,8 +6,9 @@ use crate::codec::{Body, Frame, Message, decode, frame};
 use crate::dictionary::DICTIONARY;
 use crate::instruments::Instrument;
 use crate::metrics::SessionMetrics;
-use crate::orders::{OrderTable, terms};
+use crate::orders::{Cursor, terms};
 use crate::session::{Outbox, Session};
+use crate::store::saved::Saved;
 use crate::store::{Commit, StoredMessage, record};
 
 /// Decodes bytes as a stream, and each of their lines as a message's fields, because mutations break checksums.
@@ -59,29 +60,19 @@ pub fn message_seeds() -> Vec<Vec<u8>> {
     vec![lines.into(), stream]
 }
 
-/// Decodes bytes as a segment of the session store, and as a checkpoint.
+/// Decodes bytes as a segment of the session store, as a checkpoint, and as a save.
 pub fn store(mut bytes: &[u8]) {
-    let _ = OrderTable::restore(&[bytes.to_vec()]);
+    let _ = Cursor::restore(bytes);
+    let _ = Saved::decode_compressed(bytes);
     while record::decode::<Commit>(&mut bytes).is_ok() {}
 }
 
 /// Returns valid inputs for [`store`].
 #[must_use]
 pub fn store_seeds() -> Vec<Vec<u8>> {
-    let mut table = OrderTable::default();
-    table.put(Default::default());
-    let (application, messages) =
-        (table.checkpoint(true), vec![StoredMessage { seq_num: 1, time: 1, body: Body::new("8") }]);
-    vec![
-        application.clone(),
-        record::encode(&Commit {
-            next_incoming: 1,
-            next_outgoing: 2,
-            messages,
-            application,
-            day: 1,
-            day_start: 1,
-            time: 2,
-        }),
-    ]
+    let application = Cursor::default().checkpoint();
+    let messages = vec![StoredMessage { seq_num: 1, time: 1, body: Body::new("8") }];
+    let commit = Commit { next_outgoing: 2, messages, application, day: 1, day_start: 1, time: 2, ..Commit::first() };
+    let saved = Saved { commit: commit.clone(), limit: 9, end: 2, links: Vec::new() };
+    vec![record::encode(&commit), commit.application, saved.compress().into()]
 }

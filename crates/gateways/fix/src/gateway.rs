@@ -32,7 +32,7 @@ use crate::rate_limit::RateLimit;
 use crate::schedule::TradingDay;
 use crate::services::Services;
 use crate::session::{Outbox, Session, Stage, check_logon};
-use crate::store::{self, Recovery, Store, StoreOptions};
+use crate::store::{self, Commit, Store, StoreOptions};
 use crate::{logon, tags};
 
 /// The pause after a connection could not be accepted, such as when the process has no file descriptors left.
@@ -42,9 +42,6 @@ const LOGON_TIMEOUT: Duration = Duration::from_secs(10);
 /// The maximum number of connections that have not logged on. A new one replaces the oldest, so that idle connections
 /// cannot lock clients out.
 const HANDSHAKES_MAX: usize = 512;
-/// A client can reconnect before its previous connection has released the store, so a Logon retries the lock.
-const LOCK_ATTEMPTS: u32 = 20;
-const LOCK_PAUSE: Duration = Duration::from_millis(50);
 /// The interval between checks for a renewed certificate.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(10);
 /// The time that sessions have to log out when the gateway stops. A logout has three steps of up to 2 s each.
@@ -200,7 +197,7 @@ impl Acceptor {
             refused_logons.clone(),
         );
         profiles.replace(&config)?;
-        store::create_dir(&config.store_dir)?;
+        config.store_dir().map(store::create_dir).transpose()?;
         let store_options = StoreOptions::new(u64::from(config.store_retention_mib) << 20, config.store_fsync);
         Ok(Self { config, store_options, profiles, refused_logons, shutdown: CancellationToken::new() })
     }
@@ -291,12 +288,16 @@ impl Acceptor {
         let Profile { config, schedule, metrics, .. } = profile.as_ref();
         let closed = || Error::session("the Logon is outside the session's hours");
         let today = schedule.as_ref().map(|it| it.day_at(Timestamp::now()).ok_or_else(closed)).transpose()?;
-        let (store, recovery) = self.lock_store(config).await?;
-        let day = store.day().after_logon(store.last_used(), today, logon);
-        let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, store.next_outgoing(), metrics.clone());
+        let dir = self.config.store_dir().map(|dir| dir.join(&config.comp_id));
+        let (store, mut recovery) = Box::pin(Store::open(&client, config, dir.as_deref(), &self.store_options)).await?;
+        let &Commit { next_incoming, next_outgoing, time, .. } = store.state();
+        // A client that continues exactly where the state ends has had no connection since.
+        recovery.follows_restores &= logon.seq_num() != next_incoming || next_incoming == 1;
+        let day = store.day().after_logon(Timestamp(time), today, logon);
+        let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, next_outgoing, metrics.clone());
         outbox.encoding = config.encoding;
-        let mut session = Session::new(&DICTIONARY, outbox, store.next_incoming());
-        let mut services = Services::start(client, config, day, recovery, store.history()).await?;
+        let mut session = Session::new(&DICTIONARY, outbox, next_incoming);
+        let mut services = Services::start(client, config, day, recovery, store.owner()).await?;
         session.log_on(logon, config.reset_on_logon || day != store.day());
         let day = if session.stage() == Stage::Active { day } else { store.day() };
         if session.stage() == Stage::Active {
@@ -309,16 +310,6 @@ impl Acceptor {
             Connection::new(session, store, services, RateLimit::new(config.messages_per_second), input);
         connection.day = day;
         Ok(Started { connection, profile: Arc::clone(profile), today })
-    }
-
-    async fn lock_store(&self, session: &SessionConfig) -> Result<(Store, Recovery), Error> {
-        for _ in 0..LOCK_ATTEMPTS {
-            match Store::open(&self.config.store_dir.join(&session.comp_id), &self.store_options)? {
-                Some(opened) => return Ok(opened),
-                None => sleep(LOCK_PAUSE).await,
-            }
-        }
-        Err(Error::session("the session is already logged on, on this gateway or another"))
     }
 }
 

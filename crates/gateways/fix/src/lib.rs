@@ -13,8 +13,9 @@
 //!
 //! 1. Execution reports are derived from the ledger's event stream, never from a command's response. A report is
 //!    therefore produced even if the gateway that sent the command is lost.
-//! 2. Outgoing messages are stored before they are sent, in one atomic record with the stream position and the order
-//!    states that they reflect. Each event is therefore reported under exactly one sequence number.
+//! 2. Outgoing messages are stored before they are sent, in one atomic record with the stream position that they
+//!    reflect. An event is reported twice only if such records are lost, and then with PossResend and the same ExecID.
+//!    Orders are not stored: the ledger returns them as of that position.
 //! 3. An incoming request counts as received only once its response is stored. If the gateway fails before that, the
 //!    client resends the request, which is safe because its ClOrdID is the command's idempotency key.
 //!

@@ -13,7 +13,7 @@ use crate::market_data::MarketData;
 use crate::orders::Orders;
 use crate::reject;
 use crate::schedule::SessionDay;
-use crate::store::{History, Recovery};
+use crate::store::Recovery;
 
 /// The number of market data messages that may wait for the connection.
 const UPDATES_MAX: usize = 256;
@@ -35,11 +35,11 @@ impl Services {
         config: &Arc<SessionConfig>,
         day: SessionDay,
         recovery: Recovery,
-        history: History,
+        owner: u64,
     ) -> Result<Self, Error> {
         let orders = match config.kind {
             SessionKind::MarketData => None,
-            _ => Some(Orders::start(client.clone(), Arc::clone(config), day.date, recovery, history).await?),
+            _ => Some(Orders::start(client.clone(), Arc::clone(config), day.date, recovery, owner).await?),
         };
         let (sender, updates) = mpsc::channel(UPDATES_MAX);
         let market_data = MarketData::new(client, sender);
@@ -81,6 +81,7 @@ impl Application for Services {
     async fn respond(&mut self) -> Result<Responses, Error> {
         if let Some(orders) = &mut self.orders {
             orders.respond(&mut self.responses.stored).await?;
+            self.responses.must_replicate = orders.take_must_replicate();
         }
         Ok(std::mem::take(&mut self.responses))
     }
@@ -89,8 +90,8 @@ impl Application for Services {
         self.orders.as_ref()?.in_flight()
     }
 
-    fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8> {
-        self.orders.as_mut().map(|orders| orders.checkpoint(is_snapshot)).unwrap_or_default()
+    fn checkpoint(&mut self) -> Vec<u8> {
+        self.orders.as_mut().map(Orders::checkpoint).unwrap_or_default()
     }
 
     fn forget_seq_nums(&mut self) {

@@ -14,6 +14,8 @@ struct OrderTotals {
     filled: u64,
     open: u64,
     cancelled: u64,
+    /// Whether a trade was cancelled. These totals still count it, unlike the total in an event.
+    is_revised: bool,
 }
 
 /// A balance computed from its postings.
@@ -80,13 +82,20 @@ impl Books {
                 self.fill(trade.maker, trade.quantity, trade.maker_open)?;
                 self.fill(trade.taker, trade.quantity, trade.taker_open)
             }
+            EventBody::TradeCancelled(it) => {
+                for id in [it.trade.buy_order, it.trade.sell_order] {
+                    self.open.entry(id).and_modify(|order| order.is_revised = true);
+                }
+                Ok(())
+            }
             EventBody::OrderReplaced(replaced) => self.change(replaced.order, |order| {
+                let is_revised = order.is_revised;
                 // The new total includes the filled quantity, but not what self-trade prevention removed.
                 *order = OrderTotals {
-                    quantity: replaced.quantity.0,
+                    quantity: if is_revised { order.filled + replaced.open.0 } else { replaced.quantity.0 },
                     open: replaced.open.0,
                     cancelled: 0,
-                    filled: order.filled,
+                    ..*order
                 };
                 replaced.open.0
             }),

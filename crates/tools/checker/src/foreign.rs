@@ -200,6 +200,8 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::TokenRemoved(it) => Body::RemoveToken(api::RemoveToken { token_id: it.token_id }),
         Event::AccessSet(it) => Body::SetAccess(it),
         Event::KeyWindowSet(it) => Body::SetKeyWindow(it),
+        // No event depends on the saved data.
+        Event::GatewaySessionUpdated(it) => Body::UpdateGatewaySession(it.update?),
         Event::AuditEntryAdded(it) => Body::AddAuditEntry(it),
         Event::PeriodClosed(it) => Body::ClosePeriod(api::ClosePeriod { through_date: it.through_date, reopen: true }),
         Event::PlanFirmed(_)

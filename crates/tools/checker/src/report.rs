@@ -329,6 +329,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::KeyWindowSet(_) => "key_window_set",
         EventBody::RightMissing(_) => "right_missing",
         EventBody::CommandDenied(_) => "command_denied",
+        EventBody::GatewaySessionUpdated(_) => "gateway_session_updated",
         EventBody::AuditEntryAdded(_) => "audit_entry_added",
         EventBody::AccountDescribed(_) => "account_described",
         EventBody::LegChanged(leg) => match leg.change {

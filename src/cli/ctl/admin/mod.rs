@@ -6,5 +6,6 @@ mod audit;
 pub mod backup;
 pub mod cluster;
 pub mod command;
+pub mod gateway_session;
 mod readiness;
 pub mod watch;

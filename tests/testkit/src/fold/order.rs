@@ -39,6 +39,8 @@ pub struct Order {
     pub fee_paid: i64,
     /// What revisions have added to those two totals.
     pub revised: Totals,
+    /// What cancelled and corrected trades have added to the total that the order's events report.
+    pub revised_fills: i128,
     /// The display quantity of an iceberg order. `shown` is the remainder of the current slice.
     pub display: Option<u64>,
     pub shown: Option<u64>,

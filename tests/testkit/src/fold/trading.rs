@@ -27,6 +27,7 @@ impl Fold {
                     fee_exact: 0,
                     fee_paid: 0,
                     revised: (0, 0),
+                    revised_fills: 0,
                     priority: sequence,
                     display: None,
                     shown: None,
@@ -127,7 +128,7 @@ impl Fold {
                 }
                 // The new total includes the filled quantity, but not the quantity removed by self-trade prevention.
                 order.reduced = 0;
-                order.quantity = replaced.quantity.0;
+                order.quantity = (i128::from(replaced.quantity.0) - order.revised_fills) as u64;
                 order.pricing = pricing;
                 order.open = replaced.open.0;
                 order.shown = order.shown.filter(|_| kept).map(|shown| shown.min(order.open));

@@ -301,6 +301,10 @@ impl Fold {
         for (side, id) in [(Side::Buy, old.buy_order), (Side::Sell, old.sell_order)] {
             let order = self.orders.get_mut(&id)?;
             order.revised = fees::revised(order.revised, old, new, side, whole);
+            if self.level >= 4 {
+                order.revised_fills +=
+                    i128::from(new.map_or(0, |new| new.quantity.0)) - i128::from(old.terms.quantity.0);
+            }
         }
         fees::share(&old.terms, Side::Buy, whole).filter(|_| self.open.contains(&old.buy_order))?;
         let hold = postings.iter().map(|posting| posting.hold.0).sum();

@@ -93,7 +93,7 @@ impl Generator {
             let variant = u64::from(self.sent.len().is_multiple_of(5));
             command.annotations.get_or_insert_default().request_hash = Some(command.id.0 as u64 + variant);
         }
-        command
+        self.sometimes_fenced(command, fold)
     }
 
     fn annotations(&self, rng: &mut Rng, body: &Body) -> Annotations {
@@ -101,7 +101,7 @@ impl Generator {
         let reference = Line::cut(rng.pick::<&str>(&["", "INV-1", "INV-2"]));
         let metadata = Metadata::default().updated(&metadata(rng)).expect("few entries");
         let effective_date = rng.chance(30).then(|| self.date(rng));
-        let all = Annotations { key: None, memo, reference, metadata, effective_date, request_hash: None };
+        let all = Annotations { key: None, memo, reference, metadata, effective_date, request_hash: None, owner: None };
         match body {
             _ if rng.chance(40) => Annotations::default(),
             Body::Transaction(new) if new.pending => Annotations { effective_date: None, ..all },

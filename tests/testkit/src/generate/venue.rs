@@ -14,6 +14,7 @@ use counterfoil_core::types::{
 };
 use counterfoil_rng::Rng;
 
+use super::gateway::gateway_session;
 use super::{DAY, Generator, SECOND};
 use crate::fold::Fold;
 use crate::swarm::{FEES, VenueKind};
@@ -67,6 +68,7 @@ impl Generator {
             VenueKind::Calendar if fold.level >= 4 => self.calendar(rng, fold, market),
             VenueKind::Hours | VenueKind::Calendar => self.hours(rng, market),
             VenueKind::AmendOrder => self.amend_order(rng, fold),
+            VenueKind::SessionTimer if fold.level >= 4 && rng.chance(25) => gateway_session(rng),
             VenueKind::SessionTimer => {
                 let account = self.account(rng);
                 let session = SessionId(rng.below(3));

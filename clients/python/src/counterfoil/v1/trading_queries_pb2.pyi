@@ -230,3 +230,65 @@ class SessionTimer(_message.Message):
     cancel_at: int
     lease_id: int
     def __init__(self, session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ..., lease_id: _Optional[int] = ...) -> None: ...
+
+class GetOrderStatesRequest(_message.Message):
+    __slots__ = ("order_ids", "through_sequence", "key_prefix")
+    ORDER_IDS_FIELD_NUMBER: _ClassVar[int]
+    THROUGH_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    KEY_PREFIX_FIELD_NUMBER: _ClassVar[int]
+    order_ids: _containers.RepeatedScalarFieldContainer[int]
+    through_sequence: int
+    key_prefix: str
+    def __init__(self, order_ids: _Optional[_Iterable[int]] = ..., through_sequence: _Optional[int] = ..., key_prefix: _Optional[str] = ...) -> None: ...
+
+class GetOrderStatesResponse(_message.Message):
+    __slots__ = ("orders", "covered")
+    ORDERS_FIELD_NUMBER: _ClassVar[int]
+    COVERED_FIELD_NUMBER: _ClassVar[int]
+    orders: _containers.RepeatedCompositeFieldContainer[OrderState]
+    covered: int
+    def __init__(self, orders: _Optional[_Iterable[_Union[OrderState, _Mapping]]] = ..., covered: _Optional[int] = ...) -> None: ...
+
+class OrderState(_message.Message):
+    __slots__ = ("order", "latest_key", "filled_value", "uncounted_quantity")
+    ORDER_FIELD_NUMBER: _ClassVar[int]
+    LATEST_KEY_FIELD_NUMBER: _ClassVar[int]
+    FILLED_VALUE_FIELD_NUMBER: _ClassVar[int]
+    UNCOUNTED_QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    order: _queries_pb2.Order
+    latest_key: str
+    filled_value: str
+    uncounted_quantity: int
+    def __init__(self, order: _Optional[_Union[_queries_pb2.Order, _Mapping]] = ..., latest_key: _Optional[str] = ..., filled_value: _Optional[str] = ..., uncounted_quantity: _Optional[int] = ...) -> None: ...
+
+class GetGatewaySessionRequest(_message.Message):
+    __slots__ = ("name", "principal", "saved_at", "omit_data", "consistency")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
+    SAVED_AT_FIELD_NUMBER: _ClassVar[int]
+    OMIT_DATA_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    principal: str
+    saved_at: int
+    omit_data: bool
+    consistency: _types_pb2.Consistency
+    def __init__(self, name: _Optional[str] = ..., principal: _Optional[str] = ..., saved_at: _Optional[int] = ..., omit_data: bool = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+
+class GetGatewaySessionResponse(_message.Message):
+    __slots__ = ("owner", "contested_at", "saved_at", "saved_time", "data", "time", "position")
+    OWNER_FIELD_NUMBER: _ClassVar[int]
+    CONTESTED_AT_FIELD_NUMBER: _ClassVar[int]
+    SAVED_AT_FIELD_NUMBER: _ClassVar[int]
+    SAVED_TIME_FIELD_NUMBER: _ClassVar[int]
+    DATA_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    owner: int
+    contested_at: int
+    saved_at: int
+    saved_time: int
+    data: bytes
+    time: int
+    position: _types_pb2.Position
+    def __init__(self, owner: _Optional[int] = ..., contested_at: _Optional[int] = ..., saved_at: _Optional[int] = ..., saved_time: _Optional[int] = ..., data: _Optional[bytes] = ..., time: _Optional[int] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...

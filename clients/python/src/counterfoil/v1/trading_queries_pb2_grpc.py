@@ -55,6 +55,16 @@ class TradingServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersResponse.FromString,
                 )
+        self.GetOrderStates = channel.unary_unary(
+                '/counterfoil.v1.TradingService/GetOrderStates',
+                request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesResponse.FromString,
+                )
+        self.GetGatewaySession = channel.unary_unary(
+                '/counterfoil.v1.TradingService/GetGatewaySession',
+                request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetGatewaySessionRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetGatewaySessionResponse.FromString,
+                )
 
 
 class TradingServiceServicer(object):
@@ -117,6 +127,20 @@ class TradingServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetOrderStates(self, request, context):
+        """Returns orders as they were at a past event, so that a reader of the event stream need not store them.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetGatewaySession(self, request, context):
+        """Returns the owner and the saved data of a gateway's session.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_TradingServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -159,6 +183,16 @@ def add_TradingServiceServicer_to_server(servicer, server):
                     servicer.GetCancelTimers,
                     request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersResponse.SerializeToString,
+            ),
+            'GetOrderStates': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetOrderStates,
+                    request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesResponse.SerializeToString,
+            ),
+            'GetGatewaySession': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetGatewaySession,
+                    request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetGatewaySessionRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetGatewaySessionResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -304,5 +338,39 @@ class TradingService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/GetCancelTimers',
             counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersRequest.SerializeToString,
             counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetOrderStates(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/GetOrderStates',
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesRequest.SerializeToString,
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetGatewaySession(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/GetGatewaySession',
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetGatewaySessionRequest.SerializeToString,
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetGatewaySessionResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

@@ -231,6 +231,9 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_FINE_PRICES: _ClassVar[Rejection]
     REJECTION_LEASE_ENDED: _ClassVar[Rejection]
     REJECTION_PRICE_BEYOND_PROTECTION: _ClassVar[Rejection]
+    REJECTION_FENCED: _ClassVar[Rejection]
+    REJECTION_GATEWAY_SESSIONS_ABOVE_MAX: _ClassVar[Rejection]
+    REJECTION_UNKNOWN_GATEWAY_SESSION: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -427,6 +430,9 @@ REJECTION_PRICE_DECIMALS_ABOVE_MAX: Rejection
 REJECTION_FINE_PRICES: Rejection
 REJECTION_LEASE_ENDED: Rejection
 REJECTION_PRICE_BEYOND_PROTECTION: Rejection
+REJECTION_FENCED: Rejection
+REJECTION_GATEWAY_SESSIONS_ABOVE_MAX: Rejection
+REJECTION_UNKNOWN_GATEWAY_SESSION: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

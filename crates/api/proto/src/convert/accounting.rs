@@ -259,6 +259,7 @@ pub(super) fn annotations(wire: &pb::command::Body) -> Validated<Option<Box<Anno
             metadata: Metadata::default().updated(&metadata(entries)?).unwrap_or_default(),
             effective_date: date(day, "effective_date")?,
             request_hash: None,
+            owner: None,
         })
     };
     let annotations = validate().map_err(|error: Invalid| error.within(field))?;

@@ -130,6 +130,7 @@ bodies! {
     SetFeeTier,
     AssignFeeTier,
     AssignSelfTradeGroup,
+    UpdateGatewaySession,
     SuspendMarket,
     SetReferencePrice,
     SetAuctionRules,

@@ -107,6 +107,7 @@ bodies! {
     FeeTierSet,
     FeeTierAssigned,
     SelfTradeGroupAssigned,
+    GatewaySessionUpdated,
     MarketSuspended,
     ReferencePriceSet,
     AuctionRulesSet,

@@ -11,7 +11,7 @@ use super::keys::command_id;
 use super::mapping::{FromWire, ToWire, Validated};
 use super::{Invalid, Reason, id_bytes};
 use counterfoil_core::Rejection;
-use counterfoil_core::command::Scope;
+use counterfoil_core::command::{GatewayAction, Scope};
 use counterfoil_core::event::{LegChange, ReportState};
 use counterfoil_core::trading::PhaseSetter;
 use counterfoil_core::types::*;
@@ -50,7 +50,7 @@ scalars! {
     |wire, field| non_zero(wire, field).map(Self);
     |it| it.0
 }
-scalars!(u64: SessionId, LeaseId; |wire, field| fits_63_bits(wire, field).map(Self); |it| it.0);
+scalars!(u64: SessionId, LeaseId, OwnerId; |wire, field| fits_63_bits(wire, field).map(Self); |it| it.0);
 scalars!(Bytes: CommandId; |wire, field| command_id(wire, field); |it| id_bytes(*it));
 
 // Amounts.
@@ -72,7 +72,7 @@ scalars!(u32: u8, u16; |it| u32::from(*it));
 
 // An enum's protobuf number equals its number on disk. Zero is reserved for "unspecified".
 scalars! {
-    i32: AccountState, AccountType, AssetKind, AuctionKind, AuditAct, CancelReason, LegChange, OrderStatus, OverIssue, Phase, PhaseSetter,
+    i32: AccountState, AccountType, AssetKind, AuctionKind, AuditAct, CancelReason, GatewayAction, LegChange, OrderStatus, OverIssue, Phase, PhaseSetter,
         PlanState, Rejection, ReportState, Role, Scope, SelfTradePrevention, Side, Source, StockCause, StockMoveKind,
         TimeInForce, WorkOrderChange, WorkOrderState;
     |wire, field| enum_value(*wire, field, Self::from_number);

@@ -11,6 +11,7 @@ pub mod command;
 pub mod event;
 mod fields;
 mod figures;
+mod gateway;
 mod hours;
 mod inventory;
 mod ledger;

@@ -149,6 +149,12 @@ impl PrincipalEntry {
         self.has(role, has, directory)
     }
 
+    /// Returns whether the principal has a role, and is not suspended.
+    #[must_use]
+    pub fn has_any_role(&self) -> bool {
+        !self.is_suspended() && !self.roles.is_empty()
+    }
+
     /// Returns whether the principal is suspended.
     #[must_use]
     pub fn is_suspended(&self) -> bool {

@@ -26,6 +26,8 @@ enum Required {
     Capture,
     /// The administrator role, unless the command is for a session of the caller. See `tokens.rs`.
     TokenOwner,
+    /// Any role over anything.
+    AnyRole,
 }
 
 /// The permissions that a command requires, all of which the caller must have.
@@ -64,6 +66,10 @@ impl Ledger {
                 let right = Right { role: Role::Administrator, over: Over::Everything };
                 let is_allowed = caller.is_some_and(|it| it.may(right, self) || self.is_for_own_session(it, body));
                 (!is_allowed).then_some(right)
+            }
+            Required::AnyRole => {
+                let is_allowed = caller.is_some_and(PrincipalEntry::has_any_role);
+                (!is_allowed).then_some(Right { role: Role::Reader, over: Over::Everything })
             }
             Required::Named(right) => Some(right).filter(|right| !caller.is_some_and(|it| it.may(*right, self))),
             Required::Payer(id) => {
@@ -206,6 +212,9 @@ impl Ledger {
             Body::SetRole(_) | Body::SuspendPrincipal(_) | Body::SetKeyWindow(_) | Body::SetAccess(_) => {
                 one(over(Role::Administrator, Over::Everything))
             }
+            Body::UpdateGatewaySession(it) if it.principal.is_some() => operator(Over::Everything),
+            // A drop copy's principal may only read, but its gateway must save the session.
+            Body::UpdateGatewaySession(_) => one(Some(Required::AnyRole)),
             // The server verifies that these commands come from a node before they enter the log.
             Body::AddAuditEntry(_) | Body::CarryOverValue(_) => one(None),
         }

@@ -61,6 +61,7 @@ impl Ledger {
             self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.markets[market].base);
         self.position_movements(&[reversal, settlement].concat(), traded);
         self.post_movements(reversal, effects);
+        self.revise_orders(&trade, corrected.as_ref());
         self.revise_fees(market, &trade, corrected.as_ref(), effects);
         self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), effects);
         if let Some(terms) = corrected {

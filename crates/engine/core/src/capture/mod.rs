@@ -1,6 +1,6 @@
 //! Trade capture: trades that were agreed outside the book, and the cancellation and correction of any trade.
 //!
-//! The state holds the open reports and one small entry per cancelled trade. Settled trades are only in the journal, so
+//! The state holds the open reports and a few small entries per cancelled trade. Settled trades are only in the journal, so
 //! a cancellation reads its trade from the [`History`](crate::History).
 
 mod cancel;
@@ -9,6 +9,7 @@ mod fees;
 mod open_reports;
 mod postings;
 mod reports;
+mod revisions;
 #[cfg(test)]
 mod tests;
 
@@ -16,6 +17,8 @@ use std::collections::BTreeMap;
 
 use cancellations::Cancellations;
 use open_reports::OpenReports;
+pub use revisions::Revision;
+use revisions::RevisionKey;
 
 use crate::codec::{Decode, record, tagged};
 use crate::ledger::Ledger;
@@ -26,6 +29,8 @@ use crate::types::{AccountId, Amount, AssetId, Sequence};
 pub struct Capture {
     reports: OpenReports,
     cancellations: Cancellations,
+    /// The sum of an order's revisions after each of them.
+    revisions: BTreeMap<RevisionKey, Revision>,
     /// For each balance that a trade cancellation overdrew, the lowest available amount that any cancellation left it
     /// with. Only a trade cancellation can take a balance below its credit limit.
     overdrafts: BTreeMap<BalanceKey, Amount>,
@@ -52,6 +57,8 @@ tagged! {
         2 => Cancellation(Sequence),
         /// The overdraft of a balance.
         3 => Overdraft(BalanceKey),
+        /// The sum of an order's revisions after this one.
+        4 => Revision(RevisionKey),
     }
 }
 
@@ -69,6 +76,7 @@ impl Ledger {
         match key {
             CaptureKey::Report(id) => self.restore_report(id, &read(bytes)?)?,
             CaptureKey::Cancellation(trade) => self.capture.cancellations.insert(trade, read(bytes)?),
+            CaptureKey::Revision(key) => _ = self.capture.revisions.insert(key, read(bytes)?),
             CaptureKey::Overdraft(balance) => _ = self.capture.overdrafts.insert(balance, read(bytes)?),
         }
         Ok(())

@@ -2,7 +2,7 @@
 
 use crate::codec::{Encode as _, record, tagged};
 use crate::types::{
-    AccountId, AccountName, AccountType, Amount, AssetId, CommandId, Day, Memo, Metadata, Text, TextKey,
+    AccountId, AccountName, AccountType, Amount, AssetId, CommandId, Day, Memo, Metadata, OwnerId, Text, TextKey,
 };
 
 record! {
@@ -24,6 +24,8 @@ record! {
         /// The hash of the request from which the leader built the command. It replaces the command's fingerprint, so
         /// a retry is recognised even if the leader builds another command from a later state.
         6 => pub request_hash: Option<u64>,
+        /// The connection that must own one of the caller's gateway sessions. It is set only with `request_hash`.
+        7 => pub owner: Option<OwnerId>,
     }
 }
 
@@ -31,7 +33,7 @@ impl Annotations {
     /// Returns the annotations for the event of an accepted command. The record's origin already has the request hash.
     #[must_use]
     pub fn recorded(&self) -> Option<Box<Self>> {
-        let recorded = Self { request_hash: None, ..self.clone() };
+        let recorded = Self { request_hash: None, owner: None, ..self.clone() };
         recorded.has_optional().then(|| Box::new(recorded))
     }
 }

@@ -242,6 +242,8 @@ commands! {
     117 => CancelMarketOrders(CancelMarketOrders), 4, ADMIN, cancel_market_orders(it);
     /// Assigns an account to a self-trade group.
     118 => AssignSelfTradeGroup(Box<AssignSelfTradeGroup>), 4, ADMIN, assign_self_trade_group(it);
+    /// Claims, saves, releases or forgets a gateway's session.
+    119 => UpdateGatewaySession(Box<UpdateGatewaySession>), 4, ADMIN, update_gateway_session(it);
 }
 
 // A proposal holds hundreds of bodies, each as large as the largest variant.

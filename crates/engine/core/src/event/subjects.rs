@@ -185,6 +185,7 @@ impl EventBody {
             | Self::LegRejected(_)
             | Self::PeriodClosed(_)
             | Self::Annotated(_)
+            | Self::GatewaySessionUpdated(_)
             | Self::AuditEntryAdded(_) => Subjects::default(),
         }
     }

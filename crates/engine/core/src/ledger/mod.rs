@@ -43,6 +43,7 @@ use crate::accounting::Names;
 use crate::capture::Capture;
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal, dispatch};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
+use crate::gateway::GatewaySessions;
 use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
 use crate::production::Production;
@@ -99,6 +100,7 @@ pub struct Ledger {
     pub(crate) terms: TradingTerms,
     pub(crate) positions: Positions,
     pub(crate) capture: Capture,
+    pub(crate) gateway_sessions: GatewaySessions,
     archive: ArchiveState,
     pub(crate) changes: Changes,
     pub(crate) undo: Undo,
@@ -158,6 +160,7 @@ impl Ledger {
             terms: TradingTerms::default(),
             positions: Positions::new(seed),
             capture: Capture::default(),
+            gateway_sessions: GatewaySessions::default(),
             archive: ArchiveState::default(),
             changes: Changes::default(),
             undo: Undo::default(),
@@ -347,6 +350,9 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
+        if let Some(owner) = command.annotations.as_ref().and_then(|annotations| annotations.owner) {
+            self.check_owner(owner)?;
+        }
         self.check_effective_date(command)?;
         dispatch!(self, command, history, effects)
     }

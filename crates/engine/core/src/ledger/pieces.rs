@@ -74,6 +74,8 @@ tagged! {
         16 => Fork(u32),
         /// The [`TokenSession`](crate::access::records::TokenSession) of a token.
         17 => TokenSession(CommandId),
+        /// The [`GatewaySession`](crate::gateway::GatewaySession) with this id.
+        18 => GatewaySession(Sequence),
     }
 }
 
@@ -165,6 +167,7 @@ impl Ledger {
             PieceKey::Retention(_) => self.archive.retention = read(bytes)?,
             PieceKey::LostVolume(_) => self.archive.lost.push(read(bytes)?),
             PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
+            PieceKey::GatewaySession(_) => self.gateway_sessions.insert(read(bytes)?),
             PieceKey::TokenSession(token) => _ = self.access.sessions.insert(token, read(bytes)?),
         }
         Ok(())

@@ -343,8 +343,9 @@ impl Order {
                 self.filled_notional.0 += notional.0;
                 self.fee_paid.0 += fee.0;
             }
-            ExecType::Replaced { quantity, price, .. } => {
-                self.quantity = quantity;
+            // The event's total does not count cancelled trades, but the record does.
+            ExecType::Replaced { price, .. } => {
+                self.quantity = Quantity(self.filled.0 + self.open.0);
                 self.pricing = self.pricing.at(price);
             }
             ExecType::Triggered => {}

@@ -45,7 +45,10 @@ impl Ledger {
         self.check_price_is_understood(market, amend.price.or(amend.stop))?;
         let protected = || self.amended_worst_price(&self.markets[market], &old, amend.stop);
         let pricing = amend.price.or_else(protected).map_or(old.pricing, |price| old.pricing.at(price));
-        let quantity = amend.quantity.unwrap_or(Quantity(old.filled.0 + old.open.0));
+        let quantity = match amend.quantity {
+            Some(total) => self.as_executed(&old, total),
+            None => Quantity(old.filled.0 + old.open.0),
+        };
         let mut new = Order { quantity, pricing, open: Quantity(quantity.0.saturating_sub(old.filled.0)), ..old };
         self.check_new_terms(market, slot, &new, amend.stop)?;
         if let Some(price) = amend.price.filter(|_| !self.terms.protections.is_empty()) {
@@ -70,6 +73,38 @@ impl Ledger {
             Change::Resubmit => self.resubmit(market, slot, new, effects),
         }
         Ok(())
+    }
+
+    /// Converts a total that includes an order's standing fills to one that includes its executed fills.
+    #[inline]
+    fn as_executed(&self, order: &Order, total: Quantity) -> Quantity {
+        let revised = self.revised_fills(order);
+        if revised == 0 || total == Quantity(0) {
+            return total;
+        }
+        let executed = (i128::from(total.0) - revised).max(order.filled.0.into());
+        Quantity(executed.try_into().unwrap_or(u64::MAX))
+    }
+
+    /// Returns what cancelled and corrected trades have added to an order's filled quantity.
+    #[inline]
+    fn revised_fills(&self, order: &Order) -> i128 {
+        self.revision(order.id, self.sequence()).map_or(0, |revision| revision.filled)
+    }
+
+    fn emit_replaced(&mut self, order: &Order, priority_kept: bool, effects: &mut Effects) {
+        let quantity = i128::from(order.quantity.0) + self.revised_fills(order);
+        let replaced = OrderReplaced {
+            order: order.id,
+            account: order.account,
+            market: order.market,
+            side: order.side,
+            quantity: Quantity(quantity.try_into().unwrap_or(u64::MAX)),
+            price: order.limit().expect("a resting order has a limit price"),
+            open: order.open,
+            priority_kept,
+        };
+        self.emit(EventBody::OrderReplaced(replaced), effects);
     }
 
     /// Rejects a new stop price, quantity or price that is not valid in the market.
@@ -132,7 +167,7 @@ impl Ledger {
         let market = self.markets.slot(new.market).expect("markets are never removed");
         let entry = self.delist(market, slot);
         self.release_reservation(&entry, effects);
-        self.emit(replaced(&new, new.pricing == entry.order.pricing), effects);
+        self.emit_replaced(&new, new.pricing == entry.order.pricing, effects);
     }
 
     /// Reduces an order's quantity without changing its priority.
@@ -144,7 +179,7 @@ impl Ledger {
         self.release_excess(market, &mut entry, effects);
         self.touch(Table::Order, slot);
         self.orders.entries[slot] = entry;
-        self.emit(replaced(&new, true), effects);
+        self.emit_replaced(&new, true, effects);
         if hidden_changed {
             self.emit(displayed(&entry.order, false), effects);
         }
@@ -165,7 +200,7 @@ impl Ledger {
             self.touch(Table::Order, slot);
             self.orders.entries[slot].order.fee_class = new.fee_class;
         }
-        self.emit(replaced(&new, false), effects);
+        self.emit_replaced(&new, false, effects);
         let mut taker = self.orders.entries[slot];
         taker.order = new;
         self.match_incoming(market, &mut taker, effects);
@@ -180,21 +215,8 @@ impl Ledger {
         }
         self.touch(Table::Order, slot);
         self.orders.entries[slot].order = new;
-        self.emit(replaced(&new, true), effects);
+        self.emit_replaced(&new, true, effects);
     }
-}
-
-fn replaced(order: &Order, priority_kept: bool) -> EventBody {
-    EventBody::OrderReplaced(OrderReplaced {
-        order: order.id,
-        account: order.account,
-        market: order.market,
-        side: order.side,
-        quantity: order.quantity,
-        price: order.limit().expect("a resting order has a limit price"),
-        open: order.open,
-        priority_kept,
-    })
 }
 
 #[cfg(test)]

@@ -77,6 +77,7 @@ fn invariants_hold_after_every_command() {
         Rejection::FeeTiersAboveMax,
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
+        Rejection::GatewaySessionsAboveMax,
         Rejection::HistoryArchived,
     ];
     let reasons = Rejection::ALL.iter().filter(|reason| !never.contains(reason));

@@ -103,6 +103,8 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.TradingService/ListFeeTiers", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetFeeRates", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetCancelTimers", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.TradingService/GetOrderStates", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.TradingService/GetGatewaySession", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/GetPlant", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/ListPlants", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/GetItem", Purpose::Read, Kind::Call),

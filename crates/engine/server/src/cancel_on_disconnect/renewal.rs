@@ -4,7 +4,7 @@ use tonic::Status;
 
 use super::{CancelTimers, NodeCommands};
 use crate::auth::authenticate::Caller;
-use crate::batch::leased_batch;
+use crate::batch::session_batch;
 use crate::commands::Commands;
 use crate::errors::ApiError;
 use crate::sequencer::{Lane, PendingOutcome};
@@ -64,6 +64,6 @@ pub(crate) fn submit_own(
 ) -> Result<PendingOutcome, ApiError> {
     // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
     let caller = caller.prepaid(commands.len());
-    let (batch, _) = leased_batch(commands, &leases, usize::MAX, &caller, || service.sequencer.now())?;
+    let (batch, _) = session_batch(commands, (&leases, None), usize::MAX, &caller, || service.sequencer.now())?;
     service.sequencer.submit(batch, lane)
 }

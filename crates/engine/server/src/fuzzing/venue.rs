@@ -33,6 +33,12 @@ pub(super) fn commands() -> Vec<Body> {
         Body::CancelMarketOrders(pb::CancelMarketOrders { market_id }),
         Body::DelistMarket(pb::DelistMarket { market_id }),
         Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates, unit_fees }),
+        Body::UpdateGatewaySession(pb::UpdateGatewaySession {
+            name: "fix:ANN".to_owned(),
+            action: pb::GatewayAction::Claim.into(),
+            owner: 7,
+            ..Default::default()
+        }),
         Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: "DESK".to_owned() }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: "GOLD".to_owned() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),

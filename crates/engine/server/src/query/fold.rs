@@ -1,4 +1,4 @@
-//! Rebuilds an ended order from its events.
+//! Rebuilds an order from its events.
 
 use counterfoil_core::command::OrderTerms;
 use counterfoil_core::event::{EventBody, ExecType, OrderAccepted};
@@ -18,6 +18,8 @@ pub struct PastOrder {
     pub terms: OrderTerms,
     /// The text key that the order was entered with, or empty text.
     pub key: String,
+    /// Whether the order has a stop price that has not triggered it.
+    pub is_waiting: bool,
 }
 
 impl PastOrder {
@@ -25,17 +27,28 @@ impl PastOrder {
     #[must_use]
     pub fn accepted(sequence: Sequence, time: Timestamp, accepted: &OrderAccepted) -> Self {
         let order = Order::entered(sequence, accepted.id, &accepted.order);
-        Self { order, reason: None, accepted_at: time, terms: OrderTerms::default(), key: String::new() }
+        Self {
+            order,
+            reason: None,
+            accepted_at: time,
+            terms: OrderTerms::default(),
+            key: String::new(),
+            is_waiting: false,
+        }
     }
 
     /// Applies the order's next event.
     pub fn take(&mut self, event: &EventBody) {
         let id = self.order.id;
         match event {
-            EventBody::OrderTermsSet(set) if set.order == id => self.terms = OrderTerms::of(&set.terms),
+            EventBody::OrderTermsSet(set) if set.order == id => {
+                self.terms = OrderTerms::of(&set.terms);
+                self.is_waiting = self.terms.waits();
+            }
             EventBody::StopAmended(amended) if amended.order == id => self.terms.stop = Some(amended.price),
             // A stop leg or a protection can give the order another price.
             EventBody::OrderTriggered(triggered) if triggered.order == id => {
+                self.is_waiting = false;
                 self.order.pricing = self.terms.stop_leg.unwrap_or(self.order.pricing).at(triggered.price);
             }
             _ => {}

@@ -92,9 +92,11 @@ impl Queries {
             let mut fills = Vec::new();
             let mut events = EventReader::new(reading);
             // An open order's state comes from the ledger, so its events are needed only for the fills.
-            let past = rebuild(&mut events, id, last, |fill| {
-                if fills.len() < FILLS_MAX {
-                    fills.push(fill);
+            let past = rebuild(&mut events, id, last, |_, record, sequence, body| {
+                if let EventBody::Trade(trade) = body
+                    && fills.len() < FILLS_MAX
+                {
+                    fills.push(trades::trade(sequence, record.stamp.time, trade));
                 }
                 open.is_none() || fills.len() < FILLS_MAX
             });
@@ -104,18 +106,32 @@ impl Queries {
                     let order = show_open(&mut events, &open, last)?;
                     Some(pb::Order { details_unavailable: order.details_unavailable || !has_fills, ..order })
                 }
-                None => past?.map(show_ended),
+                None => past?.map(show_past),
             };
             Ok(order.map(|order| (order, fills)))
         };
         let found = self.history.read_available(read).await?;
         let found = found.filter(|(order, _)| account.is_none_or(|account| account.0 == order.account_id));
-        let (order, mut fills) = found.ok_or_else(|| no_order(req.order))?;
-        self.mark_cancelled(&mut fills, last).await?;
+        let (mut order, mut fills) = found.ok_or_else(|| no_order(req.order))?;
+        if order.filled > 0 {
+            self.mark_cancelled(&mut fills, last).await?;
+            self.revise([&mut order], last).await?;
+        }
         Ok(pb::GetOrderResponse { order: Some(order), fills, position: Some(state_read.position) })
     }
 
     pub(super) async fn list_orders(
+        &self,
+        req: pb::ListOrdersRequest,
+        caller: Caller,
+    ) -> Result<pb::ListOrdersResponse, ApiError> {
+        let mut response = self.orders_as_executed(req, caller).await?;
+        let last = Sequence(response.position.unwrap_or_default().sequence);
+        self.revise(response.orders.iter_mut().filter(|order| order.filled > 0), last).await?;
+        Ok(response)
+    }
+
+    async fn orders_as_executed(
         &self,
         req: pb::ListOrdersRequest,
         caller: Caller,
@@ -297,13 +313,13 @@ pub(super) fn past_order_id(
     }
 }
 
-/// Rebuilds an order from its events up to `last`, or returns `None` if there is no such order. Stops early if
-/// `on_fill` returns `false`.
-fn rebuild(
+/// Rebuilds an order from its events up to `last`, or returns `None` if there is no such order. Calls `on_change` after
+/// each event that follows the acceptance, and stops early if it returns `false`.
+pub(super) fn rebuild(
     events: &mut EventReader<'_>,
     id: OrderId,
     last: Sequence,
-    mut on_fill: impl FnMut(pb::Trade) -> bool,
+    mut on_change: impl FnMut(&PastOrder, &Record, Sequence, &EventBody) -> bool,
 ) -> Result<Option<PastOrder>, ReadFault> {
     let accepted_at = Sequence(id.0);
     if accepted_at == Sequence(0) || accepted_at > last {
@@ -314,9 +330,9 @@ fn rebuild(
     let mut past = PastOrder::accepted(accepted_at, record.stamp.time, accepted);
     past.order.entered_by = record.origin.map(|origin| origin.by).unwrap_or_default();
     past.key = client_order_key(record, accepted.id);
-    let mut take = |sequence, time, body: &EventBody| {
+    let mut take = |sequence, record: &Record, body: &EventBody| {
         past.take(body);
-        if let EventBody::Trade(trade) = body { on_fill(trades::trade(sequence, time, trade)) } else { true }
+        on_change(&past, record, sequence, body)
     };
     let ends = |body: &EventBody| body.executions().any(|it| (it.order, it.open) == (id, Quantity(0)));
     // The index omits changes made by the command that placed the order, so read them from that command's record.
@@ -324,7 +340,7 @@ fn rebuild(
         let concerns = matches!(body, EventBody::OrderTermsSet(set) if set.order == id)
             || matches!(body, EventBody::StopAmended(amended) if amended.order == id)
             || body.executions().any(|execution| execution.order == id);
-        if concerns && !take(sequence, record.stamp.time, body) {
+        if sequence > last || (concerns && !take(sequence, record, body)) {
             return Ok(Some(past));
         }
     }
@@ -335,7 +351,7 @@ fn rebuild(
     let mut changes = Scan::forward(events.reading(), HistoryKey::ChangesOf(id), later);
     while let Some(sequence) = changes.next().transpose()? {
         let (record, body, _) = events.event(sequence)?;
-        if !take(sequence, record.stamp.time, body) {
+        if !take(sequence, record, body) {
             break;
         }
         if ends(body) {
@@ -346,10 +362,10 @@ fn rebuild(
     Ok(Some(past))
 }
 
-/// Converts an ended order for the response.
-fn show_ended(past: PastOrder) -> pb::Order {
+/// Converts a rebuilt order for the response.
+pub(super) fn show_past(past: PastOrder) -> pb::Order {
     let order = state::order(&past.order, &past.terms, past.reason, past.accepted_at.0);
-    pb::Order { client_order_key: past.key, ..order }
+    pb::Order { client_order_key: past.key, waiting: past.is_waiting && order.open > 0, ..order }
 }
 
 /// Returns an order's text key, from the record that accepted it.
@@ -386,7 +402,8 @@ fn with_details(
         // If the order has no stop leg (it is not one-cancels-the-other), it trades only after it is triggered. Its
         // stop price is then final, so the rebuild can end at the first fill.
         None if terms.has_stop() => {
-            rebuild(events, order.id, last, |_| terms.stop_leg.is_some())?.and_then(|past| past.terms.stop)
+            let is_final = |body: &EventBody| terms.stop_leg.is_none() && matches!(body, EventBody::Trade(_));
+            rebuild(events, order.id, last, |_, _, _, body| !is_final(body))?.and_then(|past| past.terms.stop)
         }
         _ => stop,
     };
@@ -411,8 +428,8 @@ fn past_orders(
         let order = match open.get(&OrderId(id.0)) {
             Some(open) if wanted.shows(&open.order) => Some(show_open(&mut events, open, last)?),
             None if wanted.ended => {
-                let past = rebuild(&mut events, OrderId(id.0), last, |_| true)?;
-                past.filter(|past| wanted.shows(&past.order)).map(show_ended)
+                let past = rebuild(&mut events, OrderId(id.0), last, |_, _, _, _| true)?;
+                past.filter(|past| wanted.shows(&past.order)).map(show_past)
             }
             _ => None,
         };

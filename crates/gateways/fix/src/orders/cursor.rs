@@ -1,10 +1,11 @@
 //! A session's position in the ledger's history, and how it follows a restore or a recovery.
 
 use counterfoil_client::api;
+use prost::Message as _;
 
 use crate::error::Error;
 
-const OTHER_LEDGER: &str = "the session's store belongs to another ledger; the operator must remove the store";
+const OTHER_LEDGER: &str = "the session's state belongs to another ledger; the operator must discard the session";
 
 /// Positions in the ledger's event stream.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -12,10 +13,9 @@ pub struct Cursor {
     /// The last event that has been reported or skipped.
     #[prost(uint64, tag = "1")]
     pub reported: u64,
-    /// An upper bound on the ids of the session's open orders that were entered before the store was created, or before
-    /// their account was added to the session. Such an order is missing from the table until it changes.
+    /// Equal to `reported` when stored. It makes version 0.2.0 read the orders up to that id from the ledger.
     #[prost(uint64, tag = "2")]
-    pub origin: u64,
+    origin: u64,
     /// The last event that a failed host may have reported without storing the report.
     #[prost(uint64, tag = "3")]
     pub uncertain: u64,
@@ -37,25 +37,38 @@ pub struct Cursor {
     /// Whether the last logon enabled cancel on disconnect.
     #[prost(bool, tag = "9")]
     pub has_leases: bool,
-    /// A hash of the session's accounts at the last logon. Version 0.2.0 did not store it.
-    #[prost(fixed64, optional, tag = "10")]
-    pub accounts_hash: Option<u64>,
+}
+
+/// The stored state. Version 0.2.0 also stored orders in it.
+#[derive(prost::Message)]
+struct Checkpoint {
+    #[prost(message, required, tag = "1")]
+    cursor: Cursor,
 }
 
 /// The ledger as a logon finds it.
 pub struct LedgerHead {
     pub ledger_id: String,
     pub sequence: u64,
-    /// The response to [`Cursor::history`]. It is empty if the ledger is, or if the node is older than version 0.3.0.
+    /// The response to [`Cursor::history`]. It is empty if the ledger is.
     pub ancestry: api::GetAncestryResponse,
 }
 
 impl Cursor {
+    pub fn restore(checkpoint: &[u8]) -> Result<Self, Error> {
+        Checkpoint::decode(checkpoint)
+            .map(|it| it.cursor)
+            .map_err(|_| Error::session("the session's state is unreadable"))
+    }
+
+    pub fn checkpoint(&self) -> Vec<u8> {
+        Checkpoint { cursor: Self { origin: self.reported, ..self.clone() } }.encode_to_vec()
+    }
+
     /// Returns the cursor of a new session, which starts after the ledger's last event.
-    pub fn at(head: LedgerHead, origin: u64) -> Self {
+    pub fn at(head: LedgerHead) -> Self {
         Self {
             reported: head.sequence,
-            origin,
             ledger_id: head.ledger_id,
             timelines: head.ancestry.timelines,
             last_sent: Some(0),
@@ -117,7 +130,7 @@ impl Cursor {
             (Some(stored), Some(current)) if stored == current => Ok(None),
             (Some(_), Some(current)) if self.timelines.contains(current) => Err(Error::session(
                 "the session has followed a restore or recovery of this cluster; the operator must connect the gateway \
-                 to the new cluster, or remove the store",
+                 to the new cluster, or discard the session",
             )),
             // The session started on an empty ledger, and therefore on the original timeline.
             (None, _) if self.ledger_id.is_empty() => Ok(timelines.get(1).map(|timeline| timeline.fork_sequence)),
@@ -130,14 +143,10 @@ impl Cursor {
         if may_be_stale || self.last_sent > Some(fork) || self.uncertain > fork.max(self.reported) {
             return Err(Error::session(format!(
                 "a restore or recovery discarded the events after sequence {fork}, which this session may have \
-                 reported; undo those reports, and have the operator remove the session's store"
+                 reported; undo those reports, and have the operator discard the session"
             )));
         }
-        if self.reported > fork {
-            self.reported = fork;
-            // An order that had ended when the store was created can be open again.
-            self.origin = fork;
-        }
+        self.reported = self.reported.min(fork);
         self.uncertain = self.uncertain.min(fork);
         self.bare_ids_through = self.bare_ids_through.min(fork);
         Ok(())
@@ -183,7 +192,7 @@ mod tests {
             (Some(8), 21, false, false),
             (Some(8), 0, true, false),
         ] {
-            let mut cursor = Cursor { last_sent, uncertain, ..Cursor::at(head(ORIGINAL, None), 0) };
+            let mut cursor = Cursor { last_sent, uncertain, ..Cursor::at(head(ORIGINAL, None)) };
             assert_eq!(cursor.resume(head(RESTORED, Some(8)), may_be_stale).is_ok(), follows, "{cursor:?}");
             assert_eq!(cursor.reported, if follows { 8 } else { 20 });
         }
@@ -192,16 +201,16 @@ mod tests {
     #[test]
     fn a_session_refuses_an_unrelated_ledger_and_the_cluster_that_a_restore_replaced() {
         for other in [head(&[("c", 0)], None), head(ORIGINAL, Some(8))] {
-            assert!(Cursor::at(head(RESTORED, None), 0).resume(other, false).is_err());
+            assert!(Cursor::at(head(RESTORED, None)).resume(other, false).is_err());
         }
     }
 
     #[test]
     fn a_reusable_order_id_does_not_override_a_cl_ord_id() {
-        let restored = Cursor::at(head(RESTORED, None), 0);
+        let restored = Cursor::at(head(RESTORED, None));
         assert_eq!([8, 9].map(|id| restored.lookup_id(Some(id), Some("x"))), [Some(8), None]);
         assert_eq!(restored.lookup_id(Some(9), None), Some(9));
-        assert_eq!(Cursor::at(head(ORIGINAL, None), 0).lookup_id(Some(9), Some("x")), Some(9));
+        assert_eq!(Cursor::at(head(ORIGINAL, None)).lookup_id(Some(9), Some("x")), Some(9));
     }
 
     #[test]

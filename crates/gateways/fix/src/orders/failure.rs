@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use counterfoil_client::api::Rejection;
-use counterfoil_client::{ClientError, id_to_bytes, id_to_hex, random_id, rejections};
+use counterfoil_client::{ClientError, derived_id, id_to_bytes, id_to_hex, rejections};
 
 use super::order::{NONE, Order};
 use crate::codec::{Body, Message, Timestamp};
@@ -24,7 +24,7 @@ pub enum Failure {
     InvalidQuantity(String),
     /// The cluster returned an error that is not retryable.
     Cluster(String),
-    /// A cancel or replace refers by OrderID to an order that ended with this OrdStatus and has left the order table.
+    /// A cancel or replace refers by OrderID to an order that ended with this OrdStatus and has left the cache.
     Ended(char),
     Throttled,
 }
@@ -70,9 +70,12 @@ pub fn invalid(text: impl Into<String>) -> Failure {
     Failure::Invalid(text.into())
 }
 
-/// Returns the ExecID of a rejected order. It is random, because many rejections have no event.
-pub fn rejection_id() -> String {
-    format!("R{}", id_to_hex(&id_to_bytes(random_id())[4..]))
+/// Returns the ExecID of a rejected order. Many rejections have no event, so it is a hash that a resend does not change.
+pub fn rejection_id(request: &Message) -> String {
+    let time = if request.flag(tags::POSS_DUP_FLAG) { tags::ORIG_SENDING_TIME } else { tags::SENDING_TIME };
+    let parts = [tags::SENDER_COMP_ID, tags::MSG_SEQ_NUM, time, tags::CL_ORD_ID];
+    let parts = parts.map(|tag| request.get(tag).unwrap_or_default().as_bytes());
+    format!("R{}", id_to_hex(&id_to_bytes(derived_id(&parts))[4..]))
 }
 
 fn echo(request: &Message, body: Body, tags: &[u32]) -> Body {
@@ -108,7 +111,7 @@ impl Failure {
     pub fn response(&self, request: &Message, order: Option<&Order>) -> Body {
         match request.msg_type() {
             _ if *self == Self::Throttled => reject::throttled(request),
-            "D" => self.add_to_report(report_without_order(request, '8', rejection_id())),
+            "D" => self.add_to_report(report_without_order(request, '8', rejection_id(request))),
             "H" => self.add_to_report(report_without_order(request, 'I', STATUS_EXEC_ID)),
             "F" | "G" => self.cancel_reject(request, order),
             "q" => mass_cancel_report(request, NONE)

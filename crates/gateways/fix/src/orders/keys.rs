@@ -10,6 +10,9 @@ use counterfoil_proto::keys::as_text;
 /// The maximum length of a ClOrdID.
 pub const CL_ORD_ID_BYTES_MAX: usize = 64;
 
+/// The start of every key.
+pub const PREFIX: &str = "fix:";
+
 /// The parts of a key.
 #[derive(Debug, Clone, Copy)]
 pub struct Key<'a> {
@@ -22,7 +25,7 @@ pub struct Key<'a> {
 impl<'a> Key<'a> {
     /// Returns `None` unless the key is from a FIX session.
     pub fn parse(key: &'a str) -> Option<Self> {
-        let (session, cl_ord_id) = key.strip_prefix("fix:")?.split_once(':')?;
+        let (session, cl_ord_id) = key.strip_prefix(PREFIX)?.split_once(':')?;
         let (comp_id, day) = session.split_once('@').unwrap_or((session, "0"));
         Some(Self { comp_id, day: day.parse().ok()?, cl_ord_id })
     }
@@ -46,12 +49,6 @@ pub fn of_record(record: &api::Record) -> &str {
     });
     // A key of exactly 16 bytes is its own id, and has no annotation.
     annotated.or_else(|| as_text(&record.command_id)).unwrap_or_default()
-}
-
-/// Returns a hash of a list of accounts.
-pub fn accounts_hash(accounts: &[u64]) -> u64 {
-    let bytes: Vec<u8> = accounts.iter().flat_map(|account| account.to_be_bytes()).collect();
-    derived_id(&[b"fix accounts", &bytes]).0 as u64
 }
 
 /// Returns the number that tags a session's orders, and is the id of its lease: between 1 and 2^63.

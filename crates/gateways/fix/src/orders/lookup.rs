@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use counterfoil_client::api::{self, order_reference::Reference};
-use counterfoil_client::{Client, ClientError, id_to_hex};
+use counterfoil_client::{Client, ClientError, api, id_to_hex};
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use super::keys::{self, Key};
@@ -12,7 +11,7 @@ use crate::config::{SessionConfig, SessionKind};
 use crate::error::found;
 use crate::instruments::listed_markets;
 
-/// The API's maximum page size, which is also the number of fills that `GetOrder` returns.
+/// The API's maximum page size, which is also the number of orders that `GetOrderStates` accepts.
 const PAGE_SIZE: u32 = 1_000;
 /// The number of concurrent queries in a search of several accounts or markets.
 const QUERIES_MAX: usize = 16;
@@ -67,16 +66,30 @@ impl Lookup {
         Ok(None)
     }
 
-    /// Returns the ids of the session's open orders, in ascending order.
+    /// Returns the ids of the session's open orders.
     pub async fn open_orders(&self) -> Result<Vec<u64>, ClientError> {
-        let mut scopes: Vec<_> = self.config.accounts.iter().map(|account_id| (*account_id, 0)).collect();
-        if scopes.is_empty() {
-            scopes.extend(listed_markets(&self.client).await?.iter().map(|market| (0, market.market_id)));
+        let of_account = |account_id| (account_id, 0);
+        if !self.config.accounts.is_empty() {
+            return self.open_in_all(self.config.accounts.iter().copied().map(of_account).collect()).await;
         }
-        let searches = stream::iter(scopes).map(|(account_id, market_id)| self.open_in(account_id, market_id));
-        let mut ids: Vec<u64> = searches.buffer_unordered(QUERIES_MAX).try_concat().await?;
-        ids.sort_unstable();
+        let markets = listed_markets(&self.client).await?.iter().map(|market| (0, market.market_id)).collect();
+        // The ledger refuses to list a market that has very many orders.
+        if let Some(ids) = found(self.open_in_all(markets).await)? {
+            return Ok(ids);
+        }
+        let page = Some(api::Page { size: PAGE_SIZE, ..Default::default() });
+        let (mut pages, mut ids) =
+            (self.client.pages(api::ListAccountsRequest { page, ..Default::default() }), Vec::new());
+        while let Some(page) = pages.next().await? {
+            ids.extend(self.open_in_all(page.accounts.iter().map(|it| of_account(it.account_id)).collect()).await?);
+        }
         Ok(ids)
+    }
+
+    /// Searches pairs of an account and a market, of which one is 0.
+    async fn open_in_all(&self, scopes: Vec<(u64, u32)>) -> Result<Vec<u64>, ClientError> {
+        let searches = stream::iter(scopes).map(|(account_id, market_id)| self.open_in(account_id, market_id));
+        searches.buffer_unordered(QUERIES_MAX).try_concat().await
     }
 
     async fn open_in(&self, account_id: u64, market_id: u32) -> Result<Vec<u64>, ClientError> {
@@ -90,40 +103,28 @@ impl Lookup {
         Ok(ids)
     }
 
-    /// Returns one of the session's orders, with its first ClOrdID and its current terms. Only the fills with a
-    /// sequence below `before` are counted.
-    pub async fn order(&self, id: u64, before: u64) -> Result<Option<Order>, ClientError> {
-        let reference = Some(api::OrderReference { reference: Some(Reference::OrderId(id)) });
-        let request = api::GetOrderRequest { account_id: 0, order: reference, consistency: None };
-        let response = found(Box::pin(self.client.get_order(request)).await)?;
-        let Some(api::GetOrderResponse { order: Some(current), mut fills, .. }) = response else { return Ok(None) };
-        let cl_ord_id = self.first_cl_ord_id(current.account_id, &current.client_order_key, &current.client_order_id);
-        let Some(mut order) = cl_ord_id.map(|cl_ord_id| Order::from_ledger(&current, cl_ord_id)) else {
-            return Ok(None);
-        };
-        order.day = keys::day_of(&current.client_order_key);
-        if fills.len() >= PAGE_SIZE as usize {
-            fills = Box::pin(self.all_fills(&current)).await?;
+    /// Returns those of the orders that are the session's, as they were after an event.
+    pub async fn orders(&self, mut ids: &[u64], through_sequence: u64) -> Result<Vec<Order>, ClientError> {
+        let mut orders = Vec::new();
+        while !ids.is_empty() {
+            let order_ids = ids[..ids.len().min(PAGE_SIZE as usize)].to_vec();
+            let request =
+                api::GetOrderStatesRequest { order_ids, through_sequence, key_prefix: keys::PREFIX.to_owned() };
+            let response = Box::pin(self.client.get_order_states(request)).await?;
+            orders.extend(response.orders.iter().filter_map(|state| self.convert(state)));
+            let rest = ids.get(response.covered as usize..).filter(|rest| rest.len() < ids.len());
+            ids = rest.ok_or_else(|| ClientError::Protocol(format!("{} orders were covered", response.covered)))?;
         }
-        for fill in fills.iter().filter(|fill| fill.trade_id < before && fill.corrects_trade_id == 0) {
-            order.add_fill(fill.price, fill.quantity.cast_signed());
-        }
-        Ok(Some(order))
+        Ok(orders)
     }
 
-    /// Scans the account's trades back to the order's entry.
-    async fn all_fills(&self, order: &api::Order) -> Result<Vec<api::Trade>, ClientError> {
-        let &api::Order { order_id, account_id, market_id, .. } = order;
-        let page = Some(api::Page { size: PAGE_SIZE, token: String::new(), descending: true });
-        let mut pages = self.client.pages(api::ListTradesRequest { account_id, market_id, page, consistency: None });
-        let mut fills = Vec::new();
-        while let Some(api::ListTradesResponse { trades, .. }) = pages.next().await? {
-            let is_last = trades.last().is_some_and(|it| it.trade_id < order_id);
-            fills.extend(trades.into_iter().filter(|it| [it.maker_order_id, it.taker_order_id].contains(&order_id)));
-            if is_last {
-                break;
-            }
-        }
-        Ok(fills)
+    fn convert(&self, state: &api::OrderState) -> Option<Order> {
+        let order = state.order.as_ref()?;
+        let first = self.first_cl_ord_id(order.account_id, &order.client_order_key, &order.client_order_id)?;
+        let (cl_ord_id, key) = match self.cl_ord_id(&state.latest_key) {
+            Some(latest) => (latest.to_owned(), &state.latest_key),
+            None => (first, &order.client_order_key),
+        };
+        Some(Order { day: keys::day_of(key), ..Order::from_ledger(order, state, cl_ord_id) })
     }
 }

@@ -5,6 +5,7 @@
 //! only up to the oldest request's position in the ledger, and then completes that request. The client therefore sees
 //! responses in the order of its requests. If a cancel comes too late, the client sees the fill before the rejection.
 
+mod cache;
 mod cursor;
 mod failure;
 mod keys;
@@ -15,10 +16,8 @@ mod reporter;
 mod requests;
 mod responses;
 mod streams;
-mod table;
 pub mod terms;
 
-use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -27,22 +26,21 @@ use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejec
 use futures::FutureExt as _;
 use tokio::time::timeout;
 
-use self::cursor::{Cursor, LedgerHead};
+pub use self::cursor::Cursor;
+use self::cursor::LedgerHead;
 use self::failure::Failure;
 use self::lookup::Lookup;
 use self::queue::{Outcome, Progress, Request, RequestQueue, is_retry};
 use self::reporter::Reporter;
 use self::streams::{Commands, Events};
-pub use self::table::OrderTable;
 use crate::codec::{Body, Message};
 use crate::config::SessionConfig;
 use crate::error::Error;
-use crate::instruments::Instruments;
-use crate::store::{History, Recovery};
+use crate::store::Recovery;
 
 /// [`Orders::respond`] returns after this many steps or outgoing messages, so that the connection can do its I/O.
 const STEPS_MAX: usize = 512;
-/// The time that a session's first logon may spend on the search for its open orders.
+/// The time that a logon may spend on reading the session's open orders. The rest are read when they are needed.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The first feature levels that have tags of orders, and leases.
@@ -67,6 +65,8 @@ pub struct Orders {
     has_backlog: bool,
     /// Whether a new order was rejected because the connection's lease has ended.
     has_lost_lease: bool,
+    /// Whether a request was rejected without a record in the ledger.
+    must_replicate: bool,
 }
 
 /// Directs the client to the leader, which saves a hop for commands and events, and compares the ledger with `known`.
@@ -79,7 +79,7 @@ async fn follow_leader(client: &Client, known: Vec<api::Timeline>) -> Result<Led
     }
     let ancestry = match client.get_ancestry(api::GetAncestryRequest { known }).await {
         Err(ClientError::Refused(refusal)) if refusal.code == tonic::Code::Unimplemented => {
-            api::GetAncestryResponse::default()
+            return Err(Error::session("the gateway is newer than the cluster; upgrade the nodes first"));
         }
         response => response?,
     };
@@ -87,67 +87,50 @@ async fn follow_leader(client: &Client, known: Vec<api::Timeline>) -> Result<Led
     Ok(LedgerHead { ledger_id, sequence, ancestry })
 }
 
-/// Returns the session's orders and the ledger's last sequence. A new session starts after that sequence.
-async fn recover(lookup: &Lookup, recovery: &Recovery) -> Result<(OrderTable, u64), Error> {
-    let is_new = recovery.checkpoints.iter().all(Vec::is_empty);
-    // A session with an empty store has open orders only if its earlier store was removed. Orders with ids above the
-    // newest of these need no query to find out whether they are the session's. The search runs before `head` is read,
-    // so that it cannot miss an order that is still open at `head`.
-    let open = match is_new && !lookup.is_drop_copy() {
-        true => timeout(SEARCH_TIMEOUT, lookup.open_orders()).await.ok().and_then(Result::ok),
-        false => None,
-    };
-    let mut table = OrderTable::restore(&recovery.checkpoints)?;
-    let cursor = &mut table.cursor;
-    let ledger = follow_leader(&lookup.client, cursor.history()).await?;
+/// Returns the session's cursor and the ledger's last sequence. A new session starts after that sequence.
+async fn recover(client: &Client, recovery: &Recovery) -> Result<(Cursor, u64), Error> {
+    let mut cursor = Cursor::restore(&recovery.application)?;
+    let ledger = follow_leader(client, cursor.history()).await?;
     let head = ledger.sequence;
-    if is_new {
-        *cursor = Cursor::at(ledger, open.map_or(head, |ids| ids.last().copied().unwrap_or(0)));
+    if recovery.application.is_empty() {
+        cursor = Cursor::at(ledger);
     } else {
-        cursor.resume(ledger, recovery.may_be_stale)?;
+        cursor.resume(ledger, recovery.may_be_stale || recovery.follows_restores)?;
     }
     if recovery.may_be_stale {
-        tracing::warn!("the session's previous host failed; execution reports may repeat, with PossResend(97)=Y");
+        tracing::warn!("the session's previous gateway failed; execution reports may repeat, with PossResend(97)=Y");
         cursor.uncertain = head;
     }
-    let accounts_hash = keys::accounts_hash(&lookup.config.accounts);
-    if cursor.accounts_hash.replace(accounts_hash).is_some_and(|before| before != accounts_hash) {
-        cursor.origin = head;
-    }
-    // The session gets no events of other accounts, so its copies of their orders would become wrong.
-    table.retain(|order| lookup.config.covers(order.terms.account_id));
-    Ok((table, head))
+    Ok((cursor, head))
 }
 
 impl Orders {
-    /// Continues from the stored state.
+    /// Continues from the stored state. `owner` fences the commands.
     pub async fn start(
         client: Client,
         config: Arc<SessionConfig>,
         day: u32,
         recovery: Recovery,
-        history: History,
+        owner: u64,
     ) -> Result<Self, Error> {
-        let lookup = Lookup { client: client.clone(), config: Arc::clone(&config), day };
-        let (table, head) = Box::pin(recover(&lookup, &recovery)).await?;
-        let events = Box::pin(Events::after(&client, &table.cursor, config.accounts.clone())).await?;
+        let (cursor, head) = Box::pin(recover(&client, &recovery)).await?;
+        let events = Box::pin(Events::after(&client, &cursor, config.accounts.clone())).await?;
         let has_tags = config.cancel_on_disconnect_seconds > 0 || client.has_feature_level(TAGS_SINCE).await?;
+        let mut reporter = Reporter::new(cursor, Lookup { client: client.clone(), config: Arc::clone(&config), day });
+        if !reporter.lookup.is_drop_copy() && !config.accounts.is_empty() {
+            let _ = timeout(SEARCH_TIMEOUT, Box::pin(reporter.read_open_orders())).await;
+        }
         Ok(Self {
             names: Names::new(client.clone()),
             events,
-            reporter: Reporter {
-                table,
-                instruments: Instruments::new(client.clone()),
-                lookup,
-                history,
-                foreign: HashSet::new(),
-            },
+            reporter,
             queue: RequestQueue::default(),
-            commands: Commands::new(client),
+            commands: Commands::new(client, owner),
             head,
             session_id: if has_tags { keys::session_id(&config.comp_id) } else { 0 },
             has_backlog: false,
             has_lost_lease: false,
+            must_replicate: false,
             config,
         })
     }
@@ -156,7 +139,7 @@ impl Orders {
     /// they also end if this gateway is killed or paused. If the setting was turned off, releases the previous leases.
     pub async fn register_cancel_on_disconnect(&mut self) -> Result<(), Error> {
         let (session_id, seconds) = (self.session_id, self.config.cancel_on_disconnect_seconds);
-        let had_leases = std::mem::replace(&mut self.reporter.table.cursor.has_leases, seconds > 0);
+        let had_leases = std::mem::replace(&mut self.reporter.cursor.has_leases, seconds > 0);
         if seconds == 0 && !had_leases {
             return Ok(());
         }
@@ -232,6 +215,7 @@ impl Orders {
                 break;
             }
         }
+        self.reporter.cache.trim();
         Ok(())
     }
 
@@ -239,7 +223,7 @@ impl Orders {
     async fn step(&mut self, out: &mut Vec<Body>) -> Result<bool, Error> {
         let Some(request) = self.queue.front() else { return self.report_record(u64::MAX, out).await };
         let results = match request.progress {
-            Progress::Decided(sequence, _) if sequence > self.reporter.table.cursor.reported => {
+            Progress::Decided(sequence, _) if sequence > self.reporter.cursor.reported => {
                 return self.report_record(sequence, out).await;
             }
             Progress::Decided(..) => {
@@ -261,10 +245,11 @@ impl Orders {
             self.events.receive().now_or_never().transpose()?;
         }
         if let Some(record) = self.events.records.pop_front_if(|it| it.position.unwrap_or_default().sequence <= limit) {
+            self.reporter.prepare(&record, &self.events.records).await?;
             let request = self.queue.front().and_then(|request| request.order.as_ref());
             return self.reporter.apply(&record, request, out).await.map(|()| true);
         }
-        let (reported, through) = (&mut self.reporter.table.cursor.reported, self.events.through.min(limit));
+        let (reported, through) = (&mut self.reporter.cursor.reported, self.events.through.min(limit));
         Ok(std::mem::replace(reported, through.max(*reported)) < through)
     }
 
@@ -272,9 +257,14 @@ impl Orders {
         Some((self.queue.len(), self.queue.front()?.seq_num))
     }
 
-    pub fn checkpoint(&mut self, is_snapshot: bool) -> Vec<u8> {
-        self.reporter.table.cursor.stream_timeline.clone_from(&self.events.stream_timeline);
-        self.reporter.table.checkpoint(is_snapshot)
+    /// Returns whether the responses since the last call must be replicated before they are sent.
+    pub fn take_must_replicate(&mut self) -> bool {
+        std::mem::take(&mut self.must_replicate)
+    }
+
+    pub fn checkpoint(&mut self) -> Vec<u8> {
+        self.reporter.cursor.stream_timeline.clone_from(&self.events.stream_timeline);
+        self.reporter.cursor.checkpoint()
     }
 
     pub fn forget_seq_nums(&mut self) {

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use counterfoil_client::api::new_order::Pricing;
-use counterfoil_client::api::{self, OrderStatus, Side, TimeInForce};
+use counterfoil_client::api::{self, CancelReason, OrderStatus, Side, TimeInForce};
 
 use crate::codec::{Body, Decimal, Timestamp};
 use crate::instruments::Instrument;
@@ -16,44 +16,30 @@ pub const BASIS_POINT_SCALE: u32 = 2;
 /// The OrderID or OrigClOrdID of an order that does not exist.
 pub const NONE: &str = "NONE";
 
-/// An order as its last report described it. The session store holds it as protobuf.
-#[derive(Clone, PartialEq, prost::Message)]
+/// An order as its last report described it.
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Order {
     /// The order id; 0 before the ledger accepts the order, and for a side of an off-book trade, which has no order.
-    #[prost(uint64, tag = "1")]
     pub id: u64,
     /// The id or key of the command that entered the order.
-    #[prost(bytes = "bytes", tag = "2")]
     pub command_id: bytes::Bytes,
     /// The ClOrdID of the last accepted request.
-    #[prost(string, tag = "3")]
     pub cl_ord_id: String,
     /// The current terms. `terms.quantity` is OrderQty.
-    #[prost(message, required, tag = "4")]
     pub terms: api::NewOrder,
-    #[prost(uint64, tag = "5")]
     pub open: u64,
     /// CumQty, which excludes cancelled trades.
-    #[prost(uint64, tag = "6")]
     pub filled: u64,
-    /// The quantity of cancelled trades, less that of corrections. The ledger still counts it as filled.
-    #[prost(sint64, tag = "7")]
-    pub busted: i64,
-    /// The low half of the sum of price × quantity over all fills. Unlike the ledger's notional, it is not rounded.
-    #[prost(uint64, tag = "8")]
-    pub value_low: u64,
-    #[prost(uint64, tag = "9")]
-    pub value_high: u64,
+    /// The part of CumQty that the ledger omits, because trades were revised below feature level 4.
+    pub uncounted: i64,
+    /// The sum of price × quantity over all fills. Unlike the ledger's notional, it is not rounded.
+    pub value: u128,
     /// Whether the order waits for its stop price.
-    #[prost(bool, tag = "10")]
     pub is_waiting: bool,
-    #[prost(bool, tag = "11")]
     pub is_expired: bool,
     /// The client's TimeInForce, if known, for an order that had to become good-for-auction below feature level 4.
-    #[prost(string, tag = "12")]
     pub auction_time_in_force: String,
     /// The trading day on which the order got `cl_ord_id`, as YYYYMMDD; 0 without a schedule.
-    #[prost(uint32, tag = "13")]
     pub day: u32,
 }
 
@@ -68,13 +54,17 @@ impl Order {
         Self { is_waiting: order.has_stop(), ..order }
     }
 
-    /// Converts the result of a query, without its fills.
-    pub fn from_ledger(order: &api::Order, cl_ord_id: String) -> Self {
+    /// Converts the ledger's state of an order.
+    pub fn from_ledger(order: &api::Order, state: &api::OrderState, cl_ord_id: String) -> Self {
+        let filled = order.filled.saturating_add_signed(state.uncounted_quantity);
+        // A budget makes the quantity only an upper limit.
+        let is_exact =
+            order.open > 0 || (order.status(), order.end_reason()) == (OrderStatus::Filled, CancelReason::BudgetSpent);
         let terms = api::NewOrder {
             account_id: order.account_id,
             market_id: order.market_id,
             side: order.side,
-            quantity: order.quantity,
+            quantity: if is_exact { filled + order.open } else { order.quantity.max(filled) },
             pricing: order.pricing.map(|pricing| match pricing {
                 api::order::Pricing::LimitPrice(price) => Pricing::LimitPrice(price),
                 api::order::Pricing::WorstPrice(price) => Pricing::WorstPrice(price),
@@ -85,6 +75,7 @@ impl Order {
             post_only: order.post_only,
             self_trade_prevention: order.self_trade_prevention,
             stop_price: order.stop_price,
+            stop_worst_price: order.stop_worst_price,
             display_quantity: order.display_quantity,
             trail: order.trail,
             trail_rate: order.trail_rate,
@@ -95,6 +86,9 @@ impl Order {
         Self {
             id: order.order_id,
             open: order.open,
+            filled,
+            uncounted: state.uncounted_quantity,
+            value: state.filled_value.parse().unwrap_or_default(),
             is_waiting: order.waiting,
             is_expired: order.status() == OrderStatus::Expired,
             ..Self::new(order.client_order_id.to_vec().into(), cl_ord_id, terms)
@@ -116,29 +110,15 @@ impl Order {
         }
     }
 
-    fn value(&self) -> u128 {
-        u128::from(self.value_high) << u64::BITS | u128::from(self.value_low)
-    }
-
-    /// Adds a fill to CumQty and AvgPx. A negative quantity removes one.
-    pub fn add_fill(&mut self, price: u64, quantity: i64) {
-        let value = self.value().saturating_add_signed(i128::from(price) * i128::from(quantity));
-        (self.value_high, self.value_low) = ((value >> u64::BITS) as u64, value as u64);
-        self.filled = self.filled.saturating_add_signed(quantity);
-    }
-
-    /// Adds a correction or, with a negative quantity, removes a cancelled trade. LeavesQty does not change, so an open
-    /// order's OrderQty changes by the same quantity as its CumQty.
-    pub fn adjust_fill(&mut self, price: u64, quantity: i64) {
-        self.add_fill(price, quantity);
-        self.busted = self.busted.saturating_sub(quantity);
-        let total = self.filled.saturating_add(self.open);
-        self.terms.quantity = if self.open > 0 { total } else { self.terms.quantity.max(total) };
+    /// Adds a fill to CumQty and AvgPx.
+    pub fn add_fill(&mut self, price: u64, quantity: u64) {
+        self.value = self.value.saturating_add(u128::from(price) * u128::from(quantity));
+        self.filled = self.filled.saturating_add(quantity);
     }
 
     /// Returns AvgPx(6), rounded half up.
     fn average_price(&self, scale: u32) -> Decimal {
-        let (value, filled, extra) = (self.value(), u128::from(self.filled.max(1)), 10_u128.pow(AVERAGE_PLACES));
+        let (value, filled, extra) = (self.value, u128::from(self.filled.max(1)), 10_u128.pow(AVERAGE_PLACES));
         let units =
             (value / filled).saturating_mul(extra).saturating_add((value % filled * extra + filled / 2) / filled);
         let zeros = (1..=AVERAGE_PLACES).rev().find(|zeros| units.is_multiple_of(10_u128.pow(*zeros))).unwrap_or(0);

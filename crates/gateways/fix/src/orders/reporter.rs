@@ -1,20 +1,21 @@
-//! Turns the ledger's events into ExecutionReports, and keeps the order table in step with them.
+//! Turns the ledger's events into ExecutionReports, and keeps the cached orders in step with them.
 
-use std::collections::HashSet;
+use std::collections::{HashSet, VecDeque};
 use std::fmt;
 use std::sync::Arc;
 
+use counterfoil_client::ClientError;
 use counterfoil_client::api::new_order::Pricing;
 use counterfoil_client::api::{self, CancelReason, Side, event::Body as Event};
 
+use super::cache::OrderCache;
+use super::cursor::Cursor;
 use super::keys;
 use super::lookup::Lookup;
 use super::order::Order;
-use super::table::OrderTable;
 use crate::codec::{Body, Timestamp};
 use crate::error::Error;
 use crate::instruments::{Instrument, Instruments};
-use crate::store::History;
 use crate::tags;
 
 /// ExecRestatementReason(378): partial decline of OrderQty.
@@ -79,17 +80,83 @@ impl Fill {
 
 #[derive(Debug)]
 pub struct Reporter {
-    pub table: OrderTable,
+    pub cursor: Cursor,
+    pub cache: OrderCache,
     pub instruments: Instruments,
     pub lookup: Lookup,
-    pub history: History,
-    /// The orders that were queried and turned out not to be the session's. Only orders that are older than the
-    /// session's store are added, so the set is bounded.
-    pub foreign: HashSet<u64>,
+    /// The event after which this connection started to report. It sees every later order being accepted.
+    origin: u64,
+    /// The orders up to `origin` that turned out not to be the session's.
+    foreign: HashSet<u64>,
+    /// Whether the cache has all of the session's open orders.
+    has_open_orders: bool,
+}
+
+/// Returns the id and the account of each earlier order that an event changes.
+fn changed_orders(event: &api::Event) -> impl Iterator<Item = (u64, u64)> {
+    let (one, other) = match &event.body {
+        Some(Event::Trade(it)) => ((it.maker_order_id, it.maker_account_id), (it.taker_order_id, it.taker_account_id)),
+        Some(Event::OrderReplaced(it)) => ((it.order_id, it.account_id), (0, 0)),
+        Some(Event::OrderCancelled(it)) => ((it.order_id, it.account_id), (0, 0)),
+        Some(Event::OrderReduced(it)) => ((it.order_id, it.account_id), (0, 0)),
+        Some(Event::OrderTriggered(it)) => ((it.order_id, it.account_id), (0, 0)),
+        _ => ((0, 0), (0, 0)),
+    };
+    [one, other].into_iter().filter(|(id, _)| *id != 0)
 }
 
 impl Reporter {
-    /// Appends the reports for one record. `request` is the order of the oldest request in flight.
+    pub fn new(cursor: Cursor, lookup: Lookup) -> Self {
+        Self {
+            origin: cursor.reported,
+            cursor,
+            cache: OrderCache::default(),
+            instruments: Instruments::new(lookup.client.clone()),
+            lookup,
+            foreign: HashSet::new(),
+            has_open_orders: false,
+        }
+    }
+
+    /// Returns whether an order may be the session's, although it is not in the cache.
+    fn is_unknown(&self, id: u64) -> bool {
+        // A drop copy may have been granted an account since it started.
+        let last = if self.lookup.is_drop_copy() { self.cursor.reported } else { self.origin };
+        id <= last && self.cache.get(id).is_none() && !self.foreign.contains(&id)
+    }
+
+    async fn read_orders(&mut self, mut ids: Vec<u64>) -> Result<(), ClientError> {
+        ids.sort_unstable();
+        ids.dedup();
+        let orders = self.lookup.orders(&ids, self.cursor.reported).await?;
+        orders.into_iter().for_each(|order| self.cache.put(order));
+        self.foreign.extend(ids.into_iter().filter(|id| *id <= self.origin && self.cache.get(*id).is_none()));
+        Ok(())
+    }
+
+    /// Reads the orders that `record` changes, if any is unknown, together with those of the records that follow.
+    pub async fn prepare(&mut self, record: &api::Record, following: &VecDeque<api::Record>) -> Result<(), Error> {
+        let is_needed = |(id, account_id): &(u64, u64)| self.is_unknown(*id) && self.lookup.config.covers(*account_id);
+        if record.events.iter().flat_map(changed_orders).any(|order| is_needed(&order)) {
+            let events = [record].into_iter().chain(following).flat_map(|record| &record.events);
+            let ids = events.flat_map(changed_orders).filter(is_needed).map(|(id, _)| id).collect();
+            Box::pin(self.read_orders(ids)).await?;
+        }
+        Ok(())
+    }
+
+    /// Reads the session's open orders, unless the cache has them already.
+    pub async fn read_open_orders(&mut self) -> Result<(), ClientError> {
+        if !self.has_open_orders {
+            let mut ids = self.lookup.open_orders().await?;
+            ids.retain(|id| self.is_unknown(*id));
+            self.read_orders(ids).await?;
+            self.has_open_orders = true;
+        }
+        Ok(())
+    }
+
+    /// Appends the reports for one [prepared](Self::prepare) record. `request` is the order of the oldest request in flight.
     pub async fn apply(
         &mut self,
         record: &api::Record,
@@ -108,9 +175,9 @@ impl Reporter {
                 Some(Event::OrderTriggered(it)) => out.extend(self.trigger(it, cause).await?),
                 // The `OrderReplaced` event that follows reports the new stop price.
                 Some(Event::StopAmended(it)) => {
-                    if let Some(mut order) = self.table.get(it.order_id).cloned() {
+                    if let Some(mut order) = self.cache.get(it.order_id).cloned() {
                         order.terms.stop_price = it.stop_price;
-                        self.table.put(order);
+                        self.cache.put(order);
                     }
                 }
                 Some(Event::TradeCancelled(api::TradeCancelled { trade: Some(it), .. })) => {
@@ -121,41 +188,13 @@ impl Reporter {
                 }
                 _ => {}
             }
-            self.table.cursor.reported = event.sequence;
+            self.cursor.reported = event.sequence;
         }
         Ok(())
     }
 
-    /// Returns an order as it was before the event `cause`, or `None` if the order is not the session's. An order
-    /// that is not in the table is read from the ledger, and gets `open` as its open quantity.
-    async fn open_order(
-        &mut self,
-        id: u64,
-        account_id: u64,
-        open: u64,
-        cause: Cause<'_>,
-    ) -> Result<Option<Order>, Error> {
-        if let Some(order) = self.table.get(id) {
-            return Ok(Some(order.clone()));
-        }
-        // The table may be missing an order that was entered before the session's first logon or, in a drop copy,
-        // before the order's account was added to the session.
-        let may_be_missing = id <= self.table.cursor.origin || self.lookup.is_drop_copy();
-        if id == 0 || !may_be_missing || self.foreign.contains(&id) || !self.lookup.config.covers(account_id) {
-            return Ok(None);
-        }
-        let order = self.lookup.order(id, cause.sequence).await?;
-        if order.is_none() && id <= self.table.cursor.origin {
-            self.foreign.insert(id);
-        }
-        Ok(order.map(|mut order| {
-            (order.open, order.terms.quantity, order.is_expired) = (open, order.filled + open, false);
-            order
-        }))
-    }
-
     fn exec_id(&self, sequence: u64, side: Side) -> ExecId<'_> {
-        ExecId { sequence, side, timeline: self.table.cursor.id_suffix(sequence) }
+        ExecId { sequence, side, timeline: self.cursor.id_suffix(sequence) }
     }
 
     /// Stores an order's new state, and starts its report.
@@ -166,14 +205,14 @@ impl Reporter {
         cause: Cause<'_>,
     ) -> Result<(Body, Arc<Instrument>), Error> {
         let instrument = self.instruments.by_id(order.terms.market_id).await?;
-        self.table.cursor.mark_sent(cause.sequence);
+        self.cursor.mark_sent(cause.sequence);
         let mut report =
             order.report(&instrument, exec_type, self.exec_id(cause.sequence, order.terms.side()), cause.time);
-        if cause.sequence <= self.table.cursor.uncertain {
+        if cause.sequence <= self.cursor.uncertain {
             report.push_header(tags::POSS_RESEND, 'Y');
         }
         if order.id != 0 {
-            self.table.put(order);
+            self.cache.put(order);
         }
         Ok((report, instrument))
     }
@@ -229,13 +268,13 @@ impl Reporter {
 
     async fn trade(&mut self, trade: &api::Trade, cause: Cause<'_>, out: &mut Vec<Body>) -> Result<(), Error> {
         let &api::Trade { price, quantity, notional, .. } = trade;
-        for (id, account_id, open, fee, liquidity) in [
-            (trade.maker_order_id, trade.maker_account_id, trade.maker_open, trade.maker_fee, 1),
-            (trade.taker_order_id, trade.taker_account_id, trade.taker_open, trade.taker_fee, 2),
+        for (id, open, fee, liquidity) in [
+            (trade.maker_order_id, trade.maker_open, trade.maker_fee, 1),
+            (trade.taker_order_id, trade.taker_open, trade.taker_fee, 2),
         ] {
-            let Some(mut order) = self.open_order(id, account_id, open + quantity, cause).await? else { continue };
+            let Some(mut order) = self.cache.get(id).cloned() else { continue };
             order.open = open;
-            order.add_fill(price, quantity.cast_signed());
+            order.add_fill(price, quantity);
             let (report, instrument) = self.report(order, 'F', cause).await?;
             let fill = Fill { trade_id: cause.sequence, price, quantity, notional, fee };
             out.push(fill.add_to(report, &instrument).with(tags::LAST_LIQUIDITY_IND, liquidity));
@@ -244,7 +283,7 @@ impl Reporter {
     }
 
     async fn replace(&mut self, event: &api::OrderReplaced, cause: Cause<'_>) -> Result<Option<Body>, Error> {
-        let Some(mut order) = self.open_order(event.order_id, event.account_id, event.open, cause).await? else {
+        let Some(mut order) = self.cache.get(event.order_id).cloned() else {
             return Ok(None);
         };
         (order.open, order.terms.quantity) = (event.open, order.filled + event.open);
@@ -256,7 +295,7 @@ impl Reporter {
     }
 
     async fn cancel(&mut self, event: &api::OrderCancelled, cause: Cause<'_>) -> Result<Option<Body>, Error> {
-        let Some(mut order) = self.open_order(event.order_id, event.account_id, event.open, cause).await? else {
+        let Some(mut order) = self.cache.get(event.order_id).cloned() else {
             return Ok(None);
         };
         (order.open, order.is_expired) = (0, event.reason() == CancelReason::Expired);
@@ -276,7 +315,7 @@ impl Reporter {
     }
 
     async fn reduce(&mut self, event: &api::OrderReduced, cause: Cause<'_>) -> Result<Option<Body>, Error> {
-        let Some(mut order) = self.open_order(event.order_id, event.account_id, event.open, cause).await? else {
+        let Some(mut order) = self.cache.get(event.order_id).cloned() else {
             return Ok(None);
         };
         (order.open, order.terms.quantity) = (event.open, order.filled + event.open);
@@ -285,7 +324,7 @@ impl Reporter {
 
     /// Reports a triggered stop order as a restatement, because FIX 4.4 has no ExecType for a trigger.
     async fn trigger(&mut self, event: &api::OrderTriggered, cause: Cause<'_>) -> Result<Option<Body>, Error> {
-        let Some(mut order) = self.open_order(event.order_id, event.account_id, event.open, cause).await? else {
+        let Some(mut order) = self.cache.get(event.order_id).cloned() else {
             return Ok(None);
         };
         order.is_waiting = false;
@@ -296,8 +335,15 @@ impl Reporter {
         self.restate(order, MARKET_OPTION, "TRIGGERED", cause).await
     }
 
-    /// Returns the order on one side of a settled trade. A drop copy shows an off-book trade as a filled order.
-    async fn party(&self, trade: &api::SettledTrade, side: Side, cause: Cause<'_>) -> Result<Option<Order>, Error> {
+    /// Returns the order on one side of a settled trade, as of the event `cause`. A drop copy shows an off-book trade as
+    /// an order that `standing` has filled.
+    async fn party(
+        &self,
+        trade: &api::SettledTrade,
+        standing: Option<&api::SettledTrade>,
+        side: Side,
+        cause: Cause<'_>,
+    ) -> Result<Option<Order>, Error> {
         let terms = trade.terms.unwrap_or_default();
         let (id, account_id, is_hidden) = match side {
             Side::Buy => (trade.buy_order_id, terms.buyer_account_id, terms.buyer_hidden || terms.buyer_fee_hidden),
@@ -306,19 +352,17 @@ impl Reporter {
         if is_hidden || !self.lookup.config.covers(account_id) {
             return Ok(None);
         }
-        if id == 0 {
-            let api::TradeTerms { market_id, quantity, price, .. } = terms;
-            let terms = api::NewOrder { account_id, market_id, side: side.into(), quantity, ..Default::default() };
-            let mut order = Order { terms, ..Order::default() };
-            order.add_fill(price, quantity.cast_signed());
-            return Ok(self.lookup.is_drop_copy().then_some(order));
+        if id != 0 {
+            let time_in_force = self.cache.get(id).map(|it| it.auction_time_in_force.clone()).unwrap_or_default();
+            let order = self.lookup.orders(&[id], cause.sequence).await?.pop();
+            return Ok(order.map(|order| Order { auction_time_in_force: time_in_force, ..order }));
         }
-        if let Some(order) = self.table.get(id) {
-            return Ok(Some(order.clone()));
-        }
-        let Some(order) = self.lookup.order(id, cause.sequence).await? else { return Ok(None) };
-        // Only the store has the last ClOrdID of an order that ended long ago.
-        Ok(self.history.search(|checkpoint| OrderTable::find_in(checkpoint, id))?.or(Some(order)))
+        let fill = standing.and_then(|it| it.terms).unwrap_or_default();
+        let (market_id, quantity) = (terms.market_id, terms.quantity.max(fill.quantity));
+        let terms = api::NewOrder { account_id, market_id, side: side.into(), quantity, ..Default::default() };
+        let mut order = Order { terms, ..Order::default() };
+        order.add_fill(fill.price, fill.quantity);
+        Ok(self.lookup.is_drop_copy().then_some(order))
     }
 
     async fn reported_trade(
@@ -328,7 +372,7 @@ impl Reporter {
         out: &mut Vec<Body>,
     ) -> Result<(), Error> {
         for side in [Side::Buy, Side::Sell] {
-            let Some(order) = self.party(trade, side, cause).await? else { continue };
+            let Some(order) = self.party(trade, Some(trade), side, cause).await? else { continue };
             let (report, instrument) = self.report(order, 'F', cause).await?;
             out.push(Fill::of_settled(trade, side).add_to(report, &instrument));
         }
@@ -341,14 +385,11 @@ impl Reporter {
             Some(Event::TradeSettled(it)) if it.corrects_trade_id == trade.trade_id => Some(it),
             _ => None,
         });
+        let (reported, exec_type) = correction.map_or((trade, 'H'), |correction| (correction, 'G'));
+        let cause = Cause { sequence: correction.map_or(cause.sequence, |it| it.trade_id), ..cause };
         for side in [Side::Buy, Side::Sell] {
-            let Some(mut order) = self.party(trade, side, cause).await? else { continue };
-            let (mut fill, mut exec_type, mut cause) = (Fill::of_settled(trade, side), 'H', cause);
-            order.adjust_fill(fill.price, -fill.quantity.cast_signed());
-            if let Some(correction) = correction {
-                (fill, exec_type, cause.sequence) = (Fill::of_settled(correction, side), 'G', correction.trade_id);
-                order.adjust_fill(fill.price, fill.quantity.cast_signed());
-            }
+            let Some(order) = self.party(trade, correction, side, cause).await? else { continue };
+            let fill = Fill::of_settled(reported, side);
             let (report, instrument) = self.report(order, exec_type, cause).await?;
             out.push(fill.add_to(report, &instrument).with(tags::EXEC_REF_ID, self.exec_id(trade.trade_id, side)));
         }

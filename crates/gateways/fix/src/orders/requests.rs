@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use counterfoil_client::ClientError;
 use counterfoil_client::api::new_order::Pricing;
 use counterfoil_client::api::order_reference::Reference;
 use counterfoil_client::api::{self, Rejection, TimeInForce, command::Body};
@@ -102,11 +103,11 @@ impl Orders {
 
     async fn cancel_or_replace(&mut self, request: &mut Request) -> Result<Body, RequestError> {
         let message = &request.message;
-        let table = &self.reporter.table;
-        let order_id = table.cursor.lookup_id(message.number(tags::ORDER_ID), message.get(tags::ORIG_CL_ORD_ID));
+        let order_id =
+            self.reporter.cursor.lookup_id(message.number(tags::ORDER_ID), message.get(tags::ORIG_CL_ORD_ID));
         // A retry skips this check, because its first execution may be what ended the order.
         if !is_retry(message)
-            && let Some(status) = order_id.and_then(|id| table.evicted_status(id))
+            && let Some(status) = order_id.and_then(|id| self.reporter.cache.evicted_status(id))
         {
             return Err(Failure::Ended(status).into());
         }
@@ -137,7 +138,7 @@ impl Orders {
         };
         // The ledger has no stop price for a triggered order, so omit StopPx if the client only repeats the original.
         let stop_price = if order.is_waiting || new.stop_price != order.terms.stop_price { new.stop_price } else { 0 };
-        let quantity = new.quantity.saturating_add_signed(order.busted).max(1);
+        let quantity = new.quantity.saturating_sub_signed(order.uncounted).max(1);
         order.terms.stop_price = new.stop_price;
         Ok(Body::AmendOrder(api::AmendOrder { account_id, order: reference, quantity, limit_price, stop_price }))
     }
@@ -156,7 +157,7 @@ impl Orders {
 
     /// Returns the order that got this ClOrdID today and still has it.
     fn todays_order(&self, cl_ord_id: &str) -> Option<&Order> {
-        self.reporter.table.by_cl_ord_id(cl_ord_id).filter(|order| order.day == self.reporter.lookup.day)
+        self.reporter.cache.by_cl_ord_id(cl_ord_id).filter(|order| order.day == self.reporter.lookup.day)
     }
 
     /// Like [`Self::todays_order`], or the order that will have this ClOrdID if a request in flight succeeds.
@@ -176,15 +177,19 @@ impl Orders {
         // If a resent request was executed before, the order now has the request's own ClOrdID.
         let recent = recent.or_else(|| self.recent_order(request.get(tags::CL_ORD_ID)?).filter(|_| is_retry(request)));
         // OrderID tells today's order from one that had the same ClOrdID on an earlier day.
-        let of_earlier_day = order_id.and_then(|id| self.reporter.table.get(id));
+        let of_earlier_day = order_id.and_then(|id| self.reporter.cache.get(id));
         let recent = of_earlier_day.filter(|order| Some(order.cl_ord_id.as_str()) == cl_ord_id).or(recent);
-        let order = match (recent, self.reporter.table.cursor.lookup_id(order_id, cl_ord_id), cl_ord_id) {
+        let order = match (recent, self.reporter.cursor.lookup_id(order_id, cl_ord_id), cl_ord_id) {
             (Some(order), ..) => Some(order.clone()),
-            (None, Some(id), _) => self.order_by_id(id, cl_ord_id).await?,
+            (None, Some(id), _) => self.order_by_id(id).await?,
             (None, None, Some(cl_ord_id)) => {
                 match Box::pin(self.reporter.lookup.order_id(account_id, cl_ord_id)).await? {
-                    Some(id) => self.order_by_id(id, Some(cl_ord_id)).await?,
-                    None => self.reporter.table.of_any_day(cl_ord_id).cloned(),
+                    Some(id) => self.order_by_id(id).await?,
+                    // The order may be in an account that the request omits, or have the key of an earlier day.
+                    None => {
+                        Box::pin(self.reporter.read_open_orders()).await?;
+                        self.reporter.cache.of_any_day(cl_ord_id).cloned()
+                    }
                 }
             }
             (None, None, None) => None,
@@ -192,12 +197,11 @@ impl Orders {
         Ok(order.filter(matches).ok_or(Rejection::UnknownOrder)?)
     }
 
-    /// The ledger keeps only an order's first ClOrdID, so an order that is not in memory gets the one in the request.
-    async fn order_by_id(&self, id: u64, cl_ord_id: Option<&str>) -> Result<Option<Order>, RequestError> {
-        if let Some(order) = self.reporter.table.get(id) {
+    /// Returns one of the session's orders, even if it was entered after the last event that has been reported.
+    pub(super) async fn order_by_id(&self, id: u64) -> Result<Option<Order>, ClientError> {
+        if let Some(order) = self.reporter.cache.get(id) {
             return Ok(Some(order.clone()));
         }
-        let order = self.reporter.lookup.order(id, u64::MAX).await?;
-        Ok(order.map(|order| Order { cl_ord_id: cl_ord_id.unwrap_or(&order.cl_ord_id).to_owned(), ..order }))
+        Ok(self.reporter.lookup.orders(&[id], self.reporter.cursor.reported.max(self.head)).await?.pop())
     }
 }

@@ -44,7 +44,7 @@ impl Orders {
             |result: &api::CommandResult| result.position.map_or(result.conflicting_sequence, |it| it.sequence);
         let sequence = results.iter().map(sequence_of).max().unwrap_or(0);
         // A result's `duplicate` flag is unreliable here, because the gateway itself retries after a change of leader.
-        let is_duplicate = sequence <= self.reporter.table.cursor.reported;
+        let is_duplicate = sequence <= self.reporter.cursor.reported;
         let rejection = results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection);
         let count = results.iter().map(|result| u64::from(result.cancelled_count)).sum();
         let outcome = match rejection {
@@ -69,11 +69,15 @@ impl Orders {
         let (message, Progress::Decided(sequence, outcome)) = (&request.message, &request.progress) else {
             unreachable!("only a decided request is completed");
         };
-        self.reporter.table.cursor.mark_sent(*sequence);
+        self.reporter.cursor.mark_sent(*sequence);
+        let first = out.len();
         match outcome {
             Outcome::Success => {}
             Outcome::Failure(failure) => {
                 self.has_lost_lease |= *failure == Rejection::LeaseEnded.into() && !is_retry(message);
+                // An order that has ended stays ended. Other reasons without a record could change.
+                let has_no_record = *sequence == 0 || *failure == Rejection::IdReused.into();
+                self.must_replicate |= has_no_record && !matches!(failure, Failure::Ended(_));
                 out.push(Box::pin(self.rejection(request, failure)).await?);
             }
             Outcome::MassCancel { count, failure: Some(failure) } => {
@@ -89,37 +93,43 @@ impl Orders {
                 Err(error) => out.push(error.into_failure()?.response(message, None)),
             },
         }
+        // A gateway that failed may have sent this response already.
+        if message.flag(tags::POSS_DUP_FLAG) && self.reporter.cursor.uncertain >= (*sequence).max(1) {
+            out[first..].iter_mut().for_each(|response| response.push_header(tags::POSS_RESEND, 'Y'));
+        }
         Ok(())
     }
 
     async fn rejection(&mut self, request: &Request, failure: &Failure) -> Result<Body, Error> {
-        let (message, table) = (&request.message, &self.reporter.table);
+        let (message, cache) = (&request.message, &self.reporter.cache);
         let order = match (message.msg_type(), &request.order) {
             // The rejection of a duplicate shows the existing order, which the client must not regard as rejected.
             ("D", _) if *failure != Failure::Throttled => {
-                let mut existing = table.by_cl_ord_id(request.cl_ord_id());
-                existing = existing.filter(|order| order.day == self.reporter.lookup.day);
-                if existing.is_none() && *failure == Failure::from(Rejection::IdReused) {
-                    // The table has only each order's latest ClOrdID.
-                    let first = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?;
-                    existing = first.and_then(|first| table.get(first.order?.order_id));
+                let existing = cache.by_cl_ord_id(request.cl_ord_id());
+                let mut existing = existing.filter(|order| order.day == self.reporter.lookup.day).cloned();
+                if existing.is_none()
+                    && *failure == Failure::from(Rejection::IdReused)
+                    && let Some(first) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
+                    && let Some(order) = first.order
+                {
+                    existing = self.order_by_id(order.order_id).await?;
                 }
                 if let Some(order) = existing {
                     let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
-                    let order = Order { cl_ord_id: request.cl_ord_id().to_owned(), ..order.clone() };
-                    let report = order.report(&instrument, '8', rejection_id(), Timestamp::now());
+                    let order = Order { cl_ord_id: request.cl_ord_id().to_owned(), ..order };
+                    let report = order.report(&instrument, '8', rejection_id(message), Timestamp::now());
                     return Ok(Failure::from(Rejection::IdReused).add_to_report(report));
                 }
                 None
             }
-            ("F" | "G", Some(order)) if order.id != 0 => Some(table.get(order.id).unwrap_or(order).clone()),
+            ("F" | "G", Some(order)) if order.id != 0 => Some(cache.get(order.id).unwrap_or(order).clone()),
             // The order was still in flight when the request arrived.
-            ("F" | "G", Some(order)) => match table.by_cl_ord_id(message.get(tags::ORIG_CL_ORD_ID).unwrap_or_default())
+            ("F" | "G", Some(order)) => match cache.by_cl_ord_id(message.get(tags::ORIG_CL_ORD_ID).unwrap_or_default())
             {
                 Some(order) => Some(order.clone()),
                 None => {
                     let entry = self.reporter.lookup.result(request.account_id, &order.cl_ord_id).await?;
-                    entry.and_then(|entry| table.get(entry.order?.order_id)).cloned()
+                    entry.and_then(|entry| cache.get(entry.order?.order_id)).cloned()
                 }
             },
             _ => None,
@@ -136,23 +146,9 @@ impl Orders {
             return Err(Rejection::UnknownOrder.into());
         }
         let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
-        let order = self.reporter.table.get(order.id).unwrap_or(&order);
+        let order = self.reporter.cache.get(order.id).unwrap_or(&order);
         let report = order.report(&instrument, 'I', STATUS_EXEC_ID, Timestamp::now());
         Ok(vec![report.with_some(tags::ORD_STATUS_REQ_ID, request.get(tags::ORD_STATUS_REQ_ID))])
-    }
-
-    /// Reads the open orders from the ledger that are older than the session's knowledge of their accounts.
-    async fn open_orders_outside_table(&self) -> Result<Vec<Order>, RequestError> {
-        let (table, lookup) = (&self.reporter.table, &self.reporter.lookup);
-        let mut orders = Vec::new();
-        if table.cursor.origin > 0 {
-            for id in lookup.open_orders().await? {
-                if id <= table.cursor.origin && table.get(id).is_none() {
-                    orders.extend(lookup.order(id, u64::MAX).await?);
-                }
-            }
-        }
-        Ok(orders)
     }
 
     async fn mass_status(&mut self, request: &Message) -> Result<Vec<Body>, RequestError> {
@@ -164,8 +160,8 @@ impl Orders {
             return Err(invalid(format!("MassStatusReqID(584) must have at most {CL_ORD_ID_BYTES_MAX} bytes")).into());
         }
         let mut reports = Vec::new();
-        let missing = self.open_orders_outside_table().await?;
-        for order in missing.iter().chain(self.reporter.table.open()) {
+        self.reporter.read_open_orders().await?;
+        for order in self.reporter.cache.open() {
             if account_id.is_none_or(|id| id == order.terms.account_id)
                 && [0, order.terms.market_id].contains(&market_id)
                 && [Side::Unspecified, order.terms.side()].contains(&side)

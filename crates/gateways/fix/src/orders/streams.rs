@@ -21,6 +21,8 @@ const RESPONSES_AHEAD: usize = 4;
 #[derive(Debug)]
 pub struct Commands {
     client: Client,
+    /// The connection's id as the owner of its session, or 0.
+    owner: u64,
     /// Opened on first use, because a drop copy has no permission to send commands.
     session: Option<Session>,
     batch: Vec<api::Command>,
@@ -30,8 +32,8 @@ pub struct Commands {
 }
 
 impl Commands {
-    pub const fn new(client: Client) -> Self {
-        Self { client, session: None, batch: Vec::new(), sizes: VecDeque::new(), results: VecDeque::new() }
+    pub const fn new(client: Client, owner: u64) -> Self {
+        Self { client, owner, session: None, batch: Vec::new(), sizes: VecDeque::new(), results: VecDeque::new() }
     }
 
     pub async fn push(&mut self, commands: Vec<api::Command>) -> Result<(), ClientError> {
@@ -43,7 +45,7 @@ impl Commands {
     pub async fn flush(&mut self) -> Result<(), ClientError> {
         if !self.batch.is_empty() {
             let options = SessionOptions { in_flight: IN_FLIGHT_MAX, ..SessionOptions::default() };
-            let session = self.session.get_or_insert_with(|| self.client.session(options));
+            let session = self.session.get_or_insert_with(|| self.client.fenced_session(options, self.owner));
             self.sizes.push_back(self.batch.len());
             session.sender.send(std::mem::take(&mut self.batch)).await?;
         }
@@ -88,7 +90,7 @@ pub struct Events {
 impl Events {
     /// Opens the stream. It runs in its own task, so that other activity does not interrupt a reconnection.
     pub async fn after(client: &Client, cursor: &Cursor, account_ids: Vec<u64>) -> Result<Self, Error> {
-        let filter = api::EventFilter { account_ids, ..Default::default() };
+        let filter = api::EventFilter { account_ids, may_skip_to_orders: true, ..Default::default() };
         let mut watch = client.watch(cursor.reported + 1, Some(filter)).with_timeline(cursor.stream_timeline.as_str());
         // A session of another history must not enter orders. The task retries and reports other errors.
         if let Err(ClientError::Refused(refusal)) = watch.connect().await
@@ -96,7 +98,7 @@ impl Events {
         {
             return Err(Error::session(
                 "the cluster was started from old data, without events that this session may have reported; \
-                 reconcile the reports, and have the operator remove the session's store",
+                 reconcile the reports, and have the operator discard the session",
             ));
         }
         let stream_timeline = watch.timeline().to_owned();

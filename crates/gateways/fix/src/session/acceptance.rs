@@ -57,7 +57,7 @@ impl Application for Echo {
         None
     }
 
-    fn checkpoint(&mut self, _: bool) -> Vec<u8> {
+    fn checkpoint(&mut self) -> Vec<u8> {
         Vec::new()
     }
 
@@ -69,9 +69,9 @@ async fn accept(mut stream: DuplexStream, dictionary: &'static Dictionary, dir: 
     let logon = first_message(&mut stream, &mut input).await.ok()?;
     check_logon(&logon, "ISLD", dictionary).ok()?;
     let client = logon.get(tags::SENDER_COMP_ID).filter(|client| *client == "TW")?;
-    let (store, _) = Store::open(&dir, &StoreOptions::new(1 << 20, false)).unwrap()?;
-    let outbox = Outbox::new("ISLD", client, store.next_outgoing(), SessionMetrics::default());
-    let mut session = Session::new(dictionary, outbox, store.next_incoming());
+    let (store, _) = Store::of_files(Some(&dir), &StoreOptions::new(1 << 20, false)).await.ok()?;
+    let outbox = Outbox::new("ISLD", client, store.state().next_outgoing, SessionMetrics::default());
+    let mut session = Session::new(dictionary, outbox, store.state().next_incoming);
     session.log_on(&logon, true);
     let connection = Connection::new(session, store, Echo::default(), RateLimit::new(0), input);
     connection.run(stream, &|| None).await.ok()

@@ -1,293 +1,220 @@
-//! The session store: one directory per session, which all gateways share.
+//! The session store: sequence numbers, sent messages and the application's state.
 //!
-//! **One owner.** A gateway holds an exclusive file lock while it serves a session. The lock has no timeout, so a paused
-//! gateway keeps its sessions, and a killed one loses them at once.
-//!
-//! **No fsync per message.** Commits are appended to a log. The page cache preserves them if the process crashes, but
-//! they may be lost if the host crashes. The owner therefore durably reserves blocks of outgoing sequence numbers. If
-//! the owner did not close the store, a next owner on another host or after a reboot skips the rest of the block, so
-//! that no number is used twice.
-//!
-//! **Bounded size.** Each segment of the log starts with the complete state, so older segments are needed only for
-//! resends. They are deleted, oldest first, when the log exceeds its limit.
+//! From feature level 4 the cluster holds the store ([`replica`], [`saved`]) and decides who owns it ([`owner`]). That
+//! copy is up to a second behind, so that no order waits for it. Optional [`files`] have every commit, which lets a
+//! restarted gateway continue without repeating anything. Below level 4 there are only the files.
 
+mod files;
+mod owner;
 pub mod record;
-mod segment;
-#[cfg(test)]
-mod tests;
+mod replica;
+pub mod saved;
+mod source;
 
-use std::fs::{self, DirBuilder, File, TryLockError};
-use std::io::{self, Read as _, Write as _};
 use std::ops::RangeInclusive;
-use std::os::unix::fs::{DirBuilderExt as _, FileExt as _};
-use std::path::{Path, PathBuf};
+use std::path::Path;
+use std::time::Duration;
 
-use tokio::runtime::{Handle, RuntimeFlavor};
+use counterfoil_client::Client;
+use tokio::time::sleep;
 
+use self::files::{Files, Found};
+pub use self::files::{StoreOptions, create_dir};
+use self::owner::{LOGGED_ON, Owner};
 pub use self::record::{Commit, StoredMessage};
-use self::record::{End, Reservation};
-use self::segment::Segment;
+use self::replica::Replica;
+use self::saved::Saved;
+use self::source::Source;
 use crate::codec::Timestamp;
+use crate::config::SessionConfig;
 use crate::error::Error;
 use crate::schedule::SessionDay;
 
-/// The number of bytes appended to a segment after which a new segment starts.
-const SEGMENT_BYTES: u64 = 8 << 20;
-/// The number of sequence numbers in one reservation.
-const RESERVATION_SIZE: u64 = 10_000;
-const BOOT_ID_FILE: &str = "/proc/sys/kernel/random/boot_id";
-/// The store contains orders and fills, so other users must not read it.
-const DIRECTORY_MODE: u32 = 0o770;
-
-/// The settings of a gateway's stores.
-#[derive(Debug, Clone)]
-pub struct StoreOptions {
-    retained_bytes: u64,
-    segment_bytes: u64,
-    fsync: bool,
-    boot_id: String,
-}
-
-impl StoreOptions {
-    pub fn new(retained_bytes: u64, fsync: bool) -> Self {
-        // Without a boot id, every other process counts as another host.
-        let boot_id = fs::read_to_string(BOOT_ID_FILE).unwrap_or_else(|_| counterfoil_machine::random().to_string());
-        Self { retained_bytes, segment_bytes: SEGMENT_BYTES, fsync, boot_id }
-    }
-}
+/// The first feature level at which the cluster holds sessions.
+const REPLICA_SINCE: u32 = 4;
+/// A client can reconnect before its previous connection has released the files, so a Logon retries the lock.
+const LOCK_ATTEMPTS: u32 = 20;
+const LOCK_PAUSE: Duration = Duration::from_millis(50);
 
 /// The application state that a store held when it was opened.
 #[derive(Debug, Default)]
 pub struct Recovery {
-    /// The complete state, followed by the changes to it.
-    pub checkpoints: Vec<Vec<u8>>,
+    /// The state; empty for a new session.
+    pub application: Vec<u8>,
     /// Whether the previous owner may have sent messages whose commits were lost.
     pub may_be_stale: bool,
+    /// Whether the state comes from the cluster, so that a restore would have discarded its later commits.
+    pub follows_restores: bool,
 }
 
-/// The locked store of one session. It must not be used after an error.
+/// The store of one session, for its only connection.
 #[derive(Debug)]
 pub struct Store {
-    dir: PathBuf,
-    options: StoreOptions,
-    lock: File,
-    segment: Segment,
-    file: File,
-    /// The number of bytes that may be appended before a new segment starts.
-    room: u64,
-    next_incoming: u64,
-    next_outgoing: u64,
-    /// This owner's [`Reservation::limit`]; 0 before its first commit.
-    limit: u64,
-    epoch: u64,
-    day: SessionDay,
-    last_used: Timestamp,
+    files: Option<Files>,
+    replica: Option<Replica>,
+    /// The last commit, without messages.
+    state: Commit,
+    /// The sequence numbers whose messages only the files have. The first commit saves them.
+    backlog: Option<RangeInclusive<u64>>,
+    is_usable: bool,
 }
 
-/// Creates a directory for stores.
-pub fn create_dir(dir: &Path) -> Result<(), Error> {
-    blocking(dir, || DirBuilder::new().recursive(true).mode(DIRECTORY_MODE).create(dir))
-}
-
-/// Runs file operations that wait for the disk, while the runtime's other tasks move to another thread.
-fn blocking<T>(dir: &Path, work: impl FnOnce() -> io::Result<T>) -> Result<T, Error> {
-    let has_workers = Handle::try_current().is_ok_and(|it| it.runtime_flavor() == RuntimeFlavor::MultiThread);
-    let result = if has_workers { tokio::task::block_in_place(work) } else { work() };
-    result.map_err(|error| Error::File(dir.to_owned(), error))
+async fn lock(dir: &Path, options: &StoreOptions) -> Result<(Files, Found), Error> {
+    for _ in 0..LOCK_ATTEMPTS {
+        match Files::open(dir, options)? {
+            Some(opened) => return Ok(opened),
+            None => sleep(LOCK_PAUSE).await,
+        }
+    }
+    Err(Error::session(LOGGED_ON))
 }
 
 impl Store {
-    /// Locks and reads a store, creating it if necessary. Returns `None` if another connection has locked it.
-    pub fn open(dir: &Path, options: &StoreOptions) -> Result<Option<(Self, Recovery)>, Error> {
-        create_dir(dir)?;
-        blocking(dir, || {
-            let lock = File::options().read(true).write(true).create(true).truncate(false).open(dir.join("lock"))?;
-            match lock.try_lock() {
-                Ok(()) => Self::recover(dir, options.clone(), lock).map(Some),
-                Err(TryLockError::WouldBlock) => Ok(None),
-                Err(TryLockError::Error(error)) => Err(error),
-            }
-        })
-    }
-
-    fn recover(dir: &Path, options: StoreOptions, mut lock: File) -> io::Result<(Self, Recovery)> {
-        let mut bytes = Vec::new();
-        lock.read_to_end(&mut bytes)?;
-        let previous: Reservation = match record::decode(&mut bytes.as_slice()) {
-            Err(End::Clean) => Reservation::default(),
-            other => other.map_err(|_| io::Error::other("the lock file is corrupt"))?,
-        };
-        let segment = match Segment::list(dir)?.pop() {
-            Some(segment) => segment,
-            None if bytes.is_empty() => Self::initialize(dir)?,
-            None => return Err(io::Error::other("the log files are missing")),
-        };
-        let contents = segment.read(dir)?;
-        let may_be_stale = previous.limit > 0 && previous.boot_id != options.boot_id;
-        // A crash of the process can truncate the last commit, and a crash of the host can leave anything.
-        let is_valid = contents.end == End::Clean || (contents.end == End::Incomplete && previous.limit > 0);
-        let last = contents.commits.last().filter(|_| is_valid || may_be_stale);
-        let &Commit { next_incoming, mut next_outgoing, day, day_start, time, .. } =
-            last.ok_or_else(|| segment.corruption(&contents))?;
-        let file = File::options().append(true).open(segment.path(dir))?;
-        file.set_len(contents.bytes)?;
-        let mut room = options.segment_bytes.saturating_sub(contents.bytes);
-        if may_be_stale {
-            // Skip the reserved numbers. `room = 0` forces a new segment, which makes the new sequence number durable
-            // before the previous owner's reservation is overwritten.
-            (next_outgoing, room) = (next_outgoing.max(previous.limit), 0);
+    /// Takes a session, and recovers its latest state. `dir` is the directory of its files, if it has any.
+    pub async fn open(
+        client: &Client,
+        config: &SessionConfig,
+        dir: Option<&Path>,
+        options: &StoreOptions,
+    ) -> Result<(Self, Recovery), Error> {
+        let (mut store, mut recovery) = Self::of_files(dir, options).await?;
+        if client.has_feature_level(REPLICA_SINCE).await? {
+            store.replicate(Owner::new(client.clone(), config), &mut recovery).await?;
+        } else if dir.is_none() {
+            return Err(Error::session("the gateway requires store_dir until the cluster has feature level 4"));
         }
-        let checkpoints = contents.commits.into_iter().map(|commit| commit.application).collect();
-        let (dir, epoch) = (dir.to_owned(), segment.epoch);
-        let day = SessionDay { date: day, start: Timestamp(day_start) };
-        let last_used = Timestamp(time);
-        let store = Self {
-            dir,
-            options,
-            lock,
-            segment,
-            file,
-            room,
-            next_incoming,
-            next_outgoing,
-            limit: 0,
-            epoch,
-            day,
-            last_used,
+        Ok((store, recovery))
+    }
+
+    /// Opens a store that is not in the cluster.
+    pub async fn of_files(dir: Option<&Path>, options: &StoreOptions) -> Result<(Self, Recovery), Error> {
+        let (files, Found { state, may_be_stale }) = match dir {
+            Some(dir) => lock(dir, options).await.map(|(files, found)| (Some(files), found))?,
+            None => (None, Found { state: Commit::first(), may_be_stale: false }),
         };
-        Ok((store, Recovery { checkpoints, may_be_stale }))
+        let recovery = Recovery { application: state.application.clone(), may_be_stale, follows_restores: false };
+        Ok((Self { files, replica: None, state, backlog: None, is_usable: true }, recovery))
     }
 
-    fn initialize(dir: &Path) -> io::Result<Segment> {
-        let segment = Segment { first_seq_num: 1, ..Segment::default() };
-        segment.create(dir, &Commit { next_incoming: 1, next_outgoing: 1, ..Commit::default() })?;
-        File::open(dir.join(".."))?.sync_all()?;
-        Ok(segment)
+    /// Claims the session in the cluster, and continues from the later of the two copies.
+    async fn replicate(&mut self, owner: Owner, recovery: &mut Recovery) -> Result<(), Error> {
+        // The files' last owner has stopped, because it no longer holds their lock.
+        let claimed = owner.claim(self.state.owner).await?;
+        let id = owner.id;
+        let replica = self.replica.insert(Replica::new(owner));
+        let saved = (!claimed.data.is_empty()).then(|| Saved::decode_compressed(&claimed.data)).transpose()?;
+        let saved = saved.map(|saved| saved.linked(claimed.saved_at));
+        match (Source::of(&self.state, saved.as_ref(), claimed.saved_time..=claimed.time), saved) {
+            (Source::FilesAfterSave, Some(saved)) => {
+                self.backlog = Some(saved.end..=self.state.next_outgoing - 1);
+                replica.continue_after(saved);
+            }
+            (Source::Cluster, Some(saved)) => {
+                let next_outgoing = saved.commit.next_outgoing.max(saved.limit).max(saved.end);
+                self.state = Commit { next_outgoing, ..saved.commit.state() };
+                let application = self.state.application.clone();
+                *recovery = Recovery { application, may_be_stale: saved.limit > 0, follows_restores: true };
+                replica.continue_after(saved);
+            }
+            (Source::Cluster, None) => (self.state, *recovery) = (Commit::first(), Recovery::default()),
+            (Source::Files | Source::FilesAfterSave, _) => self.backlog = Some(1..=self.state.next_outgoing - 1),
+        }
+        if let Some(files) = self.files.as_mut().filter(|_| self.backlog.is_none()) {
+            files.restart_at(self.state.next_outgoing);
+        }
+        (self.state.owner, self.state.claimed_at) = (id, claimed.time);
+        Ok(())
     }
 
-    pub const fn next_incoming(&self) -> u64 {
-        self.next_incoming
+    /// Returns the last commit, without messages.
+    pub const fn state(&self) -> &Commit {
+        &self.state
     }
 
-    pub const fn next_outgoing(&self) -> u64 {
-        self.next_outgoing
+    /// Returns the id that fences the connection's commands; 0 if the cluster does not hold the session.
+    pub const fn owner(&self) -> u64 {
+        if self.replica.is_some() { self.state.owner } else { 0 }
     }
 
-    /// Returns the trading day as of the store's opening.
     pub const fn day(&self) -> SessionDay {
-        self.day
+        SessionDay { date: self.state.day, start: Timestamp(self.state.day_start) }
     }
 
-    /// Returns the time of the previous owner's last commit.
-    pub const fn last_used(&self) -> Timestamp {
-        self.last_used
+    /// Returns `false` after a failed commit, which nothing may follow.
+    pub const fn is_usable(&self) -> bool {
+        self.is_usable
     }
 
-    /// Restarts both sequences at 1. The next commit, which must be a snapshot, discards the stored messages.
-    pub const fn reset(&mut self) {
-        (self.next_incoming, self.next_outgoing, self.room, self.limit) = (1, 1, 0, 0);
-        self.epoch += 1;
+    /// Restarts both sequences at 1. The next commit discards the stored messages.
+    pub fn reset(&mut self) {
+        (self.state.next_incoming, self.state.next_outgoing, self.backlog) = (1, 1, None);
+        self.state.resets += 1;
+        self.files.iter_mut().for_each(|files| files.restart_at(1));
     }
 
-    /// Returns whether the next commit must contain the application's complete state.
-    pub const fn needs_snapshot(&self) -> bool {
-        self.room == 0
-    }
-
-    /// Stores a commit. Its messages may be sent once this returns.
-    pub fn commit(&mut self, commit: &Commit) -> Result<(), Error> {
-        assert!(commit.next_outgoing >= self.next_outgoing, "a sequence number is never reused");
-        let is_snapshot = self.needs_snapshot();
-        if is_snapshot {
-            blocking(&self.dir.clone(), || self.start_segment(commit))?;
+    /// Stores a commit. Its messages may be sent once this returns. With `must_replicate`, the commit is then in the
+    /// cluster too.
+    pub async fn commit(&mut self, commit: Commit, must_replicate: bool) -> Result<(), Error> {
+        assert!(std::mem::take(&mut self.is_usable), "nothing follows a failed commit");
+        let commit =
+            Commit { owner: self.owner(), claimed_at: self.state.claimed_at, resets: self.state.resets, ..commit };
+        if self.backlog.is_some() {
+            Box::pin(self.save_backlog(&commit)).await?;
         }
-        if commit.next_outgoing > self.limit {
-            self.reserve(commit.next_outgoing + RESERVATION_SIZE)?;
+        // The cluster comes first, so that files are never from an owner or a reset that it does not know.
+        let is_replicated = match &mut self.replica {
+            Some(replica) if must_replicate || !replica.covers(&commit) => {
+                replica.add(commit.clone());
+                Box::pin(replica.flush()).await.map(|()| true)?
+            }
+            _ => false,
+        };
+        if let Some(files) = &mut self.files {
+            files.commit(&commit)?;
         }
-        if !is_snapshot {
-            let bytes = record::encode(commit);
-            self.file.write_all(&bytes).map_err(|error| Error::File(self.dir.clone(), error))?;
-            self.room = self.room.saturating_sub(bytes.len() as u64);
+        self.state = commit.state();
+        if let Some(replica) = self.replica.as_mut().filter(|_| !is_replicated) {
+            replica.add(commit);
         }
-        if self.options.fsync {
-            blocking(&self.dir, || self.file.sync_data())?;
-        }
-        (self.next_incoming, self.next_outgoing) = (commit.next_incoming, commit.next_outgoing);
+        self.is_usable = true;
         Ok(())
     }
 
-    /// Makes all commits durable, and then replaces the reservation with a write to a single sector.
-    fn reserve(&mut self, limit: u64) -> Result<(), Error> {
-        self.limit = limit;
-        blocking(&self.dir, || {
-            self.file.sync_data()?;
-            self.lock
-                .write_all_at(&record::encode(&Reservation { boot_id: self.options.boot_id.clone(), limit }), 0)?;
-            self.lock.sync_data()
-        })
-    }
-
-    fn start_segment(&mut self, snapshot: &Commit) -> io::Result<()> {
-        self.file.sync_data()?;
-        let older = Segment::list(&self.dir)?;
-        self.segment = Segment { index: self.segment.index + 1, epoch: self.epoch, first_seq_num: self.next_outgoing };
-        self.file = self.segment.create(&self.dir, snapshot)?;
-        // Allow at least the snapshot's size in appends, so that snapshots are at most half of the bytes written.
-        self.room = self.options.segment_bytes.max(snapshot.application.len() as u64);
-        let mut retained = 0;
-        for segment in older.into_iter().rev() {
-            let path = segment.path(&self.dir);
-            if retained >= self.options.retained_bytes || segment.epoch != self.epoch {
-                fs::remove_file(path)?;
-            } else {
-                retained += fs::metadata(path)?.len();
+    async fn save_backlog(&mut self, state: &Commit) -> Result<(), Error> {
+        let (Some(backlog), Some(files), Some(replica)) = (self.backlog.take(), &self.files, &mut self.replica) else {
+            return Ok(());
+        };
+        let (mut next, last) = backlog.into_inner();
+        while next <= last {
+            let (messages, through) = files.messages(next..=last)?;
+            next = through + 1;
+            if !messages.is_empty() {
+                replica.backfill(messages, next, state).await?;
             }
         }
         Ok(())
     }
 
-    /// Reads the messages in `range` from the one segment in which the range starts. Also returns the last sequence
-    /// number that this read covers.
-    pub fn messages(&self, range: RangeInclusive<u64>) -> Result<(Vec<StoredMessage>, u64), Error> {
-        blocking(&self.dir, || {
-            let mut segments = Segment::list(&self.dir)?;
-            segments.retain(|segment| segment.epoch == self.epoch);
-            let (earlier, later) = segments.split_at(segments.partition_point(|it| it.first_seq_num <= *range.start()));
-            let through = later.first().map_or(u64::MAX, |next| next.first_seq_num - 1).min(*range.end());
-            let Some(segment) = earlier.last() else {
-                tracing::warn!(from = range.start(), through, "cannot resend messages that are no longer stored");
-                return Ok((Vec::new(), through));
-            };
-            let messages = segment.commits(&self.dir)?.into_iter().flat_map(|commit| commit.messages);
-            Ok((messages.filter(|message| (*range.start()..=through).contains(&message.seq_num)).collect(), through))
-        })
+    /// Continues the replication. Fails if the connection must end.
+    pub fn advance(&mut self) -> Result<(), Error> {
+        self.replica.as_mut().map_or(Ok(()), Replica::advance)
     }
 
-    pub fn history(&self) -> History {
-        History(self.dir.clone())
+    /// Reads some messages from the start of `range`. Also returns the last sequence number that this read covers.
+    pub async fn messages(&mut self, range: RangeInclusive<u64>) -> Result<(Vec<StoredMessage>, u64), Error> {
+        match (&mut self.replica, &self.files) {
+            (Some(replica), _) => Box::pin(replica.messages(range)).await,
+            (None, files) => files.as_ref().expect("a store has files or a replica").messages(range),
+        }
     }
 
-    /// Makes all commits durable and releases the lock.
-    pub fn close(mut self) -> Result<(), Error> {
-        // Without a commit, the previous owner's reservation still applies.
-        if self.limit == 0 { Ok(()) } else { self.reserve(0) }
-    }
-}
-
-/// Reads the application's past checkpoints.
-#[derive(Debug)]
-pub struct History(PathBuf);
-
-impl History {
-    /// Calls `find` on each checkpoint, newest first, and returns its first `Some`. This may read the whole log.
-    pub fn search<T>(&self, find: impl Fn(&[u8]) -> Option<T>) -> Result<Option<T>, Error> {
-        blocking(&self.0, || {
-            for segment in Segment::list(&self.0)?.into_iter().rev() {
-                if let Some(found) = segment.commits(&self.0)?.iter().rev().find_map(|it| find(&it.application)) {
-                    return Ok(Some(found));
-                }
-            }
-            Ok(None)
-        })
+    /// Makes all commits durable, and releases the session.
+    pub async fn close(self) -> Result<(), Error> {
+        // A client that reconnects waits only briefly for the files' lock.
+        let closed = self.files.map_or(Ok(()), Files::close);
+        if let Some(replica) = self.replica {
+            Box::pin(replica.close()).await;
+        }
+        closed
     }
 }

@@ -9,6 +9,9 @@ use crate::codec::Body;
 /// incomplete record.
 const HEADER_BYTES: usize = 12;
 
+/// The number of outgoing sequence numbers in one reservation.
+pub const RESERVATION_SIZE: u64 = 10_000;
+
 /// One atomic change of a session's state.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Commit {
@@ -19,7 +22,7 @@ pub struct Commit {
     pub next_outgoing: u64,
     #[prost(message, repeated, tag = "3")]
     pub messages: Vec<StoredMessage>,
-    /// The application's changes since the previous commit. In a segment's first commit, its complete state.
+    /// The application's state.
     #[prost(bytes = "vec", tag = "4")]
     pub application: Vec<u8>,
     /// The trading day of the sequence numbers, as YYYYMMDD; 0 if no schedule has reset them yet.
@@ -31,6 +34,27 @@ pub struct Commit {
     /// The time of the commit, in nanoseconds since the Unix epoch. Version 0.2.0 did not store it.
     #[prost(uint64, tag = "7")]
     pub time: u64,
+    /// The connection that owned the session in the cluster; 0 if the cluster does not hold the session.
+    #[prost(uint64, tag = "8")]
+    pub owner: u64,
+    /// The ledger's time when `owner` took the session.
+    #[prost(uint64, tag = "9")]
+    pub claimed_at: u64,
+    /// The number of sequence resets so far.
+    #[prost(uint64, tag = "10")]
+    pub resets: u64,
+}
+
+impl Commit {
+    /// Returns the state of a new session.
+    pub fn first() -> Self {
+        Self { next_incoming: 1, next_outgoing: 1, ..Self::default() }
+    }
+
+    /// Returns the commit without its messages.
+    pub fn state(&self) -> Self {
+        Self { messages: Vec::new(), application: self.application.clone(), ..*self }
+    }
 }
 
 /// A message that can be resent.

@@ -58,6 +58,7 @@ impl Parser<'_, '_> {
     pub fn annotations(&mut self, key: Option<&str>) -> Result<Option<Box<Annotations>>> {
         let annotations = Annotations {
             key: key.and_then(TextKey::new),
+            owner: None,
             request_hash: if self.eat("request") { Some(self.decimal("a hash", 0)?) } else { None },
             effective_date: if self.eat("dated") { Some(self.date()?) } else { None },
             reference: Line::cut(if self.eat("ref") { self.next("a reference")? } else { "" }),

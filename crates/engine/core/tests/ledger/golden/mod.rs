@@ -6,6 +6,7 @@ mod access;
 mod accounting;
 mod capture;
 mod figures;
+mod gateway;
 mod inventory;
 pub mod names;
 pub mod parse;

@@ -27,13 +27,16 @@ pub fn command(line: &str, names: &mut Names, start: Timestamp) -> Result<Comman
         key = if parser.eat("key") { parser.peek() } else { None };
         parser.id = Some(parser.label()?);
     }
+    let owner = parser.owner("owner")?;
     let annotations = parser.annotations(key)?;
     parser.end()?;
     let id = match parser.id {
         Some(id) => id,
         None => parser.names.fresh(),
     };
-    Ok(Command { id, linked, body, annotations })
+    let mut command = Command { id, linked, body, annotations };
+    owner.into_iter().for_each(|owner| command.fence(owner));
+    Ok(command)
 }
 
 pub struct Parser<'a, 'n> {
@@ -112,6 +115,7 @@ impl<'a, 'n> Parser<'a, 'n> {
     fn body(&mut self, verb: &str) -> Result<Body> {
         match verb {
             "with-id" => self.with_id(),
+            "gateway" => self.gateway_session(),
             "asset" => self.asset(),
             "account" => self.account(),
             "freeze" => self.account_state(AccountState::Frozen),

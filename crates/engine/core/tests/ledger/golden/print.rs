@@ -11,13 +11,13 @@ use counterfoil_core::figures::Rejected;
 use counterfoil_core::ledger::records;
 use counterfoil_core::types::{AccountId, CommandId, MarketId, OrderId, Quantity, Side};
 
-use crate::golden::access;
 use crate::golden::accounting;
 use crate::golden::capture;
 use crate::golden::inventory;
 use crate::golden::names::Names;
 use crate::golden::print_production as production;
 use crate::golden::venue;
+use crate::golden::{access, gateway};
 use counterfoil_testkit::bench::Bench;
 
 /// The account, client order id and market of every order so far.
@@ -204,6 +204,7 @@ impl Printer<'_> {
                 word(&cancelled.reason),
             ),
             other => access::event(other, self.names)
+                .or_else(|| gateway::event(other))
                 .or_else(|| accounting::event(other, self.names))
                 .or_else(|| venue::event(other, self.names))
                 .or_else(|| capture::event(other, self.names))

@@ -36,7 +36,7 @@ pub struct Access {
 }
 
 impl Access {
-    fn id(&self, name: PrincipalName) -> Option<PrincipalId> {
+    pub(super) fn id(&self, name: PrincipalName) -> Option<PrincipalId> {
         self.names.iter().position(|other| *other == name).map(|index| PrincipalId(index as u32 + 1))
     }
 
@@ -295,6 +295,11 @@ impl Model {
             | Body::RemoveToken(_)
             | Body::SetKeyWindow(_)
             | Body::SetAccess(_) => need(Role::Administrator, Everything),
+            Body::UpdateGatewaySession(it) if it.principal.is_some() => operator(Everything),
+            Body::UpdateGatewaySession(_) => {
+                let has_role = self.access.grants.iter().any(|(holder, ..)| *holder == self.caller);
+                need(Role::Reader, Everything).filter(|_| !has_role || self.access.suspended.contains(&self.caller))
+            }
             Body::AddAuditEntry(_) | Body::CarryOverValue(_) => None,
         }
     }

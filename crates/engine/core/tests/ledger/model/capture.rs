@@ -301,7 +301,9 @@ impl Model {
     /// Returns those of a trade's orders that are open, with their fees after a revision.
     fn revised_orders(&self, old: &SettledTrade, new: Option<&TradeTerms>) -> Vec<Order> {
         let open = self.orders.iter().filter(|order| [old.buy_order, old.sell_order].contains(&order.id));
+        let change = i128::from(new.map_or(0, |new| new.quantity.0)) - i128::from(old.terms.quantity.0);
         open.map(|it| Order {
+            revised_fills: it.revised_fills + if self.level >= 4 { change } else { 0 },
             revised: fees::revised(it.revised, old, new, it.new.side, self.whole_of(old)),
             ..it.clone()
         })

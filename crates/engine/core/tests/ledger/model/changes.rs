@@ -14,6 +14,10 @@ impl Model {
     fn replaced(&self, old: &Order, replace: &AmendOrder) -> Order {
         let mut order = old.clone();
         order.new.quantity = replace.quantity.unwrap_or(Quantity((old.filled + old.open) as u64));
+        if replace.quantity > Some(Quantity(0)) && old.revised_fills != 0 {
+            let open = (i128::from(order.new.quantity.0) - old.filled - old.revised_fills).max(0);
+            order.new.quantity = Quantity((old.filled + open).try_into().unwrap_or(u64::MAX));
+        }
         order.open = (i128::from(order.new.quantity.0) - order.filled).max(0);
         order.terms.stop = replace.stop.or(old.terms.stop);
         let protected =
@@ -103,7 +107,7 @@ impl Model {
             account: order.new.account,
             market: order.new.market,
             side: order.new.side,
-            quantity: order.new.quantity,
+            quantity: Quantity((i128::from(order.new.quantity.0) + order.revised_fills) as u64),
             price: order.limit().expect("a resting order has a limit"),
             open: Quantity(order.open as u64),
             priority_kept: kept,

@@ -90,6 +90,7 @@ impl Model {
             Body::ReceiveGoods(_) => self.check_goods_receipt(command, &mut rejections),
             Body::RevalueStock(it) => self.check_revalue(it, &mut rejections),
             Body::SetKeyWindow(_) => {}
+            Body::UpdateGatewaySession(it) => rejections.extend(self.check_gateway_session(it)),
             Body::CarryOverValue(it) => self.check_stock_key(it.plant, it.item, &mut rejections),
             Body::CreateWorkOrder(_)
             | Body::ReleaseWorkOrder(_)
@@ -176,6 +177,7 @@ impl Model {
             Body::UpdateItem(update) if update.older_form => vec![self.set_master_data(&command.body)],
             Body::UpdateItem(update) => self.update_item(update),
             Body::RevalueStock(it) => vec![EventBody::StockRevalued(it.clone())],
+            Body::UpdateGatewaySession(it) => self.update_gateway_session(it),
             Body::SetKeyWindow(it) => vec![EventBody::KeyWindowSet(*it)],
             Body::CarryOverValue(it) => vec![EventBody::ValueCarriedOver(*it)],
             Body::ReleaseWorkOrder(release) => self.release(release),

@@ -13,6 +13,7 @@ mod capture;
 mod changes;
 mod disassembly;
 mod dispatch;
+mod gateways;
 mod icebergs;
 mod inventory;
 mod item_updates;
@@ -121,6 +122,7 @@ pub struct Model {
     pub assigned_tiers: BTreeMap<AccountId, Code>,
     pub session_timers: BTreeMap<(AccountId, SessionId), Timestamp>,
     pub leases: Vec<leases::Lease>,
+    pub gateway_sessions: BTreeMap<(PrincipalId, String), gateways::Session>,
     /// The number of changes of leader so far.
     pub elections: u64,
     /// The open trade reports.
@@ -363,6 +365,9 @@ impl Model {
     }
 
     fn try_command(&mut self, command: &Command) -> Result<Vec<EventBody>, transactions::Failure> {
+        if self.is_fenced(command) {
+            return Err((vec![Rejection::Fenced], None));
+        }
         if self.is_dated_in_closed_period(command) {
             return Err((vec![Rejection::PeriodClosed], None));
         }

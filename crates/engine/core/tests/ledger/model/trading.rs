@@ -34,6 +34,8 @@ pub struct Order {
     pub fee_exact: i128,
     pub fee_paid: i128,
     pub revised: fees::Totals,
+    /// What cancelled and corrected trades have added to `filled`, as its owner sees it.
+    pub revised_fills: i128,
     pub held: i128,
     pub priority: Sequence,
     /// The order's stop conditions, until it is triggered. For a trailing stop, they include the current stop price.
@@ -223,6 +225,7 @@ impl Model {
             fee_exact: 0,
             fee_paid: 0,
             revised: (0, 0),
+            revised_fills: 0,
             held: 0,
             priority: Sequence(self.sequence + 1),
             terms: OrderTerms::default(),

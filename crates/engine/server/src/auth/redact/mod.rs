@@ -70,6 +70,7 @@ no_redaction! {
     StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse GetAncestryResponse
     ListFillsResponse ListPositionsResponse ListFeeTiersResponse GetFeeRatesResponse GetCancelTimersResponse
+    GetGatewaySessionResponse
 }
 
 // These responses are redacted while they are built, because their redaction depends on data that they do not
@@ -77,7 +78,7 @@ no_redaction! {
 no_redaction! {
     GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse GetRequirementsResponse WatchResponse
     GetAccountNamesResponse ListNamedAccountsResponse GetTransactionResponse ListTransactionsResponse
-    GetCommandResultResponse GetStatementResponse GetTrialBalanceResponse
+    GetCommandResultResponse GetStatementResponse GetTrialBalanceResponse GetOrderStatesResponse
 }
 
 macro_rules! redact_with {

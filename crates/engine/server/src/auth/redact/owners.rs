@@ -175,6 +175,7 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
             let sender = record.origin.map(|origin| Owner::Principal(origin.by));
             sender.into_iter().chain(acted_for(record)).chain(parties(record)).collect()
         }
+        Event::GatewaySessionUpdated(it) => vec![Owner::Principal(it.principal)],
         Event::PendingPosted(_) => posted_to().collect(),
         Event::PendingVoided(it) | Event::PendingExpired(it) => {
             posted_to().chain([Owner::Payee(it.transfer, record.sequence)]).collect()

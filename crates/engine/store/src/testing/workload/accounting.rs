@@ -56,6 +56,7 @@ pub(super) fn command(index: u64) -> Command {
 
 fn annotations(index: u64) -> Annotations {
     Annotations {
+        owner: None,
         key: TextKey::new(&format!("entry-{index}")),
         memo: Line::cut("Coffee and cake"),
         reference: Line::cut(&format!("INV-{}", index / CYCLE)),

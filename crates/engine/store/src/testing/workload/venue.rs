@@ -4,12 +4,13 @@ use super::{ISSUER, MONEY, SHARE, code, plain};
 use counterfoil_core::command::{
     AmendMarket, AmendOrder, AssignFeeTier, AssignSelfTradeGroup, AuctionRules, Body, CancelMarketOrders,
     CancelSessionAfter, CancelTrade, Command, ConfirmTrade, Correction, CreateMarket, DelistMarket,
-    EditTradingCalendar, EnterOrder, FeeRates, NewOrder, OrderRef, OrderTerm, PhaseChange, PriceBands, ReportTrade,
-    SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands, SetReferencePrice, SetTradingHours, SuspendMarket,
-    TradingCalendar, TradingPeriod, WithdrawTrade,
+    EditTradingCalendar, EnterOrder, FeeRates, GatewayAction, NewOrder, OrderRef, OrderTerm, PhaseChange, PriceBands,
+    ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands, SetReferencePrice, SetTradingHours,
+    SuspendMarket, TradingCalendar, TradingPeriod, UpdateGatewaySession, WithdrawTrade,
 };
 use counterfoil_core::types::{
-    AccountId, Amount, CommandId, FeeRate, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text, Timestamp,
+    AccountId, Amount, CommandId, FeeRate, MarketId, OwnerId, Phase, Price, Quantity, Sequence, SessionId, Side, Text,
+    Timestamp,
 };
 
 const MARKET: MarketId = MarketId(901);
@@ -116,5 +117,13 @@ fn auction() -> Vec<Body> {
         Body::DelistMarket(DelistMarket { market }),
         Body::EditTradingCalendar(Box::new(EditTradingCalendar { market, ..EditTradingCalendar::default() })),
         Body::AssignSelfTradeGroup(Box::new(AssignSelfTradeGroup { account: BUYER, group: None })),
+        Body::UpdateGatewaySession(Box::new(UpdateGatewaySession {
+            name: Text::cut("fix:BUYER"),
+            action: GatewayAction::Claim,
+            owner: Some(OwnerId(7)),
+            replaces: None,
+            data: Vec::new(),
+            principal: None,
+        })),
     ]
 }

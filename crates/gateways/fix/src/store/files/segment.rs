@@ -4,7 +4,7 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use super::record::{self, Commit, End};
+use crate::store::record::{self, Commit, End};
 
 /// The name of a segment until it is complete.
 const TEMPORARY: &str = "segment.tmp";

@@ -1,4 +1,4 @@
-//! Tests of the session store. Dropping a store without closing it simulates a crash.
+//! Tests of the session store's files. Dropping a store without closing it simulates a crash.
 
 use super::*;
 use crate::codec::Body;
@@ -7,12 +7,12 @@ fn options(host: &str) -> StoreOptions {
     StoreOptions { retained_bytes: 1_000, segment_bytes: 500, fsync: false, boot_id: host.to_owned() }
 }
 
-fn open(dir: &Path, host: &str) -> (Store, Recovery) {
-    Store::open(dir, &options(host)).unwrap().expect("the store is not locked")
+fn open(dir: &Path, host: &str) -> (Files, Found) {
+    Files::open(dir, &options(host)).unwrap().expect("the store is not locked")
 }
 
-fn send(store: &mut Store, count: usize) {
-    for seq_num in (store.next_outgoing()..).take(count) {
+fn send(store: &mut Files, count: usize) {
+    for seq_num in (store.next_outgoing..).take(count) {
         let messages = vec![StoredMessage { seq_num, time: 1, body: Body::new("8").with(17, seq_num) }];
         store
             .commit(&Commit {
@@ -26,10 +26,10 @@ fn send(store: &mut Store, count: usize) {
     }
 }
 
-fn stored(store: &Store) -> Vec<u64> {
+fn stored(store: &Files) -> Vec<u64> {
     let (mut next, mut numbers) = (1, Vec::new());
-    while next < store.next_outgoing() {
-        let (messages, through) = store.messages(next..=store.next_outgoing() - 1).unwrap();
+    while next < store.next_outgoing {
+        let (messages, through) = store.messages(next..=store.next_outgoing - 1).unwrap();
         numbers.extend(messages.iter().map(|message| message.seq_num));
         next = through + 1;
     }
@@ -53,10 +53,10 @@ fn a_store_has_one_owner_and_moves_between_hosts_without_a_gap() {
     let dir = tempfile::tempdir().unwrap();
     let (mut store, _) = open(dir.path(), "a");
     send(&mut store, 2);
-    assert!(Store::open(dir.path(), &options("b")).unwrap().is_none());
+    assert!(Files::open(dir.path(), &options("b")).unwrap().is_none());
     store.close().unwrap();
     let (store, recovery) = open(dir.path(), "b");
-    assert_eq!((store.next_outgoing(), recovery.may_be_stale), (3, false));
+    assert_eq!((store.next_outgoing, recovery.may_be_stale), (3, false));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn an_incomplete_commit_is_discarded() {
 fn corruption_is_an_error() {
     for offset in [0, 17, 40] {
         let dir = crash(|bytes| bytes[offset] ^= 0x40);
-        let error = Store::open(dir.path(), &options("a")).unwrap_err();
+        let error = Files::open(dir.path(), &options("a")).unwrap_err();
         assert!(error.to_string().contains("is corrupt at byte"), "{error}");
     }
 }
@@ -96,7 +96,7 @@ fn the_log_is_bounded_and_a_reset_empties_it() {
     let numbers = stored(&store);
     assert!(numbers.len() > 25 && Segment::list(dir.path()).unwrap().len() == 3);
     assert_eq!(numbers, Vec::from_iter(numbers[0]..=100));
-    store.reset();
+    store.restart_at(1);
     send(&mut store, 2);
     drop(store);
     assert_eq!(stored(&open(dir.path(), "a").0), [1, 2]);
