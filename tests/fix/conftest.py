@@ -1,5 +1,6 @@
 """Fixtures: one cluster for all tests, and gateways and a QuickFIX engine for each test."""
 
+import uuid
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -42,7 +43,14 @@ def processes():
 
 @pytest.fixture
 def start_gateway(cluster, tmp_path, processes):
+    known = set()
+
     def start(sessions, store="store"):
+        # The cluster still holds the sessions of earlier tests. It rejects the command for any other session.
+        for name in sessions.keys() - known:
+            forget = {"key": str(uuid.uuid4()), "updateGatewaySession": {"name": f"fix:{name}", "action": "FORGET"}}
+            cluster.call(1, "CommandService/Execute", {"command": forget})
+        known.update(sessions)
         # With the leader first, killing the leader also breaks the gateway's streams.
         leader = cluster.leader()
         endpoints = [f"127.0.0.1:{cluster.port + (leader - 1 + offset) % NODES}" for offset in range(NODES)]
