@@ -154,3 +154,23 @@ fn order_entry_a_later_drop_copy_and_the_api_agree_after_a_trade_is_cancelled() 
     ann.expect("8|150=G|11=b|39=4|38=8|14=5|151=0|6=101.00");
     assert_eq!(totals(), "8 5 0 50500");
 }
+
+#[test]
+fn an_ended_order_has_the_same_status_on_every_connection_and_in_the_api() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.diskless_gateway(ANN);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let order_id = ann.send("D|11=a|38=10|40=2|44=100|59=1").expect("8").get(37).unwrap().to_owned();
+    venue.sell(4, 100);
+    let trade_id = ann.expect("8|150=F").get(527).unwrap().to_owned();
+    ann.send("F|11=b|41=a").expect("8|39=4");
+    ann.send("D|11=stop|38=1|40=3|99=900|44=901|59=1").expect("8|636=N");
+    ann.send("F|11=c|41=stop").expect("8|39=4|636=N");
+    log_out(&mut ann);
+
+    ann.reconnect(&gateway).expect("A");
+    ann.send("H|11=c").expect("8|150=I|39=4|636=N");
+    venue.ctl(&format!("trade correct {trade_id} --quantity 10"));
+    ann.expect("8|150=G|11=b|39=2");
+    assert_eq!(venue.ctl(&format!("order get {order_id}"))["order"]["status"], "filled");
+}

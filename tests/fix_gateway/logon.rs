@@ -37,6 +37,15 @@ fn log_on(
     name: Option<&str>,
     token: Option<&str>,
 ) -> Trader<impl Read + Write + use<>> {
+    send_logon(
+        venue,
+        gateway,
+        name,
+        &format!("|141=Y{}", token.map(|token| format!("|554={token}")).unwrap_or_default()),
+    )
+}
+
+fn send_logon(venue: &Venue, gateway: &Gateway, name: Option<&str>, fields: &str) -> Trader<impl Read + Write + use<>> {
     let file = |name: &str| venue.dir.path().join(format!("certificates/{name}.pem"));
     let certificate = |name| CertificateDer::from_pem_file(file(name)).unwrap();
     let mut roots = RootCertStore::empty();
@@ -51,7 +60,7 @@ fn log_on(
     };
     let tls = ClientConnection::new(Arc::new(config), "localhost".try_into().unwrap()).unwrap();
     let mut trader = Trader::new(StreamOwned::new(tls, connect(&gateway.address)), "ANN");
-    trader.send(&format!("{LOGON}|141=Y{}", token.map(|token| format!("|554={token}")).unwrap_or_default()));
+    trader.send(&format!("{LOGON}{fields}"));
     trader
 }
 
@@ -84,4 +93,9 @@ fn a_session_acts_as_its_own_principal() {
     ann.expect("8|150=4");
     administer(&venue, &format!("ctl access revoke-token {own}"));
     ann.expect("5");
+
+    // Another principal does not inherit the session from the gateway's files.
+    drop(gateway);
+    let gateway = venue.gateway(&SETTINGS.replace("principal = 'ann'", "principal = 'admin'"));
+    send_logon(&venue, &gateway, None, &format!("|554={foreign}")).expect("A|34=1");
 }

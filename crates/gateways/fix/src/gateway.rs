@@ -292,7 +292,7 @@ impl Acceptor {
         let (store, mut recovery) = Box::pin(Store::open(&client, config, dir.as_deref(), &self.store_options)).await?;
         let &Commit { next_incoming, next_outgoing, time, .. } = store.state();
         // A client that continues exactly where the state ends has had no connection since.
-        recovery.follows_restores &= logon.seq_num() != next_incoming || next_incoming == 1;
+        recovery.may_be_outdated &= logon.seq_num() != next_incoming || next_incoming == 1;
         let day = store.day().after_logon(Timestamp(time), today, logon);
         let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, next_outgoing, metrics.clone());
         outbox.encoding = config.encoding;

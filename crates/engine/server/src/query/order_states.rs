@@ -59,7 +59,7 @@ impl Queries {
         let convert = |((state, order), revision): ((State, pb::Order), Revision)| {
             let uncounted = uncounted.get(&state.past.order.id).copied().unwrap_or_default();
             pb::OrderState {
-                order: Some(order),
+                order: Some(pb::Order { waiting: state.past.is_waiting, ..order }),
                 latest_key: state.latest_key,
                 filled_value: state.value.saturating_add(revision.plus(uncounted, 1).value).to_string(),
                 uncounted_quantity: uncounted.filled.clamp(i64::MIN.into(), i64::MAX.into()) as i64,

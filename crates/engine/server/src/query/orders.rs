@@ -365,7 +365,7 @@ pub(super) fn rebuild(
 /// Converts a rebuilt order for the response.
 pub(super) fn show_past(past: PastOrder) -> pb::Order {
     let order = state::order(&past.order, &past.terms, past.reason, past.accepted_at.0);
-    pb::Order { client_order_key: past.key, waiting: past.is_waiting && order.open > 0, ..order }
+    pb::Order { client_order_key: past.key, ..order }
 }
 
 /// Returns an order's text key, from the record that accepted it.

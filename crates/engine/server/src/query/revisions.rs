@@ -37,6 +37,7 @@ fn apply(revision: &Revision, order: &mut pb::Order) {
         _ if order.open > 0 => pb::OrderStatus::PartiallyFilled,
         // The order lost some of its fills after it had ended.
         pb::OrderStatus::Filled if revision.filled < revision.quantity => pb::OrderStatus::Cancelled,
+        pb::OrderStatus::Cancelled if order.filled == order.quantity => pb::OrderStatus::Filled,
         status => status,
     });
 }

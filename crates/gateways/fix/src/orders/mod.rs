@@ -95,7 +95,7 @@ async fn recover(client: &Client, recovery: &Recovery) -> Result<(Cursor, u64), 
     if recovery.application.is_empty() {
         cursor = Cursor::at(ledger);
     } else {
-        cursor.resume(ledger, recovery.may_be_stale || recovery.follows_restores)?;
+        cursor.resume(ledger, recovery.may_be_stale || recovery.may_be_outdated)?;
     }
     if recovery.may_be_stale {
         tracing::warn!("the session's previous gateway failed; execution reports may repeat, with PossResend(97)=Y");

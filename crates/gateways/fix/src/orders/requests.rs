@@ -111,7 +111,11 @@ impl Orders {
         {
             return Err(Failure::Ended(status).into());
         }
-        let order = self.find_order(message, tags::ORIG_CL_ORD_ID).await?;
+        let order = match self.find_order(message, tags::ORIG_CL_ORD_ID).await {
+            // The first execution gave the order the request's own ClOrdID.
+            Err(RequestError::Failure(_)) if is_retry(message) => self.find_order(message, tags::CL_ORD_ID).await?,
+            order => order?,
+        };
         let account_id = order.terms.account_id;
         request.account_id = account_id;
         let order = request.order.insert(order);

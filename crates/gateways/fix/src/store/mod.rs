@@ -43,8 +43,8 @@ pub struct Recovery {
     pub application: Vec<u8>,
     /// Whether the previous owner may have sent messages whose commits were lost.
     pub may_be_stale: bool,
-    /// Whether the state comes from the cluster, so that a restore would have discarded its later commits.
-    pub follows_restores: bool,
+    /// Whether only the cluster knows that no other gateway has served the session since. A restore erases that fact.
+    pub may_be_outdated: bool,
 }
 
 /// The store of one session, for its only connection.
@@ -54,9 +54,16 @@ pub struct Store {
     replica: Option<Replica>,
     /// The last commit, without messages.
     state: Commit,
-    /// The sequence numbers whose messages only the files have. The first commit saves them.
-    backlog: Option<RangeInclusive<u64>>,
+    /// The messages that only the files have. The first commit saves them.
+    backlog: Option<Backlog>,
     is_usable: bool,
+}
+
+#[derive(Debug)]
+struct Backlog {
+    seq_nums: RangeInclusive<u64>,
+    /// The files' last owner.
+    owner: u64,
 }
 
 async fn lock(dir: &Path, options: &StoreOptions) -> Result<(Files, Found), Error> {
@@ -79,7 +86,11 @@ impl Store {
     ) -> Result<(Self, Recovery), Error> {
         let (mut store, mut recovery) = Self::of_files(dir, options).await?;
         if client.has_feature_level(REPLICA_SINCE).await? {
+            if ![Some(""), config.principal.as_deref()].contains(&Some(&store.state.principal)) {
+                (store.state, recovery) = (Commit::first(), Recovery::default());
+            }
             store.replicate(Owner::new(client.clone(), config), &mut recovery).await?;
+            store.state.principal = config.principal.clone().unwrap_or_default();
         } else if dir.is_none() {
             return Err(Error::session("the gateway requires store_dir until the cluster has feature level 4"));
         }
@@ -92,7 +103,8 @@ impl Store {
             Some(dir) => lock(dir, options).await.map(|(files, found)| (Some(files), found))?,
             None => (None, Found { state: Commit::first(), may_be_stale: false }),
         };
-        let recovery = Recovery { application: state.application.clone(), may_be_stale, follows_restores: false };
+        let recovery =
+            Recovery { application: state.application.clone(), may_be_stale, may_be_outdated: state.owner != 0 };
         Ok((Self { files, replica: None, state, backlog: None, is_usable: true }, recovery))
     }
 
@@ -104,20 +116,24 @@ impl Store {
         let replica = self.replica.insert(Replica::new(owner));
         let saved = (!claimed.data.is_empty()).then(|| Saved::decode_compressed(&claimed.data)).transpose()?;
         let saved = saved.map(|saved| saved.linked(claimed.saved_at));
+        let backlog = |first| Backlog { seq_nums: first..=self.state.next_outgoing - 1, owner: self.state.owner };
         match (Source::of(&self.state, saved.as_ref(), claimed.saved_time..=claimed.time), saved) {
             (Source::FilesAfterSave, Some(saved)) => {
-                self.backlog = Some(saved.end..=self.state.next_outgoing - 1);
+                self.backlog = Some(backlog(saved.end));
                 replica.continue_after(saved);
+            }
+            (Source::Cluster, Some(saved)) if saved.end < saved.commit.next_outgoing => {
+                return Err(Error::session("the session's files are still being copied; log on to their gateway"));
             }
             (Source::Cluster, Some(saved)) => {
                 let next_outgoing = saved.commit.next_outgoing.max(saved.limit).max(saved.end);
                 self.state = Commit { next_outgoing, ..saved.commit.state() };
                 let application = self.state.application.clone();
-                *recovery = Recovery { application, may_be_stale: saved.limit > 0, follows_restores: true };
+                *recovery = Recovery { application, may_be_stale: saved.limit > 0, may_be_outdated: true };
                 replica.continue_after(saved);
             }
             (Source::Cluster, None) => (self.state, *recovery) = (Commit::first(), Recovery::default()),
-            (Source::Files | Source::FilesAfterSave, _) => self.backlog = Some(1..=self.state.next_outgoing - 1),
+            (Source::Files | Source::FilesAfterSave, _) => self.backlog = Some(backlog(1)),
         }
         if let Some(files) = self.files.as_mut().filter(|_| self.backlog.is_none()) {
             files.restart_at(self.state.next_outgoing);
@@ -156,8 +172,9 @@ impl Store {
     /// cluster too.
     pub async fn commit(&mut self, commit: Commit, must_replicate: bool) -> Result<(), Error> {
         assert!(std::mem::take(&mut self.is_usable), "nothing follows a failed commit");
+        let Commit { claimed_at, resets, .. } = self.state;
         let commit =
-            Commit { owner: self.owner(), claimed_at: self.state.claimed_at, resets: self.state.resets, ..commit };
+            Commit { owner: self.owner(), claimed_at, resets, principal: self.state.principal.clone(), ..commit };
         if self.backlog.is_some() {
             Box::pin(self.save_backlog(&commit)).await?;
         }
@@ -184,7 +201,9 @@ impl Store {
         let (Some(backlog), Some(files), Some(replica)) = (self.backlog.take(), &self.files, &mut self.replica) else {
             return Ok(());
         };
-        let (mut next, last) = backlog.into_inner();
+        // Until every message is saved, the cluster's copy must not count as later than the files.
+        let state = &Commit { owner: backlog.owner, ..state.state() };
+        let (mut next, last) = backlog.seq_nums.into_inner();
         while next <= last {
             let (messages, through) = files.messages(next..=last)?;
             next = through + 1;

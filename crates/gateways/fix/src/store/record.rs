@@ -43,6 +43,9 @@ pub struct Commit {
     /// The number of sequence resets so far.
     #[prost(uint64, tag = "10")]
     pub resets: u64,
+    /// The principal whose session the cluster holds; empty if there is none.
+    #[prost(string, tag = "11")]
+    pub principal: String,
 }
 
 impl Commit {
@@ -53,7 +56,7 @@ impl Commit {
 
     /// Returns the commit without its messages.
     pub fn state(&self) -> Self {
-        Self { messages: Vec::new(), application: self.application.clone(), ..*self }
+        Self { messages: Vec::new(), application: self.application.clone(), principal: self.principal.clone(), ..*self }
     }
 }
 

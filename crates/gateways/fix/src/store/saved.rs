@@ -26,7 +26,8 @@ pub struct Saved {
     /// The owner sends only sequence numbers below this one. 0 if it saved everything and stopped.
     #[prost(uint64, tag = "2")]
     pub limit: u64,
-    /// All stored messages with lower sequence numbers are in this save or an earlier one.
+    /// All stored messages with lower sequence numbers are in this save or an earlier one. It is below the state's
+    /// next number only while files are being copied.
     #[prost(uint64, tag = "3")]
     pub end: u64,
     /// Some earlier saves that have messages, oldest first. They include the latest.
