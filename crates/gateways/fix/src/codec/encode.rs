@@ -100,9 +100,10 @@ impl Display for Body {
 
 fn append(fields: &mut String, tag: u32, value: impl Display) {
     let field_start = fields.len();
-    // Writing to memory cannot fail.
-    let _ = write!(fields, "{tag}=");
+    fields.push_str(itoa::Buffer::new().format(tag));
+    fields.push('=');
     let start = fields.len();
+    // Writing to memory cannot fail.
     let _ = write!(fields, "{value}");
     if fields.len() == start {
         return fields.truncate(field_start);

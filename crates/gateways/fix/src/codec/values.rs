@@ -46,8 +46,19 @@ impl Timestamp {
 impl fmt::Display for Timestamp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let time = DateTime::from_timestamp_nanos(i64::try_from(self.0).unwrap_or(i64::MAX)).naive_utc();
-        write!(f, "{:04}{:02}{:02}-", time.year(), time.month(), time.day())?;
-        write!(f, "{:02}:{:02}:{:02}.{:03}", time.hour(), time.minute(), time.second(), time.nanosecond() / 1_000_000)
+        // Every message has several times, and padding through `write!` is slow.
+        let mut text = *b"00000000-00:00:00.000";
+        let date = time.year().unsigned_abs() * 10_000 + time.month() * 100 + time.day();
+        let millisecond = time.nanosecond() / 1_000_000;
+        for (end, mut number) in
+            [(8, date), (11, time.hour()), (14, time.minute()), (17, time.second()), (21, millisecond)]
+        {
+            for digit in text[..end].iter_mut().rev().take_while(|digit| **digit == b'0') {
+                *digit += (number % 10) as u8;
+                number /= 10;
+            }
+        }
+        f.write_str(str::from_utf8(&text).expect("the text is ASCII"))
     }
 }
 
@@ -74,7 +85,7 @@ impl fmt::Display for Decimal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self(units, scale) = *self;
         if scale == 0 {
-            return write!(f, "{units}");
+            return f.write_str(itoa::Buffer::new().format(units));
         }
         let (sign, units, one) = (if units < 0 { "-" } else { "" }, units.unsigned_abs(), 10_u128.pow(scale));
         write!(f, "{sign}{}.{:0places$}", units / one, units % one, places = scale as usize)
