@@ -208,6 +208,9 @@ fn channel(pki: &TestPki, name: &str, node: &TestNode) -> Channel {
 }
 
 async fn objects(node: &TestNode, purchase: u64, work_order: u64) -> Objects {
+    let (name, action) = ("fix:ANN".to_owned(), pb::GatewayAction::Claim.into());
+    let claim = pb::UpdateGatewaySession { name, action, owner: 7, ..Default::default() };
+    node.accept(command(Body::UpdateGatewaySession(claim))).await;
     let order =
         node.accept(command(Body::NewOrder(order(ANN, pb::Side::Buy, 1, 1)))).await.order.expect("an order").order_id;
     let pending = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));

@@ -113,7 +113,7 @@ fn reports_that_a_failed_host_did_not_store_are_repeated_under_new_numbers() {
     ann.next_seq_num = 2;
     ann.send("D|43=Y|11=a|38=1|40=2|44=10|59=1").send("4|43=Y|123=Y|36=4");
     ann.send("F|11=b|41=a").expect("8|97=|150=4");
-    ann.send("2|7=3|16=0").expect("4|34=3|36=10002");
+    ann.send("2|7=3|16=0").expect("4|34=3|36=10004");
 }
 
 #[test]

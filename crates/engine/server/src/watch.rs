@@ -21,8 +21,8 @@ use crate::progress::{Item, Pick, Progress};
 use crate::reads::Reads;
 use crate::shortcut::Shortcut;
 use crate::stream::ResponseStream;
+use counterfoil_core::Record;
 use counterfoil_core::types::{AccountId, Over, Sequence};
-use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{Invalid, Reason, event};
 use counterfoil_proto::v1 as pb;
@@ -68,10 +68,10 @@ impl Events {
         &self,
         mut call: Authorized<pb::WatchRequest>,
         start: StreamStart,
-        indexed_after: Option<Sequence>,
     ) -> Result<ResponseStream<pb::WatchResponse>, ApiError> {
+        let may_skip = call.req.filter.as_ref().is_some_and(|filter| filter.may_skip_to_orders);
         let filter = filter(call.req.filter.take())?;
-        let shortcut = indexed_after.map(|after| Shortcut::to_orders_of(&filter.accounts, after));
+        let shortcut = may_skip.then(|| Shortcut::to_orders_of(&filter.accounts));
         let from = start.from;
         let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
         let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());
@@ -115,12 +115,7 @@ impl Events {
         let call = Authorized::of(request)?;
         let start = Box::pin(reader.check(&self.ancestry, &self.reads, &self.history, call.req.from_sequence)).await?;
         let timeline = start.metadata()?;
-        let indexed_after = if call.req.filter.as_ref().is_some_and(|filter| filter.may_skip_to_orders) {
-            Some(self.reads.inspect(Consistency::Stale, Ledger::level_4_after).await?.value)
-        } else {
-            None
-        };
-        Ok(self.records(call, start, indexed_after)?.into_resumable_response(timeline))
+        Ok(self.records(call, start)?.into_resumable_response(timeline))
     }
 }
 

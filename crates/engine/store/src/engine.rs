@@ -24,6 +24,7 @@ use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter, Run};
 use crate::injected_bugs::local_clock_time;
 use crate::journal::{Journal, JournalReader};
 pub use crate::options::EngineOptions;
+use crate::order_changes::RecentOrderChanges;
 use crate::outgoing::Outgoing;
 use crate::persister::{Job, Persister};
 pub use crate::pruner::{HistorySource, Pruner};
@@ -75,6 +76,8 @@ pub struct Readers {
     pub index: IndexReader,
     /// The candles of recent trades.
     pub candles: RecentCandles,
+    /// Where orders have recently changed.
+    pub order_changes: RecentOrderChanges,
     /// The forks of the history.
     pub timelines: Timelines,
 }
@@ -183,6 +186,7 @@ impl Engine {
                 journal: journal.reader().with_archive(options.archive.clone(), options.journal_cache_bytes),
                 index: index.reader(),
                 candles: RecentCandles::new(ledger.sequence()),
+                order_changes: RecentOrderChanges::new(ledger.sequence()),
                 timelines: Timelines::default(),
             },
             pruner: Pruner::new(&journal, index.reader(), &snapshots, &persister.state.last),
@@ -307,6 +311,7 @@ impl Engine {
             let full = self.index.index_guard().note(effects);
             full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));
             self.readers.candles.note(effects);
+            self.readers.order_changes.note(effects);
             effects.clear();
             self.bound_backlog()?;
         }
@@ -323,6 +328,7 @@ impl Engine {
             self.persister.push(Job::Table(full));
         }
         self.readers.candles.note(effects);
+        self.readers.order_changes.note(effects);
         Ok(proposal.time)
     }
 

@@ -32,6 +32,7 @@ mod injected_bugs;
 pub mod journal;
 pub mod log;
 mod options;
+pub mod order_changes;
 mod outgoing;
 pub mod persister;
 mod pruner;

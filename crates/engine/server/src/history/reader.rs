@@ -17,6 +17,7 @@ use counterfoil_store::StoreError;
 use counterfoil_store::candles::RecentCandles;
 use counterfoil_store::engine::Readers;
 use counterfoil_store::index::{Direction, HistoryKey, IndexReader};
+use counterfoil_store::order_changes::RecentOrderChanges;
 
 /// The position of an account or a market in creation order. It shows which archived volume contains the event that
 /// created the account or market.
@@ -107,6 +108,12 @@ impl HistoryReader {
     #[must_use]
     pub const fn candles(&self) -> &RecentCandles {
         &self.readers.candles
+    }
+
+    /// Returns where orders have recently changed.
+    #[must_use]
+    pub const fn order_changes(&self) -> &RecentOrderChanges {
+        &self.readers.order_changes
     }
 
     pub(super) fn last_event(&self) -> Sequence {

@@ -51,6 +51,7 @@ impl Engine {
             staging::clear(&self.options.disk, &staging::directory(&self.dirs.snapshots))?;
         }
         self.readers.candles.reset_after(checkpoint.sequence);
+        self.readers.order_changes.reset_after(checkpoint.sequence);
         self.ledger = ledger;
         self.tracker = tracker;
         self.position = checkpoint.position;

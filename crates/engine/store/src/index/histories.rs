@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use super::key::{HistoryKey, LotDigest, POSTINGS_APART, TextDigest};
 use counterfoil_core::command::{Annotations, LotResolution};
-use counterfoil_core::event::{EventBody, ExecType, Posting, RecordView, SettledTrade, StockValued};
+use counterfoil_core::event::{EventBody, Posting, RecordView, SettledTrade, StockValued};
 use counterfoil_core::types::{AccountId, Day, MarketId, Metadata, PrincipalId, Sequence};
 
 /// Returns whether an event caused by principal `by` belongs in the audit trail. A change to reference data belongs
@@ -56,7 +56,6 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
 /// Calls `note` for each event of the record and each history that the event belongs to.
 pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey, Sequence)) {
     let by = record.origin.map(|origin| origin.by).unwrap_or_default();
-    let mut last_changed = None;
     for (sequence, body, postings) in record.events() {
         let marks = || postings.iter().filter(|posting| posting.number.is_multiple_of(POSTINGS_APART));
         for (position, posting) in marks().enumerate() {
@@ -67,13 +66,9 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             }
         }
         // An order's id is the sequence of its acceptance.
-        for execution in body.executions().filter(|execution| execution.order.0 < record.sequence.0) {
-            note(HistoryKey::ChangesOf(execution.order), sequence);
-            let is_trade = matches!(execution.exec, ExecType::Trade { .. });
-            if !is_trade && last_changed.replace(execution.account) != Some(execution.account) {
-                note(HistoryKey::OrderChangesOf(execution.account), sequence);
-            }
-        }
+        let orders = body.executions().map(|execution| execution.order);
+        let accepted_before = orders.filter(|order| order.0 < record.sequence.0);
+        accepted_before.for_each(|order| note(HistoryKey::ChangesOf(order), sequence));
         if is_audited(body, by) {
             note(HistoryKey::AuditTrail, sequence);
         }

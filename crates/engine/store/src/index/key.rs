@@ -54,9 +54,6 @@ pub enum HistoryKey {
     /// closing. The order's immediate results need no entry: they are in the same record as its acceptance event, whose
     /// sequence is the order id.
     ChangesOf(OrderId),
-    /// The records that replace, reduce, trigger or cancel an earlier order of this account: at least one event of each.
-    /// Versions before 0.3.0 did not write these entries.
-    OrderChangesOf(AccountId),
     /// The trades from a market's book, and their cancellations and corrections.
     TradesIn(MarketId),
     /// The trades of an account, including reported trades, and their cancellations and corrections.
@@ -226,7 +223,6 @@ impl From<HistoryKey> for KeyBytes {
                 .with(&[stage.number(), cause.number()]),
             HistoryKey::ValueOf(order) => Self::new(33).with(&order.0.to_be_bytes()),
             HistoryKey::DrawsFrom(order) => Self::new(34).with(&order.0.to_be_bytes()),
-            HistoryKey::OrderChangesOf(account) => Self::new(35).with(&account.0.to_be_bytes()),
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }
