@@ -258,11 +258,13 @@ fn accounting_permissions_match_reference_model() {
 fn venue_matches_reference_model() {
     let Some(total) = run_all(2 * VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
     total.demand(20, interesting_in_venue().iter().map(String::as_str));
-    // Short sequences do not reach the limits on tiers, timers and reports, and archive nothing. Their senders know fine prices.
+    // Short sequences do not reach the limits on tiers, timers, reports and sessions, and archive nothing. Their senders
+    // know fine prices.
     let never = [
         Rejection::FeeTiersAboveMax,
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
+        Rejection::GatewaySessionsAboveMax,
         Rejection::HistoryArchived,
         Rejection::FinePrices,
     ];

@@ -240,6 +240,7 @@ fn every_account_field_accepts_names() {
         "lease_id",
         "node_id",
         "order_id",
+        "order_ids",
         "plan_id",
         "purchase_id",
         "report_id",
@@ -259,7 +260,7 @@ fn every_account_field_accepts_names() {
 fn every_command_id_field_has_a_text_sibling() {
     for field in request_fields().into_iter().filter(|field| field.kind() == Kind::Bytes) {
         let Some(key) = key_name(&field) else {
-            assert!(["user_data", "secret_hash"].contains(&field.name()), "classify {}", field.full_name());
+            assert!(["user_data", "secret_hash", "data"].contains(&field.name()), "classify {}", field.full_name());
             continue;
         };
         let snake_case = format!("{}key", field.name().trim_end_matches("id"));

@@ -55,7 +55,8 @@ fn reduced<'a>(fold: &'a Fold, body: &Body) -> Option<&'a Order> {
     let is_named =
         |(id, order): &(_, &Order)| [OrderRef::OrderId(*id), OrderRef::ClientOrderId(order.id)].contains(&name);
     let (_, order) = open_orders(fold).filter(|(_, order)| order.account == account).find(is_named)?;
-    (quantity <= Some(Quantity(order.quantity)) && price.is_none_or(|price| price == order.limit())).then_some(order)
+    let total = Quantity((i128::from(order.quantity) + order.revised_fills) as u64);
+    (quantity <= Some(total) && price.is_none_or(|price| price == order.limit())).then_some(order)
 }
 
 /// Returns the amount by which a record may increase a position beyond its limit: corrections, goods that were found

@@ -205,7 +205,7 @@ enum Due {
 fn is_same_request(first: &Command, second: &Command) -> bool {
     match [first, second].map(|command| command.annotations.as_ref().and_then(|it| it.request_hash)) {
         [None, None] => first == second,
-        [first, second] => first == second,
+        _ => first.fingerprint() == second.fingerprint(),
     }
 }
 
