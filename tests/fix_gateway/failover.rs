@@ -172,5 +172,5 @@ fn an_ended_order_has_the_same_status_on_every_connection_and_in_the_api() {
     ann.send("H|11=c").expect("8|150=I|39=4|636=N");
     venue.ctl(&format!("trade correct {trade_id} --quantity 10"));
     ann.expect("8|150=G|11=b|39=2");
-    assert_eq!(venue.ctl(&format!("order get {order_id}"))["order"]["status"], "filled");
+    assert_eq!(venue.ctl(&format!("order get {order_id}"))["order"]["status"], "FILLED");
 }

@@ -6585,7 +6585,8 @@ class GetOrderStatesResponse:
 class OrderState:
     """An order at a past event."""
 
-    # The order. It has no reservation, and a trailing stop has the stop price with which it was entered.
+    # The order. It has no reservation, and a trailing stop has the stop price with which it was entered. A stop order
+    # that ended without being triggered is still `waiting`.
     order: Order | None = None
     # The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix.
     latest_key: str = ""

@@ -8433,7 +8433,8 @@ export interface GetOrderStatesResponse {
 
 /** An order at a past event. */
 export interface OrderState {
-  /** The order. It has no reservation, and a trailing stop has the stop price with which it was entered. */
+  /** The order. It has no reservation, and a trailing stop has the stop price with which it was entered. A stop order that
+   * ended without being triggered is still `waiting`. */
   order?: Order;
   /** The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix. */
   latestKey: string;
