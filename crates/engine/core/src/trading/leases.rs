@@ -74,6 +74,12 @@ impl Leases {
         self.of(account).filter(|(id, lease)| id.is_anonymous() && lease.covers(*id, session)).collect()
     }
 
+    /// Returns the sessions whose orders a lease other than `id` covers.
+    fn sessions_beside(&self, account: AccountId, id: LeaseId) -> BTreeSet<SessionId> {
+        let others = self.of(account).filter(|(other, lease)| *other != id && lease.covers(*other, lease.session));
+        others.map(|(_, lease)| lease.session).collect()
+    }
+
     fn is_owned(&self, account: AccountId, order: OrderId) -> bool {
         self.orders.get(order).is_some_and(|lease| self.by_key.contains_key(&LeaseKey { account, lease }))
     }
@@ -191,7 +197,10 @@ impl Ledger {
             let mut orders: BTreeSet<_> = self.terms.leases.orders.orders(account, id).collect();
             if lease.covers(id, lease.session) && !has_successor {
                 let of_session = self.orders_of_session(account, lease.session).into_iter();
-                orders.extend(of_session.filter(|order| !self.terms.leases.is_owned(account, *order)));
+                let protected = self.terms.leases.sessions_beside(account, id);
+                let is_protected =
+                    |order| self.terms.sessions.orders.get(order).is_some_and(|it| protected.contains(&it));
+                orders.extend(of_session.filter(|it| !self.terms.leases.is_owned(account, *it) && !is_protected(*it)));
             }
             if injected_bugs::is_active(Bug::LeaseCancelsOthers) {
                 orders

@@ -110,7 +110,12 @@ impl Model {
         if !lease.is_disabled && (is_last || lease.superseded_at.is_none()) {
             let others: Vec<_> = self.leases.iter().filter(|it| it.account == account).map(|it| Some(it.id)).collect();
             let clears_session = is_last && lease.stands_for(account, lease.session);
-            let is_in_session = |it: &Order| lease.session == SessionId(0) || it.session == Some(lease.session);
+            let leases = self.leases.clone();
+            let is_covered = |session| leases.iter().any(|it| it.stands_for(account, session));
+            let is_in_session = |it: &Order| {
+                (lease.session == SessionId(0) || it.session == Some(lease.session))
+                    && !it.session.is_some_and(is_covered)
+            };
             let is_cancelled = |it: &Order| {
                 it.new.account == account
                     && (it.lease == Some(id) || (clears_session && is_in_session(it) && !others.contains(&it.lease)))
