@@ -8,8 +8,9 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use counterfoil_core::Effects;
-use counterfoil_core::event::ExecType;
+use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{AccountId, Sequence};
+use foldhash::fast::RandomState;
 
 /// The number of spans per account. Beyond it, the oldest two are merged.
 const SPANS_MAX: usize = 4;
@@ -27,13 +28,13 @@ pub struct RecentOrderChanges(Arc<Mutex<Cache>>);
 struct Cache {
     /// The last event that the cache does not cover.
     since: Sequence,
-    by_account: HashMap<AccountId, Spans>,
+    by_account: HashMap<AccountId, Spans, RandomState>,
 }
 
 impl RecentOrderChanges {
     /// Creates an empty cache for the events after `since`.
     pub(crate) fn new(since: Sequence) -> Self {
-        Self(Arc::new(Mutex::new(Cache { since, by_account: HashMap::new() })))
+        Self(Arc::new(Mutex::new(Cache { since, by_account: HashMap::default() })))
     }
 
     fn cache(&self) -> MutexGuard<'_, Cache> {
@@ -43,7 +44,7 @@ impl RecentOrderChanges {
 
     /// Clears the cache, because the events up to `since` were not passed to [`Self::note`].
     pub(crate) fn reset_after(&self, since: Sequence) {
-        *self.cache() = Cache { since, by_account: HashMap::new() };
+        *self.cache() = Cache { since, by_account: HashMap::default() };
     }
 
     /// Adds the changes in the next applied effects.
@@ -51,9 +52,14 @@ impl RecentOrderChanges {
         let mut cache = None;
         for record in effects.records() {
             for (sequence, body, _) in record.events() {
-                for it in body.executions().filter(|it| !matches!(it.exec, ExecType::Trade { .. })) {
-                    add(cache.get_or_insert_with(|| self.cache()).by_account.entry(it.account).or_default(), sequence);
-                }
+                let account = match body {
+                    EventBody::OrderCancelled(it) => it.account,
+                    EventBody::OrderReplaced(it) => it.account,
+                    EventBody::OrderReduced(it) => it.account,
+                    EventBody::OrderTriggered(it) => it.account,
+                    _ => continue,
+                };
+                add(cache.get_or_insert_with(|| self.cache()).by_account.entry(account).or_default(), sequence);
             }
         }
     }
