@@ -174,3 +174,14 @@ fn an_ended_order_has_the_same_status_on_every_connection_and_in_the_api() {
     ann.expect("8|150=G|11=b|39=2");
     assert_eq!(venue.ctl(&format!("order get {order_id}"))["order"]["status"], "FILLED");
 }
+
+#[test]
+fn a_request_that_got_a_reject_is_not_requested_again() {
+    let venue = Venue::start(&[]);
+    let (first, second) = (venue.diskless_gateway(ANN), venue.diskless_gateway(ANN));
+    let mut ann = Trader::log_on(&first.address, "ANN");
+    ann.send("D|11=a|38=1|40=2|44=10|59=1|110=1").expect("3|371=110");
+    drop(first);
+    take_over(&mut ann, &second);
+    ann.send("1|112=next").expect("0|112=next");
+}

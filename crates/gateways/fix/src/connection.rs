@@ -320,6 +320,8 @@ impl<A: Application> Connection<A> {
     /// Stores the outbox's messages, and then appends them to the output. No other code adds to the output.
     async fn commit(&mut self, next_incoming: u64, application: Vec<u8>, must_replicate: bool) -> Result<(), Error> {
         let (messages, bytes) = self.session.outbox.take();
+        // After a Reject, the client can resend the same request with a valid header.
+        let must_replicate = must_replicate || messages.iter().any(|message| message.body.msg_type() == "3");
         let next_outgoing = self.session.outbox.next_seq_num();
         let SessionDay { date: day, start: Timestamp(day_start) } = self.day;
         let Timestamp(time) = Timestamp::now();

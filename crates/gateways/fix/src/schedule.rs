@@ -4,7 +4,7 @@ use counterfoil_proto::time_zones;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 
-use crate::codec::{Message, Timestamp};
+use crate::codec::{CLOCK_SKEW_MAX, Message, Timestamp};
 use crate::config::SessionConfig;
 use crate::tags;
 
@@ -42,11 +42,13 @@ impl SessionDay {
         next.map_or(self, |today| Self { date: today.date, start: today.start.max(last_used) })
     }
 
-    /// Returns whether a request is resent from an earlier day.
-    pub fn is_after(self, request: &Message) -> bool {
-        let marks = [(tags::POSS_DUP_FLAG, tags::ORIG_SENDING_TIME), (tags::POSS_RESEND, tags::TRANSACT_TIME)];
-        let is_earlier = |tag| request.get(tag).and_then(Timestamp::parse).is_some_and(|time| time < self.start);
-        marks.into_iter().any(|(flag, time)| request.flag(flag) && is_earlier(time))
+    /// Returns whether a resent request may be from an earlier day. PossDupFlag also places a request in today's sequence,
+    /// but PossResend has only a time by the client's clock.
+    pub fn may_be_after(self, request: &Message) -> bool {
+        let is_before = |tag, end| request.get(tag).and_then(Timestamp::parse).is_some_and(|time| time.0 < end);
+        let latest_by_client = self.start.0 + CLOCK_SKEW_MAX.as_nanos() as u64;
+        (request.flag(tags::POSS_DUP_FLAG) && is_before(tags::ORIG_SENDING_TIME, self.start.0))
+            || (request.flag(tags::POSS_RESEND) && is_before(tags::TRANSACT_TIME, latest_by_client))
     }
 }
 
@@ -109,8 +111,12 @@ mod tests {
         let today = TradingDay { date: 20_270_104, start: at("08:00:00"), end: at("17:00:00") };
         let logon = Message::from_text("35=A|34=1|").unwrap();
         let day = SessionDay { date: 0, start: Timestamp(0) }.after_logon(at("12:00:00"), Some(today), &logon);
-        let is_refused = |time| day.is_after(&Message::from_text(&format!("35=D|43=Y|122=20270104-{time}|")).unwrap());
+        let is_refused =
+            |time| day.may_be_after(&Message::from_text(&format!("35=D|43=Y|122=20270104-{time}|")).unwrap());
         assert_eq!(["11:59:59", "12:00:01"].map(is_refused), [true, false]);
+        let may_repeat =
+            |time| day.may_be_after(&Message::from_text(&format!("35=D|97=Y|60=20270104-{time}|")).unwrap());
+        assert_eq!(["12:01:59", "12:02:00"].map(may_repeat), [true, false]);
         assert_eq!(day.after_logon(at("13:00:00"), Some(today), &logon), day);
     }
 

@@ -10,7 +10,7 @@ use crate::config::{SessionConfig, SessionKind};
 use crate::connection::{Application, Responses};
 use crate::error::Error;
 use crate::market_data::MarketData;
-use crate::orders::Orders;
+use crate::orders::{Failure, Orders};
 use crate::reject;
 use crate::schedule::SessionDay;
 use crate::store::Recovery;
@@ -55,12 +55,10 @@ impl Services {
 impl Application for Services {
     async fn accept(&mut self, request: Message, is_throttled: bool) -> Result<(), Error> {
         match (request.msg_type(), self.kind, &mut self.orders) {
-            ("D" | "F" | "G" | "q", ..) if self.day.is_after(&request) => {
-                let text = "the request was first sent on an earlier trading day; it is not processed again";
-                self.responses.stored.push(reject::business(&request, reject::OTHER, text));
-            }
             ("D" | "F" | "G" | "H" | "q" | "AF", SessionKind::Trading, Some(orders)) => {
-                orders.accept(request, is_throttled).await?;
+                let may_be_old = !matches!(request.msg_type(), "H" | "AF") && self.day.may_be_after(&request);
+                let refusal = may_be_old.then_some(Failure::EarlierDay).or(is_throttled.then_some(Failure::Throttled));
+                orders.accept(request, refusal).await?;
             }
             _ if is_throttled => self.responses.stored.push(reject::throttled(&request)),
             ("V" | "x" | "g" | "e", SessionKind::Trading | SessionKind::MarketData, _) => {

@@ -40,6 +40,12 @@ impl Body {
         Self { msg_type: msg_type.to_owned(), fields: String::with_capacity(BYTES_TYPICAL) }
     }
 
+    /// Returns MsgType(35).
+    #[must_use]
+    pub fn msg_type(&self) -> &str {
+        &self.msg_type
+    }
+
     /// Appends a field, unless its value is empty. A delimiter in the value becomes a space, so text cannot add fields.
     pub fn push(&mut self, tag: u32, value: impl Display) {
         append(&mut self.fields, tag, value);

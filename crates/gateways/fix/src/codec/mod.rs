@@ -25,6 +25,9 @@ pub enum Encoding {
     Latin1,
 }
 
+/// The maximum difference between SendingTime(52) and the gateway's clock.
+pub(crate) const CLOCK_SKEW_MAX: std::time::Duration = std::time::Duration::from_secs(120);
+
 /// The field delimiter.
 const SOH: u8 = 1;
 

@@ -27,6 +27,8 @@ pub enum Failure {
     /// A cancel or replace refers by OrderID to an order that ended with this OrdStatus and has left the cache.
     Ended(char),
     Throttled,
+    /// The request was resent, and may have been executed under the key of an earlier trading day.
+    EarlierDay,
 }
 
 impl From<Rejection> for Failure {
@@ -111,6 +113,7 @@ impl Failure {
     pub fn response(&self, request: &Message, order: Option<&Order>) -> Body {
         match request.msg_type() {
             _ if *self == Self::Throttled => reject::throttled(request),
+            _ if *self == Self::EarlierDay => reject::business(request, reject::OTHER, &self.text()),
             "D" => self.add_to_report(report_without_order(request, '8', rejection_id(request))),
             "H" => self.add_to_report(report_without_order(request, 'I', STATUS_EXEC_ID)),
             "F" | "G" => self.cancel_reject(request, order),
@@ -186,6 +189,9 @@ impl Failure {
             }
             Self::Invalid(text) | Self::InvalidQuantity(text) | Self::Cluster(text) => text.clone(),
             Self::Ended(_) => rejections::name(Rejection::OrderNotOpen.into()),
+            Self::EarlierDay => {
+                "the request may have been sent on an earlier trading day; it is not processed again".to_owned()
+            }
             Self::Throttled => "rate limit exceeded".to_owned(),
         }
     }

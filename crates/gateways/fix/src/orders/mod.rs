@@ -28,7 +28,7 @@ use tokio::time::timeout;
 
 pub use self::cursor::Cursor;
 use self::cursor::LedgerHead;
-use self::failure::Failure;
+pub use self::failure::Failure;
 use self::lookup::Lookup;
 use self::queue::{Outcome, Progress, Request, RequestQueue, is_retry};
 use self::reporter::Reporter;
@@ -167,20 +167,20 @@ impl Orders {
         problem.map_or(Ok(()), |it| Err(Error::session(format!("failed to enable cancel on disconnect: {it}"))))
     }
 
-    /// Queues a request, and adds its commands to the current batch.
-    pub async fn accept(&mut self, message: Message, is_throttled: bool) -> Result<(), Error> {
+    /// Queues a request, and adds its commands to the current batch unless there is a `refusal`.
+    pub async fn accept(&mut self, message: Message, refusal: Option<Failure>) -> Result<(), Error> {
         let is_query = matches!(message.msg_type(), "H" | "AF");
-        let progress = match is_throttled {
-            true => Progress::Decided(0, Outcome::Failure(Failure::Throttled)),
-            false => Progress::Decided(self.head, Outcome::Status),
+        let progress = match refusal.clone() {
+            Some(failure) => Progress::Decided(0, Outcome::Failure(failure)),
+            None => Progress::Decided(self.head, Outcome::Status),
         };
         let mut request = Request { seq_num: message.seq_num(), message, account_id: 0, order: None, progress };
-        // A throttled retry is translated too, because it must not be reported as failed if it was executed before.
-        if !is_query && (!is_throttled || is_retry(&request.message)) {
-            request.progress = match self.translate(&mut request).await {
-                Err(error) => Progress::Refused(error.into_failure()?),
-                Ok(_) if is_throttled => Progress::Refused(Failure::Throttled),
-                Ok(commands) => {
+        // A refused retry is translated too, because it must not be reported as failed if it was executed before.
+        if !is_query && (refusal.is_none() || is_retry(&request.message)) {
+            request.progress = match (self.translate(&mut request).await, refusal) {
+                (Err(error), refusal) => Progress::Refused(refusal.unwrap_or(error.into_failure()?)),
+                (Ok(_), Some(failure)) => Progress::Refused(failure),
+                (Ok(commands), None) => {
                     let count = commands.len();
                     self.commands.push(commands).await?;
                     Progress::Submitted(count)

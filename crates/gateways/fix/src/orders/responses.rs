@@ -15,7 +15,7 @@ use crate::tags;
 
 /// Returns whether the command for a request depends on the current state of its order or market.
 fn depends_on_state(request: &Message) -> bool {
-    request.msg_type() == "G" || (request.msg_type() == "D" && request.get(tags::PRICE).is_none())
+    matches!(request.msg_type(), "F" | "G") || (request.msg_type() == "D" && request.get(tags::PRICE).is_none())
 }
 
 impl Orders {
@@ -104,7 +104,7 @@ impl Orders {
         let (message, cache) = (&request.message, &self.reporter.cache);
         let order = match (message.msg_type(), &request.order) {
             // The rejection of a duplicate shows the existing order, which the client must not regard as rejected.
-            ("D", _) if *failure != Failure::Throttled => {
+            ("D", _) if !matches!(failure, Failure::Throttled | Failure::EarlierDay) => {
                 let existing = cache.by_cl_ord_id(request.cl_ord_id());
                 let mut existing = existing.filter(|order| order.day == self.reporter.lookup.day).cloned();
                 if existing.is_none()

@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 pub use self::outbox::Outbox;
-use crate::codec::{Body, Encoding, Message, Timestamp, VERSION};
+use crate::codec::{Body, CLOCK_SKEW_MAX, Encoding, Message, Timestamp, VERSION};
 use crate::dictionary::Dictionary;
 use crate::error::Error;
 use crate::reject::{self, Violation};
@@ -20,8 +20,6 @@ use crate::tags;
 
 /// The allowed values of HeartBtInt(108), in seconds.
 const HEARTBEAT_SECONDS: RangeInclusive<u64> = 1..=300;
-/// The maximum difference between SendingTime(52) and the gateway's clock.
-const CLOCK_SKEW_MAX: Duration = Duration::from_secs(120);
 /// The maximum number of messages queued after a sequence gap. Further messages are dropped; the client resends them,
 /// because the gateway's ResendRequest is open-ended.
 const QUEUED_MAX: usize = 256;

@@ -57,6 +57,7 @@ mod tests {
             ("erased", &Commit::first(), Some(saved(1, 0, 7)), 60, Source::Cluster),
             ("migration", &of_version_2, None, 0, Source::Files),
             ("migration after a refused logon", &of_version_2, Some(refused), 60, Source::Files),
+            ("interrupted migration", &of_version_2, Some(saved(0, 0, 3)), 60, Source::FilesAfterSave),
             ("migrated elsewhere", &of_version_2, Some(saved(2, 0, 7)), 60, Source::Cluster),
         ] {
             assert_eq!(Source::of(files, saved.as_ref(), saved_time..=100), expected, "{case}");
