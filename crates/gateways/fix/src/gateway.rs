@@ -23,7 +23,7 @@ use tonic::transport::server::Connected as _;
 use tracing::Instrument as _;
 
 use crate::codec::{Body, Encoding, Header, Message, Timestamp};
-use crate::config::{Config, SessionConfig};
+use crate::config::Config;
 use crate::connection::{Connection, first_message};
 use crate::dictionary::DICTIONARY;
 use crate::error::{Error, UNAVAILABLE};
