@@ -78,7 +78,6 @@ task_clippy() {
 ## after: clippy
 task_released-rust() { nice -n 19 cargo clippy --locked --package counterfoil-client --test released -- -D warnings; }
 
-# A seed has a real-time limit, which it could exceed at low priority during `cargo test`.
 ## Runs a short simulation, which must apply every kind of command.
 ## after: tests
 task_sim() { nice cargo sim --seeds 8 --seconds 60 --cover commands; }

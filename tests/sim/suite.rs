@@ -18,7 +18,8 @@ use crate::world::{ACCESS_CONTROL_EVERY, Outcome, describe};
 
 /// The duration of the runs of the determinism check, in simulated seconds.
 const DETERMINISM_SECONDS: u64 = 15;
-/// The real time allowed per simulated second before a process is considered hung, in milliseconds.
+/// The real time allowed per simulated second before a process is considered hung, in milliseconds. Time spent waiting
+/// for a core does not count.
 const TIMEOUT_PER_SECOND_MS: u64 = 3_000;
 /// The real time allowed in addition, in milliseconds.
 const TIMEOUT_BASE_MS: u64 = 60_000;
@@ -153,6 +154,19 @@ fn finish(running: SeedProcess) -> SeedResult {
     SeedResult { seed: running.seed, line, failure }
 }
 
+fn is_hung(process: &SeedProcess) -> bool {
+    let overdue = Instant::now().checked_duration_since(process.until);
+    overdue.is_some_and(|overdue| overdue > time_waiting_for_core(process.child.id()))
+}
+
+/// Returns the longest time that a thread of the process was runnable but not running. Only Linux reports it.
+fn time_waiting_for_core(pid: u32) -> Duration {
+    let threads = std::fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    let statistics = threads.filter_map(|thread| std::fs::read_to_string(thread.path().join("schedstat")).ok());
+    let nanoseconds = statistics.filter_map(|line| line.split(' ').nth(1)?.parse().ok());
+    Duration::from_nanos(nanoseconds.max().unwrap_or(0))
+}
+
 /// Runs the seeds, `jobs` at a time, and passes each result to `on_result`.
 fn run_all(
     seeds: impl Iterator<Item = u64>,
@@ -175,7 +189,7 @@ fn run_all(
         let mut at = 0;
         while at < running.len() {
             let ended = matches!(running[at].child.try_wait(), Ok(Some(_)) | Err(_));
-            if !ended && Instant::now() > running[at].until {
+            if !ended && is_hung(&running[at]) {
                 let _ = running[at].child.kill();
                 let _ = running[at].child.wait();
                 let hung = running.swap_remove(at);
