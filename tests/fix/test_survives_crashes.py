@@ -54,7 +54,7 @@ def lose_machines(cluster, links, engine, seconds, generator):
     plan = [("kill", "pause"), ("pause", "kill"), ("kill", None), (None, "kill"), ("pause", None), (None, "pause")]
     for turn, (gateway_fault, leader_fault) in enumerate(itertools.cycle(plan)):
         if turn >= 2 and time.monotonic() >= end:
-            return faults
+            break
         time.sleep(generator.uniform(1, 3))
         leader, link = cluster.leader(), next(link for link in generator.sample(links, 2) if link.is_used())
         if gateway_fault:
@@ -77,6 +77,7 @@ def lose_machines(cluster, links, engine, seconds, generator):
                 link.gateway.start()
             link.gateway.process.send_signal(signal.SIGCONT)
         faults.update(f"{fault} {victim}" for fault, victim in ((gateway_fault, "gateway"), (leader_fault, "leader")) if fault)
+    return faults
 
 
 def check_repetitions(session):
