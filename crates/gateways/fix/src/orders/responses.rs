@@ -13,9 +13,14 @@ use crate::codec::{Body, Message, Timestamp};
 use crate::error::Error;
 use crate::tags;
 
-/// Returns whether the command for a request depends on the current state of its order or market.
-fn depends_on_state(request: &Message) -> bool {
-    matches!(request.msg_type(), "F" | "G") || (request.msg_type() == "D" && request.get(tags::PRICE).is_none())
+/// Returns whether a request can have had the `original` result, although it now translates to a different command.
+/// That requires a command that depends on the current state of its order or market.
+fn can_have_caused(request: &Message, original: &api::CommandResult) -> bool {
+    match request.msg_type() {
+        "D" => request.get(tags::PRICE).is_none(),
+        "F" => original.order.as_ref().is_some_and(|order| order.status() == api::OrderStatus::Cancelled),
+        msg_type => msg_type == "G",
+    }
 }
 
 impl Orders {
@@ -29,9 +34,10 @@ impl Orders {
         // If the order or the market has changed since the first execution, a retry can fail or become a different
         // command. The result of the first execution is then used instead.
         let differs = results.iter().flatten().any(|it| it.rejection() == Rejection::IdReused);
-        if (results.is_err() || (differs && depends_on_state(&request.message)))
+        if (results.is_err() || differs)
             && is_retry(&request.message)
             && let Some(original) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
+            && (results.is_err() || can_have_caused(&request.message, &original))
         {
             results = Ok(vec![original]);
         }
