@@ -369,8 +369,8 @@ def test_ctl_watch_stops_when_a_restore_discards_its_position(cluster, fork):
 
 
 @contextlib.contextmanager
-def drop_copy(cluster):
-    """Logs on to a new gateway, and yields a function that waits for the next value of a tag."""
+def drop_copy(cluster, seq_num=1):
+    """Logs on to a new gateway (with a reset if `seq_num` is 1), and yields a function that reads the next value of a tag."""
     config = cluster.directory / "fix.toml"
     config.write_text(
         f"listen = '127.0.0.1:0'\nstore_dir = '{cluster.directory}/fix'\ncluster.endpoints = ['{cluster.endpoint(1)}']\n"
@@ -388,7 +388,8 @@ def drop_copy(cluster):
     with subprocess.Popen([cluster.binary, "fix", "--config", config], stdout=subprocess.PIPE) as gateway:
         try:
             port = int(gateway.stdout.readline().rsplit(b":", 1)[1])
-            body = f"35=A|49=COPY|56=COUNTERFOIL|34=1|52={time.strftime('%Y%m%d-%H:%M:%S', time.gmtime())}|98=0|108=60|141=Y|"
+            now, reset = time.strftime("%Y%m%d-%H:%M:%S", time.gmtime()), "Y" if seq_num == 1 else "N"
+            body = f"35=A|49=COPY|56=COUNTERFOIL|34={seq_num}|52={now}|98=0|108=60|141={reset}|"
             logon = f"8=FIX.4.4|9={len(body)}|{body}".replace("|", "\x01").encode()
             with socket.create_connection(("127.0.0.1", port), WAIT_SECONDS) as peer:
                 peer.sendall(logon + b"10=%03d\x01" % (sum(logon) % 256))
@@ -398,19 +399,25 @@ def drop_copy(cluster):
 
 
 def test_a_fix_session_follows_a_restore_unless_it_discarded_a_report(cluster):
-    def next_exec_id():
-        with drop_copy(cluster) as receive:
+    def next_exec_id(seq_num):
+        with drop_copy(cluster, seq_num) as receive:
             assert receive(35) == "A"
             cluster.submit(1, {"newOrder": {"accountId": BOB, "marketId": 1, "side": "BUY", "quantity": 1, "limitPrice": 100}})
             return receive(17)
 
     prepare(cluster)
-    assert re.fullmatch(r"\d+-B", next_exec_id())
+    assert re.fullmatch(r"\d+-B", next_exec_id(1))
     fork = last_sequence(cluster)
     back_up(cluster)
     restore_to(cluster, fork)
-    assert re.fullmatch(r"\d+-B-[0-9a-f]{32}", next_exec_id())
+    # A reset does not show whether another gateway served the session after the restore point.
+    with drop_copy(cluster) as receive:
+        assert f"discarded the events after sequence {fork}," in receive(58)
+    assert re.fullmatch(r"\d+-B-[0-9a-f]{32}", next_exec_id(2))
     restore_to(cluster, fork)
+    # Only a client that resets its numbers gets the reason.
+    with drop_copy(cluster, 3) as receive, pytest.raises(AssertionError, match=r"^b''"):
+        receive(35)
     with drop_copy(cluster) as receive:
         assert f"discarded the events after sequence {fork}," in receive(58)
 
