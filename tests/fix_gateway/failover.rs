@@ -10,12 +10,15 @@ use crate::support::dev::TIMEOUT;
 
 const ANN: &str = "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]";
 
-fn saved_at(venue: &Venue) -> serde_json::Value {
-    venue.ctl("gateway-session show fix:ANN")["saved_at"].clone()
+/// Returns the position of the session's last save, or `None` if it has none.
+fn saved_at(venue: &Venue) -> Option<serde_json::Value> {
+    let (_, output, _) = venue.dev.run(&["ctl", "--output", "json", "gateway-session", "show", "fix:ANN"]);
+    let session: serde_json::Value = serde_json::from_str(&output).ok()?;
+    session.get("saved_at").filter(|it| **it != 0).cloned()
 }
 
 /// Runs `act`, and waits until the gateway has saved the session again.
-fn saving<T>(venue: &Venue, act: impl FnOnce() -> T) -> T {
+pub fn saving<T>(venue: &Venue, act: impl FnOnce() -> T) -> T {
     let (before, deadline) = (saved_at(venue), Instant::now() + TIMEOUT);
     let result = act();
     while saved_at(venue) == before {
@@ -184,4 +187,30 @@ fn a_request_that_got_a_reject_is_not_requested_again() {
     drop(first);
     take_over(&mut ann, &second);
     ann.send("1|112=next").expect("0|112=next");
+}
+
+#[test]
+fn a_paused_gateway_does_not_keep_its_session_by_the_lock_of_shared_files() {
+    let venue = Venue::start(&[]);
+    let (first, second) = (venue.gateway(ANN), venue.gateway(ANN));
+    let mut ann = Trader::log_on(&first.address, "ANN");
+    saving(&venue, || ann.send("D|11=a|38=1|40=2|44=10|59=1").expect("8|150=0"));
+    first.signal(Signal::SIGSTOP);
+    // The old connection stays open, because the signal may take effect late.
+    let mut moved = Trader::new(connect(&second.address), "ANN");
+    moved.next_seq_num = ann.next_seq_num;
+    moved.send(LOGON).expect("A");
+    moved.send("F|11=b|41=a").expect("8|150=4");
+}
+
+#[test]
+fn the_wait_for_a_failed_gateway_does_not_count_towards_cancel_on_disconnect() {
+    let venue = Venue::start(&[]);
+    let settings = format!("{ANN}\ncancel_on_disconnect_seconds = 3");
+    let (first, second) = (venue.diskless_gateway(&settings), venue.diskless_gateway(&settings));
+    let mut ann = Trader::log_on(&first.address, "ANN");
+    saving(&venue, || ann.send("D|11=a|38=1|40=2|44=10|59=1").expect("8|150=0"));
+    drop(first);
+    take_over(&mut ann, &second);
+    ann.send("H|11=a").expect("8|150=I|39=0");
 }

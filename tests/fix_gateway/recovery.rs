@@ -12,7 +12,7 @@ use crate::support::dev::TIMEOUT;
 const ANN: &str = "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]\nmessages_per_second = 0";
 
 #[test]
-fn a_session_moves_only_after_its_gateway_is_dead_and_misses_no_fill() {
+fn a_session_stays_with_a_live_gateway_and_misses_no_fill_when_it_moves() {
     let venue = Venue::start(&[]);
     let (first, second) = (venue.gateway(ANN), venue.gateway(ANN));
     let mut ann = Trader::log_on(&first.address, "ANN");
@@ -20,8 +20,8 @@ fn a_session_moves_only_after_its_gateway_is_dead_and_misses_no_fill() {
     venue.sell(2, 100);
     ann.expect("8|34=3|14=2");
     let replaced = ann.send("G|11=b|41=a|38=9|40=2|44=102").expect("8|34=4|150=5");
-    first.signal(Signal::SIGSTOP);
     assert!(Trader::new(connect(&second.address), "ANN").send(LOGON).receive().is_none());
+    first.signal(Signal::SIGSTOP);
     venue.sell(2, 100);
     drop(first);
 

@@ -1,8 +1,11 @@
 //! A session continues from the store that a released gateway wrote. tests/released/README.md describes the data.
 
+use std::time::Instant;
+
+use super::failover::saving;
 use super::support::{LOGON, Trader, Venue, connect};
 use crate::released::{LEVEL_3, start_dev};
-use crate::support::dev::free_ports;
+use crate::support::dev::{TIMEOUT, free_ports};
 
 #[test]
 fn a_session_continues_from_a_level_3_store() {
@@ -49,4 +52,45 @@ fn below_level_4_a_session_uses_its_files_and_counts_only_standing_fills() {
     ann.send("5").expect("5");
     ann.reconnect(&gateway).expect("A");
     ann.send("G|11=c|41=b|38=8|40=2|44=102").expect("8|150=5|41=b|38=8|14=2|151=6");
+}
+
+#[test]
+fn a_connected_session_moves_into_the_cluster_when_the_level_is_raised() {
+    let dir = tempfile::tempdir().unwrap();
+    let dev = start_dev(LEVEL_3, dir.path(), free_ports());
+    let venue = Venue { dev, dir };
+    let settings = "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]\ncancel_on_disconnect_seconds = 60";
+    let (first, second) = (venue.gateway(settings), venue.diskless_gateway(settings));
+    let mut ann = Trader::new(connect(&first.address), "ANN");
+    ann.next_seq_num = 5;
+    ann.send(LOGON).expect("A|34=6");
+    ann.expect("8|34=7|150=F|11=b");
+    saving(&venue, || venue.ctl("cluster upgrade"));
+
+    Trader::new(connect(&second.address), "ANN")
+        .send(&format!("{LOGON}|141=Y"))
+        .expect("5|58=the session is already logged on, on this gateway or another");
+    saving(&venue, || ann.send("D|11=new|38=1|40=2|44=10|59=1").expect("8|34=8|150=0"));
+    drop(first);
+    ann.reconnect(&second).expect("A");
+    ann.send("2|7=7|16=8").expect("8|34=7|43=Y|150=F|11=b");
+    ann.expect("8|34=8|43=Y|150=0|11=new");
+}
+
+#[test]
+fn a_logged_out_session_moves_into_the_cluster_when_the_level_is_raised() {
+    let dir = tempfile::tempdir().unwrap();
+    let dev = start_dev(LEVEL_3, dir.path(), free_ports());
+    let venue = Venue { dev, dir };
+    let settings = "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]";
+    let (_with_files, standby) = (venue.gateway(settings), venue.diskless_gateway(settings));
+    saving(&venue, || venue.ctl("cluster upgrade"));
+    let deadline = Instant::now() + TIMEOUT;
+    while venue.ctl("gateway-session show fix:ANN")["owner"] != 0 {
+        assert!(Instant::now() < deadline, "the session was not released");
+    }
+    let mut ann = Trader::new(connect(&standby.address), "ANN");
+    ann.next_seq_num = 5;
+    ann.send(LOGON).expect("A|34=6");
+    ann.expect("8|34=7|97=|150=F|11=b|14=4");
 }

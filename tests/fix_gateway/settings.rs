@@ -126,3 +126,38 @@ fn an_account_that_returns_to_a_session_has_the_orders_of_the_ledger() {
     ann.send("AF|584=all|585=7|1=1001").expect("8|150=I|11=kept|911=1");
     ann.send("F|11=cancel|41=kept").expect("8|150=4");
 }
+
+#[test]
+fn a_resent_order_is_not_executed_again_in_a_new_default_account() {
+    let venue = Venue::start(&[]);
+    let sessions = |accounts: &str| format!("session = [{{ comp_id = 'ANN', accounts = [{accounts}] }}]");
+    let gateways = ["1001", "1002, 1001", "1002"].map(|accounts| venue.diskless_gateway(&sessions(accounts)));
+    let mut ann = Trader::log_on(&gateways[0].address, "ANN");
+    ann.send("D|11=x|38=1|40=2|44=10|59=3").expect("8|150=0|1=1001");
+    ann.expect("8|150=4");
+    for (gateway, response) in gateways[1..].iter().zip(["8|150=I|1=1001|39=4", "8|150=8|103=6"]) {
+        ann.send("5").expect("5");
+        ann.reconnect(gateway).expect("A");
+        ann.send("D|97=Y|11=x|38=1|40=2|44=10|59=3").expect(response);
+    }
+}
+
+#[test]
+fn a_day_that_ends_without_a_logout_repeats_its_last_reports() {
+    let venue = Venue::start(&[]);
+    let gateway =
+        venue.gateway(&format!("session = [{{ comp_id = 'ANN', accounts = [1001], start_time = '{}' }}]", clock(8)));
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("D|11=a|38=10|40=2|44=100|59=1").expect("8|150=0");
+    venue.sell(4, 100);
+    let fill = ann.expect("8|150=F");
+    ann.expect("5|58=the trading day has ended");
+    assert!(ann.receive().is_none());
+
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let mut reports = std::iter::from_fn(|| Some(ann.expect("8|97=Y|11=a")));
+    assert_eq!(reports.find(|report| report.get(150) == Some("F")).unwrap().get(17), fill.get(17));
+    // The cancel is for today's order, which is rejected, and not for yesterday's.
+    ann.send("D|11=a|38=1|40=2|44=10|59=0").send("F|11=b|41=a").expect("8|150=8");
+    ann.expect("9|37=NONE");
+}

@@ -68,6 +68,12 @@ pub trait Application {
     /// Sets the MsgSeqNum of every request in flight to 1 after a sequence reset, so that these requests still precede
     /// all later ones.
     fn forget_seq_nums(&mut self);
+
+    /// Records that the client has sent a message while no output was waiting, or has completed a logout.
+    fn note_delivery(&mut self, has_logged_out: bool);
+
+    /// Sends all later commands as this owner of the session. No request is in flight.
+    async fn fence(&mut self, owner: u64) -> Result<(), Error>;
 }
 
 /// Reads a connection's first message. Fails if the connection starts with garbled or oversized input.
@@ -193,6 +199,8 @@ impl<A: Application> Connection<A> {
                 read = read(&mut reader, &mut self.input), if needs_input => {
                     if read.map_err(Error::Connection)? == 0 {
                         self.session.close();
+                    } else if self.output.waiting_since.is_none() {
+                        self.application.note_delivery(false);
                     }
                 }
                 ready = self.application.ready(), if can_respond => ready?,
@@ -227,17 +235,24 @@ impl<A: Application> Connection<A> {
 
     fn can_accept(&self) -> bool {
         let has_room = self.application.in_flight().is_none_or(|(count, _)| count < IN_FLIGHT_MAX);
-        self.can_send() && has_room && matches!(self.session.stage(), Stage::Active | Stage::LogoutSent)
+        let is_open = matches!(self.session.stage(), Stage::Active | Stage::LogoutSent);
+        self.can_send() && has_room && is_open && !self.store.is_upgrade_due()
     }
 
     /// Does all the work that is possible now. Returns whether the input is exhausted.
     async fn turn(&mut self) -> Result<bool, Error> {
+        if self.store.is_upgrade_due() && self.application.in_flight().is_none() {
+            Box::pin(self.upgrade()).await?;
+        }
         let needs_input = self.process_input().await?;
         if self.can_respond() {
             self.respond().await?;
             if self.application.in_flight().is_none() {
                 self.session.continue_logout();
             }
+        }
+        if self.session.has_logged_out() {
+            self.application.note_delivery(true);
         }
         if !self.session.outbox.is_empty() || self.session.stage() == Stage::Closed {
             self.checkpoint(false).await?;
@@ -250,6 +265,15 @@ impl<A: Application> Connection<A> {
             sleep(TICK.min(started.elapsed() * RESEND_PAUSE_FACTOR)).await;
         }
         Ok(needs_input)
+    }
+
+    /// Moves the session into the cluster, whose feature level was raised during this connection.
+    async fn upgrade(&mut self) -> Result<(), Error> {
+        self.store.upgrade().await?;
+        self.checkpoint(true).await?;
+        self.application.fence(self.store.owner()).await?;
+        tracing::info!("the cluster now holds the session");
+        Ok(())
     }
 
     /// Sends the application's messages. They are committed at once, together with the state that they reflect.

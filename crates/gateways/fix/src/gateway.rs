@@ -27,6 +27,8 @@ use crate::config::Config;
 use crate::connection::{Connection, first_message};
 use crate::dictionary::DICTIONARY;
 use crate::error::{Error, UNAVAILABLE};
+use crate::migration::migrate;
+use crate::orders::extend_during_takeover;
 use crate::profiles::{Profile, Profiles};
 use crate::rate_limit::RateLimit;
 use crate::schedule::TradingDay;
@@ -151,6 +153,13 @@ impl Gateway {
 
     async fn accept_until(self, shutdown: BoxFuture<'_, ()>) {
         let (tasks, mut shutdown, mut reloads) = (TaskTracker::new(), pin!(shutdown), interval(RELOAD_INTERVAL));
+        for profile in self.acceptor.profiles.all() {
+            let acceptor = Arc::clone(&self.acceptor);
+            tasks.spawn(async move {
+                let migration = migrate(&acceptor.config, &profile, &acceptor.store_options);
+                acceptor.shutdown.run_until_cancelled(profile.outdated.run_until_cancelled(migration)).await;
+            });
+        }
         let mut handshakes = VecDeque::<oneshot::Sender<()>>::new();
         loop {
             tokio::select! {
@@ -289,11 +298,16 @@ impl Acceptor {
         let closed = || Error::session("the Logon is outside the session's hours");
         let today = schedule.as_ref().map(|it| it.day_at(Timestamp::now()).ok_or_else(closed)).transpose()?;
         let dir = self.config.store_dir().map(|dir| dir.join(&config.comp_id));
-        let (store, mut recovery) = Box::pin(Store::open(&client, config, dir.as_deref(), &self.store_options)).await?;
+        drop(profile.opening.lock().await);
+        let (store, mut recovery) = tokio::select! {
+            opened = Box::pin(Store::open(&client, config, dir.as_deref(), &self.store_options)) => opened?,
+            never = extend_during_takeover(&client, config) => match never {},
+        };
         let &Commit { next_incoming, next_outgoing, time, .. } = store.state();
         // A client that continues exactly where the state ends has had no connection since.
         recovery.may_be_outdated &= logon.seq_num() != next_incoming || next_incoming == 1;
-        let day = store.day().after_logon(Timestamp(time), today, logon);
+        let day = store.day().after_logon(Timestamp(time), today, logon.seq_num() == 1 || next_incoming == 1);
+        recovery.starts_day = day != store.day();
         let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, next_outgoing, metrics.clone());
         outbox.encoding = config.encoding;
         let mut session = Session::new(&DICTIONARY, outbox, next_incoming);

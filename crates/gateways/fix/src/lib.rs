@@ -4,7 +4,7 @@
 //! | --- | --- |
 //! | [`codec`], [`dictionary`] | framing and values; validation against the data dictionary |
 //! | [`session`] | the session protocol, without I/O |
-//! | [`store`] | the state that lets a session continue on another gateway |
+//! | [`store`], [`migration`] | the state that lets a session continue on another gateway |
 //! | [`gateway`], [`logon`], [`connection`] | accept, authenticate and drive connections |
 //! | [`config`], [`profiles`], [`schedule`] | the settings of the gateway and its sessions |
 //! | [`services`], [`orders`], [`market_data`] | the application messages |
@@ -35,6 +35,7 @@ mod instruments;
 mod logon;
 mod market_data;
 mod metrics;
+mod migration;
 mod orders;
 mod profiles;
 mod rate_limit;

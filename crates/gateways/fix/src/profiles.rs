@@ -24,6 +24,8 @@ pub struct Profile {
     pub credentials: Option<Credentials>,
     /// Cancelled once the session is changed or removed.
     pub outdated: CancellationToken,
+    /// Makes a Logon wait for the migration of the session's files.
+    pub opening: tokio::sync::Mutex<()>,
 }
 
 impl Profile {
@@ -41,6 +43,7 @@ impl Profile {
             metrics,
             credentials,
             outdated: CancellationToken::new(),
+            opening: tokio::sync::Mutex::default(),
         })
     }
 
@@ -82,6 +85,10 @@ impl Profiles {
 
     pub fn get(&self, comp_id: &str) -> Option<Arc<Profile>> {
         lock(&self.current).get(comp_id).cloned()
+    }
+
+    pub fn all(&self) -> Vec<Arc<Profile>> {
+        lock(&self.current).values().cloned().collect()
     }
 
     /// Replaces the sessions with those of a valid configuration. After an error, nothing has changed.

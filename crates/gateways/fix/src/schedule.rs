@@ -1,5 +1,7 @@
 //! A session's daily schedule.
 
+use std::cmp::Ordering;
+
 use counterfoil_proto::time_zones;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
@@ -35,11 +37,16 @@ pub struct SessionDay {
 }
 
 impl SessionDay {
-    /// Returns the day that follows this one, which was last used at `last_used`. A session that gets a schedule keeps its
-    /// sequence until the client starts again at 1.
-    pub fn after_logon(self, last_used: Timestamp, today: Option<TradingDay>, logon: &Message) -> Self {
-        let next = today.filter(|today| today.date > self.date && (self.date != 0 || logon.seq_num() == 1));
-        next.map_or(self, |today| Self { date: today.date, start: today.start.max(last_used) })
+    /// Returns the day that follows this one, which was last used at `last_used`. A session whose schedule is new, or has
+    /// moved to a later start on the same date, keeps its sequence until it `restarts`: the client sends MsgSeqNum 1, or
+    /// has never logged on.
+    pub fn after_logon(self, last_used: Timestamp, today: Option<TradingDay>, restarts: bool) -> Self {
+        let is_next = |today: &TradingDay| match today.date.cmp(&self.date) {
+            Ordering::Greater => self.date != 0 || restarts,
+            Ordering::Equal => today.start > self.start && restarts,
+            Ordering::Less => false,
+        };
+        today.filter(is_next).map_or(self, |today| Self { date: today.date, start: today.start.max(last_used) })
     }
 
     /// Returns whether a resent request may be from an earlier day. PossDupFlag also places a request in today's sequence,
@@ -109,15 +116,14 @@ mod tests {
     fn a_first_schedule_refuses_what_was_sent_without_it() {
         let at = |time: &str| Timestamp::parse(&format!("20270104-{time}")).unwrap();
         let today = TradingDay { date: 20_270_104, start: at("08:00:00"), end: at("17:00:00") };
-        let logon = Message::from_text("35=A|34=1|").unwrap();
-        let day = SessionDay { date: 0, start: Timestamp(0) }.after_logon(at("12:00:00"), Some(today), &logon);
+        let day = SessionDay { date: 0, start: Timestamp(0) }.after_logon(at("12:00:00"), Some(today), true);
         let is_refused =
             |time| day.may_be_after(&Message::from_text(&format!("35=D|43=Y|122=20270104-{time}|")).unwrap());
         assert_eq!(["11:59:59", "12:00:01"].map(is_refused), [true, false]);
         let may_repeat =
             |time| day.may_be_after(&Message::from_text(&format!("35=D|97=Y|60=20270104-{time}|")).unwrap());
         assert_eq!(["12:01:59", "12:02:00"].map(may_repeat), [true, false]);
-        assert_eq!(day.after_logon(at("13:00:00"), Some(today), &logon), day);
+        assert_eq!(day.after_logon(at("13:00:00"), Some(today), true), day);
     }
 
     #[test]
@@ -133,6 +139,22 @@ mod tests {
             ("02:30", None, "20270314-07:15:00", Some((20_270_313, "20270314-07:30"))),
         ] {
             assert_eq!(day_at(start, end, now), expected.map(|(date, end)| (date, end.to_owned())), "{start} {now}");
+        }
+    }
+
+    #[test]
+    fn a_new_or_moved_schedule_starts_a_day_only_when_the_client_restarts() {
+        let today = TradingDay { date: 20_270_104, start: Timestamp(50), end: Timestamp(90) };
+        for (date, start, starts_day) in [
+            (20_270_103, 10, [true, true]),
+            (0, 0, [false, true]),
+            (20_270_104, 40, [false, true]),
+            (20_270_104, 50, [false, false]),
+            (20_270_105, 40, [false, false]),
+        ] {
+            let day = SessionDay { date, start: Timestamp(start) };
+            let found = [false, true].map(|restarts| day.after_logon(Timestamp(45), Some(today), restarts) != day);
+            assert_eq!(found, starts_day, "{day:?}");
         }
     }
 }

@@ -53,9 +53,10 @@ impl OrderCache {
         self.get(*self.ids.get(cl_ord_id)?)
     }
 
-    /// Also finds an open order whose ClOrdID was used again on a later day, by an order that no longer has it.
+    /// Returns the latest open order that has a ClOrdID, or else an ended one.
     pub fn of_any_day(&self, cl_ord_id: &str) -> Option<&Order> {
-        self.by_cl_ord_id(cl_ord_id).or_else(|| self.open().find(|order| order.cl_ord_id == cl_ord_id))
+        let open = self.open().filter(|order| order.cl_ord_id == cl_ord_id);
+        open.max_by_key(|order| order.day).or_else(|| self.by_cl_ord_id(cl_ord_id))
     }
 
     pub fn open(&self) -> impl Iterator<Item = &Order> {

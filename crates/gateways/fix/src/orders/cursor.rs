@@ -7,6 +7,9 @@ use crate::error::Error;
 
 const OTHER_LEDGER: &str = "the session's state belongs to another ledger; the operator must discard the session";
 
+/// The number of default accounts that a session remembers.
+const DEFAULT_ACCOUNTS_MAX: usize = 16;
+
 /// Positions in the ledger's event stream.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Cursor {
@@ -37,6 +40,12 @@ pub struct Cursor {
     /// Whether the last logon enabled cancel on disconnect.
     #[prost(bool, tag = "9")]
     pub has_leases: bool,
+    /// The last event whose reports the client can be taken to have received. Version 0.2.0 did not store it.
+    #[prost(uint64, optional, tag = "10")]
+    pub delivered: Option<u64>,
+    /// The accounts that orders without Account(1) have gone to, the current one last.
+    #[prost(uint64, repeated, tag = "11")]
+    pub default_accounts: Vec<u64>,
 }
 
 /// The stored state. Version 0.2.0 also stored orders in it.
@@ -82,6 +91,19 @@ impl Cursor {
             return vec![api::Timeline { ledger_id: self.ledger_id.clone(), ..api::Timeline::default() }];
         }
         self.timelines.clone()
+    }
+
+    /// Goes back to the reports that the client may have missed, so that they are sent again with PossResend.
+    pub fn repeat_undelivered(&mut self) {
+        self.uncertain = self.uncertain.max(self.reported);
+        self.reported = self.delivered.map_or(self.reported, |delivered| delivered.min(self.reported));
+    }
+
+    /// Records the account that orders without Account(1) go to from now on.
+    pub fn use_default_account(&mut self, account_id: u64) {
+        self.default_accounts.retain(|id| *id != account_id);
+        self.default_accounts.push(account_id);
+        self.default_accounts.drain(..self.default_accounts.len().saturating_sub(DEFAULT_ACCOUNTS_MAX));
     }
 
     /// Records that a message to the client depends on an event.
@@ -148,6 +170,7 @@ impl Cursor {
         }
         self.reported = self.reported.min(fork);
         self.uncertain = self.uncertain.min(fork);
+        self.delivered = self.delivered.map(|delivered| delivered.min(fork));
         self.bare_ids_through = self.bare_ids_through.min(fork);
         Ok(())
     }

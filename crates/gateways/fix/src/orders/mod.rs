@@ -9,6 +9,7 @@ mod cache;
 mod cursor;
 mod failure;
 mod keys;
+mod leases;
 mod lookup;
 mod order;
 mod queue;
@@ -22,13 +23,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use counterfoil_client::names::Names;
-use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejections};
+use counterfoil_client::{Client, ClientError, api, rejections};
 use futures::FutureExt as _;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 pub use self::cursor::Cursor;
 use self::cursor::LedgerHead;
 pub use self::failure::Failure;
+pub use self::leases::extend_during_takeover;
 use self::lookup::Lookup;
 use self::queue::{Outcome, Progress, Request, RequestQueue, is_retry};
 use self::reporter::Reporter;
@@ -42,6 +44,9 @@ use crate::store::Recovery;
 const STEPS_MAX: usize = 512;
 /// The time that a logon may spend on reading the session's open orders. The rest are read when they are needed.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// A client that sends a message this long after a report was written is taken to have received the report.
+const DELIVERY_TIME: Duration = Duration::from_secs(2);
 
 /// The first feature levels that have tags of orders, and leases.
 const TAGS_SINCE: u32 = 3;
@@ -67,6 +72,8 @@ pub struct Orders {
     has_lost_lease: bool,
     /// Whether a request was rejected without a record in the ledger.
     must_replicate: bool,
+    /// A time, and the last event whose reports had been sent by then.
+    in_transit: (Instant, u64),
 }
 
 /// Directs the client to the leader, which saves a hop for commands and events, and compares the ledger with `known`.
@@ -101,6 +108,9 @@ async fn recover(client: &Client, recovery: &Recovery) -> Result<(Cursor, u64), 
         tracing::warn!("the session's previous gateway failed; execution reports may repeat, with PossResend(97)=Y");
         cursor.uncertain = head;
     }
+    if recovery.starts_day {
+        cursor.repeat_undelivered();
+    }
     Ok((cursor, head))
 }
 
@@ -113,7 +123,9 @@ impl Orders {
         recovery: Recovery,
         owner: u64,
     ) -> Result<Self, Error> {
-        let (cursor, head) = Box::pin(recover(&client, &recovery)).await?;
+        let (mut cursor, head) = Box::pin(recover(&client, &recovery)).await?;
+        config.accounts.iter().take(1).for_each(|id| cursor.use_default_account(*id));
+        let in_transit = (Instant::now(), *cursor.delivered.get_or_insert(cursor.reported));
         let events = Box::pin(Events::after(&client, &cursor, config.accounts.clone())).await?;
         let has_tags = config.cancel_on_disconnect_seconds > 0 || client.has_feature_level(TAGS_SINCE).await?;
         let mut reporter = Reporter::new(cursor, Lookup { client: client.clone(), config: Arc::clone(&config), day });
@@ -131,6 +143,7 @@ impl Orders {
             has_backlog: false,
             has_lost_lease: false,
             must_replicate: false,
+            in_transit,
             config,
         })
     }
@@ -144,20 +157,9 @@ impl Orders {
             return Ok(());
         }
         let lease_id = if self.reporter.lookup.client.has_feature_level(LEASES_SINCE).await? { session_id } else { 0 };
-        let command = |&account_id: &u64| {
-            let timer = api::CancelSessionAfter {
-                account_id,
-                session_id,
-                seconds,
-                while_connected: true,
-                lease_id,
-                renew_only: false,
-            };
-            let body = Some(api::command::Body::CancelSessionAfter(timer));
-            api::Command { id: id_to_bytes(random_id()), linked: false, body }
-        };
-        let commands = self.config.accounts.iter().map(command).collect();
-        self.commands.push(commands).await?;
+        let timer =
+            api::CancelSessionAfter { session_id, seconds, while_connected: true, lease_id, ..Default::default() };
+        self.commands.push(leases::for_each_account(&self.config, timer)).await?;
         self.commands.flush().await?;
         self.commands.receive().await?;
         let problem = match self.commands.take(self.config.accounts.len()).expect("the timers are one batch") {
@@ -165,6 +167,11 @@ impl Orders {
             Err(failure) => Some(failure.text()),
         };
         problem.map_or(Ok(()), |it| Err(Error::session(format!("failed to enable cancel on disconnect: {it}"))))
+    }
+
+    /// Replaces the idle command stream with one that `owner` fences. Cancel on disconnect must be registered again.
+    pub fn fence(&mut self, owner: u64) {
+        self.commands = Commands::new(self.reporter.lookup.client.clone(), owner);
     }
 
     /// Queues a request, and adds its commands to the current batch unless there is a `refusal`.
@@ -260,6 +267,17 @@ impl Orders {
     /// Returns whether the responses since the last call must be replicated before they are sent.
     pub fn take_must_replicate(&mut self) -> bool {
         std::mem::take(&mut self.must_replicate)
+    }
+
+    /// Records that the client has sent a message, or has completed a logout, which confirms every report.
+    pub fn note_delivery(&mut self, has_logged_out: bool) {
+        let (cursor, (since, sent)) = (&mut self.reporter.cursor, self.in_transit);
+        if has_logged_out {
+            cursor.delivered = Some(cursor.reported);
+        } else if since.elapsed() >= DELIVERY_TIME {
+            cursor.delivered = Some(sent);
+            self.in_transit = (Instant::now(), cursor.reported);
+        }
     }
 
     pub fn checkpoint(&mut self) -> Vec<u8> {

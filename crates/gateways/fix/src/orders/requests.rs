@@ -26,7 +26,8 @@ impl Orders {
     /// Returns the commands for a request, and sets the request's `account_id` and `order`.
     pub(super) async fn translate(&mut self, request: &mut Request) -> Result<Vec<api::Command>, RequestError> {
         if request.cl_ord_id().len() > CL_ORD_ID_BYTES_MAX || request.cl_ord_id().contains(char::is_control) {
-            let rule = format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
+            let rule =
+                format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes in UTF-8 and no control characters");
             return Err(invalid(rule).into());
         }
         let id = self.reporter.lookup.key(request.cl_ord_id());
@@ -82,9 +83,24 @@ impl Orders {
         }
     }
 
+    /// Returns the account of an order without Account(1). The ledger detects duplicates only within an account, so a
+    /// resent order goes to the account that was the default when it was executed.
+    async fn default_account(&self, request: &Request) -> Result<u64, RequestError> {
+        let current = self.config.accounts.first().copied();
+        let earlier = self.reporter.cursor.default_accounts.iter().filter(|id| Some(**id) != current);
+        for &account_id in earlier.filter(|_| is_retry(&request.message)) {
+            if self.reporter.lookup.result(account_id, request.cl_ord_id()).await?.is_some() {
+                return if self.config.covers(account_id) { Ok(account_id) } else { Err(Rejection::IdReused.into()) };
+            }
+        }
+        Ok(current.ok_or_else(|| invalid("Account(1) is required"))?)
+    }
+
     async fn new_order(&mut self, request: &mut Request, id: bytes::Bytes) -> Result<Body, RequestError> {
-        let account_id = self.account(&request.message).await?.or(self.config.accounts.first().copied());
-        request.account_id = account_id.ok_or_else(|| invalid("Account(1) is required"))?;
+        request.account_id = match self.account(&request.message).await? {
+            Some(account_id) => account_id,
+            None => self.default_account(request).await?,
+        };
         let instrument = self.instrument(&request.message).await?;
         let terms = terms::parse(&request.message, &instrument)?;
         let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
@@ -160,7 +176,7 @@ impl Orders {
     }
 
     /// Returns the order that got this ClOrdID today and still has it.
-    fn todays_order(&self, cl_ord_id: &str) -> Option<&Order> {
+    pub(super) fn todays_order(&self, cl_ord_id: &str) -> Option<&Order> {
         self.reporter.cache.by_cl_ord_id(cl_ord_id).filter(|order| order.day == self.reporter.lookup.day)
     }
 

@@ -111,8 +111,7 @@ impl Orders {
         let order = match (message.msg_type(), &request.order) {
             // The rejection of a duplicate shows the existing order, which the client must not regard as rejected.
             ("D", _) if !matches!(failure, Failure::Throttled | Failure::EarlierDay) => {
-                let existing = cache.by_cl_ord_id(request.cl_ord_id());
-                let mut existing = existing.filter(|order| order.day == self.reporter.lookup.day).cloned();
+                let mut existing = self.todays_order(request.cl_ord_id()).cloned();
                 if existing.is_none()
                     && *failure == Failure::from(Rejection::IdReused)
                     && let Some(first) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
@@ -130,14 +129,15 @@ impl Orders {
             }
             ("F" | "G", Some(order)) if order.id != 0 => Some(cache.get(order.id).unwrap_or(order).clone()),
             // The order was still in flight when the request arrived.
-            ("F" | "G", Some(order)) => match cache.by_cl_ord_id(message.get(tags::ORIG_CL_ORD_ID).unwrap_or_default())
-            {
-                Some(order) => Some(order.clone()),
-                None => {
-                    let entry = self.reporter.lookup.result(request.account_id, &order.cl_ord_id).await?;
-                    entry.and_then(|entry| cache.get(entry.order?.order_id)).cloned()
+            ("F" | "G", Some(order)) => {
+                match self.todays_order(message.get(tags::ORIG_CL_ORD_ID).unwrap_or_default()) {
+                    Some(order) => Some(order.clone()),
+                    None => {
+                        let entry = self.reporter.lookup.result(request.account_id, &order.cl_ord_id).await?;
+                        entry.and_then(|entry| cache.get(entry.order?.order_id)).cloned()
+                    }
                 }
-            },
+            }
             _ => None,
         };
         Ok(failure.response(message, order.as_ref()))

@@ -62,6 +62,12 @@ impl Application for Echo {
     }
 
     fn forget_seq_nums(&mut self) {}
+
+    fn note_delivery(&mut self, _: bool) {}
+
+    async fn fence(&mut self, _: u64) -> Result<(), Error> {
+        unreachable!("the scripts run without a cluster")
+    }
 }
 
 async fn accept(mut stream: DuplexStream, dictionary: &'static Dictionary, dir: PathBuf) -> Option<String> {
@@ -69,7 +75,7 @@ async fn accept(mut stream: DuplexStream, dictionary: &'static Dictionary, dir: 
     let logon = first_message(&mut stream, &mut input).await.ok()?;
     check_logon(&logon, "ISLD", dictionary).ok()?;
     let client = logon.get(tags::SENDER_COMP_ID).filter(|client| *client == "TW")?;
-    let (store, _) = Store::of_files(Some(&dir), &StoreOptions::new(1 << 20, false)).await.ok()?;
+    let (store, _) = Store::of_files(Some(crate::store::lock(&dir, &StoreOptions::new(1 << 20, false)).await.ok()??));
     let outbox = Outbox::new("ISLD", client, store.state().next_outgoing, SessionMetrics::default());
     let mut session = Session::new(dictionary, outbox, store.state().next_incoming);
     session.log_on(&logon, true);

@@ -69,6 +69,8 @@ pub struct Session {
     last_received: Instant,
     test_request_at: Option<Instant>,
     was_reset: bool,
+    /// Whether the client has sent a Logout.
+    has_logout: bool,
 }
 
 /// Checks the parts of a connection's first message that do not depend on the session's state.
@@ -113,6 +115,7 @@ impl Session {
             last_received: Instant::now(),
             test_request_at: None,
             was_reset: false,
+            has_logout: false,
         }
     }
 
@@ -122,6 +125,11 @@ impl Session {
 
     pub const fn next_incoming(&self) -> u64 {
         self.next_incoming
+    }
+
+    /// Returns whether the connection has ended with a Logout from both sides.
+    pub fn has_logged_out(&self) -> bool {
+        self.has_logout && self.stage == Stage::Closed
     }
 
     pub fn end_reason(&self) -> &str {
@@ -192,6 +200,7 @@ impl Session {
         match message.msg_type() {
             "5" => {
                 self.count(seq_num);
+                self.has_logout = true;
                 self.enter(Stage::LogoutReceived, "the client logged out");
             }
             "A" if message.flag(tags::RESET_SEQ_NUM_FLAG) && !message.flag(tags::POSS_DUP_FLAG) => {
@@ -248,6 +257,7 @@ impl Session {
         match message.msg_type() {
             "5" if self.stage == Stage::LogoutSent => {
                 self.count(message.seq_num());
+                self.has_logout = true;
                 self.close();
             }
             "2" => self.start_resend(message),

@@ -17,10 +17,11 @@ use std::time::Duration;
 
 use counterfoil_client::Client;
 use tokio::time::sleep;
+use tokio_util::task::AbortOnDropHandle;
 
 use self::files::{Files, Found};
 pub use self::files::{StoreOptions, create_dir};
-use self::owner::{LOGGED_ON, Owner};
+use self::owner::{FENCED, LOGGED_ON, Owner};
 pub use self::record::{Commit, StoredMessage};
 use self::replica::Replica;
 use self::saved::Saved;
@@ -32,6 +33,8 @@ use crate::schedule::SessionDay;
 
 /// The first feature level at which the cluster holds sessions.
 const REPLICA_SINCE: u32 = 4;
+/// The interval at which a connection below that level looks for an upgrade.
+const UPGRADE_INTERVAL: Duration = Duration::from_secs(1);
 /// A client can reconnect before its previous connection has released the files, so a Logon retries the lock.
 const LOCK_ATTEMPTS: u32 = 20;
 const LOCK_PAUSE: Duration = Duration::from_millis(50);
@@ -45,6 +48,8 @@ pub struct Recovery {
     pub may_be_stale: bool,
     /// Whether only the cluster knows that no other gateway has served the session since. A restore erases that fact.
     pub may_be_outdated: bool,
+    /// Whether the Logon starts a trading day, which discards the stored messages although the client has not asked for it.
+    pub starts_day: bool,
 }
 
 /// The store of one session, for its only connection.
@@ -56,6 +61,8 @@ pub struct Store {
     state: Commit,
     /// The messages that only the files have. The first commit saves them.
     backlog: Option<Backlog>,
+    /// Returns the future owner once the cluster can hold the session.
+    upgrade: Option<AbortOnDropHandle<Owner>>,
     is_usable: bool,
 }
 
@@ -66,14 +73,22 @@ struct Backlog {
     owner: u64,
 }
 
-async fn lock(dir: &Path, options: &StoreOptions) -> Result<(Files, Found), Error> {
+/// Returns `None` if another connection keeps the lock.
+pub async fn lock(dir: &Path, options: &StoreOptions) -> Result<Option<(Files, Found)>, Error> {
     for _ in 0..LOCK_ATTEMPTS {
         match Files::open(dir, options)? {
-            Some(opened) => return Ok(opened),
             None => sleep(LOCK_PAUSE).await,
+            opened => return Ok(opened),
         }
     }
-    Err(Error::session(LOGGED_ON))
+    Ok(None)
+}
+
+/// Waits until the cluster's feature level lets it hold sessions.
+pub async fn wait_for_upgrade(client: &Client) {
+    while !client.has_feature_level(REPLICA_SINCE).await.unwrap_or(false) {
+        sleep(UPGRADE_INTERVAL).await;
+    }
 }
 
 impl Store {
@@ -84,40 +99,77 @@ impl Store {
         dir: Option<&Path>,
         options: &StoreOptions,
     ) -> Result<(Self, Recovery), Error> {
-        let (mut store, mut recovery) = Self::of_files(dir, options).await?;
-        if client.has_feature_level(REPLICA_SINCE).await? {
+        let owner = Owner::new(client.clone(), config);
+        let files = match dir {
+            Some(dir) => lock(dir, options).await?,
+            None => None,
+        };
+        let is_replicated = client.has_feature_level(REPLICA_SINCE).await?;
+        // Gateways may share the directory. Once the cluster has the session, it decides whether their owner is alive.
+        if dir.is_some() && files.is_none() && !(is_replicated && owner.is_saved().await?) {
+            return Err(Error::session(LOGGED_ON));
+        }
+        let (mut store, mut recovery) = Self::of_files(files);
+        if is_replicated {
             if ![Some(""), config.principal.as_deref()].contains(&Some(&store.state.principal)) {
                 (store.state, recovery) = (Commit::first(), Recovery::default());
             }
-            store.replicate(Owner::new(client.clone(), config), &mut recovery).await?;
-            store.state.principal = config.principal.clone().unwrap_or_default();
-        } else if dir.is_none() {
+            store.replicate(owner, &mut recovery).await?;
+        } else if dir.is_some() {
+            let client = client.clone();
+            let task = tokio::spawn(async move {
+                wait_for_upgrade(&client).await;
+                owner
+            });
+            store.upgrade = Some(AbortOnDropHandle::new(task));
+        } else {
             return Err(Error::session("the gateway requires store_dir until the cluster has feature level 4"));
         }
         Ok((store, recovery))
     }
 
+    /// Copies files that the cluster has never had into it. Returns whether there were any. A connected session does this
+    /// itself, and only a Logon can recover from a crash of the host.
+    pub async fn migrate(
+        client: &Client,
+        config: &SessionConfig,
+        dir: &Path,
+        options: &StoreOptions,
+    ) -> Result<bool, Error> {
+        let (mut store, mut recovery) = Self::of_files(Files::open(dir, options)?);
+        if store.state.owner != 0 || store.state.next_outgoing == 1 || recovery.may_be_stale {
+            return Ok(false);
+        }
+        store.replicate(Owner::new(client.clone(), config), &mut recovery).await?;
+        if store.backlog.is_none() {
+            return Err(Error::session("another gateway has served the session without its files"));
+        }
+        store.commit(store.state.state(), true).await?;
+        store.close().await.map(|()| true)
+    }
+
     /// Opens a store that is not in the cluster.
-    pub async fn of_files(dir: Option<&Path>, options: &StoreOptions) -> Result<(Self, Recovery), Error> {
-        let (files, Found { state, may_be_stale }) = match dir {
-            Some(dir) => lock(dir, options).await.map(|(files, found)| (Some(files), found))?,
+    pub fn of_files(opened: Option<(Files, Found)>) -> (Self, Recovery) {
+        let (files, Found { state, may_be_stale }) = match opened {
+            Some((files, found)) => (Some(files), found),
             None => (None, Found { state: Commit::first(), may_be_stale: false }),
         };
-        let recovery =
-            Recovery { application: state.application.clone(), may_be_stale, may_be_outdated: state.owner != 0 };
-        Ok((Self { files, replica: None, state, backlog: None, is_usable: true }, recovery))
+        let (application, may_be_outdated) = (state.application.clone(), state.owner != 0);
+        let recovery = Recovery { application, may_be_stale, may_be_outdated, starts_day: false };
+        (Self { files, replica: None, state, backlog: None, upgrade: None, is_usable: true }, recovery)
     }
 
     /// Claims the session in the cluster, and continues from the later of the two copies.
     async fn replicate(&mut self, owner: Owner, recovery: &mut Recovery) -> Result<(), Error> {
         // The files' last owner has stopped, because it no longer holds their lock.
         let claimed = owner.claim(self.state.owner).await?;
-        let id = owner.id;
+        let (id, principal) = (owner.id, owner.principal.clone().unwrap_or_default());
         let replica = self.replica.insert(Replica::new(owner));
         let saved = (!claimed.data.is_empty()).then(|| Saved::decode_compressed(&claimed.data)).transpose()?;
         let saved = saved.map(|saved| saved.linked(claimed.saved_at));
         let backlog = |first| Backlog { seq_nums: first..=self.state.next_outgoing - 1, owner: self.state.owner };
-        match (Source::of(&self.state, saved.as_ref(), claimed.saved_time..=claimed.time), saved) {
+        match (Source::of(&self.state, recovery.may_be_stale, saved.as_ref(), claimed.saved_time..=claimed.time), saved)
+        {
             (Source::FilesAfterSave, Some(saved)) => {
                 self.backlog = Some(backlog(saved.end));
                 replica.continue_after(saved);
@@ -129,7 +181,8 @@ impl Store {
                 let next_outgoing = saved.commit.next_outgoing.max(saved.limit).max(saved.end);
                 self.state = Commit { next_outgoing, ..saved.commit.state() };
                 let application = self.state.application.clone();
-                *recovery = Recovery { application, may_be_stale: saved.limit > 0, may_be_outdated: true };
+                *recovery =
+                    Recovery { application, may_be_stale: saved.limit > 0, may_be_outdated: true, starts_day: false };
                 replica.continue_after(saved);
             }
             (Source::Cluster, None) => (self.state, *recovery) = (Commit::first(), Recovery::default()),
@@ -138,8 +191,22 @@ impl Store {
         if let Some(files) = self.files.as_mut().filter(|_| self.backlog.is_none()) {
             files.restart_at(self.state.next_outgoing);
         }
-        (self.state.owner, self.state.claimed_at) = (id, claimed.time);
+        (self.state.owner, self.state.claimed_at, self.state.principal) = (id, claimed.time, principal);
         Ok(())
+    }
+
+    /// Returns whether the cluster's level was raised during this connection, so that [`Self::upgrade`] is due.
+    pub fn is_upgrade_due(&self) -> bool {
+        self.upgrade.as_ref().is_some_and(AbortOnDropHandle::is_finished)
+    }
+
+    /// Claims the session in the cluster without interrupting it. The next commit saves its messages there.
+    pub async fn upgrade(&mut self) -> Result<(), Error> {
+        let owner = self.upgrade.take().expect("an upgrade is due").await.expect("the task only waits");
+        self.replicate(owner, &mut Recovery::default()).await?;
+        // Without a backlog, the cluster's copy has replaced the state: another gateway has served the session.
+        self.is_usable = self.backlog.is_some();
+        if self.is_usable { Ok(()) } else { Err(Error::session(FENCED)) }
     }
 
     /// Returns the last commit, without messages.

@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep};
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::config::SessionConfig;
-use crate::error::Error;
+use crate::error::{Error, found};
 
 pub const LOGGED_ON: &str = "the session is already logged on, on this gateway or another";
 pub const FENCED: &str = "the session has moved to another connection";
@@ -36,7 +36,7 @@ pub enum Standing {
 pub struct Owner {
     client: Client,
     name: String,
-    principal: Option<String>,
+    pub principal: Option<String>,
     pub id: u64,
 }
 
@@ -80,6 +80,15 @@ impl Owner {
 
     pub async fn release(&self) -> Result<(), Error> {
         self.execute(self.command(GatewayAction::Release, 0, Bytes::new())).await.map(drop)
+    }
+
+    /// Returns whether the cluster has a state of the session.
+    pub async fn is_saved(&self) -> Result<bool, Error> {
+        let session = match self.read(0, true).await {
+            Err(Error::Cluster(error)) => found(Err(error))?,
+            other => Some(other?),
+        };
+        Ok(session.is_some_and(|session| session.saved_at > 0))
     }
 
     /// Returns the data that was saved at a position.

@@ -18,13 +18,15 @@ pub enum Source {
 }
 
 impl Source {
-    /// `since_save` is the time from the last save, or from when the session was forgotten, until now.
-    pub fn of(files: &Commit, saved: Option<&Saved>, since_save: RangeInclusive<u64>) -> Self {
+    /// `since_save` is the time from the last save, or from when the session was forgotten, until now. Files
+    /// that `may_be_stale` have lost their last commits in a crash of the host, so their numbers prove nothing.
+    pub fn of(files: &Commit, may_be_stale: bool, saved: Option<&Saved>, since_save: RangeInclusive<u64>) -> Self {
         let is_unused = (files.next_incoming, files.next_outgoing) == (1, 1);
         match saved {
             _ if is_unused => Self::Cluster,
             Some(saved) if saved.commit.owner == files.owner => match files.resets.cmp(&saved.commit.resets) {
                 Ordering::Greater => Self::Files,
+                Ordering::Equal if may_be_stale && saved.end >= saved.commit.next_outgoing => Self::Cluster,
                 Ordering::Equal if files.next_outgoing >= saved.end => Self::FilesAfterSave,
                 _ => Self::Cluster,
             },
@@ -60,7 +62,10 @@ mod tests {
             ("interrupted migration", &of_version_2, Some(saved(0, 0, 3)), 60, Source::FilesAfterSave),
             ("migrated elsewhere", &of_version_2, Some(saved(2, 0, 7)), 60, Source::Cluster),
         ] {
-            assert_eq!(Source::of(files, saved.as_ref(), saved_time..=100), expected, "{case}");
+            assert_eq!(Source::of(files, false, saved.as_ref(), saved_time..=100), expected, "{case}");
         }
+        let after_reboot = |files, saved| Source::of(files, true, Some(&saved), 60..=100);
+        assert_eq!(after_reboot(&files, saved(1, 0, 9)), Source::Cluster);
+        assert_eq!(after_reboot(&of_version_2, saved(0, 0, 3)), Source::FilesAfterSave);
     }
 }
