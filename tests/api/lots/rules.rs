@@ -10,7 +10,7 @@ use pb::set_lot::Change;
 use super::{Order, define_cart, material, quarantine, receive, set_lot};
 use crate::api::archived_commands;
 use crate::api::node::{ANN, BOB, TestCluster, TestNode, USD, command, linked, set_up, transfer};
-use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, YARD, act, client, shop, stock};
+use crate::api::production::{CART, FLEET, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, YARD, act, client, shop, stock};
 
 const ACCEPTED: Rejection = Rejection::Unspecified;
 
@@ -110,6 +110,44 @@ async fn recovered_parts_keep_their_lot_expiry_and_quarantine() {
         (give_back(1, "A"), ACCEPTED),
     ];
     expect(node, steps).await;
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_undone_completion_takes_the_by_products_that_were_made_with_its_lot() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let lines = vec![pb::BomLine { component_id: WHEEL, quantity: 1, ..Default::default() }];
+    let by_products = vec![pb::ByProduct { asset_id: FLEET, quantity: 1 }];
+    let bom = pb::DefineBom {
+        product_id: CART,
+        version: 3,
+        from_day: 30,
+        output: 1,
+        lines,
+        by_products,
+        ..Default::default()
+    };
+    act(node, Body::DefineBom(bom)).await;
+    let bought = pb::ReceiveStock {
+        location_id: YARD,
+        asset_id: FLEET,
+        quantity: 9,
+        from_account_id: SUPPLIER,
+        lot: "BOUGHT".to_owned(),
+    };
+    act(node, Body::ReceiveStock(bought)).await;
+    let order = Order::release(node, 5, true).await;
+    order.complete(2, 0, "C-1").await;
+    order.complete(3, 0, "C-2").await;
+    for (lot, expected) in [
+        ("C-1", &["BOUGHT=9", "new=1", "new=3"][..]),
+        ("C-2", &["BOUGHT=9", "new=1", "new=2"]),
+        ("C-1", &["BOUGHT=9", "new=2"]),
+    ] {
+        expect(node, vec![(undo(&order, lot), ACCEPTED)]).await;
+        assert_eq!(lots(node, YARD, FLEET).await, expected);
+    }
     cluster.stop().await;
 }
 

@@ -38,7 +38,7 @@ impl Bench {
         for original in commands.iter().filter_map(|command| Original::of(&command.body)) {
             let Some(entered) = self.history.find(&original.key()).map(|used| used.sequence) else { continue };
             let last = original.topics().map(|topic| self.history.last_event(topic, entered, Sequence(u64::MAX)));
-            for event in original.events(entered, last) {
+            for event in Original::events(entered, last) {
                 let record = &self.records[self.records.partition_point(|record| record.sequence <= event) - 1];
                 attached.insert(record.sequence, record.clone());
             }

@@ -379,7 +379,7 @@ class Rejection(OpenEnum):
     ASSET_IN_USE = 77
     # A lot number was specified for an asset that is not lot-tracked.
     NOT_LOT_TRACKED = 78
-    # The account holds less of the specified lot than the command requires.
+    # The account holds less of a lot than the command requires: the specified lot, or one that an undo takes back.
     LOT_TOO_SMALL = 79
     # The bill of materials version does not exist, or the item has no bill of materials.
     UNKNOWN_BOM = 80
@@ -424,7 +424,7 @@ class Rejection(OpenEnum):
     QUANTITY_ABOVE_ORDER = 100
     # The specified lot was not issued to the work order.
     LOT_NOT_ISSUED = 101
-    # The command would move too many lots. If the materials span more than 16,384 lots, issue fewer materials or
+    # The command would move too many lots. If the quantity or the materials span more than 16,384 lots, move or
     # complete fewer units at a time. If a linked chain moves tens of thousands of lots, split the chain.
     LOTS_ABOVE_MAX = 102
     # The plan does not exist or is closed.
@@ -476,7 +476,7 @@ class Rejection(OpenEnum):
     TRANSACTION_NOT_PENDING = 134
     # The number of amounts differs from the number of the transaction's legs.
     LEG_COUNT_DIFFERS = 135
-    # The date is in a closed period.
+    # The date is in a closed period, or the command would change the name or type of an account in such a period.
     PERIOD_CLOSED = 136
     # A period can be closed only after its last day has ended in UTC.
     PERIOD_NOT_ENDED = 137
@@ -518,8 +518,8 @@ class Rejection(OpenEnum):
     SOURCE_BLOCKED = 163
     # The plant has no stock of the item, or its value would be negative.
     NOTHING_TO_REVALUE = 164
-    # The event is not a recent delivery of this item to this account, or the returned quantity exceeds the delivered
-    # quantity.
+    # The event is not a recent delivery of this item to this account, or the return exceeds what was delivered, in
+    # total or of the specified lot.
     UNKNOWN_DELIVERY = 165
     # The command refers to archived history. An archived trade cannot be cancelled or corrected. For a reversal, the
     # request may have needed too much archived data: retry with a new id, in a request with fewer reversals. For a
@@ -560,6 +560,13 @@ class Rejection(OpenEnum):
     GATEWAY_SESSIONS_ABOVE_MAX = 184
     # The principal has no gateway session with this name.
     UNKNOWN_GATEWAY_SESSION = 185
+    # The capture takes a smaller share of `rejected_leg` than of another leg. That requires the trader role on the
+    # leg's credit account.
+    CAPTURE_OUT_OF_PROPORTION = 186
+    # The reversal's effective date, by default today, is before that of the amounts that it reverses.
+    REVERSAL_BEFORE_ORIGINAL = 187
+    # The account cannot be closed, because it is a party to a pending transfer or transaction.
+    ACCOUNT_HAS_HOLDS = 188
 
 
 class Source(OpenEnum):
@@ -2695,6 +2702,7 @@ class LotResolution:
     lot: str = ""
     # For a disassembly without `lot`: the quantity of each lot of the products.
     product_lots: Sequence[Material] = ()
+    # The parts of a disassembly, or the lots from which an undone completion takes its by-products, in order.
     parts: Sequence[RecoveredPart] = ()
     # The origin of a disassembly's products and parts. Empty if no work order made the products. Only callers who may
     # read everything receive this field.

@@ -309,7 +309,10 @@ export type Rejection =
   | "REJECTION_PRICE_BEYOND_PROTECTION"
   | "REJECTION_FENCED"
   | "REJECTION_GATEWAY_SESSIONS_ABOVE_MAX"
-  | "REJECTION_UNKNOWN_GATEWAY_SESSION";
+  | "REJECTION_UNKNOWN_GATEWAY_SESSION"
+  | "REJECTION_CAPTURE_OUT_OF_PROPORTION"
+  | "REJECTION_REVERSAL_BEFORE_ORIGINAL"
+  | "REJECTION_ACCOUNT_HAS_HOLDS";
 
 /** How an item is procured. */
 export type Source =
@@ -2820,6 +2823,7 @@ export interface LotResolution {
   lot: string;
   /** For a disassembly without `lot`: the quantity of each lot of the products. */
   productLots: Material[];
+  /** The parts of a disassembly, or the lots from which an undone completion takes its by-products, in order. */
   parts: RecoveredPart[];
   /** The origin of a disassembly's products and parts. Empty if no work order made the products.
    * Only callers who may read everything receive this field. */

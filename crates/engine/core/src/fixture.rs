@@ -121,7 +121,12 @@ impl Exchange {
 
     /// Raises the feature level to the newest.
     pub fn raise(&mut self) {
-        self.apply(&Proposal { level: Some(LEVEL_NEWEST), ..Proposal::new(Timestamp(self.time), Vec::new()) });
+        self.raise_to(LEVEL_NEWEST);
+    }
+
+    /// Raises the feature level to `level`.
+    pub fn raise_to(&mut self, level: u32) {
+        self.apply(&Proposal { level: Some(level), ..Proposal::new(Timestamp(self.time), Vec::new()) });
     }
 
     /// Advances the time and returns the resulting events.

@@ -19,6 +19,9 @@ use crate::rejection::Rejection;
 use crate::state::{History, HistoryEntry};
 use crate::types::{CommandId, MarketId, OrderId, PrincipalId, Sequence};
 
+/// The maximum number of a hold's changes that one reversal reads.
+const CHANGES_MAX: usize = 1 << 10;
+
 /// A list of events that the ledger looks up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Topic {
@@ -88,16 +91,11 @@ impl Original {
         }
     }
 
-    /// Returns the events whose records a reversal reads, in the order in which it reads them. `entered` is the first
-    /// event of the original transfer or transaction. For each of the [`Self::topics`], `last` holds the topic's last
-    /// event after `entered`, if there is one.
-    pub fn events(self, entered: Sequence, last: [Option<Sequence>; 2]) -> impl Iterator<Item = Sequence> {
-        let (changed, reversed) = (last[0].unwrap_or(entered), last[1]);
-        let (first, second) = match self {
-            Self::Transfer(_) => (reversed.unwrap_or(changed), None),
-            Self::Transaction(_) => (changed, reversed),
-        };
-        std::iter::once(first).chain(second)
+    /// Returns the events whose records a leader attaches to a reversal: the original's last change, and its last
+    /// reversal. `entered` is the first event of the original transfer or transaction. For each of the [`Self::topics`],
+    /// `last` holds the topic's last event after `entered`, if there is one.
+    pub fn events(entered: Sequence, last: [Option<Sequence>; 2]) -> impl Iterator<Item = Sequence> {
+        std::iter::once(last[0].unwrap_or(entered)).chain(last[1])
     }
 }
 
@@ -185,6 +183,33 @@ impl<'a, H: History> HistoryView<'a, H> {
         Ok(totals)
     }
 
+    /// Calls `read` with the records that changed an original, newest first, and then with the one that created it, until
+    /// `read` returns `true`.
+    pub fn read_changes(
+        &self,
+        original: Original,
+        effects: &Effects,
+        mut read: impl FnMut(RecordView<'_>) -> bool,
+    ) -> Result<(), Rejection> {
+        let Some(entered) = self.entered(original, effects) else { return Ok(()) };
+        let (topic, mut before) = (original.topics()[0], Sequence(u64::MAX));
+        for _ in 0..CHANGES_MAX {
+            let newest = effects.last_sequence_before(before, |body| Topic::of(body) == Some(topic));
+            let until = Some(Sequence(before.0 - 1)).filter(|until| *until > entered);
+            let change = newest.filter(|it| *it > entered).or_else(|| self.history.last_event(topic, entered, until?));
+            before = change.unwrap_or(entered);
+            let is_done = if self.is_archived(before) {
+                read(self.attached_record(before)?.view())
+            } else {
+                self.read_record(before, effects, &mut read)?.expect("an indexed event has a record")
+            };
+            if is_done || change.is_none() {
+                return Ok(());
+            }
+        }
+        Err(Rejection::LotsAboveMax)
+    }
+
     /// Returns the trade with this id. The id comes from a client, so it need not be a trade or even an existing event.
     /// The records attached to the proposal are not searched, because they were attached for reversals.
     pub fn trade(&self, id: Sequence, effects: &Effects) -> Result<Option<SettledTrade>, RecordArchived> {
@@ -254,7 +279,7 @@ impl<'a, H: History> HistoryView<'a, H> {
         })
     }
 
-    /// Calls `read` with each of [`Original::events`] and its record, as of the previous proposal.
+    /// Calls `read` with the events that give an original's amounts, and their records, as of the previous proposal.
     fn read_original(
         &self,
         original: Original,
@@ -262,7 +287,9 @@ impl<'a, H: History> HistoryView<'a, H> {
         mut read: impl FnMut(RecordView<'_>, Sequence),
     ) -> Result<(), RecordArchived> {
         let last = original.topics().map(|topic| self.history.last_event(topic, entered, Sequence(u64::MAX)));
-        for event in original.events(entered, last) {
+        // A transfer's last reversal has all its amounts.
+        let is_superseded = matches!(original, Original::Transfer(_)) && last[1].is_some();
+        for event in Original::events(entered, last).skip(is_superseded.into()) {
             if self.is_archived(event) {
                 read(self.attached_record(event)?.view(), event);
             } else if let Some(record) = self.recent_record(event) {

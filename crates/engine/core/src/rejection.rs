@@ -313,6 +313,12 @@ numbered! {
         GatewaySessionsAboveMax = 184,
         /// The principal has no gateway session with this name.
         UnknownGatewaySession = 185,
+        /// The capture takes a smaller share of one leg than of another, and the caller may not act for that leg's payee.
+        CaptureOutOfProportion = 186,
+        /// The reversal's effective date is before that of the amounts that it reverses.
+        ReversalBeforeOriginal = 187,
+        /// The account is a party to a pending transfer or transaction.
+        AccountHasHolds = 188,
     }
 }
 

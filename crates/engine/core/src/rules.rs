@@ -127,6 +127,16 @@ pub(crate) enum Rule {
     Positions,
     /// An order's filled quantity counts only the trades that stand, also when the order is replaced.
     RevisedOrders,
+    /// A balance keeps any number of lots apart. Previously it merged those beyond a limit.
+    LotsNeverMerge,
+    /// A reversal, a return and a cancelled or corrected trade take back the lots that their original moved
+    /// (`ledger/undo_trail.rs`). Previously they took the next lots in issue order.
+    UndoReplaysRecord,
+    /// A capture keeps the proportions of a hold's legs, a reversal is not dated before its original, and the accounts of
+    /// a hold stay open.
+    WholeTransactions,
+    /// An account's name and type cannot change while a period in which it existed is closed.
+    ClosedChart,
 }
 
 impl Rule {
@@ -164,7 +174,11 @@ impl Rule {
             | Self::CorrectionsRepriced
             | Self::TradingDays
             | Self::Positions
-            | Self::RevisedOrders => 4,
+            | Self::RevisedOrders
+            | Self::LotsNeverMerge
+            | Self::UndoReplaysRecord
+            | Self::WholeTransactions
+            | Self::ClosedChart => 4,
         }
     }
 }

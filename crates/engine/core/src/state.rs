@@ -123,7 +123,7 @@ impl Table {
             Self::PurchaseTerms => 80,
             Self::CustomerOrder => 32,
             Self::Piece => 128,
-            Self::Position => 168,
+            Self::Position => 192,
         }
     }
 }

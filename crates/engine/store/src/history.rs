@@ -60,6 +60,6 @@ impl IndexReader {
                 self.scan_between(history_key(topic), entered.plus(1), Sequence(u64::MAX), Direction::Backward, 1);
             last.map(|mut last| last.pop())
         });
-        Ok(original.events(entered, [changed?, reversed?]).collect())
+        Ok(Original::events(entered, [changed?, reversed?]).collect())
     }
 }

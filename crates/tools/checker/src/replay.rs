@@ -172,7 +172,7 @@ impl Replay {
     fn records_of(&self, original: Original) -> Vec<Record> {
         let Some(entered) = self.used.find(&original.key()).map(|used| used.sequence) else { return Vec::new() };
         let last = original.topics().map(|topic| self.used.last_event(topic, entered, Sequence(u64::MAX)));
-        original.events(entered, last).filter_map(|event| self.used.record(event)).collect()
+        Original::events(entered, last).filter_map(|event| self.used.record(event)).collect()
     }
 
     fn compare_result(&self, operation: &Operation, record: RecordView<'_>, report: &mut Report) {

@@ -52,7 +52,15 @@ fn advice(body: &Body, result: &api::CommandResult) -> Option<&'static str> {
         (
             Rejection::LotTooSmall | Rejection::InsufficientAvailable,
             Body::ReturnPurchase(_) | Body::UndoCompletion(_),
-        ) => "If the goods were moved, move them back with `inventory move`.",
+        )
+        | (Rejection::LotTooSmall, Body::ReverseTransfer(_) | Body::ReverseTransaction(_) | Body::CancelTrade(_)) => {
+            "If the goods were moved, move them back with `inventory move`."
+        }
+        (Rejection::ReversalBeforeOriginal, _) => "Give the reversal a later --date.",
+        (Rejection::AccountHasHolds, _) => "List its holds with `transaction holds`.",
+        (Rejection::PeriodClosed, Body::DescribeAccount(_)) => {
+            "Reopen the periods to change the account's name or type, or open another account."
+        }
         _ => return None,
     })
 }

@@ -40,7 +40,13 @@ impl Generator {
         });
         let body = pick_any(rng, earlier)?.body.clone();
         let lot = pick_any(rng, fold.production.lots.keys().map(|key| key.2)).filter(|_| rng.chance(60));
-        Some((body, LotResolution { lot, ..LotResolution::default() }))
+        let held = fold.production.lots.iter().filter(|_| matches!(body, Body::UndoCompletion(_)) && rng.chance(50));
+        let parts = held.map(|(&(_, component, lot), &quantity)| {
+            let material = Material { component, quantity: Quantity(quantity), lot: Some(lot) };
+            RecoveredPart { material, expires: None, source_lots: Vec::new() }
+        });
+        let parts = parts.collect();
+        Some((body, LotResolution { lot, parts, ..LotResolution::default() }))
     }
 
     fn resolved_disassembly(&self, rng: &mut Rng, fold: &Fold) -> Option<(Body, LotResolution)> {

@@ -234,6 +234,9 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_FENCED: _ClassVar[Rejection]
     REJECTION_GATEWAY_SESSIONS_ABOVE_MAX: _ClassVar[Rejection]
     REJECTION_UNKNOWN_GATEWAY_SESSION: _ClassVar[Rejection]
+    REJECTION_CAPTURE_OUT_OF_PROPORTION: _ClassVar[Rejection]
+    REJECTION_REVERSAL_BEFORE_ORIGINAL: _ClassVar[Rejection]
+    REJECTION_ACCOUNT_HAS_HOLDS: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -433,6 +436,9 @@ REJECTION_PRICE_BEYOND_PROTECTION: Rejection
 REJECTION_FENCED: Rejection
 REJECTION_GATEWAY_SESSIONS_ABOVE_MAX: Rejection
 REJECTION_UNKNOWN_GATEWAY_SESSION: Rejection
+REJECTION_CAPTURE_OUT_OF_PROPORTION: Rejection
+REJECTION_REVERSAL_BEFORE_ORIGINAL: Rejection
+REJECTION_ACCOUNT_HAS_HOLDS: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

@@ -5,15 +5,43 @@
 
 use super::transactions::check_amounts;
 use crate::command::{CommandKey, IncreaseTransaction, PostTransaction, VoidTransaction};
-use crate::event::{Effects, EventBody, LegChange, LegChanged};
+use crate::event::{Effects, EventBody, LegChange, LegChanged, Right};
 use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::records::Pending;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::History;
 use crate::table::Slot;
-use crate::types::{Amount, CommandId};
+use crate::types::{Amount, AssetId, CommandId, Over, Role};
+
+/// The part of a leg that all its captures have posted. Counting the earlier ones keeps rounding from adding up.
+#[derive(Debug, Clone, Copy)]
+struct Share {
+    asset: AssetId,
+    captured: i128,
+    total: i128,
+}
+
+impl Share {
+    fn after(leg: &Pending, amount: Amount) -> Self {
+        let posted = i128::from(leg.posted.0);
+        let captured = posted + i128::from(amount.min(leg.amount).0);
+        Self { asset: leg.asset, captured, total: posted + i128::from(leg.amount.0) }
+    }
+
+    /// Returns whether this share is the smaller one. It may be rounded down only against a leg in the same asset, because
+    /// one unit of another asset can be worth any amount.
+    fn is_behind(&self, other: &Self) -> bool {
+        let due = self.total * other.captured;
+        if self.asset == other.asset {
+            other.total > 0 && (self.captured + 1) * other.total <= due
+        } else {
+            self.captured * other.total < due
+        }
+    }
+}
 
 impl Ledger {
     pub(crate) fn post_transaction(
@@ -24,6 +52,9 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let mut legs = self.find_legs(post.transaction, history)?;
         check_amounts(self, &post.amounts, legs.len())?;
+        if let Some(leg) = self.shortchanged_leg(&legs, &post.amounts) {
+            return Err(self.blame_leg(leg, Rejection::CaptureOutOfProportion));
+        }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
         self.apply_legs(legs.len(), effects, |ledger, index, effects| {
             let leg = &mut legs[index].1;
@@ -57,6 +88,20 @@ impl Ledger {
             }
         }
         Ok(())
+    }
+
+    /// Returns the number of the first leg whose payee loses by a capture and has not authorised that.
+    fn shortchanged_leg(&self, legs: &[(Slot, Pending)], amounts: &[Amount]) -> Option<u16> {
+        if !self.header.access_enabled || !self.has(Rule::WholeTransactions) {
+            return None;
+        }
+        let shares: Vec<Share> =
+            legs.iter().zip(amounts).map(|((_, leg), amount)| Share::after(leg, *amount)).collect();
+        let caller = self.access.principal(self.caller);
+        let may_waive =
+            |payee| caller.is_some_and(|it| it.may(Right { role: Role::Trader, over: Over::Account(payee) }, self));
+        let mut behind = legs.iter().zip(&shares).filter(|(_, own)| shares.iter().any(|other| own.is_behind(other)));
+        behind.find(|((_, leg), _)| !may_waive(leg.credit)).map(|((_, leg), _)| leg.leg)
     }
 
     pub(crate) fn increase_transaction(

@@ -7,6 +7,7 @@
 mod holds;
 mod names;
 mod periods;
+mod reversals;
 mod totals;
 mod transactions;
 

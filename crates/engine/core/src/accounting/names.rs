@@ -35,11 +35,13 @@ pub(crate) struct Names {
     pub hashed: Index,
     /// For lookups by prefix.
     sorted: BTreeMap<AccountName, Slot>,
+    /// The number of accounts when a period was last closed, unless that was below feature level 4.
+    pub accounts_at_close: Option<u32>,
 }
 
 impl Names {
     pub fn new(seed: HashSeed) -> Self {
-        Self { hashed: Index::new(seed), sorted: BTreeMap::new() }
+        Self { hashed: Index::new(seed), sorted: BTreeMap::new(), accounts_at_close: None }
     }
 }
 
@@ -49,6 +51,10 @@ impl Ledger {
         let entry = &self.accounts[slot];
         let current = entry.profile.as_ref().map(|profile| &profile.description);
         let description = self.changed_description(current, entry.account.issuer, &set.description)?;
+        let grouping = current.map_or((&None, None), |current| (&current.name, current.kind));
+        if grouping != (&description.name, description.kind) {
+            self.check_chart_is_open(slot)?;
+        }
         self.set_description(slot, description, effects);
         Ok(())
     }

@@ -7,7 +7,10 @@ use crate::command::{ClosePeriod, Command};
 use crate::event::{Effects, EventBody, PeriodClosed};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
+use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::table::Slot;
 use crate::types::Day;
 
 impl Ledger {
@@ -19,6 +22,11 @@ impl Ledger {
             return Err(self.period_closed());
         }
         self.header.closed_through = close.through;
+        if self.has(Rule::ClosedChart) {
+            let count = self.accounts.len();
+            self.names.accounts_at_close = Some(count);
+            self.put_pieces(PieceKey::AccountsAtClose(0), Some(&count));
+        }
         self.emit(EventBody::PeriodClosed(PeriodClosed { through: close.through }), effects);
         Ok(())
     }
@@ -30,6 +38,14 @@ impl Ledger {
             Some(day) if Some(day) <= self.header.closed_through => Err(self.period_closed()),
             _ => Ok(()),
         }
+    }
+
+    /// Rejects a change of an account's name or type, by which reports group, if a closed period can include the account.
+    /// An account that was opened after the closing has no entries in it.
+    pub(super) fn check_chart_is_open(&self, account: Slot) -> Result<(), Rejection> {
+        let is_older = self.names.accounts_at_close.is_none_or(|count| account < count);
+        let is_closed = self.header.closed_through.is_some() && is_older && self.has(Rule::ClosedChart);
+        if is_closed { Err(self.period_closed()) } else { Ok(()) }
     }
 
     #[cold]

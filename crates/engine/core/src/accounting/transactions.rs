@@ -1,27 +1,24 @@
-//! Creating and reversing transactions.
+//! Creating transactions, and the steps that every change of a leg shares.
 
-use super::totals::LegTotals;
-use crate::command::{Leg, ReverseTransaction, Transaction};
-use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
+use crate::command::{Leg, Transaction};
+use crate::event::{Effects, EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
-use crate::history::HistoryView;
 use crate::ledger::records::Pending;
 use crate::ledger::{Ledger, PartFailure};
 use crate::rejection::Rejection;
-use crate::state::History;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, CommandId, Timestamp};
 
 /// The maximum number of undo log entries per transaction. Each moved lot needs one or two. The limit is lower than
 /// that of a linked chain, because a transaction is a single record, which must stay small enough to send.
-const STEPS_MAX: usize = 1 << 15;
+pub(super) const STEPS_MAX: usize = 1 << 15;
 
 /// The slots of a leg's accounts and asset.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Route {
-    debtor: Slot,
-    creditor: Slot,
-    asset: Slot,
+    pub debtor: Slot,
+    pub creditor: Slot,
+    pub asset: Slot,
 }
 
 impl Ledger {
@@ -70,55 +67,6 @@ impl Ledger {
         Ok(())
     }
 
-    /// Reverses a transaction, last leg first, so that money that passed through an account can return the same way.
-    #[cold]
-    pub(crate) fn reverse_transaction(
-        &mut self,
-        id: CommandId,
-        reverse: &ReverseTransaction,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let totals = history.totals(reverse.original, effects)?;
-        let legs: Vec<&LegTotals> = totals.legs().iter().rev().collect();
-        if legs.is_empty() {
-            return Err(Rejection::UnknownTransaction);
-        }
-        check_amounts(self, &reverse.amounts, legs.len())?;
-        if legs.iter().all(|leg| leg.reversible() == Amount(0)) {
-            return Err(Rejection::ReversalAboveTransfer);
-        }
-        let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
-            let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
-            if amount > legs[index].reversible() {
-                let figures = [
-                    Figure::Counterparty(debit),
-                    Figure::Requested(amount.0.into()),
-                    Figure::Maximum(legs[index].reversible().0.into()),
-                ];
-                return Err(ledger.explain_for(Rejection::ReversalAboveTransfer, credit, asset, figures));
-            }
-            let event = immediate(id, leg, [credit, debit], asset, amount);
-            // A leg that returns nothing must not block the others, even if one of its accounts has been closed.
-            if amount == Amount(0) {
-                ledger.emit(EventBody::LegChanged(event), effects);
-                return Ok(());
-            }
-            let route = ledger.route(credit, debit, asset)?;
-            ledger.check_funds(route, amount)?;
-            ledger.post_leg(route, event, effects);
-            ledger.position_reversal([debit, credit], asset);
-            Ok(())
-        });
-        reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
-        for totals in legs {
-            let LegChanged { transaction: original, leg, debit, credit, asset, .. } = totals.latest;
-            let reversed = Amount(totals.reversed.0 + reverse.of(totals).0);
-            self.emit(EventBody::LegReversed(LegReversed { original, leg, debit, credit, asset, reversed }), effects);
-        }
-        Ok(())
-    }
-
     /// Like [`Self::atomically`], for the legs of a transaction in the order of their numbers. If a leg is rejected,
     /// records its number for the `LegRejected` event.
     pub(super) fn apply_legs(
@@ -131,7 +79,7 @@ impl Ledger {
         applied.map_err(|PartFailure { index, reason }| self.blame_leg(index as u16 + 1, reason))
     }
 
-    fn blame_leg(&mut self, leg: u16, reason: Rejection) -> Rejection {
+    pub(super) fn blame_leg(&mut self, leg: u16, reason: Rejection) -> Rejection {
         self.rejected_leg = Some(leg);
         reason
     }
@@ -201,13 +149,6 @@ impl Ledger {
     }
 }
 
-impl ReverseTransaction {
-    /// Returns the amount by which this command reverses a leg.
-    pub(crate) fn of(&self, leg: &LegTotals) -> Amount {
-        self.amounts.get(usize::from(leg.latest.leg) - 1).copied().unwrap_or(leg.reversible())
-    }
-}
-
 /// Checks that a list has either no amounts or a non-negative amount for each leg.
 pub(super) fn check_amounts(ledger: &Ledger, amounts: &[Amount], legs: usize) -> Result<(), Rejection> {
     if !amounts.is_empty() && amounts.len() != legs {
@@ -217,7 +158,13 @@ pub(super) fn check_amounts(ledger: &Ledger, amounts: &[Amount], legs: usize) ->
 }
 
 /// Returns the event for a leg of an immediate transaction.
-const fn immediate(id: CommandId, leg: u16, accounts: [AccountId; 2], asset: AssetId, amount: Amount) -> LegChanged {
+pub(super) const fn immediate(
+    id: CommandId,
+    leg: u16,
+    accounts: [AccountId; 2],
+    asset: AssetId,
+    amount: Amount,
+) -> LegChanged {
     let ([debit, credit], change, held) = (accounts, LegChange::Posted, Amount(0));
     LegChanged { transaction: id, leg, change, debit, credit, asset, amount, posted: amount, held, expires_at: None }
 }

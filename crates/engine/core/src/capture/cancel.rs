@@ -49,8 +49,10 @@ impl Ledger {
         let buyer = self.accounts.slot(trade.terms.buyer).expect("accounts are never removed");
         let reservation =
             Movement { owner: buyer, asset: self.markets[market].quote, amount: -reserved.max(0), hold: 0 };
+        let returned = self.lots_of_reversal(&trade, &reversal, history, effects)?;
         let overdrawn =
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
+        returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
 
         let was_first = self.gave_first_price(market, &trade, history, effects);
         let position = self.book_position(&trade, corrected.map(|terms| terms.price), history, effects);
@@ -60,6 +62,7 @@ impl Ledger {
         let traded =
             self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.markets[market].base);
         self.position_movements(&[reversal, settlement].concat(), traded);
+        returned.iter().for_each(|it| self.queue_recorded_lots(it.account, it.asset, &it.lots));
         self.post_movements(reversal, effects);
         self.revise_orders(&trade, corrected.as_ref());
         self.revise_fees(market, &trade, corrected.as_ref(), effects);

@@ -6,6 +6,7 @@
 mod cancel;
 mod cancellations;
 mod fees;
+mod lots;
 mod open_reports;
 mod postings;
 mod reports;

@@ -16,7 +16,8 @@ record! {
         pub lot: Option<Code>,
         /// For a disassembly without `lot`: the product lots that `parts` is valid for.
         pub product_lots: Vec<Material>,
-        /// The parts that a disassembly recovers.
+        /// The parts that a disassembly recovers, or the lots of an order's by-products in the order in which an undone
+        /// completion takes them.
         pub parts: Vec<RecoveredPart>,
         /// The origin of a disassembly's products and parts. Empty if no work order made the products.
         pub draws: Vec<BatchDraw>,

@@ -12,10 +12,10 @@ use crate::codec::{Form as _, tagged};
 /// - The key space is the set of commands among which the command's id is unique (`key.rs`).
 /// - The handler is a method of the ledger. It also receives the effects, as its last argument.
 ///
-/// The first line names the values that a row may use: the variant's content and, in the handler, the command's id and
-/// the history. `forms` lists the tag and the level of each other form of a command (`forms.rs`).
+/// The first line names the values that a row may use: the variant's content and, in the handler, the command's id, its
+/// effective date and the history. `forms` lists the tag and the level of each other form of a command (`forms.rs`).
 macro_rules! commands {
-    (|$it:ident, $id:ident, $history:ident| forms {
+    (|$it:ident, $id:ident, $date:ident, $history:ident| forms {
         $($form_tag:literal => $form:ident as $target:ident, $form_level:expr;)*
     } $(
         $(#[$doc:meta])*
@@ -48,6 +48,7 @@ macro_rules! commands {
         macro_rules! dispatch {
             ($ledger:ident, $command:ident, $view:ident, $effects:ident) => {{
                 let $id = $command.id;
+                let $date = || $command.annotations.as_ref().and_then(|it| it.effective_date);
                 let $history = $view;
                 match &$command.body { $(Body::$variant($it) => $ledger.$handler($($argument,)* $effects),)* }
             }};
@@ -57,7 +58,7 @@ macro_rules! commands {
 }
 
 commands! {
-    |it, id, history|
+    |it, id, date, history|
     forms {
         21 => ReplaceOrder as AmendOrder, 1;
         27 => SetMarketSchedule as SetTradingHours, 2;
@@ -133,7 +134,7 @@ commands! {
     /// Disassembles products.
     47 => Disassemble(Box<Disassemble>), it.since(), PRODUCTION, disassemble(it);
     /// Receives goods into stock, with or without a purchase.
-    48 => ReceiveGoods(Box<ReceiveGoods>), 3, PRODUCTION, receive_goods(it);
+    48 => ReceiveGoods(Box<ReceiveGoods>), 3, PRODUCTION, receive_goods(it, history);
     /// Creates a work order.
     50 => CreateWorkOrder(CreateWorkOrder), 1, PRODUCTION, create_work_order(id, it);
     /// Reserves a work order's materials.
@@ -203,7 +204,7 @@ commands! {
     /// Increases or extends a pending transaction.
     94 => IncreaseTransaction(IncreaseTransaction), 3, TRANSFER, increase_transaction(it, history);
     /// Reverses a transaction, in full or in part.
-    95 => ReverseTransaction(ReverseTransaction), 3, TRANSFER, reverse_transaction(id, it, history);
+    95 => ReverseTransaction(ReverseTransaction), 3, TRANSFER, reverse_transaction(id, it, date(), history);
     /// Closes or reopens accounting periods.
     96 => ClosePeriod(ClosePeriod), 3, ADMIN, close_period(it);
     /// Changes a market's tick, lot, size limits or fees.

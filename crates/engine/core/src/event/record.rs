@@ -201,6 +201,15 @@ impl<'a> RecordView<'a> {
         Some((&event.body, &self.postings[start as usize..end as usize]))
     }
 
+    /// Returns the lots that an event moved. They are in the event that follows it.
+    #[must_use]
+    pub fn lot_moves(&self, event: Sequence) -> &'a [super::LotMove] {
+        match self.event(event.plus(1)) {
+            Some((EventBody::LotsMoved(lots), _)) => &lots.moves,
+            _ => &[],
+        }
+    }
+
     /// Returns the annotations of the record's command. A rejected command's record has none.
     #[must_use]
     #[inline]

@@ -10,6 +10,7 @@ use crate::command::{CreateAccount, CreateAsset, SetAccountAsset, SetAccountStat
 use crate::event::{Effects, EventBody};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::trading::ACCOUNT_ORDERS;
@@ -136,6 +137,10 @@ impl Ledger {
                 };
                 if !balances.all(empty) {
                     return Err(Rejection::AccountNotEmpty);
+                }
+                let mut holds = self.pendings.involving(set.account, Sequence(0)..=self.sequence());
+                if self.has(Rule::WholeTransactions) && holds.next().is_some() {
+                    return Err(Rejection::AccountHasHolds);
                 }
             }
         }

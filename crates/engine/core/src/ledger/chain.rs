@@ -37,7 +37,7 @@ enum Step {
     PendingAdded { slot: Slot },
     PendingRemoved { slot: Slot, position: Neighbours, entry: PendingEntry },
     LotAdded { balance: Slot, slot: Slot },
-    LotChanged { slot: Slot, before: Quantity },
+    LotChanged { balance: Slot, slot: Slot, before: Quantity },
     LotRemoved { balance: Slot, slot: Slot, lot: Lot },
     LineDelivered { line: Slot, before: Quantity },
     Origin(OriginChange),
@@ -92,8 +92,8 @@ impl Undo {
     }
 
     /// Records that a lot's quantity changed.
-    pub fn lot_changed(&mut self, slot: Slot, before: Quantity) {
-        self.push(Step::LotChanged { slot, before });
+    pub fn lot_changed(&mut self, balance: Slot, slot: Slot, before: Quantity) {
+        self.push(Step::LotChanged { balance, slot, before });
     }
 
     /// Records that a lot of this balance was used up.
@@ -247,7 +247,9 @@ impl Ledger {
                 Step::LotAdded { balance, slot } => {
                     self.production.lots.remove(balance, slot);
                 }
-                Step::LotChanged { slot, before } => self.production.lots.entries[slot].quantity = before,
+                Step::LotChanged { balance, slot, before } => {
+                    _ = self.production.lots.set_quantity(balance, slot, before)
+                }
                 Step::LotRemoved { balance, slot, lot } => self.production.lots.put_back(balance, slot, lot),
                 Step::LineDelivered { line, before } => self.undo_delivery(line, before),
                 Step::Origin(change) => self.undo_origin_change(change),

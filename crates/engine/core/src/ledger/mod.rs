@@ -22,6 +22,7 @@ mod rewind;
 pub(crate) mod slots;
 pub(crate) mod stored_history;
 mod transfers;
+mod undo_trail;
 mod volumes;
 
 use std::collections::BTreeSet;
@@ -59,6 +60,7 @@ pub(crate) use deadlines::{Deadline, Due};
 pub use invariants::BrokenInvariant;
 pub(crate) use invariants::{broken, ensure};
 pub use query::Hold;
+pub(crate) use undo_trail::{UndoTrail, UndoneEvent};
 
 /// The whole live state, in memory.
 #[derive(Debug)]
@@ -385,7 +387,7 @@ impl Ledger {
     pub(crate) fn emit(&mut self, body: EventBody, effects: &mut Effects) {
         self.header.sequence = self.next_sequence();
         effects.push_event(body);
-        if self.production.lots.have_moved() {
+        if self.production.transit.have_moved() {
             self.emit_lot_moves(effects);
         }
     }

@@ -76,6 +76,8 @@ tagged! {
         17 => TokenSession(CommandId),
         /// The [`GatewaySession`](crate::gateway::GatewaySession) with this id.
         18 => GatewaySession(Sequence),
+        /// The number of accounts when a period was last closed. The key's number is zero.
+        19 => AccountsAtClose(u8),
     }
 }
 
@@ -168,6 +170,7 @@ impl Ledger {
             PieceKey::LostVolume(_) => self.archive.lost.push(read(bytes)?),
             PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
             PieceKey::GatewaySession(_) => self.gateway_sessions.insert(read(bytes)?),
+            PieceKey::AccountsAtClose(_) => self.names.accounts_at_close = Some(read(bytes)?),
             PieceKey::TokenSession(token) => _ = self.access.sessions.insert(token, read(bytes)?),
         }
         Ok(())

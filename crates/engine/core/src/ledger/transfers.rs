@@ -1,15 +1,16 @@
 //! Transfers. A transfer is either immediate, or pending until it is posted, is voided, or expires.
 
-use super::Ledger;
 use super::pendings::PendingEntry;
 use super::records::Pending;
+use super::{Ledger, UndoTrail};
 use crate::command::{CommandKey, PostPending, ReverseTransfer, Transfer, TransferMode, VoidPending};
 use crate::event::{
     Effects, EventBody, LegChange, PendingEnded, PendingPosted, Reversible, TransferReversed, Transferred,
 };
 use crate::figures::Figure;
-use crate::history::HistoryView;
+use crate::history::{HistoryView, Original};
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::History;
 use crate::table::Slot;
 use crate::types::{Amount, CommandId, Sequence, Timestamp};
@@ -21,17 +22,17 @@ impl Ledger {
         transfer: &Transfer,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        self.apply_transfer(id, transfer, false, effects)
+        self.apply_transfer(id, transfer, None, effects)
     }
 
-    /// Applies a transfer. Position limits are not checked if the transfer is a reversal, because a reversal corrects a
-    /// mistake.
+    /// Applies a transfer. A reversal has the units that it takes back in `undone`. Position limits do not apply to it,
+    /// because it corrects a mistake.
     #[inline]
     fn apply_transfer(
         &mut self,
         id: CommandId,
         transfer: &Transfer,
-        is_reversal: bool,
+        undone: Option<&UndoTrail>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         let amount = transfer.amount.0;
@@ -48,8 +49,11 @@ impl Ledger {
         if let TransferMode::Pending { expires_at: Some(at) } = transfer.mode {
             self.check_future(at)?;
         }
-        self.check_spend(debtor, asset, amount)?;
-        if transfer.mode == TransferMode::Immediate && !is_reversal {
+        match undone {
+            Some(trail) => self.check_undo(debtor, asset, amount, trail)?,
+            None => self.check_spend(debtor, asset, amount)?,
+        }
+        if transfer.mode == TransferMode::Immediate && undone.is_none() {
             self.check_position(transfer.credit, transfer.asset, amount.into())?;
         }
 
@@ -57,8 +61,12 @@ impl Ledger {
         match transfer.mode {
             TransferMode::Immediate => {
                 let credit = self.balance_slot(creditor, asset);
-                self.post(debit, -amount, 0, effects);
-                self.post(credit, amount, 0, effects);
+                if let Some(trail) = undone {
+                    self.post_undo([debit, credit], amount, trail, effects);
+                } else {
+                    self.post(debit, -amount, 0, effects);
+                    self.post(credit, amount, 0, effects);
+                }
             }
             TransferMode::Pending { expires_at } => {
                 self.post(debit, 0, amount, effects);
@@ -93,11 +101,37 @@ impl Ledger {
             ];
             return Err(self.explain_for(Rejection::ReversalAboveTransfer, back.debit, back.asset, figures));
         }
-        self.apply_transfer(id, back, true, effects)?;
-        self.position_reversal([back.debit, back.credit], back.asset);
+        let trail = self.trail_of_transfer(reverse, found, history, effects)?;
+        self.apply_transfer(id, back, Some(&trail), effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);
         Ok(())
+    }
+
+    /// Returns the units that a reversal takes back. It reads them only if the asset has lots or positions.
+    fn trail_of_transfer(
+        &self,
+        reverse: &ReverseTransfer,
+        left: Reversible,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<UndoTrail, Rejection> {
+        let asset = self.known_asset(left.asset)?;
+        let mut trail = UndoTrail::of_last(reverse.transfer.amount.0.unsigned_abs(), left.amount.0.unsigned_abs());
+        let is_tracked = self.balances.tracks_lots(asset);
+        if !self.has(Rule::UndoReplaysRecord) || !(is_tracked || self.positions.is_valued(asset)) {
+            return Ok(trail);
+        }
+        let read = history.read_changes(Original::Transfer(reverse.original), effects, |record| {
+            for (sequence, body, postings) in record.events() {
+                if let Some(settled) = body.reversible(reverse.original, postings) {
+                    trail.add(record, sequence, 0..settled.amount.0.unsigned_abs(), |_| true);
+                }
+            }
+            true
+        });
+        // Without the record, a position's cost becomes an estimate, but lots cannot be guessed.
+        if is_tracked { read.map(|()| trail) } else { Ok(trail) }
     }
 
     /// Posts a pending transfer. Both accounts must be active, and the credit account must be allowed to hold the
@@ -127,9 +161,10 @@ impl Ledger {
         self.check_allowed(creditor, pending.asset)?;
         let asset = self.known_asset(pending.asset)?;
         self.check_position(pending.credit, pending.asset, amount.0.into())?;
+        let debit = self.balance_slot(debtor, asset);
+        self.check_lot_span(debit, amount.0)?;
 
         self.remove_pending(slot);
-        let debit = self.balance_slot(debtor, asset);
         let credit = self.balance_slot(creditor, asset);
         self.post(debit, -amount.0, -pending.amount.0, effects);
         self.post(credit, amount.0, 0, effects);

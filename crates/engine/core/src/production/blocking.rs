@@ -9,7 +9,7 @@
 //! | --- | --- |
 //! | Made by a work order that holds a blocked lot, or recovered from a blocked lot | `SOURCE-BLOCKED` |
 //! | Without a number, from an account that may have received a blocked lot | `LOT-UNKNOWN` |
-//! | Merged into a new lot because the balance has too many | `LOT-MERGED` |
+//! | Merged into a new lot because the balance has too many, at feature level 3 | `LOT-MERGED` |
 //! | In an expired lot whose date changes | `EXPIRY-CHANGED` |
 //!
 //! A lot number that a command specifies for incoming goods is trusted. Goods that were made before their material was
@@ -78,9 +78,9 @@ impl WorkOrder {
 impl Ledger {
     /// Runs `apply`. All units that issuers supply during the call get this provenance.
     pub(super) fn with_provenance<T>(&mut self, provenance: Provenance, apply: impl FnOnce(&mut Self) -> T) -> T {
-        self.production.lots.provenance = provenance;
+        self.production.transit.provenance = provenance;
         let result = apply(self);
-        self.production.lots.provenance = Provenance::Unknown;
+        self.production.transit.provenance = Provenance::Unknown;
         result
     }
 
@@ -93,7 +93,7 @@ impl Ledger {
     /// Returns the reason to quarantine debited units that come from no stored lot, because the sender is an issuer or
     /// is overdrawn. Returns `None` if they are usable. `is_named` is whether the command specifies a lot number.
     pub(super) fn cause_for_new_lot(&self, debit: &Posting, is_issuer: bool, is_named: bool) -> Option<Cause> {
-        match if is_issuer { self.production.lots.provenance } else { Provenance::Unknown } {
+        match if is_issuer { self.production.transit.provenance } else { Provenance::Unknown } {
             Provenance::Blocked => Some(Cause::SourceBlocked),
             Provenance::Clean => None,
             _ if is_named || !self.has_blocked_lots(debit.asset) => None,
@@ -169,7 +169,7 @@ impl Ledger {
     /// least until the next completion, even if earlier units were completed before their material was issued.
     pub(super) fn remember_unconsumed_lots(&mut self, order: &WorkOrder) {
         if self.has(Rule::BlocksPropagate) {
-            for (asset, number) in self.production.lots.sent_by(order.location).collect::<Vec<_>>() {
+            for (asset, number) in self.production.transit.sent_by(order.location).collect::<Vec<_>>() {
                 self.put_origin_flag(OriginKey::Unconsumed(OrderLot { work_order: order.id, asset, number }), true);
             }
         }
@@ -193,7 +193,7 @@ impl Ledger {
         if !self.has(Rule::BlocksPropagate) {
             return;
         }
-        for (asset, number) in self.production.lots.sent_by(order.output).collect::<Vec<_>>() {
+        for (asset, number) in self.production.transit.sent_by(order.output).collect::<Vec<_>>() {
             let lot = OrderLot { work_order: order.id, asset, number };
             self.put_origin_flag(OriginKey::Undone(lot), true);
             self.put_origin_flag(OriginKey::Released(lot), false);

@@ -262,7 +262,7 @@ impl Ledger {
         let production = self.production_of(order);
         let made = complete.good.0 + complete.scrap.0;
         if made > 0 {
-            self.production.lots.name(order.product, complete.lot);
+            self.production.transit.name(order.product, complete.lot);
             self.post_goods(production, order.product, -(made as i64), effects);
         }
     }

@@ -200,17 +200,23 @@ impl Ledger {
             let is_issuer = self.account(balance.account).is_some_and(|account| account.issuer);
             let mut sum = 0_i128;
             for index in lots.of_balance(slot) {
-                let lot = &lots.entries[index];
+                let lot = &lots.entries()[index];
                 ensure!(lot.quantity.0 > 0 && fits(lot.quantity), Lot, index, "has an invalid quantity");
                 ensure!(lot.since <= self.sequence(), Lot, index, "has a sequence in the future");
                 ensure!(lots.find(slot, lot.number) == Some(index), Lot, index, "is missing from the lot number index");
                 sum += i128::from(lot.quantity.0);
                 count += 1;
             }
+            ensure!(
+                lots.is_consistent(slot),
+                Balance,
+                slot,
+                "its issue order or blocked total does not match its lots"
+            );
             let kept = if is_issuer { 0 } else { i128::from(balance.posted.0.max(0)) };
             ensure!(sum == kept, Balance, slot, "its lots add up to {sum}, expected {kept}");
         }
-        ensure!(count == lots.entries.len(), Lot, 0, "a lot belongs to no balance");
+        ensure!(count == lots.entries().len(), Lot, 0, "a lot belongs to no balance");
         for (&(asset, number), &slot) in &lots.terms.by_lot {
             let terms = &lots.terms.entries[slot];
             let own = (terms.asset, terms.number) == (asset, number) && *terms != LotTerms::none(asset, number);

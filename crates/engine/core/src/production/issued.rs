@@ -33,20 +33,21 @@ impl Ledger {
         let orders = &self.production.work_orders;
         let held = &orders.entries[orders.by_id[&order.id]].lots;
         let balance = self.balances.entries.slot((order.location, issue.component));
-        let slots = balance.map(|balance| self.lots_in_issue_order(balance, issue.lot, issue.quantity.0));
-        let taken = slots.iter().flatten().map(|&slot| &self.production.lots.entries[slot]);
+        let lots = &self.production.lots;
+        let slots = balance.into_iter().flat_map(|balance| lots.in_issue_order(balance, issue.lot, issue.quantity.0));
+        let taken: Vec<_> = slots.map(|slot| &lots.entries()[slot]).collect();
         // Units that are taken on credit form one more lot.
-        let is_on_credit = taken.clone().map(|lot| lot.quantity.0).sum::<u64>() < issue.quantity.0;
-        let new = taken.filter(|lot| !held.contains_key(&(lot.asset, lot.number))).count() + usize::from(is_on_credit);
+        let is_on_credit = taken.iter().map(|lot| lot.quantity.0).sum::<u64>() < issue.quantity.0;
+        let new =
+            taken.iter().filter(|lot| !held.contains_key(&(lot.asset, lot.number))).count() + usize::from(is_on_credit);
         let count = held.range(all_of(issue.component)).count() + new;
         if count > LOTS_MAX as usize { Err(Rejection::LotsAboveMax) } else { Ok(()) }
     }
 
-    /// Records the lots of a component that were just moved into production. The limit on an order's lots per component
-    /// is the same as the limit on lots per balance. Below feature level 3, lots beyond the limit are merged into the
-    /// most recently issued lot.
+    /// Records the lots of a component that were just moved into production. Below feature level 3, lots beyond
+    /// [`LOTS_MAX`] are merged into the most recently issued lot.
     pub(super) fn remember_lots(&mut self, order: &WorkOrder, production: AccountId, component: AssetId) {
-        let moved: Vec<LotPortion> = self.production.lots.moved(component, order.location, production).collect();
+        let moved: Vec<LotPortion> = self.production.transit.moved(component, order.location, production).collect();
         if moved.is_empty() {
             return;
         }
@@ -118,6 +119,7 @@ impl Ledger {
 
     /// Subtracts a return from the order's issued lots, and registers those lots for the postings that follow.
     pub(super) fn return_lots(&mut self, slot: Slot, parts: &[(Slot, u64)]) {
+        let production = self.production_of(&self.production.work_orders.entries[slot].order);
         for &(at, quantity) in parts {
             let orders = &mut self.production.work_orders;
             let lot = &mut orders.lots[at];
@@ -128,7 +130,7 @@ impl Ledger {
                 orders.entries[slot].lots.remove(&(component, number));
                 self.forget_issued_lot(OrderLot { work_order, asset: component, number });
             }
-            self.production.lots.queue_return(component, LotPortion { number, since, quantity });
+            self.production.transit.queue_return(production, component, LotPortion { number, since, quantity });
             self.touch(Table::IssuedLot, at);
         }
     }

@@ -23,7 +23,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, Code, Day, PlantId, Sequence, StockMoveKind, WorkOrderId};
+use crate::types::{AccountId, AssetId, Code, Day, PlantId, StockMoveKind, WorkOrderId};
 
 /// The expiry and quarantine records. Most lots have none.
 #[derive(Debug, Default)]
@@ -54,6 +54,11 @@ impl Terms {
     /// Returns whether any lot of the asset has a record.
     pub fn has_terms_for(&self, asset: AssetId) -> bool {
         self.by_lot.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some()
+    }
+
+    /// Returns whether a lot is blocked.
+    pub fn is_blocked(&self, asset: AssetId, number: Code) -> bool {
+        self.blocked.contains(&(asset, number))
     }
 
     /// Returns whether any lot of the asset is blocked.
@@ -174,6 +179,7 @@ impl Ledger {
     pub(super) fn store_terms(&mut self, terms: LotTerms) {
         let LotTerms { asset, number, .. } = terms;
         let before = self.production.lots.terms.of(asset, number);
+        self.production.lots.follow_terms(&before, &terms);
         self.production.lots.terms.index_blocked(&terms);
         before.deadline().map(|deadline| self.deadlines.remove(&deadline));
         self.deadlines.extend(terms.deadline());
@@ -269,9 +275,7 @@ impl Ledger {
         {
             return 0;
         }
-        let own = lots.of_balance(balance).map(|slot| &lots.entries[slot]);
-        // The sum cannot overflow, because the lots add up to the balance.
-        own.filter(|lot| lots.terms.of(lot.asset, lot.number).is_blocked()).map(|lot| lot.quantity.0).sum()
+        lots.blocked(balance)
     }
 
     pub(super) fn is_location(&self, account: AccountId) -> bool {
@@ -288,9 +292,10 @@ impl Ledger {
         existing.filter(move |(_, terms)| terms.is_blocked() || terms.expires.is_some_and(|day| day <= by))
     }
 
-    /// Rejects spending blocked stock, or credit that is suspended.
+    /// Rejects spending blocked stock, too many lots, or credit that is suspended.
     #[cold]
     pub(crate) fn check_usable(&self, balance: Slot, amount: i64) -> Result<(), Rejection> {
+        self.check_lot_span(balance, amount)?;
         if amount <= 0 || !self.is_credit_suspended(balance) {
             return Ok(());
         }
@@ -303,38 +308,7 @@ impl Ledger {
     /// Returns whether a lot is specified and is blocked in this location.
     pub(super) fn is_blocked(&self, location: AccountId, asset: AssetId, number: Option<Code>) -> bool {
         let terms = &self.production.lots.terms;
-        number.is_some_and(|number| terms.of(asset, number).is_blocked()) && self.is_location(location)
-    }
-
-    /// Returns a lot's sort key for issuing: unblocked lots first, then the earliest expiry, then the oldest.
-    fn issue_order_key(&self, slot: Slot) -> (bool, Day, Sequence, Code) {
-        let lot = &self.production.lots.entries[slot];
-        let terms = self.production.lots.terms.of(lot.asset, lot.number);
-        (terms.is_blocked(), terms.expires.unwrap_or(Day(i32::MAX)), lot.since, lot.number)
-    }
-
-    /// Returns the lots from which `quantity` is taken, in issue order. The `named` lot, if any, comes first.
-    pub(super) fn lots_in_issue_order(&self, balance: Slot, named: Option<Code>, quantity: u64) -> Vec<Slot> {
-        let lots = &self.production.lots;
-        let named = named.and_then(|number| lots.find(balance, number));
-        let (mut taken, mut left) = (Vec::new(), quantity);
-        let mut take = |slot: Slot| {
-            left = left.saturating_sub(lots.entries[slot].quantity.0);
-            taken.push(slot);
-            left > 0
-        };
-        if quantity == 0 || named.is_some_and(|slot| !take(slot)) {
-            return taken;
-        }
-        let others = lots.of_balance(balance).filter(|slot| Some(*slot) != named);
-        if lots.terms.has_terms_for(self.balances.entries[balance].balance.asset) {
-            let mut others: Vec<Slot> = others.collect();
-            others.sort_by_cached_key(|slot| self.issue_order_key(*slot));
-            others.into_iter().all(take);
-        } else {
-            others.into_iter().all(take);
-        }
-        taken
+        number.is_some_and(|number| terms.is_blocked(asset, number)) && self.is_location(location)
     }
 }
 

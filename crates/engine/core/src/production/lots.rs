@@ -1,8 +1,8 @@
 //! Lot tracking: which accounts hold which lots of a tracked asset.
 //!
 //! Every change to a tracked balance moves lots, whether it is a receipt, a transfer, a trade or a work order. Debits
-//! are posted before credits. A debit takes units from the balance's lots and queues them in transit. It takes the
-//! specified lot first, then the lots that [expire](super::lot_terms) first, then the oldest. A credit takes units from
+//! are posted before credits. A debit takes units from the balance's lots and queues them in transit. An undo takes
+//! the lots that its original moved. Any other debit takes the specified lot first, then the lots that [expire](super::lot_terms) first, then the oldest. A credit takes units from
 //! the queue. After the event is emitted, a separate event reports the lot movements.
 //!
 //! An issuer tracks no lots. Units from an issuer form a new lot, with the number specified in the command or else `L`
@@ -14,46 +14,37 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::blocking::{Cause, Provenance};
-use super::lot_terms::Terms;
 use super::materials::Issue;
 use super::records::{Lot, LotTerms, WorkOrder};
 use crate::event::{Effects, EventBody, LotMove, LotsMoved, Posting};
 use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
-use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Code, Quantity, Sequence};
 
-/// The number of lots per balance beyond which new lots are merged into existing ones (see `storage_number`).
+/// The maximum number of lots of one component in a work order. Below feature level 4, a balance merges the lots beyond
+/// this number into others (see `storage_number`).
 pub const LOTS_MAX: u32 = 1 << 12;
 
 /// The number of lots that a balance may hold beyond [`LOTS_MAX`]. They are for units that cannot be merged into an
 /// existing lot, because the merge would unblock them or give them a later expiry date.
 pub(super) const SPARE_LOTS: u32 = 1 << 8;
 
-/// The maximum number of lots that one command may take from stock for a work order. A single event lists them all, and
-/// it must stay small enough to store and send.
-const LOTS_ISSUED_MAX: usize = 1 << 14;
+/// The maximum number of lots that one movement may take. A single event lists them all, and it must stay small enough
+/// to store and send.
+pub(super) const LOTS_TAKEN_MAX: usize = 1 << 14;
 
-/// The lots of all balances, and the movements collected for the next event.
+/// The lot movements of the next event.
 #[derive(Debug, Default)]
-pub struct Lots {
-    /// The stored lots.
-    pub entries: Slab<Lot>,
-    /// The lots' expiry and quarantine status.
-    pub terms: Terms,
-    by_age: BTreeMap<(Slot, Sequence, Code), Slot>,
-    by_number: BTreeMap<(Slot, Code), Slot>,
-    by_holder: BTreeMap<(AssetId, Code, AccountId), Slot>,
-    counts: BTreeMap<Slot, u32>,
+pub struct LotTransit {
     /// The lot numbers specified by the command, by asset.
     named: Vec<(AssetId, Code)>,
-    /// The lots that the next event returns from an issuer account to stock, in order.
-    returned_lots: Vec<(AssetId, LotPortion)>,
+    /// The lots that each sender gives back in the next event, in order.
+    returned_lots: BTreeMap<(AccountId, AssetId), VecDeque<LotPortion>>,
     /// The units that have been debited but not yet credited. Credits take them in debit order.
     in_transit: VecDeque<TransitLot>,
     moves: Vec<LotMove>,
@@ -69,12 +60,12 @@ pub struct Lots {
     to_quarantine: Vec<(AssetId, Code, Cause)>,
 }
 
-/// A quantity of a lot that went to an issuer or is returned by one.
+/// A quantity of a lot that moved, or that moves back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LotPortion {
     /// The lot number.
     pub number: Code,
-    /// The event with which the lot entered the ledger.
+    /// The event with which the lot entered the ledger or, if that is unknown, the event that moved it.
     pub since: Sequence,
     /// The quantity.
     pub quantity: u64,
@@ -91,7 +82,7 @@ struct TransitLot {
     cause: Option<Cause>,
 }
 
-impl Lots {
+impl LotTransit {
     /// Returns whether the next event has lot movements.
     #[inline]
     pub fn have_moved(&self) -> bool {
@@ -109,10 +100,21 @@ impl Lots {
         self.named.extend(number.map(|number| (asset, number)));
     }
 
-    /// Specifies the lot of the next units that an issuer supplies in the next event. An issuer tracks no lots, so the
-    /// caller must say which lot the units belong to.
-    pub fn queue_return(&mut self, asset: AssetId, part: LotPortion) {
-        self.returned_lots.push((asset, part));
+    /// Specifies the lot of the next units that an account sends in the next event. Unless the account is an issuer, it
+    /// must hold them.
+    pub fn queue_return(&mut self, sender: AccountId, asset: AssetId, part: LotPortion) {
+        self.returned_lots.entry((sender, asset)).or_default().push_back(part);
+    }
+
+    /// Takes up to `needed` units from the next lot that a posting's account gives back.
+    fn next_returned(&mut self, posting: &Posting, needed: u64) -> Option<LotPortion> {
+        let queue = self.returned_lots.get_mut(&(posting.account, posting.asset)).filter(|_| needed > 0)?;
+        let mut part = queue.pop_front()?;
+        if part.quantity > needed {
+            queue.push_front(LotPortion { quantity: part.quantity - needed, ..part });
+            part.quantity = needed;
+        }
+        Some(part)
     }
 
     /// Returns the last consecutive movements of an asset from `from` to `to`, among those recorded for the event that
@@ -132,64 +134,6 @@ impl Lots {
     fn named(&self, asset: AssetId) -> Option<Code> {
         self.named.iter().find(|(named, _)| *named == asset).map(|(_, number)| *number)
     }
-
-    /// Returns the slot of a balance's lot with this number.
-    pub fn find(&self, balance: Slot, number: Code) -> Option<Slot> {
-        self.by_number.get(&(balance, number)).copied()
-    }
-
-    /// Returns a balance's lots, oldest first.
-    pub fn of_balance(&self, balance: Slot) -> impl DoubleEndedIterator<Item = Slot> {
-        let (first, last) = ((balance, Sequence(0), Code::FIRST), (balance, Sequence(u64::MAX), Code::LAST));
-        self.by_age.range(first..=last).map(|(_, slot)| *slot)
-    }
-
-    /// Returns the holdings of a lot, ordered by account.
-    pub fn holders(&self, asset: AssetId, number: Code) -> impl Iterator<Item = Slot> {
-        let all = (asset, number, AccountId(0))..=(asset, number, AccountId(u64::MAX));
-        self.by_holder.range(all).map(|(_, slot)| *slot)
-    }
-
-    /// Returns the number of lots in a balance.
-    pub fn count(&self, balance: Slot) -> u32 {
-        self.counts.get(&balance).copied().unwrap_or(0)
-    }
-
-    /// Adds a lot that its balance does not have yet.
-    pub fn insert(&mut self, balance: Slot, lot: Lot) -> Slot {
-        let slot = self.entries.insert(lot);
-        self.index(balance, lot, slot);
-        slot
-    }
-
-    /// Adds a lot that is already in the slab to the indexes.
-    pub fn index(&mut self, balance: Slot, lot: Lot, slot: Slot) {
-        self.by_age.insert((balance, lot.since, lot.number), slot);
-        self.by_number.insert((balance, lot.number), slot);
-        self.by_holder.insert((lot.asset, lot.number, lot.account), slot);
-        *self.counts.entry(balance).or_default() += 1;
-    }
-
-    /// Removes a lot.
-    pub fn remove(&mut self, balance: Slot, slot: Slot) -> Lot {
-        let lot = self.entries.remove(slot);
-        self.by_age.remove(&(balance, lot.since, lot.number));
-        self.by_number.remove(&(balance, lot.number));
-        self.by_holder.remove(&(lot.asset, lot.number, lot.account));
-        if let Some(count) = self.counts.get_mut(&balance) {
-            *count -= 1;
-            if *count == 0 {
-                self.counts.remove(&balance);
-            }
-        }
-        lot
-    }
-
-    /// Undoes the most recent [`Self::remove`] that has not been undone yet.
-    pub fn put_back(&mut self, balance: Slot, slot: Slot, lot: Lot) {
-        self.entries.put_back(slot, lot);
-        self.index(balance, lot, slot);
-    }
 }
 
 impl Ledger {
@@ -206,18 +150,20 @@ impl Ledger {
 
     fn debit_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let mut left = quantity;
-        let named = self.production.lots.named(posting.asset);
-        let taken = if is_issuer { Vec::new() } else { self.lots_in_issue_order(balance, named, quantity) };
-        for slot in taken {
-            let lot = self.production.lots.entries[slot];
-            let part = left.min(lot.quantity.0);
-            self.reduce_lot(balance, slot, part);
-            self.send(posting, Some((lot.number, lot.since)), part, None);
-            left -= part;
-        }
-        while let Some(part) = is_issuer.then(|| self.next_returned_portion(posting.asset, left)).flatten() {
-            self.send(posting, Some((part.number, part.since)), part.quantity, None);
+        while let Some(part) = self.production.transit.next_returned(posting, left) {
+            if is_issuer {
+                self.send(posting, Some((part.number, part.since)), part.quantity, None);
+            } else {
+                let slot = self.production.lots.find(balance, part.number).expect("the sender's lots were checked");
+                self.send_stored(balance, slot, posting, part.quantity);
+            }
             left -= part.quantity;
+        }
+        let named = self.production.transit.named(posting.asset);
+        for slot in self.production.lots.in_issue_order(balance, named, left).collect::<Vec<_>>() {
+            let part = left.min(self.production.lots.entries()[slot].quantity.0);
+            self.send_stored(balance, slot, posting, part);
+            left -= part;
         }
         if left > 0 {
             let cause = self.cause_for_new_lot(posting, is_issuer, named.is_some());
@@ -225,31 +171,39 @@ impl Ledger {
         }
     }
 
-    /// Takes up to `needed` units from the next lot of an asset that an issuer is returning.
-    fn next_returned_portion(&mut self, asset: AssetId, needed: u64) -> Option<LotPortion> {
-        let parts = &mut self.production.lots.returned_lots;
-        let index = parts.iter().position(|(of, part)| *of == asset && part.quantity > 0 && needed > 0)?;
-        let part = &mut parts[index].1;
-        let quantity = part.quantity.min(needed);
-        part.quantity -= quantity;
-        Some(LotPortion { quantity, ..*part })
+    fn send_stored(&mut self, balance: Slot, slot: Slot, posting: &Posting, quantity: u64) {
+        let lot = self.production.lots.entries()[slot];
+        let left = lot.quantity.0.checked_sub(quantity).expect("the lot has the units");
+        self.touch(Table::Lot, slot);
+        if left == 0 {
+            self.production.lots.remove(balance, slot);
+            self.undo.lot_removed(balance, slot, lot);
+        } else if !injected_bugs::is_active(Bug::LotNotReduced) {
+            self.set_lot_quantity(balance, slot, Quantity(left));
+        }
+        self.send(posting, Some((lot.number, lot.since)), quantity, None);
+    }
+
+    fn set_lot_quantity(&mut self, balance: Slot, slot: Slot, quantity: Quantity) {
+        let before = self.production.lots.set_quantity(balance, slot, quantity);
+        self.undo.lot_changed(balance, slot, before);
     }
 
     fn send(&mut self, posting: &Posting, lot: Option<(Code, Sequence)>, quantity: u64, cause: Option<Cause>) {
         let piece = TransitLot { asset: posting.asset, from: posting.account, lot, quantity, cause };
-        self.production.lots.in_transit.push_back(piece);
+        self.production.transit.in_transit.push_back(piece);
     }
 
     fn receive_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let since = self.next_sequence();
         let before = posting.posted.0 - posting.amount.0;
         let mut deficit = if before < 0 { before.unsigned_abs() } else { 0 };
-        if (is_issuer || deficit > 0) && self.has(Rule::BlocksPropagate) && !self.production.lots.is_clean_return {
+        if (is_issuer || deficit > 0) && self.has(Rule::BlocksPropagate) && !self.production.transit.is_clean_return {
             self.note_receiver(posting.account, posting.asset);
         }
         let mut left = quantity;
         while left > 0 {
-            let lots = &mut self.production.lots;
+            let lots = &mut self.production.transit;
             let index = lots.in_transit.iter().position(|piece| piece.asset == posting.asset);
             let index = index.expect("debits are posted before credits");
             let piece = lots.in_transit[index];
@@ -269,8 +223,8 @@ impl Ledger {
             lots.to_quarantine.extend(cause.map(|cause| (posting.asset, number, cause)));
             let portion = LotPortion { number, since, quantity: kept };
             let counted_to = (kept > 0).then(|| self.keep_lot(balance, posting, portion, cause.is_some())).flatten();
-            self.production.lots.ages.push(since);
-            self.production.lots.moves.push(LotMove {
+            self.production.transit.ages.push(since);
+            self.production.transit.moves.push(LotMove {
                 asset: posting.asset,
                 lot: number,
                 from: piece.from,
@@ -291,9 +245,8 @@ impl Ledger {
         let lots = &mut self.production.lots;
         if let Some(slot) = lots.find(balance, number) {
             self.touch(Table::Lot, slot);
-            let lot = &mut self.production.lots.entries[slot];
-            self.undo.lot_changed(slot, lot.quantity);
-            lot.quantity.0 += quantity;
+            let held = self.production.lots.entries()[slot].quantity;
+            self.set_lot_quantity(balance, slot, Quantity(held.0 + quantity));
         } else {
             let Posting { account, asset, .. } = *posting;
             let slot = lots.insert(balance, Lot { account, asset, number, since, quantity: Quantity(quantity) });
@@ -303,8 +256,8 @@ impl Ledger {
         (number != own).then_some(number)
     }
 
-    /// Returns the lot number under which a balance stores incoming units. This is their own number, unless the lot is
-    /// new to a balance that already has [`LOTS_MAX`] lots. The first of these that is available then applies:
+    /// Returns the lot number under which a balance stores incoming units. This is their own number, unless, below
+    /// feature level 4, the lot is new to a balance that already has [`LOTS_MAX`] lots. The first of these that is available then applies:
     ///
     /// 1. The newest compatible lot: for blocked units a blocked lot, and for other units an unblocked lot that expires
     ///    no later than they do. Below feature level 3, every lot is compatible.
@@ -315,12 +268,12 @@ impl Ledger {
     /// A merge therefore never blocks stock that is already reserved.
     fn storage_number(&mut self, balance: Slot, asset: AssetId, number: Code, is_suspect: bool) -> Code {
         let lots = &self.production.lots;
-        if lots.count(balance) < LOTS_MAX || lots.find(balance, number).is_some() {
+        if self.has(Rule::LotsNeverMerge) || lots.count(balance) < LOTS_MAX || lots.find(balance, number).is_some() {
             return number;
         }
         let own = lots.terms.of(asset, number);
         let is_blocked = is_suspect || own.is_blocked();
-        let others = || lots.of_balance(balance).rev().map(|slot| lots.terms.of(asset, lots.entries[slot].number));
+        let others = || lots.of_balance(balance).rev().map(|slot| lots.terms.of(asset, lots.entries()[slot].number));
         let is_alike = |other: &LotTerms| {
             let expires_in_time = own.expires.is_none_or(|day| other.expires.is_some_and(|other| other <= day));
             !self.has(Rule::BlocksPropagate) || other.is_blocked() == is_blocked && (is_blocked || expires_in_time)
@@ -335,28 +288,14 @@ impl Ledger {
             return blocked.number;
         }
         let new = Code::numbered(self.next_sequence());
-        self.production.lots.to_quarantine.push((asset, new, Cause::LotMerged));
+        self.production.transit.to_quarantine.push((asset, new, Cause::LotMerged));
         new
-    }
-
-    fn reduce_lot(&mut self, balance: Slot, slot: Slot, part: u64) {
-        self.touch(Table::Lot, slot);
-        let lot = &mut self.production.lots.entries[slot];
-        if lot.quantity.0 > part {
-            self.undo.lot_changed(slot, lot.quantity);
-            if !injected_bugs::is_active(Bug::LotNotReduced) {
-                lot.quantity.0 -= part;
-            }
-        } else {
-            let lot = self.production.lots.remove(balance, slot);
-            self.undo.lot_removed(balance, slot, lot);
-        }
     }
 
     /// Emits the lot movements of the preceding event, and the quarantines that they cause.
     #[cold]
     pub(crate) fn emit_lot_moves(&mut self, effects: &mut Effects) {
-        let lots = &mut self.production.lots;
+        let lots = &mut self.production.transit;
         assert!(lots.in_transit.is_empty(), "every debited lot is credited in the same event");
         lots.named.clear();
         lots.returned_lots.clear();
@@ -383,7 +322,7 @@ impl Ledger {
         self.check_tracked(asset, Some(number))?;
         let balance = self.balances.entries.slot((account, asset));
         let lot = balance.and_then(|balance| self.production.lots.find(balance, number));
-        let in_stock = lot.map_or(0, |slot| self.production.lots.entries[slot].quantity.0);
+        let in_stock = lot.map_or(0, |slot| self.production.lots.entries()[slot].quantity.0);
         if in_stock < quantity {
             let figures = [Figure::Lot(number), Figure::Required(quantity.into()), Figure::Available(in_stock.into())];
             return Err(self.explain_for(Rejection::LotTooSmall, account, asset, figures));
@@ -403,15 +342,53 @@ impl Ledger {
         &self,
         taken: impl Iterator<Item = (AccountId, AssetId, Quantity)>,
     ) -> Result<(), Rejection> {
-        let mut count = 0;
-        for (account, asset, Quantity(quantity)) in taken {
-            let balance = self.balances.entries.slot((account, asset));
-            count += balance.map_or(0, |balance| self.lots_in_issue_order(balance, None, quantity).len());
-            if count > LOTS_ISSUED_MAX {
-                return Err(Rejection::LotsAboveMax);
+        let balances =
+            taken.filter_map(|(account, asset, it)| Some((self.balances.entries.slot((account, asset))?, it)));
+        let mut lots = balances.flat_map(|(balance, it)| self.production.lots.in_issue_order(balance, None, it.0));
+        if lots.nth(LOTS_TAKEN_MAX).is_some() { Err(Rejection::LotsAboveMax) } else { Ok(()) }
+    }
+
+    /// Rejects spending or reserving an amount that spans more lots than one movement may take.
+    pub(crate) fn check_lot_span(&self, balance: Slot, amount: i64) -> Result<(), Rejection> {
+        if amount <= LOTS_TAKEN_MAX as i64 || self.production.lots.count(balance) <= LOTS_TAKEN_MAX as u32 {
+            return Ok(());
+        }
+        let balance = &self.balances.entries[balance].balance;
+        self.check_lots_taken(std::iter::once((balance.account, balance.asset, Quantity(amount.unsigned_abs()))))
+    }
+
+    /// Rejects giving back lots that an account no longer holds or, unless `may_be_blocked`, that it may not use.
+    pub(crate) fn check_recorded_lots(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        lots: &[LotPortion],
+        may_be_blocked: bool,
+    ) -> Result<(), Rejection> {
+        if lots.len() > LOTS_TAKEN_MAX {
+            return Err(Rejection::LotsAboveMax);
+        }
+        if lots.is_empty() || self.account(account).is_some_and(|account| account.issuer) {
+            return Ok(());
+        }
+        let mut totals = BTreeMap::new();
+        lots.iter().for_each(|part| *totals.entry(part.number).or_insert(0) += part.quantity);
+        for (number, quantity) in totals {
+            self.check_lot(account, asset, Some(number), quantity)?;
+            if !may_be_blocked && self.is_blocked(account, asset, Some(number)) {
+                return Err(self.explain_lot(Rejection::LotBlocked, asset, Some(number)));
             }
         }
         Ok(())
+    }
+
+    /// Makes the next event take lots that [`Self::check_recorded_lots`] has accepted. Units that got their number on
+    /// their way to an issuer were never stored under it, so their origin is still unknown, and they form a new lot.
+    pub(crate) fn queue_recorded_lots(&mut self, account: AccountId, asset: AssetId, lots: &[LotPortion]) {
+        let is_issuer = self.account(account).is_some_and(|account| account.issuer);
+        for part in lots.iter().filter(|part| !is_issuer || part.number != Code::numbered(part.since)) {
+            self.production.transit.queue_return(account, asset, *part);
+        }
     }
 
     /// Rejects a lot number for an asset that is not lot-tracked.

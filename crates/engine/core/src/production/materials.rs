@@ -121,7 +121,7 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         for Issue { index, moved, held } in issues {
-            self.production.lots.name(moved.component, moved.lot);
+            self.production.transit.name(moved.component, moved.lot);
             let balance = self.balance_of(order.location, moved.component);
             self.post(balance, -(moved.quantity.0 as i64), -(*held as i64), effects);
             let line = &mut lines[*index];

@@ -20,6 +20,7 @@ mod firming;
 mod invariants;
 mod issued;
 mod items;
+mod lot_table;
 mod lot_terms;
 pub(crate) mod lots;
 mod materials;
@@ -60,7 +61,8 @@ use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId
 
 use boms::BomEntry;
 use items::ItemEntry;
-use lots::Lots;
+use lot_table::LotTable;
+use lots::LotTransit;
 use on_order::OnOrder;
 use origins::Origins;
 use plans::Plans;
@@ -98,7 +100,8 @@ pub(crate) struct Production {
     boms: KeyedTable<BomEntry>,
     /// For each slot in the table of BOM parts: the BOM version's slot and the part's index within it.
     bom_parts: Vec<(Slot, u32)>,
-    pub(crate) lots: Lots,
+    pub(crate) lots: LotTable,
+    pub(crate) transit: LotTransit,
     work_orders: WorkOrders,
     plans: Plans,
     pub(crate) purchases: Purchases,
@@ -125,7 +128,8 @@ impl Production {
             items: KeyedTable::new(seed),
             boms: KeyedTable::new(seed),
             bom_parts: Vec::new(),
-            lots: Lots::default(),
+            lots: LotTable::default(),
+            transit: LotTransit::default(),
             work_orders: WorkOrders::default(),
             plans: Plans::default(),
             purchases: Purchases::default(),

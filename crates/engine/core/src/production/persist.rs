@@ -75,7 +75,7 @@ impl Ledger {
                 let part = production.bom_parts.get(slot as usize);
                 put(part.and_then(|&(bom, index)| production.boms[bom].part(index)).as_ref(), out);
             }
-            Table::Lot => put(production.lots.entries.get(slot), out),
+            Table::Lot => put(production.lots.entries().get(slot), out),
             Table::LotTerms => put(production.lots.terms.entries.get(slot), out),
             Table::WorkOrder => put(production.work_orders.entries.get(slot).map(|entry| &entry.order), out),
             Table::WorkOrderPart => put(production.work_orders.parts.get(slot), out),
@@ -95,7 +95,7 @@ impl Ledger {
     pub(crate) fn production_records(&self) -> impl Iterator<Item = RecordKey> {
         let in_table = |table| move |slot| RecordKey { table, slot };
         let production = &self.production;
-        let lots = production.lots.entries.iter().map(|(slot, _)| slot);
+        let lots = production.lots.entries().iter().map(|(slot, _)| slot);
         let lot_terms = production.lots.terms.entries.iter().map(|(slot, _)| slot);
         let orders = production.work_orders.entries.iter().map(|(slot, _)| slot);
         let parts = production.work_orders.parts.iter().map(|(slot, _)| slot);
@@ -147,8 +147,8 @@ impl Ledger {
     pub(crate) fn restore_production(&mut self, rows: Rows) -> Result<(), RestoreError> {
         self.restore_plants(rows.plants, rows.calendars)?;
         self.restore_boms(rows.boms, rows.bom_parts)?;
-        self.restore_lots(rows.lots)?;
         self.restore_lot_terms(rows.lot_terms)?;
+        self.restore_lots(rows.lots)?;
         self.restore_work_orders(rows.work_orders, rows.work_order_parts, rows.issued_lots)?;
         self.restore_plans(rows.plans, rows.plan_lines, rows.customer_orders)?;
         self.restore_purchases(rows.purchases, rows.purchase_terms)?;
@@ -285,7 +285,7 @@ impl Ledger {
 
     fn restore_lots(&mut self, rows: Vec<(Slot, Lot)>) -> Result<(), RestoreError> {
         let rows = in_order(Table::Lot, rows)?;
-        self.production.lots.entries = Slab::with_rows(rows.iter().copied());
+        self.production.lots.restore(&rows);
         for (slot, lot) in rows {
             let Some(balance) = self.balances.entries.slot((lot.account, lot.asset)) else {
                 return Err(restore_error(Table::Lot, slot, "its balance is missing"));
@@ -293,7 +293,7 @@ impl Ledger {
             if self.production.lots.find(balance, lot.number).is_some() {
                 return Err(restore_error(Table::Lot, slot, "has a duplicate lot number"));
             }
-            self.production.lots.index(balance, lot, slot);
+            self.production.lots.index(balance, slot);
         }
         Ok(())
     }

@@ -193,13 +193,13 @@ impl Ledger {
     pub fn lots(&self, account: AccountId, asset: AssetId) -> impl Iterator<Item = &Lot> {
         let balance = self.balances.entries.slot((account, asset)).into_iter();
         let lots = &self.production.lots;
-        balance.flat_map(|balance| lots.of_balance(balance)).map(|slot| &lots.entries[slot])
+        balance.flat_map(|balance| lots.of_balance(balance)).map(|slot| &lots.entries()[slot])
     }
 
     /// Returns the holdings of a lot, ordered by account.
     pub fn lot_holders(&self, asset: AssetId, number: Code) -> impl Iterator<Item = &Lot> {
         let lots = &self.production.lots;
-        lots.holders(asset, number).map(|slot| &lots.entries[slot])
+        lots.holders(asset, number).map(|slot| &lots.entries()[slot])
     }
 
     /// Returns the work order with this id, if it is open.

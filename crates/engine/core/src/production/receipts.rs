@@ -1,15 +1,24 @@
 //! Receipts, which may have an expiry date, a price or, for returned goods, a reference to their original delivery.
 
-use crate::command::{Receipt, ReceiptTerms, ReceiveGoods};
-use crate::event::{Effects, EventBody};
+use super::lots::LotPortion;
+use crate::command::{Receipt, ReceiptTerms, ReceiveGoods, ReceiveStock};
+use crate::event::{Effects, EventBody, RecordView};
+use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
+use crate::state::History;
+use crate::types::{Quantity, Sequence};
 
 impl Ledger {
     /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
     /// original delivery from that event.
-    pub(crate) fn receive_goods(&mut self, receive: &ReceiveGoods, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn receive_goods(
+        &mut self,
+        receive: &ReceiveGoods,
+        history: &HistoryView<'_, impl History>,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
         let ReceiptTerms { expires, price, allow_excess, delivery } = receive.terms;
         let (asset, quantity, lot) = match &receive.receipt {
             Receipt::Stock(stock) => (stock.asset, stock.quantity, stock.lot),
@@ -32,16 +41,14 @@ impl Ledger {
         match (&receive.receipt, delivery) {
             (Receipt::Stock(stock), Some(delivery)) => {
                 self.check_delivery(asset, stock.from, delivery, stock.quantity)?;
+                let lots = self.lots_of_return(stock, delivery, history, effects)?;
+                self.receive_returned(stock, &lots, effects)?;
             }
-            (Receipt::Purchase(_), Some(_)) => return Err(Rejection::UnknownDelivery),
-            (_, None) => {}
-        }
-
-        match &receive.receipt {
             // Goods with a price were bought.
-            Receipt::Stock(stock) if price.is_some() && delivery.is_none() => self.receive_purchased(stock, effects)?,
-            Receipt::Stock(stock) => self.receive_stock(stock, effects)?,
-            Receipt::Purchase(purchase) => {
+            (Receipt::Stock(stock), None) if price.is_some() => self.receive_purchased(stock, effects)?,
+            (Receipt::Stock(stock), None) => self.receive_stock(stock, effects)?,
+            (Receipt::Purchase(_), Some(_)) => return Err(Rejection::UnknownDelivery),
+            (Receipt::Purchase(purchase), None) => {
                 self.receive_against_purchase(purchase, allow_excess || !self.has(Rule::PurchaseChecks), effects)?;
             }
         }
@@ -52,5 +59,44 @@ impl Ledger {
             self.emit(EventBody::ReceiptTermsSet(Box::new(receive.terms)), effects);
         }
         Ok(())
+    }
+
+    /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must
+    /// then be one of the delivery's.
+    fn lots_of_return(
+        &self,
+        receipt: &ReceiveStock,
+        delivery: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<Vec<LotPortion>, Rejection> {
+        let ReceiveStock { asset, quantity: Quantity(quantity), from, lot, .. } = *receipt;
+        if !self.has(Rule::UndoReplaysRecord) || !self.is_tracked(asset) {
+            return Ok(Vec::new());
+        }
+        let read = |record: RecordView<'_>| -> Vec<LotPortion> {
+            let own = record.lot_moves(delivery).iter().filter(|it| (it.to, it.asset) == (from, asset));
+            own.map(|it| LotPortion {
+                number: it.counted_to.unwrap_or(it.lot),
+                since: delivery,
+                quantity: it.quantity.0,
+            })
+            .collect()
+        };
+        let Ok(Some(delivered)) = history.read_record(delivery, effects, read) else {
+            // The delivery is archived, so only the user knows the lot.
+            return lot.map(|_| Vec::new()).ok_or(Rejection::LotRequired);
+        };
+        let matching = delivered.iter().filter(|part| lot.is_none_or(|lot| lot == part.number));
+        let total: u64 = matching.map(|part| part.quantity).sum();
+        match (lot, delivered.first()) {
+            (Some(_), _) if total < quantity => Err(self.explain_lot(Rejection::UnknownDelivery, asset, lot)),
+            (Some(_), _) => Ok(Vec::new()),
+            (None, _) if total == quantity => Ok(delivered),
+            (None, Some(&first)) if total > quantity && delivered.iter().all(|it| it.number == first.number) => {
+                Ok(vec![LotPortion { quantity, ..first }])
+            }
+            (None, _) => Err(Rejection::LotRequired),
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! Replanning work orders and reversing completions.
 
-use super::lots::LOTS_MAX;
+use super::lots::{LOTS_MAX, LotPortion};
 use super::records::{OperationProgress, OrderYield, Requirement, WorkOrder};
 use super::release::OrderParts;
 use super::work_orders::can_be_ordered;
@@ -126,7 +126,8 @@ impl Ledger {
         }
         let by_products = self.yielded_by_last(slot, units)?;
         let lot = self.resolved_lot(undo.lot, effects)?;
-        self.check_undo_stock(&order, &UndoCompletion { lot, ..*undo }, &by_products)?;
+        let yielded: Vec<_> = by_products.iter().map(|it| self.resolved_by_product(&order, it, effects)).collect();
+        self.check_undo_stock(&order, &UndoCompletion { lot, ..*undo }, &by_products, &yielded)?;
         if self.production.origins.undone_lots(order.id).count() >= LOTS_MAX as usize {
             return Err(Rejection::LotsAboveMax);
         }
@@ -139,11 +140,12 @@ impl Ledger {
         // Lost units have no lot. Pass the lot number to the lot tracker only if a movement will use it, because an
         // unused number would wrongly apply to the next event.
         if good.0 + scrap.0 > 0 {
-            self.production.lots.name(order.product, lot);
+            self.production.transit.name(order.product, lot);
         }
         self.post_goods(order.output, order.product, -(good.0 as i64), effects);
         self.post_goods(scrapped, order.product, -(scrap.0 as i64), effects);
-        for by_product in &by_products {
+        for (by_product, lots) in by_products.iter().zip(&yielded) {
+            self.queue_recorded_lots(order.output, by_product.asset, lots);
             self.post_goods(order.output, by_product.asset, -(by_product.quantity.0 as i64), effects);
         }
         self.post_goods(production, order.product, (good.0 + scrap.0) as i64, effects);
@@ -164,6 +166,7 @@ impl Ledger {
         order: &WorkOrder,
         undo: &UndoCompletion,
         by_products: &[ByProduct],
+        yielded: &[Vec<LotPortion>],
     ) -> Result<(), Rejection> {
         let production = self.active_account(self.production_of(order))?;
         self.active_account(order.output)?;
@@ -174,11 +177,14 @@ impl Ledger {
             let scrap = self.active_account(self.scrap_of(order))?;
             self.check_spend(scrap, self.known_asset(order.product)?, undo.scrap.0 as i64)?;
         }
-        for by_product in by_products {
+        for (by_product, lots) in by_products.iter().zip(yielded) {
             self.check_allowed(production, by_product.asset)?;
+            self.check_recorded_lots(order.output, by_product.asset, lots, true)?;
+            let blocked = lots.iter().filter(|it| self.is_blocked(order.output, by_product.asset, Some(it.number)));
+            let blocked: u64 = blocked.map(|it| it.quantity).sum();
             let same = if by_product.asset == order.product { undo.good.0 } else { 0 };
             let quantity = by_product.quantity.0.checked_add(same).ok_or(Rejection::Overflow)?;
-            self.check_taken(order.output, by_product.asset, quantity, None)?;
+            self.check_taken(order.output, by_product.asset, quantity - blocked, None)?;
         }
         Ok(())
     }

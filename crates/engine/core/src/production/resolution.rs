@@ -4,12 +4,14 @@
 //! level 4, the leader reads them from the history (`lots/` in the server crate). It admits no other production command
 //! between that read and the resolved command. A command without a resolution is applied as it was sent.
 
-use crate::command::{LotResolution, Material};
+use super::lots::LotPortion;
+use super::records::WorkOrder;
+use crate::command::{ByProduct, LotResolution, Material};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::types::{AccountId, AssetId, Code, Quantity};
+use crate::types::{AccountId, AssetId, Code, Quantity, Sequence};
 
 impl Ledger {
     /// Returns the resolution of the command that is being applied.
@@ -26,6 +28,25 @@ impl Ledger {
         resolution.rejection.map_or(Ok(resolution.lot), Err)
     }
 
+    /// Returns the lots in which an undone completion takes back a by-product: the first of its resolution's parts.
+    pub(super) fn resolved_by_product(
+        &self,
+        order: &WorkOrder,
+        by_product: &ByProduct,
+        effects: &Effects,
+    ) -> Vec<LotPortion> {
+        let parts = self.resolution(effects).into_iter().flat_map(|resolution| &resolution.parts).map(|it| it.material);
+        // A by-product that is the product itself shares the product's lot.
+        let own = parts.filter(|it| it.component == by_product.asset && it.component != order.product);
+        let (mut lots, mut left) = (Vec::new(), by_product.quantity.0);
+        for (number, quantity) in own.filter_map(|it| Some((it.lot?, it.quantity.0))) {
+            let quantity = quantity.min(left);
+            left -= quantity;
+            lots.extend((quantity > 0).then_some(LotPortion { number, since: Sequence(0), quantity }));
+        }
+        lots
+    }
+
     /// Records the current command's resolution, so that the command and its record suffice to replay it.
     #[inline]
     pub(crate) fn emit_resolution(&mut self, effects: &mut Effects) {
@@ -38,8 +59,8 @@ impl Ledger {
     #[must_use]
     pub fn next_lots(&self, location: AccountId, asset: AssetId, quantity: Quantity) -> Vec<Material> {
         let Some(balance) = self.balances.entries.slot((location, asset)) else { return Vec::new() };
-        let slots = self.lots_in_issue_order(balance, None, quantity.0);
-        let lots = slots.into_iter().map(|slot| self.production.lots.entries[slot]);
+        let slots = self.production.lots.in_issue_order(balance, None, quantity.0);
+        let lots = slots.map(|slot| self.production.lots.entries()[slot]);
         let mut left = quantity.0;
         let mut taken = Vec::new();
         for lot in lots.filter(|lot| !self.lot_terms(asset, lot.number).is_blocked()) {

@@ -5,6 +5,7 @@
 //! stock.
 
 use super::blocking::Provenance;
+use super::lots::LotPortion;
 use crate::command::{AdjustStock, CountStock, IssueStock, MoveStock, ReceiveStock, ScrapStock};
 use crate::event::{Effects, EventBody, StockMoved};
 use crate::ledger::Ledger;
@@ -14,12 +15,27 @@ use crate::types::{AccountId, AssetId, Code, Quantity, StockMoveKind};
 
 impl Ledger {
     pub(crate) fn receive_stock(&mut self, receive: &ReceiveStock, effects: &mut Effects) -> Result<(), Rejection> {
+        self.receive_returned(receive, &[], effects)
+    }
+
+    /// Receives goods. `lots` are the lots in which they were delivered, if they are returned without a lot number.
+    pub(super) fn receive_returned(
+        &mut self,
+        receive: &ReceiveStock,
+        lots: &[LotPortion],
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
         let ReceiveStock { location, asset, quantity, from, lot } = *receive;
         self.plant_of(location)?;
         let kind = StockMoveKind::Receipt;
         let reason = None;
         let (to, counted) = (location, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, effects)
+        let moved = StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason };
+        self.check_move(&moved)?;
+        self.check_recorded_lots(from, asset, lots, false)?;
+        self.queue_recorded_lots(from, asset, lots);
+        self.put_goods(moved, effects);
+        Ok(())
     }
 
     /// Receives goods that were bought. They are assumed not to come from a blocked lot, unless the sender is the
@@ -98,7 +114,7 @@ impl Ledger {
             None => self.balances.entries[balance].balance.posted.0,
             Some(number) => {
                 let slot = self.production.lots.find(balance, number);
-                slot.map_or(0, |slot| self.production.lots.entries[slot].quantity.0 as i64)
+                slot.map_or(0, |slot| self.production.lots.entries()[slot].quantity.0 as i64)
             }
         }
     }
@@ -141,10 +157,10 @@ impl Ledger {
         if held > 0 {
             self.release_reservations(moved.from, moved.asset, held, effects);
         }
-        self.production.lots.is_clean_return =
+        self.production.transit.is_clean_return =
             moved.kind == StockMoveKind::Return && !self.is_blocked(moved.from, moved.asset, moved.lot);
         self.put_goods(moved, effects);
-        self.production.lots.is_clean_return = false;
+        self.production.transit.is_clean_return = false;
         Ok(())
     }
 
@@ -165,6 +181,9 @@ impl Ledger {
         let is_blocked = self.is_blocked(from, id, lot);
         if is_blocked && !kind.is_for_blocked() {
             return Err(self.explain_lot(Rejection::LotBlocked, id, lot));
+        }
+        if let Some(balance) = self.balances.entries.slot((from, id)).filter(|_| lot.is_none()) {
+            self.check_lot_span(balance, amount)?;
         }
         let held = if kind.is_write_off() {
             self.reserved_to_write_off(sender, asset, amount, is_blocked)?
@@ -192,7 +211,7 @@ impl Ledger {
     pub(super) fn put_goods(&mut self, moved: StockMoved, effects: &mut Effects) {
         let StockMoved { from, to, asset, quantity, lot, .. } = moved;
         let amount = quantity.0 as i64;
-        self.production.lots.name(asset, lot);
+        self.production.transit.name(asset, lot);
         let [debit, credit] = [from, to].map(|account| self.balance_of(account, asset));
         self.post(debit, -amount, 0, effects);
         self.post(credit, amount, 0, effects);
@@ -205,7 +224,7 @@ mod tests {
     use super::*;
     use crate::command::{Body, LotChange, NewOrder, SetLot};
     use crate::fixture::{ANN, BOLT, FUNDS, ISSUER, USD, limit, pending, transfer};
-    use crate::production::lots::{LOTS_MAX, SPARE_LOTS};
+    use crate::production::lots::{LOTS_MAX, LOTS_TAKEN_MAX, SPARE_LOTS};
     use crate::shop::{GLUE, SHELF, SUPPLIER, Shop, WHEEL, WORKS, YARD, code};
     use crate::types::{Amount, Day, Side};
 
@@ -322,7 +341,7 @@ mod tests {
     #[test]
     fn merging_never_makes_a_lot_usable_for_longer() {
         let mut shop = Shop::new();
-        shop.raise();
+        shop.raise_to(3);
         let set = |lot: &str, change| Body::SetLot(SetLot { asset: GLUE, lot: code(lot), change });
         for number in 0..LOTS_MAX {
             shop.send_unchecked(receive(GLUE, 1, Some(&format!("N{number}"))));
@@ -350,9 +369,26 @@ mod tests {
     }
 
     #[test]
-    fn full_balance_keeps_a_blocked_lot_apart() {
+    fn serial_numbers_stay_apart_and_one_movement_takes_a_limited_number() {
         let mut shop = Shop::new();
         shop.raise();
+        let count = LOTS_TAKEN_MAX as u64 + 2;
+        shop.propose(false, (0..count).map(|number| receive(GLUE, 1, Some(&format!("SN-{number}")))).collect());
+        assert_eq!(lots(&shop, SHELF).len() as u64, count);
+        let change = LotChange::Quarantine(code("CRACKS"));
+        shop.accept(Body::SetLot(SetLot { asset: GLUE, lot: code("SN-9001"), change }));
+        assert_eq!(shop.ledger.blocked_stock(SHELF, GLUE), 1);
+        let deliver = |quantity: u64| Body::Transfer(transfer(SHELF, ANN, GLUE, quantity as i64));
+        assert_eq!(shop.expect_rejection(deliver(count - 1)), Rejection::LotsAboveMax);
+        assert_eq!(shop.expect_rejection(self::count(GLUE, 0, None)), Rejection::LotsAboveMax);
+        shop.accept(deliver(count - 2));
+        assert_eq!(lots(&shop, SHELF), named(&[("SN-9001", 1), (&format!("SN-{}", count - 1), 1)]));
+    }
+
+    #[test]
+    fn full_balance_keeps_a_blocked_lot_apart() {
+        let mut shop = Shop::new();
+        shop.raise_to(3);
         for number in 0..LOTS_MAX {
             shop.send_unchecked(receive(GLUE, 1, Some(&format!("N{number}"))));
         }

@@ -36,6 +36,10 @@ record! {
         pub opening_quantity: i64,
         /// The last event before that price. The record is void if the price was cancelled, and another one is the first.
         pub opened_at: Sequence,
+        /// The last transfer, which a reversal can take out again.
+        pub transferred_at: Sequence,
+        /// The mark at which it counted.
+        pub transfer_price: FinePrice,
     }
 }
 

@@ -6,8 +6,8 @@
 //!
 //! A client that chooses its lease's id resumes the lease on a new connection. Any other client gets a new *anonymous*
 //! lease on each connection, and the ledger must tell its reconnection from another client's arrival. A new lease
-//! therefore *supersedes* the anonymous leases of its session, until they show that their clients are alive. A lease that
-//! is still superseded at its end leaves its orders to the session, and the session's last lease cancels them.
+//! therefore *supersedes* its principal's anonymous leases of the session, until they show that their clients are alive. A
+//! lease that is still superseded at its end passes its orders to the lease that superseded it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
-use crate::types::{AccountId, LeaseId, OrderId, SessionId, Term, Timestamp};
+use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Term, Timestamp};
 
 /// The maximum number of leases per account.
 const LEASES_MAX: usize = 1 << 10;
@@ -37,16 +37,29 @@ record! {
     pub struct Lease {
         /// The session that the lease was granted for.
         pub session: SessionId,
+        /// The principal that last renewed the lease.
+        pub holder: PrincipalId,
         /// The timeout, in seconds.
         pub seconds: u32,
         /// The time at which the lease ends unless it is renewed.
         pub ends_at: Timestamp,
         /// The Raft term in which `ends_at` was set.
         pub term: Term,
-        /// The time at which a newer lease superseded this one.
-        pub superseded_at: Option<Timestamp>,
+        /// The newer lease that may belong to the same client.
+        pub successor: Option<Successor>,
         /// Whether the session's timer was disabled since the last renewal. The lease then cancels nothing.
         pub is_disabled: bool,
+    }
+}
+
+record! {
+    /// A lease that has superseded another.
+    #[derive(Copy)]
+    pub struct Successor {
+        /// The lease.
+        pub lease: LeaseId,
+        /// The time at which it was granted.
+        pub at: Timestamp,
     }
 }
 
@@ -120,11 +133,13 @@ impl Ledger {
             return Err(Rejection::LeaseEnded);
         }
         let evicted = if before.is_none() { self.lease_to_evict(account)? } else { None };
-        let is_recent = |at: &Timestamp| self.time().0 - at.0 <= SILENT_RENEWALS;
-        let superseded_at = before.and_then(|before| before.superseded_at).filter(is_recent);
-        let lease = Lease { session, seconds, ends_at, term: self.term, superseded_at, is_disabled: false };
+        let is_recent = |it: &Successor| self.time().0 - it.at.0 <= SILENT_RENEWALS;
+        let successor = before.and_then(|before| before.successor).filter(is_recent);
+        let lease =
+            Lease { session, holder: self.caller, seconds, ends_at, term: self.term, successor, is_disabled: false };
         self.publish_lease(key, lease, effects);
         if let Some((id, evicted)) = evicted {
+            self.hand_over(account, id, evicted);
             self.remove_lease(LeaseKey { account, lease: id }, evicted.session, effects);
         }
         if before.is_none() && lease.covers(id, session) {
@@ -138,18 +153,18 @@ impl Ledger {
         if self.terms.leases.of(account).count() < LEASES_MAX {
             return Ok(None);
         }
-        let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.superseded_at.is_some());
+        let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.successor.is_some());
         let evicted = unused.min_by_key(|(_, lease)| lease.ends_at);
         let figures = [Figure::MaximumCount(LEASES_MAX as u64)];
         evicted.map(Some).ok_or_else(|| self.explain(Rejection::SessionTimersAboveMax, figures))
     }
 
-    /// Makes a new lease replace its session's timer, and supersede the session's other anonymous leases.
+    /// Makes a new lease replace its session's timer, and supersede its holder's other anonymous leases of the session.
     fn take_over_session(&mut self, key: LeaseKey, session: SessionId, effects: &mut Effects) {
         self.stop_running_timer(key.account, session, effects);
         for (id, older) in self.terms.leases.anonymous(key.account, session) {
-            if id != key.lease {
-                let superseded = Lease { superseded_at: Some(self.time()), ..older };
+            if id != key.lease && older.holder == self.caller {
+                let superseded = Lease { successor: Some(Successor { lease: key.lease, at: self.time() }), ..older };
                 self.store_lease(LeaseKey { lease: id, ..key }, Some(superseded));
             }
         }
@@ -171,8 +186,8 @@ impl Ledger {
     /// Records the lease of a new order, if the order is still open. The order shows that the lease's client is alive.
     pub(super) fn join_lease(&mut self, account: AccountId, order: OrderId, id: LeaseId) {
         let key = LeaseKey { account, lease: id };
-        if let Some(&lease) = self.terms.leases.by_key.get(&key).filter(|lease| lease.superseded_at.is_some()) {
-            self.store_lease(key, Some(Lease { superseded_at: None, ..lease }));
+        if let Some(&lease) = self.terms.leases.by_key.get(&key).filter(|lease| lease.successor.is_some()) {
+            self.store_lease(key, Some(Lease { successor: None, ..lease }));
         }
         if self.order(order).is_some() {
             self.terms.leases.orders.insert(account, id, order);
@@ -191,11 +206,11 @@ impl Ledger {
             let ends_at = self.time_after(lease.seconds.min(GRACE_SECONDS_MAX)).expect("a lease has a timeout");
             return self.publish_lease(key, Lease { ends_at, term: self.term, ..lease }, effects);
         }
-        let has_successor =
-            self.terms.leases.of(account).any(|(other, it)| other != id && it.covers(other, lease.session));
-        if lease.superseded_at.is_none() || !has_successor {
+        if !self.hand_over(account, id, lease) {
+            let is_last =
+                !self.terms.leases.of(account).any(|(other, it)| other != id && it.covers(other, lease.session));
             let mut orders: BTreeSet<_> = self.terms.leases.orders.orders(account, id).collect();
-            if lease.covers(id, lease.session) && !has_successor {
+            if lease.covers(id, lease.session) && is_last {
                 let of_session = self.orders_of_session(account, lease.session).into_iter();
                 let protected = self.terms.leases.sessions_beside(account, id);
                 let is_protected =
@@ -211,12 +226,29 @@ impl Ledger {
         self.remove_lease(key, lease.session, effects);
     }
 
+    /// Passes the orders of a superseded lease to its successor. Returns `false` if there is none, or it has ended.
+    fn hand_over(&mut self, account: AccountId, id: LeaseId, lease: Lease) -> bool {
+        let leases = &self.terms.leases;
+        let is_alive = |heir: &LeaseId| {
+            leases.by_key.get(&LeaseKey { account, lease: *heir }).is_some_and(|it| it.covers(*heir, lease.session))
+        };
+        let Some(heir) = lease.successor.map(|it| it.lease).filter(is_alive).filter(|_| !lease.is_disabled) else {
+            return false;
+        };
+        for order in leases.orders.orders(account, id).collect::<Vec<_>>() {
+            self.terms.leases.orders.remove(account, order);
+            self.terms.leases.orders.insert(account, heir, order);
+            self.store_term(TermsKey::LeaseOf(order), Some(heir));
+        }
+        true
+    }
+
     /// Moves a lease's times, when the ledger's time is set back.
     pub(crate) fn move_lease(&mut self, account: AccountId, id: LeaseId, moved: impl Fn(Timestamp) -> Timestamp) {
         let key = LeaseKey { account, lease: id };
         let lease = self.terms.leases.by_key[&key];
-        let superseded_at = lease.superseded_at.map(&moved);
-        self.store_lease(key, Some(Lease { ends_at: moved(lease.ends_at), superseded_at, ..lease }));
+        let successor = lease.successor.map(|it| Successor { at: moved(it.at), ..it });
+        self.store_lease(key, Some(Lease { ends_at: moved(lease.ends_at), successor, ..lease }));
     }
 
     fn publish_lease(&mut self, key: LeaseKey, lease: Lease, effects: &mut Effects) {

@@ -16,7 +16,7 @@ use crate::event::{Effects, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::records::Balance;
 use crate::ledger::slots::KeyedTable;
-use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use crate::ledger::{BrokenInvariant, Ledger, UndoneEvent, ensure};
 use crate::rules::{POSITIONS_SINCE, Rule};
 use crate::state::{History, Table};
 use crate::table::{HashSeed, Slot};
@@ -112,6 +112,11 @@ impl Deal {
     }
 }
 
+/// Returns a transfer of a quantity into a balance, at a mark.
+fn transfer(quantity: i128, price: FinePrice, whole: u64) -> Deal {
+    Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }
+}
+
 impl MarketEntry {
     /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
     fn mark(&self) -> Option<Price> {
@@ -184,6 +189,8 @@ impl Opening {
             reduced_at: Sequence(0),
             opening_quantity: balance.posted.0,
             opened_at: self.at,
+            transferred_at: Sequence(0),
+            transfer_price: 0,
         }
     }
 }
@@ -344,19 +351,27 @@ impl Ledger {
         let (whole, at) = (self.whole_unit(asset), self.next_sequence());
         let (position, held) = self.position_mut(balance);
         let price = mark.unwrap_or(position.average.price);
-        position.apply(held, Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }, at);
+        position.apply(held, transfer(quantity, price, whole), at);
+        (position.transferred_at, position.transfer_price) = (at, price);
     }
 
-    /// Marks the costs of two accounts as estimates after a reversal, which has counted at the current mark. The state
-    /// does not keep the mark of the original transfer.
-    pub(crate) fn position_reversal(&mut self, accounts: [AccountId; 2], asset: AssetId) {
-        let asset = self.assets.slot(asset).expect("assets are never removed");
-        if self.positions.is_valued(asset) {
-            for account in accounts {
-                let owner = self.accounts.slot(account).expect("accounts are never removed");
-                let balance = self.balance_slot(owner, asset);
-                self.position_mut(balance).0.average.is_estimate = true;
-            }
+    /// Applies a reversal that is about to be posted. A position keeps the mark of only its last transfer. The reversal of
+    /// any other counts at the current mark, and makes the cost an estimate.
+    pub(crate) fn position_reversal(&mut self, balance: Slot, change: i64, undone: Option<UndoneEvent>) {
+        let asset = self.balances.entries[balance].asset;
+        if !self.positions.is_valued(asset) {
+            return;
+        }
+        let (whole, at) = (self.whole_unit(asset), self.next_sequence());
+        let (position, held) = self.position_mut(balance);
+        if let Some(undone) = undone.filter(|it| it.sequence == position.transferred_at) {
+            let before = -i128::from(change.signum()) * i128::from(undone.standing);
+            let [old, new] =
+                [before, before + i128::from(change)].map(|it| transfer(it, position.transfer_price, whole));
+            position.revise(held, old, Some(new).filter(|new| new.quantity != 0), undone.sequence, at);
+        } else {
+            self.transfer_position(balance, change.into());
+            self.position_mut(balance).0.average.is_estimate = true;
         }
     }
 

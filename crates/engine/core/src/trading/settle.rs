@@ -65,7 +65,7 @@ impl Ledger {
             Side::Sell => (maker_leg, taker_leg),
         };
         self.settle(market, [&buyer, &seller], price, quantity, notional, effects);
-        let lots = self.production.lots.moved_count();
+        let lots = self.production.transit.moved_count();
         self.emit(EventBody::Trade(trade), effects);
         let was_receipt = self.production.purchases.has_links()
             && self.receive_bought(bought_by, self.markets[market].market.base, quantity, effects);

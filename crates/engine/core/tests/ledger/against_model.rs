@@ -45,9 +45,9 @@ const PROPOSALS_PER_TERM: u64 = 30;
 /// A core and a model that receive the same commands.
 pub struct Pair {
     pub bench: Bench,
-    model: Model,
+    pub model: Model,
     pub fold: Fold,
-    counters: Coverage,
+    pub counters: Coverage,
 }
 
 impl Pair {
@@ -244,6 +244,7 @@ fn accounting_matches_reference_model() {
         Rejection::ALL.iter().filter(|it| (Rejection::AccountNameTaken..Rejection::MarketSuspended).contains(it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
     total.demand(20, names.iter().map(String::as_str));
+    total.demand(3, ["Rejected REVERSAL_BEFORE_ORIGINAL"]);
 }
 
 #[test]
@@ -268,7 +269,10 @@ fn venue_matches_reference_model() {
         Rejection::HistoryArchived,
         Rejection::FinePrices,
     ];
+    // The accounting tests and `holds.rs` demand these.
+    let of_holds = [Rejection::CaptureOutOfProportion, Rejection::ReversalBeforeOriginal, Rejection::AccountHasHolds];
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
+    let rejections = rejections.filter(|it| !of_holds.contains(it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
     total.demand(
         3,

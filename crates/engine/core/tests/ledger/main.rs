@@ -9,6 +9,7 @@ mod archive;
 mod blocked_lots;
 mod figures;
 mod golden;
+mod holds;
 mod interactions;
 mod market_rules;
 mod model;

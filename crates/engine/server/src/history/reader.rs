@@ -11,6 +11,7 @@ use tokio_util::sync::CancellationToken;
 use super::ReadFault;
 use counterfoil_core::archive::Volume;
 use counterfoil_core::command::CommandKey;
+use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{AccountId, CommandId, MarketId, Sequence, Timestamp};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_store::StoreError;
@@ -206,6 +207,17 @@ impl HistoryReader {
     /// Returns an error if the index cannot be read.
     pub fn transfer_as_of(&self, id: CommandId, at: Sequence) -> Result<Option<Sequence>, ReadFault> {
         Ok(self.index().find_until(&CommandKey::transfer(id), at)?.map(|used| used.sequence))
+    }
+
+    /// Returns the last event of the record if `event` changes a transaction, and otherwise `event`. A report must not
+    /// show some of a transaction's legs without the others.
+    ///
+    /// # Errors
+    /// Returns an error if the record cannot be read.
+    pub fn end_of_transaction(&self, event: Sequence) -> Result<Sequence, ReadFault> {
+        let record = self.records(event, 1, usize::MAX)?.into_iter().next();
+        let record = record.filter(|record| matches!(record.events[0].body, EventBody::LegChanged(_)));
+        Ok(record.map_or(event, |record| record.view().last_sequence()))
     }
 
     /// Like [`Self::last_in`], for a `key` that lists events of the transfer or transaction `id`. `range` must start at

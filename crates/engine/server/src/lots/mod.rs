@@ -1,5 +1,5 @@
 //! The lot rules that require the history: the parts of a disassembly (`disassembly`, `allocation`), the lot of
-//! an undone completion or a return to a supplier (`own_lots`), and the limit of a material return (`material_return`).
+//! an undone completion or a return to a supplier (`own_lots`, `by_products`), and the limit of a material return (`material_return`).
 //! Every command that takes goods back out of a work order subtracts the same draws (`batch`).
 //!
 //! From feature level 4, the sequencer resolves each such command, and the ledger applies the resolution. The
@@ -7,6 +7,7 @@
 
 mod allocation;
 mod batch;
+mod by_products;
 mod disassembly;
 mod material_return;
 mod outcome;

@@ -3,6 +3,7 @@
 use futures::future::BoxFuture;
 
 use super::batch::DrawTotals;
+use super::by_products::ByProducts;
 use super::disassembly::Disassembly;
 use super::material_return::MaterialReturn;
 use super::outcome::{Failure, Selection, has_role};
@@ -12,8 +13,8 @@ use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
 use crate::reads::Reads;
-use counterfoil_core::command::{Body, CommandKey, LotResolution, Material, ReturnMaterials};
-use counterfoil_core::types::{PrincipalId, Role, Sequence, WorkOrderId};
+use counterfoil_core::command::{Body, CommandKey, LotResolution, Material, RecoveredPart, ReturnMaterials};
+use counterfoil_core::types::{Code, PrincipalId, Role, Sequence, WorkOrderId};
 use counterfoil_core::{Ledger, Rejection};
 use counterfoil_proto::convert::request::Consistency;
 
@@ -47,7 +48,7 @@ impl LotCommand {
 
     /// Returns whether the ledger requires `resolution`. Otherwise the command applies as it was sent.
     pub fn depends_on(&self, resolution: &LotResolution) -> bool {
-        matches!(self, Self::Disassembly(_)) || resolution.rejection.is_some() || resolution.lot.is_some()
+        matches!(self, Self::Disassembly(_)) || *resolution != LotResolution::default()
     }
 }
 
@@ -179,6 +180,16 @@ impl LotResolver {
             }
             None => withdrawal.lot,
         };
-        Ok(Selection { resolution: LotResolution { lot, ..LotResolution::default() }, ..Selection::default() })
+        let parts = match withdrawal.from {
+            SourceId::WorkOrder(id) => self.select_by_products(id, lot).await?,
+            SourceId::Purchase(_) => Vec::new(),
+        };
+        Ok(Selection { resolution: LotResolution { lot, parts, ..LotResolution::default() }, ..Selection::default() })
+    }
+
+    async fn select_by_products(&self, id: WorkOrderId, lot: Option<Code>) -> Result<Vec<RecoveredPart>, ApiError> {
+        let state = self.reads.inspect(Consistency::Stale, move |ledger| ByProducts::of(ledger, id)).await?;
+        let (Some(by_products), last) = (state.value, state.sequence) else { return Ok(Vec::new()) };
+        self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| by_products.lots(lot, reader, last)).await
     }
 }

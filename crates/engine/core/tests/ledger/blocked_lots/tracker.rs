@@ -10,7 +10,7 @@ use counterfoil_core::codec::Form as _;
 use counterfoil_core::command::{Body, LotChange, ReceiveStock, ReleaseIssuedLot, SetLot};
 use counterfoil_core::event::{EventBody, LotMove, Record, StockMoved};
 use counterfoil_core::production::records::WorkOrder;
-use counterfoil_core::types::{AccountId, AssetId, Code, Day, StockMoveKind, Timestamp, WorkOrderId};
+use counterfoil_core::types::{AccountId, AssetId, Code, Day, Sequence, StockMoveKind, Timestamp, WorkOrderId};
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::fold::Fold;
 
@@ -97,6 +97,10 @@ fn take(units: &mut Vec<Unit>, matches: impl Fn(&Unit) -> bool) -> Option<Unit> 
     units.iter().rposition(matches).map(|index| units.remove(index))
 }
 
+fn is_undo(command: Option<&Body>) -> bool {
+    matches!(command, Some(Body::ReverseTransfer(_) | Body::ReverseTransaction(_) | Body::CancelTrade(_)))
+}
+
 fn is_location(fold: &Fold, account: AccountId) -> bool {
     fold.production.plants.values().any(|plant| plant.locations.contains(&account))
 }
@@ -143,7 +147,7 @@ impl Tracker {
                 Some(EventBody::LotsMoved(lots)) => &lots.moves[..],
                 _ => &[],
             };
-            self.event(&event.body, moves, command, fold)?;
+            self.event(&event.body, record.sequence.plus(index as u64), moves, command, fold)?;
         }
         match command {
             Some(Body::SetLot(set)) => self.set_lot(set.clone()),
@@ -201,6 +205,7 @@ impl Tracker {
     fn event(
         &mut self,
         body: &EventBody,
+        sequence: Sequence,
         moves: &[LotMove],
         command: Option<&Body>,
         fold: &Fold,
@@ -218,7 +223,9 @@ impl Tracker {
             _ => (Supply::Unknown("transferred without a number"), false),
         };
         for moved in moves {
-            for unit in self.send(moved, supply, may_be_blocked, fold)? {
+            // An undo names the lots of its original, unless their units had no lot.
+            let is_named = fold.level >= 4 && is_undo(command) && moved.lot.to_string() != format!("L{sequence}");
+            for unit in self.send(moved, if is_named { Supply::Named } else { supply }, may_be_blocked, fold)? {
                 self.coverage.see_if(unit.was_released && !may_be_blocked, "released and delivered");
                 // Stop tracking unblocked units that are returned to a supplier: the supplier is trusted not to deliver
                 // them again.

@@ -304,6 +304,10 @@ impl Model {
         }
     }
 
+    pub(super) fn may_trade(&self, account: AccountId) -> bool {
+        !self.access.enabled || self.access.may(self.caller, Role::Trader, Over::Account(account))
+    }
+
     fn missing_right(&self, role: Role, over: Over) -> Option<Right> {
         (!self.access.may(self.caller, role, over)).then_some(Right { role, over })
     }

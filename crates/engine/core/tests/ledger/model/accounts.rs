@@ -46,6 +46,12 @@ impl Model {
         if matches!(changes.kind, Some(AccountType::Asset | AccountType::Expense)) && !account.issuer {
             rejections.push(Rejection::NotAnIssuer);
         }
+        if let Some(id) = id.filter(|_| self.level >= 4 && self.closed_through.is_some()) {
+            let is_named = changes.name.is_some() && !self.access.account_names.contains_key(&id);
+            let is_regrouped = is_named || changes.kind.is_some_and(|kind| Some(kind) != account.kind);
+            let is_newer = self.opened_since_close.as_ref().is_some_and(|opened| opened.contains(&id));
+            rejections.extend((is_regrouped && !is_newer).then_some(Rejection::PeriodClosed));
+        }
         if merged(&account.metadata, &changes.metadata).len() > 64 {
             rejections.push(Rejection::MetadataAboveMax);
         }
@@ -55,6 +61,7 @@ impl Model {
         let account =
             if new.account == AccountId(0) { AccountId(ASSIGNED_FROM + self.sequence + 1) } else { new.account };
         self.accounts.insert(account, Account::new(new));
+        self.opened_since_close.iter_mut().for_each(|opened| _ = opened.insert(account));
         let mut events = vec![EventBody::AccountCreated(CreateAccount { account, description: None, ..*new })];
         events.extend(new.description.as_ref().map(|description| self.describe_account(account, description)));
         events
@@ -91,6 +98,7 @@ impl Model {
 
     pub(super) fn close_period(&mut self, close: &ClosePeriod) -> EventBody {
         self.closed_through = close.through;
+        self.opened_since_close = (self.level >= 4).then(Default::default);
         EventBody::PeriodClosed(PeriodClosed { through: close.through })
     }
 }

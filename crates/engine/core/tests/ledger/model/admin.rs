@@ -43,6 +43,11 @@ impl Model {
         if set.state == AccountState::Closed && own.any(|(_, balance)| balance.posted != 0 || balance.reserved != 0) {
             rejections.push(Rejection::AccountNotEmpty);
         }
+        let legs = self.holds().flat_map(|(_, hold)| &hold.legs).map(|leg| [leg.debit, leg.credit]);
+        let mut parties = self.pending.iter().map(|it| [it.transfer.debit, it.transfer.credit]).chain(legs).flatten();
+        if set.state == AccountState::Closed && self.level >= 4 && parties.any(|party| party == set.account) {
+            rejections.push(Rejection::AccountHasHolds);
+        }
     }
 
     pub(super) fn check_account_asset(&self, set: &SetAccountAsset, rejections: &mut Vec<Rejection>) {

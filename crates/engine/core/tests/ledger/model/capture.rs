@@ -12,6 +12,7 @@ use counterfoil_core::types::{AccountState, FeeRate, Price, Side};
 use counterfoil_testkit::fees::{self, Fill, Payer};
 
 use super::phases::Control;
+use super::undo::Original;
 use super::{AccountId, Amount, AssetId, MarketId, Model, Order, OrderId, Quantity, Sequence, Timestamp, after};
 
 /// A change of one balance.
@@ -43,6 +44,11 @@ fn payer(side: Side, rate: FeeRate, recorded: Option<OrderFees>) -> Payer {
     let unit_fees = UnitFees { maker: per_unit, taker: per_unit, minimum, maximum };
     let schedule = FeeSchedule { rates: FeeRates { maker: rate, taker: rate }, unit_fees };
     Payer { side, schedule, exact: accrued, paid: paid.0.into(), revised: (0, 0) }
+}
+
+/// Returns the units that a cancellation or a correction takes back.
+fn returned(old: &SettledTrade, new: Option<TradeTerms>) -> i128 {
+    old.terms.quantity.0.saturating_sub(new.map_or(0, |new| new.quantity.0)).into()
 }
 
 impl Model {
@@ -372,6 +378,8 @@ impl Model {
             let is_excessive = fees.buyer.0.abs().max(fees.seller.0.abs()) > notional.0;
             rejections.extend(is_excessive.then_some(Rejection::FeeOutOfRange));
         }
+        let goods = self.last_received(Original::Trade(trade.original), returned(&trade, corrected));
+        self.check_received(&[goods, self.payment_of(&trade)].concat(), false, rejections);
         let mut changes = self.cancellation(trade.terms, corrected).concat();
         for order in self.revised_orders(&trade, corrected.as_ref()) {
             changes.push((order.new.account, self.asset_held(&order), (order.held - self.worst_case(&order)).min(0)));
@@ -399,6 +407,8 @@ impl Model {
         let newest = in_book.max_by_key(|trade| trade.original);
         let last_price = newest.map(|trade| trade.terms.price);
         let mut events = Vec::new();
+        self.undo_last(Original::Trade(old.original), returned(&old, new));
+        self.give_back(self.payment_of(&old));
         self.post_changes(reversal);
         for mut order in self.revised_orders(&old, new.as_ref()) {
             self.hold(&mut order);

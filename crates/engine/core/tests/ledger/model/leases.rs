@@ -3,7 +3,7 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::command::CancelSessionAfter;
 use counterfoil_core::event::{EventBody, MassCancelled, SessionTimerSet};
-use counterfoil_core::types::{AccountId, CancelReason, LeaseId, SessionId, Timestamp};
+use counterfoil_core::types::{AccountId, CancelReason, LeaseId, PrincipalId, SessionId, Timestamp};
 
 use super::Model;
 use super::trading::Order;
@@ -16,7 +16,9 @@ pub struct Lease {
     pub id: LeaseId,
     pub ends_at: Timestamp,
     pub superseded_at: Option<Timestamp>,
+    successor: LeaseId,
     session: SessionId,
+    holder: PrincipalId,
     seconds: u64,
     elections: u64,
     is_disabled: bool,
@@ -68,6 +70,8 @@ impl Model {
             account,
             id,
             session,
+            holder: self.caller,
+            successor: before.map_or(id, |it| it.successor),
             seconds,
             ends_at: Timestamp(now.0 + seconds * SECOND),
             superseded_at: before.and_then(|it| it.superseded_at).filter(|at| now.0 <= at.0 + 3 * SECOND),
@@ -79,8 +83,9 @@ impl Model {
         }
         let mut stopped = None;
         if before.is_none() && lease.stands_for(account, session) {
-            for older in self.leases.iter_mut().filter(|it| it.id.is_anonymous() && it.stands_for(account, session)) {
-                older.superseded_at = Some(now);
+            let own = self.leases.iter_mut().filter(|it| it.id.is_anonymous() && it.holder == lease.holder);
+            for older in own.filter(|it| it.stands_for(account, session)) {
+                (older.superseded_at, older.successor) = (Some(now), id);
             }
             stopped = self
                 .session_timers
@@ -107,7 +112,12 @@ impl Model {
         }
         let mut events = Vec::new();
         let is_last = !self.leases.iter().any(|it| it.stands_for(account, lease.session));
-        if !lease.is_disabled && (is_last || lease.superseded_at.is_none()) {
+        let heir =
+            self.lease(account, lease.successor).filter(|it| self.leases[*it].stands_for(account, lease.session));
+        if !lease.is_disabled && lease.superseded_at.is_some() && heir.is_some() {
+            let own = self.orders.iter_mut().filter(|it| (it.new.account, it.lease) == (account, Some(id)));
+            own.for_each(|order| order.lease = Some(lease.successor));
+        } else if !lease.is_disabled {
             let others: Vec<_> = self.leases.iter().filter(|it| it.account == account).map(|it| Some(it.id)).collect();
             let clears_session = is_last && lease.stands_for(account, lease.session);
             let leases = self.leases.clone();

@@ -183,10 +183,12 @@ impl Model {
         }
         self.named.clear();
         self.coming_back.clear();
+        self.undo.next.clear();
         self.origins.next = None;
         let body = events.last().expect("the event was just added").clone();
         self.remember_issued(&body, sequence, &moves);
         let moves: Vec<LotMove> = moves.into_iter().map(|(lot, _)| lot).collect();
+        self.remember_received(&body, sequence, &moves);
         self.remember_undone(&body, &moves);
         self.track_consumption(&body, &moves);
         if !moves.is_empty() {
@@ -197,7 +199,7 @@ impl Model {
         }
     }
 
-    /// Debits the named lot first, then the others in picking order. Any remainder becomes a new lot.
+    /// Debits the lots of an undo or the named lot first, then the others in picking order. Any remainder becomes a new lot.
     fn give(&mut self, movement: &Movement, on_the_way: &mut Vec<Piece>) {
         let Movement { account, asset, amount, .. } = *movement;
         let named = self.named.iter().find(|(of, _)| *of == asset).map(|(_, number)| *number);
@@ -209,6 +211,25 @@ impl Model {
                 on_the_way.push(Piece { asset, from: account, lot, quantity: *quantity, reason: None });
             }
         }
+        for unit in self.undo.next.iter_mut().filter(|it| (it.account, it.asset) == (account, asset)) {
+            let quantity = left.min(unit.quantity);
+            if quantity > 0 {
+                let is_own = |lot: &&mut Lot| (lot.account, lot.asset, lot.number) == (account, asset, unit.number);
+                let since = self.lots.iter_mut().find(is_own).map_or(unit.event, |lot| {
+                    lot.quantity -= quantity;
+                    lot.since
+                });
+                (left, unit.quantity) = (left - quantity, unit.quantity - quantity);
+                on_the_way.push(Piece {
+                    asset,
+                    from: account,
+                    lot: Some((unit.number, since)),
+                    quantity,
+                    reason: None,
+                });
+            }
+        }
+        self.lots.retain(|lot| lot.quantity > 0);
         while left > 0 {
             let own = self.lots.iter().filter(|lot| (lot.account, lot.asset) == (account, asset));
             let next = own.min_by_key(|lot| (Some(lot.number) != named, self.turn(lot))).map(|lot| lot.number);

@@ -35,6 +35,7 @@ mod supply;
 mod trading;
 mod transactions;
 mod transfers;
+mod undo;
 mod value;
 mod work_orders;
 mod write_off;
@@ -141,6 +142,11 @@ pub struct Model {
     pub transactions: BTreeMap<CommandId, transactions::Transaction>,
     /// The last closed day.
     pub closed_through: Option<Day>,
+    /// The accounts that were opened after the last closing at feature level 4.
+    pub opened_since_close: Option<BTreeSet<AccountId>>,
+    /// The effective date of the current command.
+    pub date: Day,
+    pub undo: undo::Undo,
     pub plants: Vec<DefinePlant>,
     /// Items, in the order in which they were first defined.
     pub items: Vec<DefineItem>,
@@ -371,6 +377,7 @@ impl Model {
         if self.is_dated_in_closed_period(command) {
             return Err((vec![Rejection::PeriodClosed], None));
         }
+        self.date = command.annotations.as_ref().and_then(|it| it.effective_date).unwrap_or(Day::of(self.time));
         self.try_transaction(command).unwrap_or_else(|| match self.rejection_reasons(command) {
             reasons if reasons.is_empty() => Ok(self.apply_command(command)),
             reasons => Err((reasons, None)),

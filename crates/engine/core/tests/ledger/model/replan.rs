@@ -114,7 +114,16 @@ impl Model {
         for by_product in self.yielded_after(open, order.done() - units, units) {
             self.check_allowed(works, by_product.asset, rejections);
             let same = if by_product.asset == order.product { undo.good.0 } else { 0 };
-            self.check_spend(order.output, by_product.asset, (by_product.quantity.0 + same).into(), rejections);
+            let lots = self.yielded_lots(order.output, order.product, &by_product);
+            self.check_received(&lots, true, rejections);
+            let blocked: i128 =
+                lots.iter().filter(|it| self.is_blocked_lot(it.asset, it.number)).map(|it| it.quantity).sum();
+            self.check_spend(
+                order.output,
+                by_product.asset,
+                i128::from(by_product.quantity.0 + same) - blocked,
+                rejections,
+            );
         }
     }
 
@@ -129,6 +138,7 @@ impl Model {
         self.change(output, product, -i128::from(good.0), 0);
         self.change(dump, product, -i128::from(scrap.0), 0);
         for by_product in &by_products {
+            self.give_back(self.yielded_lots(output, product, by_product));
             self.change(output, by_product.asset, -i128::from(by_product.quantity.0), 0);
         }
         self.change(works, product, (good.0 + scrap.0).into(), 0);

@@ -178,6 +178,10 @@ impl Model {
                 self.check_stock(&command.body, rejections);
                 if let Some(delivery) = terms.delivery {
                     self.check_delivery(stock.asset, stock.from, delivery, stock.quantity, rejections);
+                    match self.returned_lots(stock, delivery) {
+                        Ok(units) => self.check_received(&units, false, rejections),
+                        Err(reason) => rejections.push(reason),
+                    }
                 }
             }
             Receipt::Purchase(ReceivePurchase { purchase, quantity, .. }) => {
@@ -219,6 +223,9 @@ impl Model {
         if let (Receipt::Stock(stock), Some(_), None) = (&receive.receipt, receive.terms.price, receive.terms.delivery)
         {
             self.begin_purchase(stock.location, stock.from);
+        }
+        if let (Receipt::Stock(stock), Some(delivery)) = (&receive.receipt, receive.terms.delivery) {
+            self.give_back(self.returned_lots(stock, delivery).expect("checked"));
         }
         let mut events = match receive.receipt {
             Receipt::Stock(_) => {

@@ -6,9 +6,10 @@ use counterfoil_core::command::{
     self, Body, Command, CommandKey, IncreaseTransaction, PostTransaction, ReverseTransaction, Scope,
 };
 use counterfoil_core::event::{EventBody, LegChange, LegChanged, LegReversed};
-use counterfoil_core::types::{AccountId, Amount, AssetId, CommandId, Timestamp};
+use counterfoil_core::types::{AccountId, Amount, AssetId, CommandId, Day, Timestamp};
 
 use super::Model;
+use super::undo::{Original, UNDO_RULES};
 
 #[derive(Debug, Clone)]
 pub struct Transaction {
@@ -18,6 +19,8 @@ pub struct Transaction {
     pub expires_at: Option<Timestamp>,
     /// The sequence of the transaction's first event.
     pub since: u64,
+    /// Each amount that a leg has posted: the leg's number, its posted total before and after, and the effective date.
+    postings: Vec<(u16, i64, i64, Day)>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -39,6 +42,17 @@ impl Leg {
     /// Returns the leg's entry in a command's list of amounts.
     fn listed(&self, amounts: &[Amount]) -> Option<i64> {
         amounts.get(usize::from(self.number) - 1).map(|amount| amount.0)
+    }
+
+    fn captured_after(&self, post: &PostTransaction) -> i128 {
+        (self.posted + self.listed(&post.amounts).unwrap_or(self.held).min(self.held)).into()
+    }
+
+    /// Returns what the leg must have posted to keep up with another. That is rounded up if their assets differ.
+    fn due_beside(&self, other: &Self, post: &PostTransaction) -> i128 {
+        let exact = i128::from(self.posted + self.held) * other.captured_after(post);
+        let whole = i128::from(other.posted + other.held).max(1);
+        if self.asset == other.asset { exact / whole } else { (exact + whole - 1) / whole }
     }
 
     /// Returns the amount that a reversal takes back.
@@ -113,6 +127,10 @@ impl Model {
     fn capture(&mut self, post: &PostTransaction) -> Events {
         let legs = self.held_legs(post.transaction)?;
         check_count(&post.amounts, &legs)?;
+        for leg in legs.iter().filter(|leg| self.level >= UNDO_RULES && !self.may_trade(leg.credit)) {
+            let is_fair = legs.iter().all(|other| leg.due_beside(other, post) <= leg.captured_after(post));
+            require(is_fair, Rejection::CaptureOutOfProportion, Some(leg.number))?;
+        }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
         self.transactions.get_mut(&post.transaction).expect("pending").is_pending = post.keep_pending;
         let mut events = Vec::new();
@@ -162,13 +180,25 @@ impl Model {
         let legs: Vec<Leg> = original.legs.iter().rev().copied().collect();
         check_count(&reverse.amounts, &legs)?;
         require(legs.iter().any(|leg| leg.reversed < leg.posted), Rejection::ReversalAboveTransfer, None)?;
+        let is_undone = |&&(number, before, after, _): &&(u16, i64, i64, Day)| {
+            let leg = legs.iter().find(|leg| leg.number == number).expect("known");
+            let left = leg.posted - leg.reversed;
+            before.max(left - leg.refund(reverse)) < after.min(left)
+        };
+        let is_early =
+            self.level >= UNDO_RULES && original.postings.iter().filter(is_undone).any(|it| it.3 > self.date);
+        require(!is_early, Rejection::ReversalBeforeOriginal, None)?;
         self.add_transaction(id, false, None);
         let mut events = Vec::new();
         for leg in &legs {
             let (amount, back) = (leg.refund(reverse), Leg::new(leg.number, leg.credit, leg.debit, leg.asset));
             require(leg.reversed + amount <= leg.posted, Rejection::ReversalAboveTransfer, Some(leg.number))?;
             if amount > 0 {
-                self.check_leg(&back, amount)?;
+                let original = Original::Leg(reverse.original, leg.number);
+                let mut rejections = self.check_leg(&back, amount).err().map(|it| it.0).unwrap_or_default();
+                self.check_received(&self.last_received(original, amount.into()), false, &mut rejections);
+                check(rejections, Some(leg.number))?;
+                self.undo_last(original, amount.into());
             }
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
@@ -183,8 +213,10 @@ impl Model {
     }
 
     fn add_transaction(&mut self, id: CommandId, is_pending: bool, expires_at: Option<Timestamp>) {
-        self.transactions
-            .insert(id, Transaction { legs: Vec::new(), is_pending, expires_at, since: self.sequence + 1 });
+        self.transactions.insert(
+            id,
+            Transaction { legs: Vec::new(), is_pending, expires_at, since: self.sequence + 1, postings: Vec::new() },
+        );
     }
 
     fn expiry(&self, seconds: u32) -> Option<Timestamp> {
@@ -245,6 +277,7 @@ impl Model {
             LegChange::Voided | LegChange::Expired => leg.held = 0,
         }
         let Leg { debit, credit, asset, posted, held, .. } = *leg;
+        transaction.postings.push((number, before.posted, posted, self.date));
         self.change(debit, asset, (before.posted - posted).into(), (held - before.held).into());
         self.change(credit, asset, (posted - before.posted).into(), 0);
         let (transaction, leg, [amount, posted, held]) = (id, number, [amount, posted, held].map(Amount));

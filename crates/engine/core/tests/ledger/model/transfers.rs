@@ -4,6 +4,7 @@ use counterfoil_core::Rejection;
 use counterfoil_core::command::{PostPending, ReverseTransfer, Transfer, TransferMode};
 use counterfoil_core::event::{EventBody, PendingEnded, PendingPosted, Reversible, TransferReversed, Transferred};
 
+use super::undo::Original;
 use super::{CommandId, Model, Pending};
 
 impl Model {
@@ -100,12 +101,15 @@ impl Model {
             Some(it) if it.debit == back.credit && it.credit == back.debit && it.asset == back.asset => {
                 rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
                 self.check_payment(back, rejections);
+                let units = self.last_received(Original::Transfer(reverse.original), back.amount.0.into());
+                self.check_received(&units, false, rejections);
             }
             _ => rejections.push(Rejection::UnknownTransfer),
         }
     }
 
     pub(super) fn reverse(&mut self, id: CommandId, reverse: &ReverseTransfer) -> Vec<EventBody> {
+        self.undo_last(Original::Transfer(reverse.original), reverse.transfer.amount.0.into());
         let event = self.transfer(id, &reverse.transfer);
         let mut events = self.emitted(event);
         let settled = self.settled.get_mut(&reverse.original).expect("checked");

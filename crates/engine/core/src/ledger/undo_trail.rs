@@ -1,0 +1,101 @@
+//! What an undo takes back, read from the records of the movements that it undoes.
+//!
+//! A transfer, a leg or a trade may have moved its units in several events: the captures of a hold, or a trade and its
+//! corrections. The units are numbered in the order in which they moved, and an undo takes the last ones that are left.
+//! The running totals in the events therefore identify the units, and the state keeps nothing.
+
+use std::ops::Range;
+
+use super::Ledger;
+use crate::event::{Effects, LotMove, RecordView};
+use crate::production::lots::LotPortion;
+use crate::rejection::Rejection;
+use crate::table::Slot;
+use crate::types::Sequence;
+
+/// The units that one undo takes back. Add the events that moved them, newest first, until it is complete.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct UndoTrail {
+    /// The numbers of the units whose event has not been added yet.
+    missing: Range<u64>,
+    /// The units' lots, last moved first. Empty if the asset is not lot-tracked.
+    pub lots: Vec<LotPortion>,
+    /// The event that moved the units, if they all moved in one.
+    pub source: Option<UndoneEvent>,
+    has_units: bool,
+}
+
+/// An event that is undone in full or in part.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct UndoneEvent {
+    pub sequence: Sequence,
+    /// The event's units that had not been undone before.
+    pub standing: u64,
+}
+
+impl UndoTrail {
+    /// Starts to look for the last `quantity` of the `left` units that have not been undone.
+    pub fn of_last(quantity: u64, left: u64) -> Self {
+        Self { missing: left.saturating_sub(quantity)..left, ..Self::default() }
+    }
+
+    pub fn is_complete(&self) -> bool {
+        self.missing.is_empty()
+    }
+
+    /// Adds the event that moved the units `moved`. `is_own` selects their lots among the event's. Returns whether the
+    /// undo takes any of these units.
+    pub fn add(
+        &mut self,
+        record: RecordView<'_>,
+        event: Sequence,
+        moved: Range<u64>,
+        is_own: impl Fn(&LotMove) -> bool,
+    ) -> bool {
+        if self.missing_among(moved.clone()) == 0 {
+            return false;
+        }
+        let mut end = moved.end;
+        for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {
+            let start = end.saturating_sub(lot.quantity.0);
+            let quantity = self.missing_among(start..end);
+            if quantity > 0 {
+                self.lots.push(LotPortion { number: lot.counted_to.unwrap_or(lot.lot), since: event, quantity });
+            }
+            end = start;
+        }
+        let is_only = !std::mem::replace(&mut self.has_units, true) && moved.start <= self.missing.start;
+        self.source = is_only.then(|| UndoneEvent { sequence: event, standing: self.missing.end - moved.start });
+        self.missing.end = moved.start;
+        true
+    }
+
+    fn missing_among(&self, units: Range<u64>) -> u64 {
+        units.end.min(self.missing.end).saturating_sub(units.start.max(self.missing.start))
+    }
+}
+
+impl Ledger {
+    /// Checks that an account can give back `amount`, as the units of a trail.
+    pub(crate) fn check_undo(&self, owner: Slot, asset: Slot, amount: i64, trail: &UndoTrail) -> Result<(), Rejection> {
+        self.check_recorded_lots(self.accounts[owner].account.id, self.assets[asset].id, &trail.lots, false)?;
+        self.check_spend(owner, asset, amount)
+    }
+
+    /// Posts a reversal that [`Self::check_undo`] has accepted: its quantity, its lots and its cost in positions.
+    #[cold]
+    pub(crate) fn post_undo(
+        &mut self,
+        [debit, credit]: [Slot; 2],
+        amount: i64,
+        trail: &UndoTrail,
+        effects: &mut Effects,
+    ) {
+        let sender = self.balances.entries[debit].balance;
+        self.queue_recorded_lots(sender.account, sender.asset, &trail.lots);
+        for (balance, change) in [(debit, -amount), (credit, amount)] {
+            self.position_reversal(balance, change, trail.source);
+            self.post_without_position(balance, change, 0, effects);
+        }
+    }
+}

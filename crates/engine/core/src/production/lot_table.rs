@@ -1,0 +1,195 @@
+//! The stored lots of all balances, with their indexes and running totals.
+
+use std::collections::BTreeMap;
+
+use super::lot_terms::Terms;
+use super::records::{Lot, LotTerms};
+use crate::ledger::slots::Slab;
+use crate::table::Slot;
+use crate::types::{AccountId, AssetId, Code, Day, Quantity, Sequence};
+
+/// A lot's place in the issue order: unblocked lots first, then the earliest expiry, then the oldest.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct IssueRank {
+    is_blocked: bool,
+    expires: Day,
+    since: Sequence,
+    number: Code,
+}
+
+impl IssueRank {
+    const FIRST: Self = Self { is_blocked: false, expires: Day(i32::MIN), since: Sequence(0), number: Code::FIRST };
+
+    fn of(lot: &Lot, terms: &LotTerms) -> Self {
+        let expires = terms.expires.unwrap_or(Day(i32::MAX));
+        Self { is_blocked: terms.is_blocked(), expires, since: lot.since, number: lot.number }
+    }
+}
+
+/// The totals of a balance that has lots.
+#[derive(Debug, Clone, Copy, Default)]
+struct Totals {
+    count: u32,
+    /// The units in blocked lots. They cannot overflow, because the lots add up to the balance.
+    blocked: u64,
+}
+
+/// The lots and their terms. Only the methods change a lot, so that the indexes and totals follow.
+#[derive(Debug, Default)]
+pub struct LotTable {
+    entries: Slab<Lot>,
+    /// The lots' expiry and quarantine status. Call [`Self::follow_terms`] with each change.
+    pub terms: Terms,
+    by_age: BTreeMap<(Slot, Sequence, Code), Slot>,
+    by_issue: BTreeMap<(Slot, IssueRank), Slot>,
+    by_number: BTreeMap<(Slot, Code), Slot>,
+    /// The slots of the balance and of the lot.
+    by_holder: BTreeMap<(AssetId, Code, AccountId), (Slot, Slot)>,
+    totals: BTreeMap<Slot, Totals>,
+}
+
+impl LotTable {
+    /// Returns the stored lots.
+    pub fn entries(&self) -> &Slab<Lot> {
+        &self.entries
+    }
+
+    /// Returns the slot of a balance's lot with this number.
+    pub fn find(&self, balance: Slot, number: Code) -> Option<Slot> {
+        self.by_number.get(&(balance, number)).copied()
+    }
+
+    /// Returns a balance's lots, oldest first.
+    pub fn of_balance(&self, balance: Slot) -> impl DoubleEndedIterator<Item = Slot> {
+        let (first, last) = ((balance, Sequence(0), Code::FIRST), (balance, Sequence(u64::MAX), Code::LAST));
+        self.by_age.range(first..=last).map(|(_, slot)| *slot)
+    }
+
+    /// Returns the lots from which `quantity` is taken, in issue order. The `named` lot, if any, comes first.
+    pub fn in_issue_order(&self, balance: Slot, named: Option<Code>, quantity: u64) -> impl Iterator<Item = Slot> {
+        let named = named.and_then(|number| self.find(balance, number));
+        let ranked = self.by_issue.range((balance, IssueRank::FIRST)..).take_while(move |(key, _)| key.0 == balance);
+        let others = ranked.map(|(_, slot)| *slot).filter(move |slot| Some(*slot) != named);
+        let mut left = quantity;
+        named.into_iter().chain(others).take_while(move |slot| {
+            let is_needed = left > 0;
+            left = left.saturating_sub(self.entries[*slot].quantity.0);
+            is_needed
+        })
+    }
+
+    /// Returns the holdings of a lot, ordered by account.
+    pub fn holders(&self, asset: AssetId, number: Code) -> impl Iterator<Item = Slot> {
+        self.holdings(asset, number).map(|(_, slot)| slot)
+    }
+
+    fn holdings(&self, asset: AssetId, number: Code) -> impl Iterator<Item = (Slot, Slot)> {
+        let all = (asset, number, AccountId(0))..=(asset, number, AccountId(u64::MAX));
+        self.by_holder.range(all).map(|(_, slots)| *slots)
+    }
+
+    /// Returns the number of lots in a balance.
+    pub fn count(&self, balance: Slot) -> u32 {
+        self.totals.get(&balance).map_or(0, |totals| totals.count)
+    }
+
+    /// Returns the units of a balance that are in blocked lots.
+    pub fn blocked(&self, balance: Slot) -> u64 {
+        self.totals.get(&balance).map_or(0, |totals| totals.blocked)
+    }
+
+    /// Adds a lot that its balance does not have yet.
+    pub fn insert(&mut self, balance: Slot, lot: Lot) -> Slot {
+        let slot = self.entries.insert(lot);
+        self.index(balance, slot);
+        slot
+    }
+
+    /// Replaces the lots with restored ones, after their terms. Each must then be passed to [`Self::index`].
+    pub fn restore(&mut self, rows: &[(Slot, Lot)]) {
+        self.entries = Slab::with_rows(rows.iter().copied());
+    }
+
+    /// Adds a stored lot to the indexes.
+    pub fn index(&mut self, balance: Slot, slot: Slot) {
+        let lot = self.entries[slot];
+        let rank = IssueRank::of(&lot, &self.terms.of(lot.asset, lot.number));
+        self.by_age.insert((balance, lot.since, lot.number), slot);
+        self.by_issue.insert((balance, rank), slot);
+        self.by_number.insert((balance, lot.number), slot);
+        self.by_holder.insert((lot.asset, lot.number, lot.account), (balance, slot));
+        let totals = self.totals.entry(balance).or_default();
+        totals.count += 1;
+        if rank.is_blocked {
+            // Restored lots have not been checked yet.
+            totals.blocked = totals.blocked.saturating_add(lot.quantity.0);
+        }
+    }
+
+    /// Removes a lot.
+    pub fn remove(&mut self, balance: Slot, slot: Slot) -> Lot {
+        let lot = self.entries.remove(slot);
+        let rank = IssueRank::of(&lot, &self.terms.of(lot.asset, lot.number));
+        self.by_age.remove(&(balance, lot.since, lot.number));
+        self.by_issue.remove(&(balance, rank)).expect("the issue order follows the terms");
+        self.by_number.remove(&(balance, lot.number));
+        self.by_holder.remove(&(lot.asset, lot.number, lot.account));
+        let totals = self.totals_mut(balance);
+        totals.count -= 1;
+        if rank.is_blocked {
+            totals.blocked -= lot.quantity.0;
+        }
+        if totals.count == 0 {
+            self.totals.remove(&balance);
+        }
+        lot
+    }
+
+    /// Undoes the most recent [`Self::remove`] that has not been undone yet.
+    pub fn put_back(&mut self, balance: Slot, slot: Slot, lot: Lot) {
+        self.entries.put_back(slot, lot);
+        self.index(balance, slot);
+    }
+
+    /// Sets a lot's quantity, and returns the previous one.
+    pub fn set_quantity(&mut self, balance: Slot, slot: Slot, quantity: Quantity) -> Quantity {
+        let Lot { asset, number, quantity: before, .. } = self.entries[slot];
+        self.entries[slot].quantity = quantity;
+        if self.terms.is_blocked(asset, number) {
+            let totals = self.totals_mut(balance);
+            totals.blocked = totals.blocked - before.0 + quantity.0;
+        }
+        before
+    }
+
+    /// Moves the holdings of a lot whose terms change to their new places in the issue order.
+    pub fn follow_terms(&mut self, before: &LotTerms, after: &LotTerms) {
+        for (balance, slot) in self.holdings(after.asset, after.number).collect::<Vec<_>>() {
+            let lot = self.entries[slot];
+            self.by_issue.remove(&(balance, IssueRank::of(&lot, before))).expect("the issue order follows the terms");
+            self.by_issue.insert((balance, IssueRank::of(&lot, after)), slot);
+            let blocked = |terms: &LotTerms| if terms.is_blocked() { lot.quantity.0 } else { 0 };
+            let totals = self.totals_mut(balance);
+            totals.blocked = totals.blocked - blocked(before) + blocked(after);
+        }
+    }
+
+    /// Returns whether a balance's issue order and totals agree with its lots.
+    pub fn is_consistent(&self, balance: Slot) -> bool {
+        let (mut count, mut blocked) = (0, 0);
+        for slot in self.of_balance(balance) {
+            let lot = &self.entries[slot];
+            let rank = IssueRank::of(lot, &self.terms.of(lot.asset, lot.number));
+            if self.by_issue.get(&(balance, rank)) != Some(&slot) {
+                return false;
+            }
+            count += 1;
+            blocked += if rank.is_blocked { u128::from(lot.quantity.0) } else { 0 };
+        }
+        (count, blocked) == (self.count(balance), self.blocked(balance).into())
+    }
+
+    fn totals_mut(&mut self, balance: Slot) -> &mut Totals {
+        self.totals.get_mut(&balance).expect("a balance with lots has totals")
+    }
+}

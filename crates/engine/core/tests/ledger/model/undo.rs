@@ -1,0 +1,148 @@
+//! Models the lots that a reversal, a return or a cancelled trade takes back. Each original has a stack of what it moved.
+
+use std::collections::BTreeMap;
+
+use counterfoil_core::Rejection;
+use counterfoil_core::command::{ByProduct, ReceiveStock, TransferMode};
+use counterfoil_core::event::{EventBody, LotMove, SettledTrade};
+use counterfoil_core::types::{AccountId, AssetId, Code, CommandId, Sequence};
+
+use super::Model;
+
+/// The first feature level at which an undo replays its original.
+pub const UNDO_RULES: u32 = 4;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Original {
+    Transfer(CommandId),
+    Leg(CommandId, u16),
+    Trade(Sequence),
+}
+
+/// Units of a lot that an account received in an event.
+#[derive(Debug, Clone, Copy)]
+pub struct Received {
+    pub account: AccountId,
+    pub asset: AssetId,
+    pub number: Code,
+    pub event: u64,
+    pub quantity: i128,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct Undo {
+    by_event: BTreeMap<u64, Vec<Received>>,
+    stacks: BTreeMap<Original, Vec<Received>>,
+    /// The units that the next event gives back.
+    pub next: Vec<Received>,
+}
+
+impl Model {
+    pub(super) fn remember_received(&mut self, body: &EventBody, event: u64, moves: &[LotMove]) {
+        let convert = |it: &LotMove| Received {
+            account: it.to,
+            asset: it.asset,
+            number: it.lot,
+            event,
+            quantity: it.quantity.0.into(),
+        };
+        let mut received: Vec<_> = moves.iter().map(convert).collect();
+        if received.is_empty() {
+            return;
+        }
+        self.undo.by_event.insert(event, received.clone());
+        let original = match body {
+            EventBody::Transferred(it) if it.transfer.mode == TransferMode::Immediate => Original::Transfer(it.id),
+            EventBody::PendingPosted(it) => Original::Transfer(it.transfer),
+            EventBody::LegChanged(it) => Original::Leg(it.transaction, it.leg),
+            _ => {
+                let Some(trade) = SettledTrade::of(Sequence(event), self.time, body) else { return };
+                let base = self.market(trade.terms.market).expect("a trade's market exists").0.base;
+                received.retain(|it| it.asset == base);
+                Original::Trade(trade.original)
+            }
+        };
+        self.undo.stacks.entry(original).or_default().extend(received);
+    }
+
+    /// Splits an original's stack into the units that stay and the last `quantity`, last first.
+    fn split_stack(&self, original: Original, mut quantity: i128) -> [Vec<Received>; 2] {
+        let (mut kept, mut taken) = (self.undo.stacks.get(&original).cloned().unwrap_or_default(), Vec::new());
+        while let Some(last) = kept.pop_if(|_| quantity > 0) {
+            let part = last.quantity.min(quantity);
+            quantity -= part;
+            taken.push(Received { quantity: part, ..last });
+            kept.extend((part < last.quantity).then_some(Received { quantity: last.quantity - part, ..last }));
+        }
+        [kept, taken]
+    }
+
+    pub(super) fn last_received(&self, original: Original, quantity: i128) -> Vec<Received> {
+        let [_, taken] = self.split_stack(original, quantity);
+        taken
+    }
+
+    /// Makes the next event undo the last units of an original.
+    pub(super) fn undo_last(&mut self, original: Original, quantity: i128) {
+        let [kept, taken] = self.split_stack(original, quantity);
+        self.undo.stacks.insert(original, kept);
+        self.give_back(taken);
+    }
+
+    pub(super) fn give_back(&mut self, units: Vec<Received>) {
+        let is_unknown =
+            |it: &Received| self.accounts[&it.account].issuer && it.number.to_string() == format!("L{}", it.event);
+        let known: Vec<_> = units.into_iter().filter(|it| self.level >= UNDO_RULES && !is_unknown(it)).collect();
+        self.undo.next.extend(known);
+    }
+
+    /// Rejects an undo whose units are gone or, unless `may_be_blocked`, blocked.
+    pub(super) fn check_received(&self, units: &[Received], may_be_blocked: bool, rejections: &mut Vec<Rejection>) {
+        for unit in units.iter().filter(|it| self.level >= UNDO_RULES && !self.accounts[&it.account].issuer) {
+            let Received { account, asset, number, .. } = *unit;
+            let same = units.iter().filter(|it| (it.account, it.asset, it.number) == (account, asset, number));
+            let is_gone = self.lot_quantity(account, asset, number) < same.map(|it| it.quantity).sum();
+            rejections.extend(is_gone.then_some(Rejection::LotTooSmall));
+            let is_blocked = self.is_blocked_lot(asset, number) && self.plant_of(account).is_some();
+            rejections.extend((is_blocked && !may_be_blocked).then_some(Rejection::LotBlocked));
+        }
+    }
+
+    /// Returns the lots in which a trade was paid, last first.
+    pub(super) fn payment_of(&self, trade: &SettledTrade) -> Vec<Received> {
+        let quote = self.market(trade.terms.market).expect("a trade's market exists").0.quote;
+        let received = self.undo.by_event.get(&trade.id.0).into_iter().flatten();
+        received.filter(|it| it.asset == quote).rev().copied().collect()
+    }
+
+    /// Returns the lots in which a customer returns a delivery, unless the receipt names one.
+    pub(super) fn returned_lots(&self, receipt: &ReceiveStock, delivery: Sequence) -> Result<Vec<Received>, Rejection> {
+        if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
+            return Ok(Vec::new());
+        }
+        let mut delivered = self.undo.by_event.get(&delivery.0).cloned().unwrap_or_default();
+        delivered.retain(|it| (it.account, it.asset) == (receipt.from, receipt.asset));
+        delivered.retain(|it| receipt.lot.is_none_or(|lot| lot == it.number));
+        let (quantity, total) = (i128::from(receipt.quantity.0), delivered.iter().map(|it| it.quantity).sum::<i128>());
+        if receipt.lot.is_some() {
+            return if quantity > total { Err(Rejection::UnknownDelivery) } else { Ok(Vec::new()) };
+        }
+        if quantity > total || quantity < total && delivered.iter().any(|it| it.number != delivered[0].number) {
+            return Err(Rejection::LotRequired);
+        }
+        Ok(if quantity == total { delivered } else { vec![Received { quantity, ..delivered[0] }] })
+    }
+
+    /// Returns the lots of a by-product that the leader has resolved.
+    pub(super) fn yielded_lots(&self, account: AccountId, product: AssetId, by_product: &ByProduct) -> Vec<Received> {
+        let (asset, mut left, mut lots) = (by_product.asset, i128::from(by_product.quantity.0), Vec::new());
+        for part in self.resolution.iter().flat_map(|it| &it.parts).map(|it| it.material) {
+            if let Some(number) = part.lot.filter(|_| part.component == asset && asset != product && left > 0) {
+                let quantity = left.min(part.quantity.0.into());
+                left -= quantity;
+                lots.push(Received { account, asset, number, event: 0, quantity });
+            }
+        }
+        lots
+    }
+}
