@@ -8,12 +8,15 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use counterfoil_client::{Client, ClientError, api};
-use counterfoil_core::command::{Body, BuyPurchase, Command, NewOrder, Transfer, TransferMode};
-use counterfoil_core::types::{Amount, Side, Timestamp};
+use counterfoil_core::command::{
+    Body, BuyPurchase, CancelSessionAfter, Command, CreateMarket, EnterOrder, NewOrder, OrderTerm, Transfer,
+    TransferMode,
+};
+use counterfoil_core::types::{AccountId, Amount, LeaseId, SessionId, Side, Timestamp};
 use counterfoil_proto::convert;
 use counterfoil_rng::Rng;
 use counterfoil_testkit::generate::Generator;
-use counterfoil_testkit::swarm::{BANK, Kind, Swarm};
+use counterfoil_testkit::swarm::{BANK, FIRST_TRADER, Kind, Swarm};
 
 use crate::lockstep;
 use crate::mirror::{Mirror, log_index};
@@ -30,8 +33,10 @@ const BATCH_MAX: u64 = 24;
 const UNCOVERED_DRAWS: u64 = 100;
 /// The number of those commands that are sent for one kind. The ledger rejects most attempts at a rare kind.
 const UNCOVERED_ATTEMPTS: usize = 4;
-/// The money that a location receives to buy one lot at the lowest price.
-const PURCHASE_FUNDS: Amount = Amount(1_000_000);
+/// The money that an account receives to buy one lot at the lowest price.
+const ORDER_FUNDS: Amount = Amount(1_000_000);
+/// The probability, in percent, that a request opens two leases of one account.
+const TWO_LEASES_PERCENT: u64 = 5;
 /// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
 const NEW_MIX_PERCENT: u64 = 20;
 /// The probability, in percent, that accounting commands and text keys are added to a mix. The generator starts to
@@ -87,6 +92,9 @@ impl Workload<'_> {
             commands.extend(self.generate_uncovered());
             if !self.mirror.applied.contains_key("BuyPurchase") {
                 commands.extend(self.buy_purchases());
+            }
+            if self.mirror.fold.level >= 4 && self.random.chance(TWO_LEASES_PERCENT) {
+                commands.extend(self.two_leases());
             }
             if !commands.is_empty() {
                 self.submit(&commands).await?;
@@ -144,21 +152,34 @@ impl Workload<'_> {
         let mut attempts = Vec::new();
         for purchase in fold.planning.purchases.values().filter(|it| !fold.planning.terms.contains_key(&it.id)) {
             for (market, ..) in fold.markets.values().filter(|(market, ..)| market.base == purchase.item) {
-                let funds = Transfer {
-                    debit: BANK,
-                    credit: purchase.location,
-                    asset: market.quote,
-                    amount: PURCHASE_FUNDS,
-                    mode: TransferMode::Immediate,
-                    user_data: 0,
-                    code: 0,
-                };
-                let order = NewOrder::limit(purchase.location, market.market, Side::Buy, market.lot, market.tick);
-                attempts.push([Body::Transfer(funds), Body::BuyPurchase(BuyPurchase { purchase: purchase.id, order })]);
+                let (funds, order) = funded_bid(purchase.location, market);
+                attempts.push([funds, Body::BuyPurchase(BuyPurchase { purchase: purchase.id, order })]);
             }
         }
-        let bodies = attempts.into_iter().rev().take(UNCOVERED_ATTEMPTS).flatten();
-        let commands: Vec<_> = bodies.map(|body| self.generator.command(body)).collect();
+        self.with_new_ids(attempts.into_iter().rev().take(UNCOVERED_ATTEMPTS).flatten().collect())
+    }
+
+    /// Returns two leases of one account that end at different times, each with a bid in every market. Random commands
+    /// rarely leave an order open under one lease while another ends.
+    fn two_leases(&mut self) -> Vec<api::Command> {
+        let account = AccountId(FIRST_TRADER);
+        let mut bodies = Vec::new();
+        for (lease, seconds) in [(LeaseId(1), 1), (LeaseId(2), 3)] {
+            let grant =
+                CancelSessionAfter { account, session: SessionId(0), seconds, lease: Some(lease), renew_only: false };
+            bodies.push(Body::CancelSessionAfter(grant));
+            for (market, ..) in self.mirror.fold.markets.values() {
+                let (funds, order) = funded_bid(account, market);
+                let enter = EnterOrder { order, terms: vec![OrderTerm::Lease(lease)] };
+                bodies.extend([funds, Body::EnterOrder(Box::new(enter))]);
+            }
+        }
+        self.with_new_ids(bodies)
+    }
+
+    /// Gives each body a new id, and converts it.
+    fn with_new_ids(&mut self, bodies: Vec<Body>) -> Vec<api::Command> {
+        let commands: Vec<_> = bodies.into_iter().map(|body| self.generator.command(body)).collect();
         commands.iter().filter_map(|command| self.to_wire(command)).collect()
     }
 
@@ -214,4 +235,18 @@ impl Workload<'_> {
         records.retain(|record| Some(log_index(record)) != last);
         Ok(self.mirror.extend(&records, &self.notes.history())?)
     }
+}
+
+/// Returns a bid for one lot at the lowest price, and a transfer that pays for it.
+fn funded_bid(account: AccountId, market: &CreateMarket) -> (Body, NewOrder) {
+    let funds = Transfer {
+        debit: BANK,
+        credit: account,
+        asset: market.quote,
+        amount: ORDER_FUNDS,
+        mode: TransferMode::Immediate,
+        user_data: 0,
+        code: 0,
+    };
+    (Body::Transfer(funds), NewOrder::limit(account, market.market, Side::Buy, market.lot, market.tick))
 }
