@@ -177,6 +177,7 @@ async fn later_pages_ignore_new_names_and_periods_on_every_node() {
     let by_prefix = read(0, request(Grouping::Prefix, 1, "")).await.expect("a page").next_page_token;
     let by_type = read(0, request(Grouping::Type, 1, "")).await.expect("a page").next_page_token;
 
+    act(node, Body::ClosePeriod(pb::ClosePeriod { through_date: String::new(), reopen: true })).await;
     accept_all(node, vec![describe(UNNAMED, "aardvark", AccountType::Revenue), command(close("2020-02-29"))]).await;
     for index in 0..2 {
         let rest = read(index, request(Grouping::Prefix, 0, &by_prefix)).await.expect("the rest");

@@ -3,8 +3,8 @@
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 
-use super::{account_names, accounts_with, books, client, invalid_field, metadata, open, opening};
-use crate::api::node::{ANN, BOB, ISSUER, TestCluster, command, transfer};
+use super::{account_names, accounts_with, books, client, invalid_field, metadata, open, opening, payment};
+use crate::api::node::{ANN, BOB, ISSUER, TestCluster, USD, command, transfer};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn names_and_numbers_are_translated_in_request_order() {
@@ -84,6 +84,42 @@ async fn an_account_is_listed_with_at_most_100_balances() {
         let listed = client(&node.channel).list_named_accounts(accounts_with("", "")).await;
         let listed = &listed.expect("a list").into_inner().accounts[0];
         assert_eq!((listed.balances.len(), listed.balances_truncated), (100, is_truncated));
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_page_has_the_balances_as_of_the_first() {
+    let cluster = TestCluster::exchange().await;
+    let (node, gold) = (cluster.only(), [("tier", "gold")]);
+    let ids = [open(node, "a", &gold).await, open(node, "b", &gold).await];
+    let mut client = client(&node.channel);
+    for request in [accounts_with("", ""), accounts_with("", "gold")] {
+        let page = |token| Some(pb::Page { size: 1, token, ..Default::default() });
+        let first = pb::ListNamedAccountsRequest { page: page(String::new()), ..request.clone() };
+        let first = client.list_named_accounts(first).await.expect("a page").into_inner();
+        node.accept(command(Body::Transfer(transfer(ids[0], ids[1], USD, 300)))).await;
+        let second = pb::ListNamedAccountsRequest { page: page(first.next_page_token.clone()), ..request };
+        let second = client.list_named_accounts(second).await.expect("a page").into_inner();
+        let balances = [&first, &second].map(|page| page.accounts[0].balances[0]);
+        assert_eq!(balances.iter().map(|it| it.available).sum::<i64>(), 2_000);
+        assert_eq!(first.position.map(|it| it.sequence), second.position.map(|it| it.sequence));
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_past_balance_has_all_legs_of_a_transaction_or_none() {
+    let (cluster, [ann, ..]) = books().await;
+    let node = cluster.only();
+    let leg =
+        |amount| pb::Leg { debit_account_id: ann, credit_account_id: BOB, asset_id: USD, amount, ..Default::default() };
+    let result = node.accept(command(Body::Transaction(payment(vec![leg(100), leg(10)], "")))).await;
+    let first = result.position.expect("a position").sequence;
+    for (at_sequence, posted) in [(first - 1, 1_000), (first, 890)] {
+        let request = pb::ListBalancesRequest { account_id: ann, at_sequence, ..Default::default() };
+        let balances = node.queries().list_balances(request).await.expect("balances").into_inner().balances;
+        assert_eq!(balances[0].posted, posted);
     }
     cluster.stop().await;
 }

@@ -13,6 +13,8 @@ use crate::api::node::{AAPL, FEES, TIMEOUT, TestNode, USD};
 struct Entry {
     account: u64,
     recorded_date: String,
+    /// The first sequence at which a report includes the entry. All legs of a transaction have the same.
+    counts_from: u64,
     line: pb::StatementLine,
 }
 
@@ -77,7 +79,9 @@ impl Fold {
             for (account, line) in lines.into_iter().filter(|(_, line)| line.amount != 0) {
                 let effective_date = or(&texts.effective_date, &recorded_date);
                 let line = pb::StatementLine { sequence: event.sequence, time: record.time, effective_date, ..line };
-                self.entries.push(Entry { account, recorded_date: recorded_date.clone(), line });
+                let is_leg = matches!(event.body, Some(Body::LegChanged(_)));
+                let counts_from = if is_leg { record.events[0].sequence } else { event.sequence };
+                self.entries.push(Entry { account, recorded_date: recorded_date.clone(), counts_from, line });
             }
         }
     }
@@ -156,7 +160,7 @@ impl Fold {
                 && (request.name_prefix.is_empty()
                     || format!("{}:", self.label(*account).0).starts_with(&format!("{}:", request.name_prefix)));
             let is_included = entry.counts_by(request.basis(), &request.through_date)
-                && (request.at_sequence == 0 || line.sequence <= request.at_sequence);
+                && (request.at_sequence == 0 || entry.counts_from <= request.at_sequence);
             if is_selected && is_included {
                 *balances.entry((*account, line.asset_id)).or_default() += line.amount;
             }

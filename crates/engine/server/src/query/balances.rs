@@ -16,11 +16,28 @@ use counterfoil_proto::convert::{Invalid, request, state};
 use counterfoil_proto::v1 as pb;
 
 /// A balance as it is in the state.
-struct CurrentBalance {
-    balance: Balance,
+pub(super) struct CurrentBalance {
+    pub balance: Balance,
     blocked: u64,
     /// The balance's current lots. Set only if a past balance is requested and lots can be blocked in this account.
     lots: Option<Holdings>,
+}
+
+impl CurrentBalance {
+    /// Copies a balance. `with_lots` adds what its past blocked quantity is derived from.
+    pub(super) fn of(ledger: &Ledger, balance: &Balance, with_lots: bool) -> Self {
+        let Balance { account, asset, .. } = *balance;
+        let is_blockable = || {
+            ledger.item(asset).is_some_and(|item| item.lot_tracked)
+                && ledger.plants().any(|plant| plant.locations.contains(&account))
+        };
+        let lots = || ledger.lots(account, asset).map(|lot| (lot.number, lot.quantity.0)).collect();
+        Self {
+            balance: *balance,
+            blocked: ledger.blocked_stock(account, asset),
+            lots: (with_lots && is_blockable()).then(lots),
+        }
+    }
 }
 
 impl Queries {
@@ -44,13 +61,7 @@ impl Queries {
                 Some(page) => page.slice(all.into_iter()),
                 None => (all, String::new()),
             };
-            let with_lots = is_past && ledger.plants().any(|plant| plant.locations.contains(&account));
-            let current = |balance: &Balance| {
-                let is_tracked = with_lots && ledger.item(balance.asset).is_some_and(|item| item.lot_tracked);
-                let lots = || ledger.lots(account, balance.asset).map(|lot| (lot.number, lot.quantity.0)).collect();
-                let blocked = ledger.blocked_stock(account, balance.asset);
-                CurrentBalance { balance: *balance, blocked, lots: is_tracked.then(lots) }
-            };
+            let current = |balance| CurrentBalance::of(ledger, balance, is_past);
             Some((listed.into_iter().map(current).collect::<Vec<_>>(), token))
         };
         let state_read = self.reads.inspect(consistency, find).await?;
@@ -70,7 +81,7 @@ impl Queries {
         }
         let read = move |reading: &HistoryReader| {
             let at = match requested.at_time {
-                0 => at,
+                0 => reading.end_of_transaction(at)?,
                 time => reading.last_before(Timestamp(time), state_read.sequence)?,
             };
             let past = if at == Sequence(0) { Vec::new() } else { balances_at(reading, balances, at)? };
@@ -83,7 +94,7 @@ impl Queries {
 }
 
 /// Returns the balances as of event `at`, without those that had no postings yet.
-fn balances_at(
+pub(super) fn balances_at(
     reading: &HistoryReader,
     today: Vec<CurrentBalance>,
     at: Sequence,

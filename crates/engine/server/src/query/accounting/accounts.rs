@@ -1,5 +1,7 @@
 //! Lists of accounts by name prefix, type and metadata.
 //!
+//! Every page has the balances as of the first page's sequence, so that the pages add up.
+//!
 //! Lists in name order come from the state. A search by metadata uses the index, which gets an entry for each metadata
 //! value whenever an account's description is set. Entries from the account's earlier descriptions are ignored.
 
@@ -14,6 +16,7 @@ use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{LISTED_BALANCES_MAX, PAGE_SIZE_MAX, SCAN_ITEMS_MAX, SEARCH_ACCOUNTS_MAX};
 use crate::query::Queries;
+use crate::query::balances::{CurrentBalance, balances_at};
 use crate::query::paging::{Cursor, PageQuery};
 use crate::query::readable::ReadableAccounts;
 use crate::query::walk::walk;
@@ -24,7 +27,7 @@ use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, AccountName, AccountType, Sequence};
 use counterfoil_proto::convert::accounting::name_prefix;
 use counterfoil_proto::convert::request::{self, Consistency};
-use counterfoil_proto::convert::{Invalid, state};
+use counterfoil_proto::convert::{Invalid, Reason, state};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -38,8 +41,21 @@ struct AccountQuery {
     kind: Option<AccountType>,
     metadata: Option<MetadataFilter>,
     page: PageQuery,
+    /// The ledger's sequence when the first page was read. `None` for the first page.
+    pinned: Option<Sequence>,
     caller: Caller,
 }
+
+/// A page with current balances.
+struct AccountPage {
+    accounts: Vec<pb::AccountBalances>,
+    token: String,
+    /// The balances that have changed since the first page, with the index of their account.
+    changed: Vec<(usize, Vec<CurrentBalance>)>,
+}
+
+/// Separates the pinned sequence from the rest of a page token.
+const PIN_SEPARATOR: char = '.';
 
 impl Queries {
     pub(in crate::query) async fn list_named_accounts(
@@ -49,20 +65,35 @@ impl Queries {
     ) -> Result<pb::ListNamedAccountsResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let query = Arc::new(AccountQuery::of(&req, caller)?);
+        let pinned = query.pinned;
+        if let Some(pinned) = pinned {
+            self.reads.reach(pinned).await?;
+        }
         let state_read = match &query.metadata {
-            None => self.reads.inspect(consistency, move |ledger| query.in_name_order(ledger)).await?,
+            None => {
+                let list =
+                    move |ledger: &Ledger| query.in_name_order(ledger).map(|page| query.note_changes(ledger, page));
+                self.reads.inspect(consistency, list).await?
+            }
             Some(metadata) => {
                 let key = HistoryKey::AccountMetadata(metadata.value.as_str().into());
                 let (found, scan_end) = self.find_described(&query, key, consistency).await?;
                 let list = move |ledger: &Ledger| {
                     let accounts = found.into_iter().filter_map(|(at, id)| Some((at, ledger.account(id)?)));
-                    Ok(query.page.fill(accounts.map(|(at, account)| (at, with_balances(ledger, account))), scan_end))
+                    let accounts = accounts.map(|(at, account)| (at, with_balances(ledger, account)));
+                    Ok(query.note_changes(ledger, query.page.fill(accounts, scan_end)))
                 };
                 self.reads.inspect(Consistency::Stale, list).await?
             }
         };
-        let (accounts, next_page_token) = state_read.value?;
-        Ok(pb::ListNamedAccountsResponse { accounts, next_page_token, position: Some(state_read.position) })
+        let (mut page, pinned) = (state_read.value?, pinned.unwrap_or(state_read.sequence));
+        if !page.changed.is_empty() {
+            page = self.history.read(move |reading| page.roll_back(reading, pinned)).await?;
+        }
+        let AccountPage { accounts, token, .. } = page;
+        let next_page_token = if token.is_empty() { token } else { format!("{token}{PIN_SEPARATOR}{pinned}") };
+        let position = Some(pb::Position { sequence: pinned.0, ..state_read.position });
+        Ok(pb::ListNamedAccountsResponse { accounts, next_page_token, position })
     }
 
     /// Finds the accounts for a page of a search by metadata. Also returns where the search stopped, if it reached the
@@ -102,6 +133,32 @@ impl Queries {
     }
 }
 
+impl AccountPage {
+    /// Replaces the changed balances with those as of `pinned`, and removes those that had no postings then.
+    fn roll_back(mut self, reading: &HistoryReader, pinned: Sequence) -> Result<Self, ReadFault> {
+        for (index, changed) in std::mem::take(&mut self.changed) {
+            let assets: BTreeSet<u32> = changed.iter().map(|it| it.balance.asset.0).collect();
+            let past = balances_at(reading, changed, pinned)?;
+            let as_pinned = |now: pb::Balance| match assets.contains(&now.asset_id) {
+                true => past.iter().find(|then| then.asset_id == now.asset_id).cloned(),
+                false => Some(now),
+            };
+            let balances = &mut self.accounts[index].balances;
+            *balances = std::mem::take(balances).into_iter().filter_map(as_pinned).collect();
+        }
+        Ok(self)
+    }
+}
+
+/// Splits a page request into the one that it wraps, and the pinned sequence.
+fn unpin(wire: Option<&pb::Page>) -> Result<(pb::Page, Option<Sequence>), Invalid> {
+    let page = wire.cloned().unwrap_or_default();
+    let Some((token, pinned)) = page.token.split_once(PIN_SEPARATOR) else { return Ok((page, None)) };
+    let pinned =
+        pinned.parse().map_err(|_| Invalid::new("page.token", Reason::Malformed, "is not a valid page token"))?;
+    Ok((pb::Page { token: token.to_owned(), ..page }, Some(Sequence(pinned))))
+}
+
 impl AccountQuery {
     fn of(req: &pb::ListNamedAccountsRequest, caller: Caller) -> Result<Self, Invalid> {
         let kind = u8::try_from(req.r#type).ok().and_then(AccountType::from_number);
@@ -110,13 +167,27 @@ impl AccountQuery {
         }
         let texts = [&req.name_prefix, &req.metadata_key, &req.metadata_value].map(|text| hash64(text.as_bytes()));
         let filters = [texts[0], texts[1], texts[2], req.r#type as u64];
+        let (page, pinned) = unpin(req.page.as_ref())?;
         Ok(Self {
             prefix: name_prefix(&req.name_prefix, "name_prefix")?,
             kind,
             metadata: MetadataFilter::of(&req.metadata_key, &req.metadata_value)?,
-            page: PageQuery::of(req.page.as_ref(), "named accounts", &filters)?,
+            page: PageQuery::of(Some(&page), "named accounts", &filters)?,
+            pinned,
             caller,
         })
+    }
+
+    fn note_changes(&self, ledger: &Ledger, (accounts, token): (Vec<pb::AccountBalances>, String)) -> AccountPage {
+        let mut changed = Vec::new();
+        for (index, listed) in accounts.iter().enumerate() {
+            let id = AccountId(listed.account.as_ref().expect("a row has an account").account_id);
+            let balances = ledger.balances(id).take(LISTED_BALANCES_MAX);
+            let newer = balances.filter(|balance| self.pinned.is_some_and(|pinned| balance.last_posting > pinned));
+            let newer: Vec<_> = newer.map(|balance| CurrentBalance::of(ledger, balance, true)).collect();
+            changed.extend((!newer.is_empty()).then_some((index, newer)));
+        }
+        AccountPage { accounts, token, changed }
     }
 
     /// Returns the sequence at which an account was last described, if the account passes every filter.

@@ -66,10 +66,13 @@ impl Queries {
         };
         let state_read = self.inspect_pinned(&page, consistency, find).await?;
         let ((scope, closed_through), pinned) = (state_read.value, state_read.sequence);
-        let last = if req.at_sequence == 0 { pinned } else { Sequence(req.at_sequence) };
-        if last > pinned {
-            return Err(ApiError::SequenceOutOfRange { field: "at_sequence", requested: last, last: pinned });
-        }
+        let last = match Sequence(req.at_sequence) {
+            Sequence(0) => pinned,
+            requested if requested > pinned => {
+                return Err(ApiError::SequenceOutOfRange { field: "at_sequence", requested, last: pinned });
+            }
+            requested => self.history.read(move |reading| reading.end_of_transaction(requested)).await?,
+        };
         let selection = Selection { asset: request::asset_id_or_all(req.asset_id), pinned };
         let key = ReportKey { scope: scope?, selection, last, through, is_effective, layout };
         let report = self.report(&key).await?;
