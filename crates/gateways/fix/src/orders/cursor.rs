@@ -93,7 +93,7 @@ impl Cursor {
         self.timelines.clone()
     }
 
-    /// Goes back to the reports that the client may have missed, so that they are sent again with PossResend.
+    /// Goes back to the reports that the client may have missed, so that they are resent with PossResend.
     pub fn repeat_undelivered(&mut self) {
         self.uncertain = self.uncertain.max(self.reported);
         self.reported = self.delivered.map_or(self.reported, |delivered| delivered.min(self.reported));

@@ -22,7 +22,7 @@ pub fn for_each_account(config: &SessionConfig, timer: api::CancelSessionAfter) 
     config.accounts.iter().map(command).collect()
 }
 
-/// Runs beside a Logon that takes its session, so that the wait for a failed gateway does not end the client's leases.
+/// Runs while a Logon acquires its session, so that the wait for a failed gateway does not end the client's leases.
 pub async fn extend_during_takeover(client: &Client, config: &SessionConfig) -> Infallible {
     tokio::time::sleep(TAKEOVER_NOTICE).await;
     if config.cancel_on_disconnect_seconds > 0 {

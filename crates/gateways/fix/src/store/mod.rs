@@ -48,7 +48,7 @@ pub struct Recovery {
     pub may_be_stale: bool,
     /// Whether only the cluster knows that no other gateway has served the session since. A restore erases that fact.
     pub may_be_outdated: bool,
-    /// Whether the Logon starts a trading day, which discards the stored messages although the client has not asked for it.
+    /// Whether the Logon starts a trading day, which discards the stored messages without a request from the client.
     pub starts_day: bool,
 }
 

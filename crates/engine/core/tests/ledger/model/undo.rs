@@ -96,7 +96,7 @@ impl Model {
         self.undo.next.extend(known);
     }
 
-    /// Rejects an undo whose units are gone or, unless `may_be_blocked`, blocked.
+    /// Rejects an undo whose units are missing or, unless `may_be_blocked`, blocked.
     pub(super) fn check_received(&self, units: &[Received], may_be_blocked: bool, rejections: &mut Vec<Rejection>) {
         for unit in units.iter().filter(|it| self.level >= UNDO_RULES && !self.accounts[&it.account].issuer) {
             let Received { account, asset, number, .. } = *unit;
