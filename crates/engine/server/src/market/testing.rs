@@ -126,12 +126,17 @@ impl Venue {
             _ => {
                 let mut sides = [(buyer_account_id, pb::Side::Buy), (seller_account_id, pb::Side::Sell)];
                 sides.rotate_left(usize::from(self.random.chance(50)));
-                for (account_id, side) in sides {
-                    let (side, pricing) = (side.into(), Some(pb::new_order::Pricing::LimitPrice(price)));
-                    let order = pb::NewOrder { account_id, market_id, side, quantity, pricing, ..Default::default() };
-                    self.send(Body::NewOrder(order));
-                }
+                self.cross(MarketId(market_id), sides, price, quantity);
             }
+        }
+    }
+
+    /// Places two orders that trade with each other.
+    pub fn cross(&mut self, MarketId(market_id): MarketId, sides: [(u64, pb::Side); 2], price: u64, quantity: u64) {
+        for (account_id, side) in sides {
+            let (side, pricing) = (side.into(), Some(pb::new_order::Pricing::LimitPrice(price)));
+            let order = pb::NewOrder { account_id, market_id, side, quantity, pricing, ..Default::default() };
+            self.send(Body::NewOrder(order));
         }
     }
 
@@ -146,7 +151,12 @@ impl Venue {
     pub fn follow_calendar(&mut self, market: MarketId, period: TradingPeriod, closing_auction: u16) {
         let (periods, offsets) = (vec![period], vec![UtcOffset::default()]);
         let calendar = TradingCalendar { weekdays: 0b1_1111, periods, closing_auction, offsets, ..Default::default() };
-        let hours = SetTradingHours { market, changes: Vec::new(), calendar: Some(calendar), older_form: false };
+        self.set_calendar(market, Some(calendar));
+    }
+
+    /// Sets or removes a market's calendar.
+    pub fn set_calendar(&mut self, market: MarketId, calendar: Option<TradingCalendar>) {
+        let hours = SetTradingHours { market, changes: Vec::new(), calendar, older_form: false };
         let body = counterfoil_core::command::Body::SetTradingHours(Box::new(hours));
         self.propose(&Proposal::new(self.now, vec![Command::new(CommandId(self.index.into()), body)]));
     }

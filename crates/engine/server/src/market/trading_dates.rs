@@ -1,6 +1,7 @@
 //! Assigns trades to their trading dates, for the daily and weekly candles of a market that follows a calendar.
 //!
-//! Each trade records its date. Recorded dates rise with time, so a few trades of a UTC day show the dates of all its minutes.
+//! Each trade records its date. Under one calendar, dates rise with time and end when the calendar is removed. A few
+//! trades of a UTC day therefore show the dates of all its minutes.
 
 use super::candles::Interval;
 use super::minutes::append;
@@ -49,7 +50,7 @@ impl Merger<'_> {
         let (Some(first), Some(last)) = (minutes.first(), minutes.last()) else { return Ok(()) };
         let oldest = self.first_trade(first)?;
         let date = date_of(&mut self.events, oldest)?;
-        if date == date_of(&mut self.events, last.last)? && self.is_dated(oldest)? == self.is_dated(last.last)? {
+        if date == date_of(&mut self.events, last.last)? && self.have_one_calendar(oldest, last.last)? {
             minutes.iter().for_each(|minute| append(&mut self.candles, minute.starting_at(date)));
             return Ok(());
         }
@@ -59,6 +60,12 @@ impl Merger<'_> {
         let (earlier, later) = minutes.split_at(minutes.len() / 2);
         self.add(earlier)?;
         self.add(later)
+    }
+
+    /// Returns whether no calendar was set or removed between two trades.
+    fn have_one_calendar(&mut self, first: Sequence, last: Sequence) -> Result<bool, ReadFault> {
+        let set = self.events.reading().first_in(HistoryKey::CalendarsOf(self.market), first..=last)?;
+        Ok(set.is_none() && self.is_dated(first)? == self.is_dated(last)?)
     }
 
     fn is_dated(&mut self, trade: Sequence) -> Result<bool, ReadFault> {

@@ -90,6 +90,9 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                     note(key, sequence)
                 });
             }
+            EventBody::TradingHoursSet(it) if it.calendar.as_ref().is_some_and(|it| !it.offsets.is_empty()) => {
+                note(HistoryKey::CalendarsOf(it.market), sequence);
+            }
             EventBody::TradeReported(it) if it.id < sequence => note(HistoryKey::ChangesOfReport(it.id), sequence),
             EventBody::StopAmended(it) if it.order.0 < record.sequence.0 => {
                 note(HistoryKey::ChangesOf(it.order), sequence);

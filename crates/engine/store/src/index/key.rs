@@ -100,6 +100,8 @@ pub enum HistoryKey {
     ValueOf(WorkOrderId),
     /// The `LotsResolved` events of the accepted disassemblies of this work order's products.
     DrawsFrom(WorkOrderId),
+    /// The `TradingHoursSet` events that gave this market a running calendar, which requires feature level 4.
+    CalendarsOf(MarketId),
 }
 
 impl HistoryKey {
@@ -223,6 +225,7 @@ impl From<HistoryKey> for KeyBytes {
                 .with(&[stage.number(), cause.number()]),
             HistoryKey::ValueOf(order) => Self::new(33).with(&order.0.to_be_bytes()),
             HistoryKey::DrawsFrom(order) => Self::new(34).with(&order.0.to_be_bytes()),
+            HistoryKey::CalendarsOf(market) => Self::new(35).with(&market.0.to_be_bytes()),
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

@@ -276,3 +276,23 @@ async fn daily_candles_have_the_trades_of_their_trading_dates() {
         }
     }
 }
+
+#[tokio::test]
+async fn a_calendar_that_lasts_an_hour_dates_the_trades_of_that_hour() {
+    const HOUR: u64 = DAY / 24;
+    const MONDAY: u64 = 20_003 * DAY;
+    let trade_at = |venue: &mut Venue, hour: u64, quantity| {
+        venue.now = Timestamp(MONDAY + hour * HOUR);
+        venue.cross(MARKET, [(1, pb::Side::Buy), (2, pb::Side::Sell)], 1_000, quantity);
+    };
+    let mut venue = Venue::new(1);
+    trade_at(&mut venue, 18, 1);
+    venue.follow_calendar(MARKET, TradingPeriod { open: -7 * 60, close: 17 * 60 }, 0);
+    trade_at(&mut venue, 19, 20);
+    venue.set_calendar(MARKET, None);
+    trade_at(&mut venue, 20, 300);
+    let query = CandleQuery::new(MARKET, Interval::DAY, (Timestamp(0), None), venue.last()).with_trading_dates(true);
+    let candles = venue.read(move |reading| query.all(&Minutes::default(), reading)).await;
+    let volumes: Vec<_> = candles.iter().map(|candle| (candle.time.0, candle.quantity)).collect();
+    assert_eq!(volumes, [(MONDAY, 301), (MONDAY + DAY, 20)]);
+}
