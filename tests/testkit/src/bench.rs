@@ -34,6 +34,8 @@ pub struct Bench {
     pub omits_attachments: bool,
     /// The resolution that the next [`Self::propose_by`] attaches to its first command.
     pub resolution: Option<LotResolution>,
+    /// The commands of the next [`Self::propose_by`] whose senders do not know fine prices.
+    pub coarse: Vec<u32>,
     /// The number of changes of leader so far.
     pub elections: u64,
     effects: Effects,
@@ -75,7 +77,9 @@ impl Bench {
         let attached = if attaches { self.records_to_attach(&commands) } else { Vec::new() };
         let resolve = |resolution| Box::new(ResolvedCommand { fingerprint: commands[0].fingerprint(), resolution });
         let resolved = self.resolution.take().map(resolve);
-        self.apply(self.next_stamp(time), Proposal { callers, attached, resolved, ..Proposal::new(time, commands) })
+        let coarse = std::mem::take(&mut self.coarse);
+        let proposal = Proposal { callers, attached, resolved, coarse, ..Proposal::new(time, commands) };
+        self.apply(self.next_stamp(time), proposal)
     }
 
     pub(crate) fn next_stamp(&self, time: Timestamp) -> Stamp {

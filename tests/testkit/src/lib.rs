@@ -17,5 +17,6 @@ pub mod generate;
 pub mod reads;
 pub mod revision;
 pub mod scale;
+mod scenarios;
 pub mod session;
 pub mod swarm;

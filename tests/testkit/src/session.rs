@@ -81,7 +81,7 @@ impl Session {
         session
     }
 
-    /// Runs a whole sequence, with one proposal for each of `words`, and then some resolved commands.
+    /// Runs a whole sequence, with one proposal for each of `words`, and then some resolved commands and a scenario.
     pub fn run(seed: u64, words: &[u64]) -> Self {
         let mut session = Self::new(seed);
         for word in words {
@@ -94,6 +94,7 @@ impl Session {
                 session.propose(session.generator.now, vec![command]);
             }
         }
+        session.run_scenario(rng);
         session.finish();
         session
     }

@@ -58,8 +58,8 @@ fn invariants_hold_after_every_command() {
     total.demand(scaled(100), interesting_in_accounting().iter().map(String::as_str));
     // The rejections that these sequences are not expected to produce. A reused id produces an outcome but no record.
     // Short sequences do not reach the limits on orders, lots, depth, plans, tiers, timers or reports, and rarely
-    // combine items of two currencies. These sequences have no access control and no archive; see access.rs and
-    // archive.rs.
+    // combine items of two currencies. These sequences have no access control and no archive; see access.rs,
+    // holds.rs and archive.rs.
     let never = [
         Rejection::IdReused,
         Rejection::OpenOrdersAboveMax,
@@ -69,6 +69,7 @@ fn invariants_hold_after_every_command() {
         Rejection::CurrencyDiffers,
         Rejection::PlanTooLarge,
         Rejection::NotAllowed,
+        Rejection::CaptureOutOfProportion,
         Rejection::UnknownPrincipal,
         Rejection::RoleNotGranted,
         Rejection::RolesAboveMax,

@@ -3,7 +3,7 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, Command, OrderRef, Pricing};
 use counterfoil_core::event::{EventBody, Record};
-use counterfoil_core::types::{AccountId, AssetId, Price, Quantity, Side, StockMoveKind};
+use counterfoil_core::types::{AccountId, AssetId, Quantity, Side, StockMoveKind};
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::fold::{Fold, Order, has_agreed};
 use counterfoil_testkit::swarm::HOUSE;
@@ -48,15 +48,15 @@ fn position(fold: &Fold, key: Key) -> i128 {
 
 /// Returns the order that a command reduces without changing its price.
 fn reduced<'a>(fold: &'a Fold, body: &Body) -> Option<&'a Order> {
-    let (account, name, quantity, price): (_, _, Option<Quantity>, Option<Price>) = match body {
-        Body::AmendOrder(it) => (it.account, it.order, it.quantity, it.price),
-        _ => return None,
-    };
+    let Body::AmendOrder(amend) = body else { return None };
     let is_named =
-        |(id, order): &(_, &Order)| [OrderRef::OrderId(*id), OrderRef::ClientOrderId(order.id)].contains(&name);
-    let (_, order) = open_orders(fold).filter(|(_, order)| order.account == account).find(is_named)?;
+        |(id, order): &(_, &Order)| [OrderRef::OrderId(*id), OrderRef::ClientOrderId(order.id)].contains(&amend.order);
+    let (_, order) = open_orders(fold).filter(|(_, order)| order.account == amend.account).find(is_named)?;
     let total = Quantity((i128::from(order.quantity) + order.revised_fills) as u64);
-    (quantity <= Some(total) && price.is_none_or(|price| price == order.limit())).then_some(order)
+    // The worst price of a protected stop follows its stop price.
+    let follows_stop = amend.stop.is_some() && order.terms.protection.is_some();
+    let keeps_price = amend.price.map_or(!follows_stop, |price| price == order.limit());
+    (amend.quantity <= Some(total) && keeps_price).then_some(order)
 }
 
 /// Returns the amount by which a record may increase a position beyond its limit: corrections, goods that were found

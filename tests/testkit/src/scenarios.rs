@@ -1,0 +1,72 @@
+//! Short series of dependent commands that end in a rejection which random commands almost never reach. They run on the
+//! state that a random sequence has left, so any of their steps may be rejected.
+
+use counterfoil_core::command::{
+    AccountRef, AmendOrder, Body, CancelOrder, CreateAccount, CreateMarket, EnterOrder, Leg, NewOrder, OrderRef,
+    OrderTerm, Pricing, SetAccountState, Transaction,
+};
+use counterfoil_core::types::{
+    AccountId, AccountState, Amount, Code, CommandId, MarketId, OwnerId, Price, Quantity, Side,
+};
+use counterfoil_rng::Rng;
+
+use crate::session::Session;
+use crate::swarm::{BANK, USD};
+
+/// A market and an account that the generator does not use.
+const FINE_MARKET: MarketId = MarketId(500);
+const PAYEE: AccountId = AccountId(500);
+
+impl Session {
+    /// Sometimes runs a scenario.
+    pub(crate) fn run_scenario(&mut self, rng: &mut Rng) {
+        match rng.below(20) {
+            _ if self.fold.level < 4 => {}
+            0 => self.amend_protected_stop(),
+            1 => self.close_payee(),
+            _ => {}
+        }
+    }
+
+    /// Amends a stop beyond its protection, then from a client without fine prices, and cancels it from a fenced gateway.
+    fn amend_protected_stop(&mut self) {
+        self.send(Body::CreateMarket(CreateMarket {
+            market: FINE_MARKET,
+            symbol: Code::new("FINE").expect("a code"),
+            tick: Price(10),
+            lot: Quantity(1),
+            price_decimals: 1,
+            ..self.generator.swarm.markets[0].clone()
+        }));
+        let limit = NewOrder::limit(BANK, FINE_MARKET, Side::Buy, Quantity(1), Price(0));
+        let order = NewOrder { pricing: Pricing::MarketToPrice(Price(0)), ..limit };
+        let terms = vec![OrderTerm::Stop(Price(100)), OrderTerm::Protection(100_000)];
+        let order = OrderRef::ClientOrderId(self.send(Body::EnterOrder(Box::new(EnterOrder { order, terms }))));
+        let price = Some(Price(200));
+        let amend =
+            Body::AmendOrder(AmendOrder { account: BANK, order, quantity: None, price, stop: None, older_form: false });
+        self.send(amend.clone());
+        self.bench.coarse = vec![0];
+        self.send(amend);
+        let mut cancel = self.generator.command(Body::CancelOrder(CancelOrder { account: BANK, order }));
+        cancel.fence(OwnerId(1));
+        self.propose(self.generator.now, vec![cancel]);
+    }
+
+    /// Closes an empty account to which a hold is payable.
+    fn close_payee(&mut self) {
+        let payee = CreateAccount { account: PAYEE, issuer: false, restricted: false, user_data: 0, description: None };
+        self.send(Body::CreateAccount(payee));
+        let [debit, credit] = [BANK, PAYEE].map(AccountRef::Id);
+        let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(1), up_to: false }];
+        self.send(Body::Transaction(Transaction { legs, pending: true, expires_after: 0 }));
+        self.send(Body::SetAccountState(SetAccountState { account: PAYEE, state: AccountState::Closed }));
+    }
+
+    fn send(&mut self, body: Body) -> CommandId {
+        let command = self.generator.command(body);
+        let id = command.id;
+        self.propose(self.generator.now, vec![command]);
+        id
+    }
+}
