@@ -1,5 +1,5 @@
 //! The list of all decoders. The fuzz targets in `tests/fuzz` run them for hours, and the `tests` module runs them on
-//! thousands of mutations of valid input. See docs/internals/testing.md.
+//! thousands of mutations of valid input. See tests/README.md.
 //!
 //! A decode function accepts arbitrary bytes. It must not panic or allocate more than its [`Decoder::memory`] limit.
 //! Each function is defined in the layer that owns the decoder.

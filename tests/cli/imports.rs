@@ -11,7 +11,7 @@ use crate::support::dev::{Dev, free_ports};
 /// Returns the directory with the third-party files.
 pub fn data() -> PathBuf {
     std::env::var_os("COUNTERFOIL_BOM_DATA")
-        .expect("COUNTERFOIL_BOM_DATA must name the data directory: see docs/internals/testing.md")
+        .expect("COUNTERFOIL_BOM_DATA must name the data directory: see tests/README.md")
         .into()
 }
 

@@ -1,5 +1,5 @@
 //! Deterministic simulation: runs real Counterfoil nodes with a network, disks, clocks and threads that a seed
-//! determines. See docs/internals/simulation.md.
+//! determines. See tests/sim/README.md.
 //!
 //! Each seed runs in its own process. Without `--seed`, this program runs many seeds, a few at a time, and prints the
 //! command that reproduces each failure.
@@ -75,7 +75,7 @@ pub struct Arguments {
     /// Number of parallel processes. Defaults to the number of CPUs.
     #[arg(long)]
     jobs: Option<usize>,
-    /// Name of a bug to inject, or `all` to try each bug in docs/internals/injected-bugs.md.
+    /// Name of a bug to inject, or `all` to try each bug in tests/sim/injected-bugs.md.
     #[arg(long, value_parser = PossibleValuesParser::new([vec!["all"], injected_bugs::names()].concat()))]
     inject: Option<String>,
     /// Run every seed twice, and require identical traces.

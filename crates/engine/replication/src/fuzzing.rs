@@ -1,4 +1,4 @@
-//! Fuzz targets for the decoders of log contents and peer messages. See docs/internals/testing.md.
+//! Fuzz targets for the decoders of log contents and peer messages. See tests/README.md.
 
 use bytes::Bytes;
 use openraft::EntryPayload;

@@ -1,4 +1,4 @@
-//! Fuzz targets and seed inputs for the decoders of client requests. See docs/internals/testing.md.
+//! Fuzz targets and seed inputs for the decoders of client requests. See tests/README.md.
 
 mod inventory;
 mod venue;

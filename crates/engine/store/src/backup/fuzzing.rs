@@ -1,4 +1,4 @@
-//! Fuzz targets for the decoders of backup objects. See docs/internals/testing.md.
+//! Fuzz targets for the decoders of backup objects. See tests/README.md.
 
 use bytes::Bytes;
 

@@ -1,4 +1,4 @@
-//! Fuzz targets for every decoder of on-disk data. See docs/internals/testing.md.
+//! Fuzz targets for every decoder of on-disk data. See tests/README.md.
 //!
 //! Checksums stop a fuzzer from reaching the code behind them. Each target therefore decodes its input twice:
 //! unchanged, and with the checksums recomputed ([`checksums`]). Data that decodes is also used as it would be at node
