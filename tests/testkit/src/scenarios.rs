@@ -3,10 +3,11 @@
 
 use counterfoil_core::command::{
     AccountRef, AmendOrder, Body, CancelOrder, CreateAccount, CreateMarket, EnterOrder, Leg, NewOrder, OrderRef,
-    OrderTerm, Pricing, SetAccountState, Transaction,
+    OrderTerm, Pricing, Receipt, ReceiptTerms, ReceiveGoods, ReceiveStock, ReverseTransfer, SetAccountState,
+    Transaction, Transfer, TransferMode,
 };
 use counterfoil_core::types::{
-    AccountId, AccountState, Amount, Code, CommandId, MarketId, OwnerId, Price, Quantity, Side,
+    AccountId, AccountState, Amount, Code, CommandId, MarketId, OwnerId, Price, Quantity, Sequence, Side,
 };
 use counterfoil_rng::Rng;
 
@@ -24,6 +25,7 @@ impl Session {
             _ if self.fold.level < 4 => {}
             0 => self.amend_protected_stop(),
             1 => self.close_payee(),
+            2 => self.reverse_returned_goods(),
             _ => {}
         }
     }
@@ -61,6 +63,21 @@ impl Session {
         let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(1), up_to: false }];
         self.send(Body::Transaction(Transaction { legs, pending: true, expires_after: 0 }));
         self.send(Body::SetAccountState(SetAccountState { account: PAYEE, state: AccountState::Closed }));
+    }
+
+    /// Transfers a unit of a lot out of a plant, returns it, and reverses the transfer too.
+    fn reverse_returned_goods(&mut self) {
+        let production = &self.fold.production;
+        let is_location = |account| production.plants.values().any(|plant| plant.locations.contains(account));
+        let Some(&(location, asset, _)) = production.lots.keys().find(|lot| is_location(&lot.0)) else { return };
+        let mode = TransferMode::Immediate;
+        let sale = Transfer { debit: location, credit: BANK, asset, amount: Amount(1), mode, user_data: 0, code: 0 };
+        let terms = ReceiptTerms { delivery: Some(Sequence(self.fold.sequence + 1)), ..ReceiptTerms::default() };
+        let original = self.send(Body::Transfer(sale.clone()));
+        let receipt = Receipt::Stock(ReceiveStock { location, asset, quantity: Quantity(1), from: BANK, lot: None });
+        self.send(Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms, older_form: false })));
+        let transfer = Transfer { debit: BANK, credit: location, ..sale };
+        self.send(Body::ReverseTransfer(Box::new(ReverseTransfer { original, transfer })));
     }
 
     fn send(&mut self, body: Body) -> CommandId {

@@ -27,6 +27,8 @@ pub struct LedgerState {
     pub supports_details: bool,
     /// Whether it also supports part numbers, exact prices, priced receipts and account names.
     pub supports_updates: bool,
+    /// Whether the cluster's feature level merges the lots of a balance that has many.
+    pub merges_lots: bool,
     /// The user's permissions.
     pub caller: api::GetCallerResponse,
     /// All versions of the loaded bills of materials, by product.
@@ -52,7 +54,8 @@ impl LedgerState {
         let supports_updates = level >= Body::UpdateItem(Box::default()).since();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let assets = Self::of_assets(client.list(api::ListAssetsRequest::default()).await?);
-        Ok(Self { items, plants, supports_details, supports_updates, caller, ..assets })
+        let merges_lots = level < counterfoil_core::rules::UNMERGED_LOTS_SINCE;
+        Ok(Self { items, plants, supports_details, supports_updates, merges_lots, caller, ..assets })
     }
 
     /// Creates a state that contains only assets.

@@ -26,7 +26,7 @@ use crate::work::Step;
 
 /// The reason code of counts and quarantines.
 const REASON: &str = "IMPORT";
-/// The number of lots that the ledger keeps apart in one location's balance.
+/// The number of lots that the ledger keeps apart in one location's balance, below feature level 4.
 const LOTS_MAX: usize = 1 << 12;
 
 /// How to handle a lot that is in stock, if a file lists only other lots of that item and location.
@@ -271,7 +271,7 @@ impl Counter<'_> {
             if let Some(price) = &holding.price {
                 total.prices.push((quantity, price.exact(item.asset.scale, item.currency.scale).map_err(in_line)?));
             }
-            if lots.len() > LOTS_MAX {
+            if lots.len() > LOTS_MAX && self.known.merges_lots {
                 return Err(format!(
                     "has more than {LOTS_MAX} lots in one location: ignore the lots with --columns lot="
                 ));

@@ -264,6 +264,12 @@ impl<'a, H: History> HistoryView<'a, H> {
         unreachable!("the known event is a fill")
     }
 
+    /// Returns a topic's first events after `after` that are not archived: at least one, if there is any.
+    pub fn next_events(&self, topic: crate::event::ValueTopic, after: Sequence, effects: &Effects) -> Vec<Sequence> {
+        let stored = self.history.next_events(topic, after.max(self.horizons.records));
+        if stored.is_empty() { Vec::from_iter(effects.next_event(topic, after)) } else { stored }
+    }
+
     /// Returns whether this event exists and is at or before the archive horizon.
     pub fn is_archived(&self, event: Sequence) -> bool {
         (Sequence(1)..=self.horizons.records).contains(&event)

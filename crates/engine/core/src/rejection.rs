@@ -319,6 +319,8 @@ numbered! {
         ReversalBeforeOriginal = 187,
         /// The account is a party to a pending transfer or transaction.
         AccountHasHolds = 188,
+        /// A return has brought back lots of the movement, so it cannot be reversed or cancelled.
+        GoodsReturned = 200,
     }
 }
 

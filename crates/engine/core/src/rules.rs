@@ -33,6 +33,9 @@ pub const RUNNING_CALENDARS_SINCE: u32 = Rule::RunningCalendars.since();
 /// The first level at which a proposal may carry the resolution of a command's lots.
 pub const LOT_RESOLUTION_SINCE: u32 = Rule::LotsResolved.since();
 
+/// The first level at which a balance keeps any number of lots apart.
+pub const UNMERGED_LOTS_SINCE: u32 = Rule::LotsNeverMerge.since();
+
 /// The first level whose programs can read timelines, and backups that have command ids.
 pub const TIMELINES_SINCE: u32 = 4;
 
@@ -127,6 +130,10 @@ pub(crate) enum Rule {
     Positions,
     /// An order's filled quantity counts only the trades that stand, also when the order is replaced.
     RevisedOrders,
+    /// Sales have causes of their own, and a late price follows its goods (`production/valuation/late_cost.rs`).
+    ValueInBooks,
+    /// The terms of expired lots are stored in blocks (`production/expired_lots.rs`).
+    ExpiredLotsPacked,
     /// A balance keeps any number of lots apart. Previously it merged those beyond a limit.
     LotsNeverMerge,
     /// A reversal, a return and a cancelled or corrected trade take back the lots that their original moved
@@ -175,6 +182,8 @@ impl Rule {
             | Self::TradingDays
             | Self::Positions
             | Self::RevisedOrders
+            | Self::ValueInBooks
+            | Self::ExpiredLotsPacked
             | Self::LotsNeverMerge
             | Self::UndoReplaysRecord
             | Self::WholeTransactions

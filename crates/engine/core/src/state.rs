@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::archive::Horizons;
 use crate::codec::numbered;
 use crate::command::CommandKey;
-use crate::event::{Effects, Record};
+use crate::event::{Effects, Record, ValueTopic};
 use crate::history::Topic;
 use crate::types::Sequence;
 
@@ -150,6 +150,12 @@ pub trait History {
         None
     }
 
+    /// Returns a topic's first events after `after`, apart from those in the current effects: at least one, if there is
+    /// any. `after` is not before the archive horizon.
+    fn next_events(&self, _topic: ValueTopic, _after: Sequence) -> Vec<Sequence> {
+        Vec::new()
+    }
+
     /// Returns the record that contains this event, unless it is in the current effects. The event is after the archive
     /// horizon, but may not exist, because it can come from a client. A history that stores only ids returns `None`.
     fn record(&self, _event: Sequence) -> Option<Record> {
@@ -166,6 +172,7 @@ pub trait History {
 pub struct MemoryHistory {
     used: BTreeMap<CommandKey, HistoryEntry>,
     topics: BTreeSet<(Topic, Sequence)>,
+    value_topics: BTreeSet<(ValueTopic, Sequence)>,
     /// The encoded records, by their last event.
     records: BTreeMap<Sequence, Box<[u8]>>,
     /// The last event whose record was pruned.
@@ -179,6 +186,7 @@ impl MemoryHistory {
         self.topics.retain(|(topic, event)| {
             *event > if matches!(topic, Topic::TradesIn(_) | Topic::ChangesOf(_)) { records } else { keys }
         });
+        self.value_topics.retain(|(_, event)| *event > records);
         self.records.retain(|last, _| *last > records);
         self.pruned = records;
     }
@@ -198,6 +206,15 @@ impl History for MemoryHistory {
         last.map(|(_, event)| *event).filter(|event| *event > after)
     }
 
+    fn next_events(&self, topic: ValueTopic, after: Sequence) -> Vec<Sequence> {
+        assert!(after >= self.pruned, "the events after {after} were pruned");
+        self.value_topics
+            .range((topic, after.plus(1))..=(topic, Sequence(u64::MAX)))
+            .take(4)
+            .map(|(_, event)| *event)
+            .collect()
+    }
+
     fn record(&self, event: Sequence) -> Option<Record> {
         assert!(event > self.pruned, "the record of event {event} was pruned");
         let (_, bytes) = self.records.range(event..).next()?;
@@ -208,6 +225,7 @@ impl History for MemoryHistory {
         for record in effects.records() {
             self.topics.extend(record.events().filter_map(|(event, body, _)| Some((Topic::of(body)?, event))));
             for (event, body, _) in record.events() {
+                self.value_topics.extend(ValueTopic::of(body).map(|topic| (topic, event)));
                 if let crate::event::EventBody::Trade(trade) = body
                     && trade.unit_fees.is_some()
                 {

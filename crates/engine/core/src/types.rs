@@ -17,7 +17,7 @@ pub use production::{
     StockMoveKind, WorkOrderChange, WorkOrderId, WorkOrderState,
 };
 pub use text::{Line, LongText, Text, UnitName};
-pub use value::{ExactPrice, StockCause, ValueStage};
+pub use value::{ExactPrice, StockCause, ValueAccount, ValueStage};
 
 newtype! {
     /// An account id, chosen by the client that creates the account or assigned by the ledger. Never zero.

@@ -4,9 +4,13 @@ use crate::StoreError;
 use crate::index::{Direction, HistoryKey, IndexGuard, IndexReader};
 use crate::journal::Journal;
 use counterfoil_core::command::CommandKey;
+use counterfoil_core::event::ValueTopic;
 use counterfoil_core::history::{Original, Topic};
-use counterfoil_core::types::Sequence;
+use counterfoil_core::types::{Sequence, ValueStage};
 use counterfoil_core::{History, HistoryEntry, Record};
+
+/// The number of events that one forward lookup returns. It walks a memtable's whole history, however few it returns.
+const READ_AHEAD_EVENTS: usize = 256;
 
 /// The index and the journal, as the ledger's history. Both end at the last record before the current proposal's
 /// commands.
@@ -30,6 +34,14 @@ impl History for StoredHistory<'_, '_> {
 
     fn last_event(&self, topic: Topic, after: Sequence, until: Sequence) -> Option<Sequence> {
         self.index.last_between(history_key(topic), after.plus(1), until)
+    }
+
+    fn next_events(&self, topic: ValueTopic, after: Sequence) -> Vec<Sequence> {
+        let key = match topic {
+            ValueTopic::Stock(plant, item, cause) => HistoryKey::Value(plant, item, ValueStage::Stock, cause),
+            ValueTopic::WorkOrder(order) => HistoryKey::WorkOrder(order),
+        };
+        self.index.first_from(key, after.plus(1), READ_AHEAD_EVENTS)
     }
 
     fn record(&self, event: Sequence) -> Option<Record> {

@@ -73,11 +73,12 @@ scalars!(u32: u8, u16; |it| u32::from(*it));
 // An enum's protobuf number equals its number on disk. Zero is reserved for "unspecified".
 scalars! {
     i32: AccountState, AccountType, AssetKind, AuctionKind, AuditAct, CancelReason, GatewayAction, LegChange, OrderStatus, OverIssue, Phase, PhaseSetter,
-        PlanState, Rejection, ReportState, Role, Scope, SelfTradePrevention, Side, Source, StockCause, StockMoveKind,
-        TimeInForce, WorkOrderChange, WorkOrderState;
+        PlanState, Rejection, ReportState, Role, Scope, SelfTradePrevention, Side, Source, StockMoveKind,
+        TimeInForce, ValueAccount, WorkOrderChange, WorkOrderState;
     |wire, field| enum_value(*wire, field, Self::from_number);
     |it| i32::from(it.number())
 }
+scalars!(i32: StockCause; |it| i32::from(it.reported().number()));
 
 // Application-defined user data.
 scalars! {

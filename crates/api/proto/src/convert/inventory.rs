@@ -61,6 +61,7 @@ one_way! {
         in_progress: it.stage == ValueStage::InProgress,
         quantity: saturated(it.change.quantity),
         value: saturated(it.change.value),
+        offset_account: it.cause.offset_account().to_wire(),
     };
 }
 

@@ -92,6 +92,7 @@ mod enum_tests {
         same!(WorkOrderChange, pb::WorkOrderChange, "WORK_ORDER_CHANGE");
         same!(Role, pb::Role, "ROLE");
         same!(AccountType, pb::AccountType, "ACCOUNT_TYPE");
+        same!(counterfoil_core::types::ValueAccount, pb::ValueAccount, "VALUE_ACCOUNT");
         same!(LegChange, pb::LegChange, "LEG_CHANGE");
         same!(AuctionKind, pb::AuctionKind, "AUCTION_KIND");
         same!(PhaseSetter, pb::PhaseSetter, "PHASE_SETTER");

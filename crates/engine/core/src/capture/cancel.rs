@@ -52,6 +52,7 @@ impl Ledger {
         let returned = self.lots_of_reversal(&trade, &reversal, history, effects)?;
         let overdrawn =
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
+        returned.iter().try_for_each(|it| self.check_not_returned(&it.lots))?;
         returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
 
         let was_first = self.gave_first_price(market, &trade, history, effects);

@@ -154,6 +154,15 @@ impl Effects {
         Some(first.plus(index as u64))
     }
 
+    /// Returns a topic's first event after `after`.
+    pub(crate) fn next_event(&self, topic: super::ValueTopic, after: Sequence) -> Option<Sequence> {
+        let first = self.starts.first()?.sequence;
+        let skipped = after.plus(1).0.saturating_sub(first.0);
+        let mut later = self.events.get(skipped as usize..)?.iter();
+        let index = later.position(|event| super::ValueTopic::of(&event.body).any(|it| it == topic))?;
+        Some(first.plus(skipped + index as u64))
+    }
+
     /// Starts a record and returns its index. Events pushed from now on belong to it.
     pub(crate) fn begin_record(&mut self, sequence: Sequence, stamp: Stamp, origin: Option<Origin>) -> u32 {
         self.starts.push(RecordStart {

@@ -1,5 +1,6 @@
 //! Events for the value of stock and work in progress.
 
+use super::{EventBody, RecordView};
 use crate::codec::record;
 use crate::types::{AssetId, PlantId, StockCause, ValueStage, WorkOrderId};
 
@@ -41,5 +42,43 @@ record! {
         pub quantity: i128,
         /// The value.
         pub value: i128,
+    }
+}
+
+impl EventBody {
+    /// Returns the changes in value that the event reports.
+    #[must_use]
+    pub fn value_changes(&self) -> &[ValueChange] {
+        if let Self::StockValued(valued) = self { &valued.changes } else { &[] }
+    }
+}
+
+impl<'a> RecordView<'a> {
+    /// Returns the changes in value that the record reports.
+    pub fn value_changes(self) -> impl Iterator<Item = &'a ValueChange> {
+        self.bodies().flat_map(EventBody::value_changes)
+    }
+}
+
+/// A list of events that a late cost follows.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ValueTopic {
+    /// The events that report a change of a plant's stock of an item, for one cause.
+    Stock(PlantId, AssetId, StockCause),
+    /// The events of a work order.
+    WorkOrder(WorkOrderId),
+}
+
+impl ValueTopic {
+    /// Returns the topics that list an event.
+    pub(crate) fn of(body: &EventBody) -> impl Iterator<Item = Self> {
+        let order = body.work_order().map(|order| Self::WorkOrder(order.id));
+        body.value_changes().iter().filter_map(ValueChange::topic).chain(order)
+    }
+}
+
+impl ValueChange {
+    pub(crate) fn topic(&self) -> Option<ValueTopic> {
+        (self.stage == ValueStage::Stock).then_some(ValueTopic::Stock(self.plant, self.item, self.cause))
     }
 }

@@ -158,7 +158,7 @@ impl Ledger {
             if !command.body.is_linkable() {
                 return Err(Rejection::LinkedChainFailed);
             }
-            ledger.execute(command, history, effects).map(|()| ledger.finish_command(command, effects))
+            ledger.execute(command, history, effects).map(|()| ledger.finish_command(command, history, effects))
         });
         if let Err(failure) = applied {
             self.production.values.roll_back();

@@ -97,7 +97,7 @@ impl Ledger {
                 Due::Report(id) => self.report_due(id, effects),
                 Due::Lease(account, lease) => self.lease_due(account, lease, effects),
             }
-            self.finish_record(effects);
+            self.finish_record(None, effects);
         }
         self.next_deadline().is_some_and(|next| next <= stamp.time)
     }
@@ -108,7 +108,7 @@ impl Ledger {
         let (mark, before) = (effects.mark(), self.sequence());
         self.begin_record(stamp, None, effects);
         self.uncross(market, effects);
-        self.finish_record(effects);
+        self.finish_record(None, effects);
         // Discard the record if it has no events, because a record must not be empty. This happens if commands have
         // cancelled all remaining orders since the previous record of the uncrossing.
         if self.sequence() == before {

@@ -47,7 +47,7 @@ use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::gateway::GatewaySessions;
 use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
-use crate::production::Production;
+use crate::production::{Production, ValueHistory};
 use crate::rejection::Rejection;
 use crate::rules::LEVEL_FIRST;
 use crate::state::{History, HistoryEntry, RecordKey, Table};
@@ -310,7 +310,7 @@ impl Ledger {
                 if !is_busy && self.has_reached_stops() {
                     self.trigger_reached_stops(effects);
                 }
-                self.finish_command(command, effects);
+                self.finish_command(command, history, effects);
             }
             Err(reason) => {
                 self.reject(reason, effects);
@@ -326,8 +326,8 @@ impl Ledger {
 
     /// Emits the events that end the record of an accepted command.
     #[inline]
-    fn finish_command(&mut self, command: &Command, effects: &mut Effects) {
-        self.finish_record(effects);
+    fn finish_command(&mut self, command: &Command, history: &dyn ValueHistory, effects: &mut Effects) {
+        self.finish_record(Some(history), effects);
         if let Some(annotations) = &command.annotations
             && let Some(recorded) = annotations.recorded()
         {
@@ -336,13 +336,13 @@ impl Ledger {
     }
 
     /// Emits the events that result from the current record's movements of goods: consumed demand, blocked stock and
-    /// changes in value. It also runs for records that no command produced, such as expiries.
+    /// changes in value. It also runs for records that no command produced, such as expiries, which have no `history`.
     #[inline]
-    pub(crate) fn finish_record(&mut self, effects: &mut Effects) {
+    pub(crate) fn finish_record(&mut self, history: Option<&dyn ValueHistory>, effects: &mut Effects) {
         self.consume_delivered_demand(effects);
         if self.has_locations() {
             self.emit_blocked_stock(effects);
-            self.emit_stock_valued(effects);
+            self.emit_stock_valued(history, effects);
         }
     }
 

@@ -14,7 +14,7 @@ use super::volumes::RetentionKey;
 use crate::capture::CaptureKey;
 use crate::codec::{Decode, Encode, optional, record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
-use crate::production::{OriginKey, ValueKey};
+use crate::production::{BlockKey, OriginKey, ValueKey};
 use crate::state::{RestoreError, Table};
 use crate::table::Slot;
 use crate::trading::{ControlKey, TermsKey};
@@ -78,6 +78,8 @@ tagged! {
         18 => GatewaySession(Sequence),
         /// The number of accounts when a period was last closed. The key's number is zero.
         19 => AccountsAtClose(u8),
+        /// A block of expired lots. See `production/expired_lots.rs`.
+        24 => ExpiredLots(BlockKey),
     }
 }
 
@@ -163,6 +165,7 @@ impl Ledger {
             PieceKey::Capture(key) => self.restore_capture_piece(key, bytes)?,
             PieceKey::Value(key) => self.restore_value_piece(key, bytes)?,
             PieceKey::Origin(key) => self.restore_origin_piece(key, bytes)?,
+            PieceKey::ExpiredLots(key) => production.lots.terms.expired.restore(key, read(bytes)?)?,
             PieceKey::PurchasePrice(id) => _ = production.exact_prices.insert(id, read(bytes)?),
             // Values are restored in the order of their keys.
             PieceKey::Volume(_) => self.archive.volumes.push(read(bytes)?),

@@ -78,6 +78,7 @@ impl UndoTrail {
 impl Ledger {
     /// Checks that an account can give back `amount`, as the units of a trail.
     pub(crate) fn check_undo(&self, owner: Slot, asset: Slot, amount: i64, trail: &UndoTrail) -> Result<(), Rejection> {
+        self.check_not_returned(&trail.lots)?;
         self.check_recorded_lots(self.accounts[owner].account.id, self.assets[asset].id, &trail.lots, false)?;
         self.check_spend(owner, asset, amount)
     }

@@ -224,6 +224,12 @@ impl Ledger {
             let is_over = terms.expires.is_some_and(|day| day.end() <= self.header.time);
             ensure!(terms.expired == is_over, LotTerms, slot, "its expired flag does not match its expiry day");
         }
+        let mut previous = None;
+        for (asset, number, day) in lots.terms.expired.iter() {
+            let lot = (asset, number);
+            let is_unique = previous.replace(lot) < Some(lot) && !lots.terms.by_lot.contains_key(&lot);
+            ensure!(is_unique && day.end() <= self.header.time, Piece, 0, "the expired lot {number} is invalid");
+        }
         let listed = lots.terms.by_lot.len() == lots.terms.entries.len();
         ensure!(listed, LotTerms, 0, "the lot index does not match the table");
         Ok(())

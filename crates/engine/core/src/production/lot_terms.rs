@@ -14,6 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::blocking::Cause;
+use super::expired_lots::ExpiredLots;
 use super::records::{Lot, LotTerms};
 use crate::command::{LotChange, SetLot};
 use crate::event::{Effects, EventBody, LotExpired, LotSet};
@@ -32,8 +33,10 @@ pub struct Terms {
     pub entries: Slab<LotTerms>,
     /// The slot of each record, by asset and lot number.
     pub by_lot: BTreeMap<(AssetId, Code), Slot>,
-    /// The lots that are blocked.
+    /// The records that are blocked.
     blocked: BTreeSet<(AssetId, Code)>,
+    /// The lots that have no record because they have expired, from feature level 4.
+    pub expired: ExpiredLots,
 }
 
 impl LotTerms {
@@ -45,31 +48,34 @@ impl LotTerms {
 }
 
 impl Terms {
-    /// Returns a lot's terms, or the defaults if it has no record.
+    /// Returns a lot's terms, or the defaults if it has none.
     pub fn of(&self, asset: AssetId, number: Code) -> LotTerms {
         let existing = self.by_lot.get(&(asset, number)).map(|&slot| self.entries[slot]);
-        existing.unwrap_or_else(|| LotTerms::none(asset, number))
+        existing.unwrap_or_else(|| {
+            let expires = self.expired.day_of(asset, number);
+            LotTerms { expires, expired: expires.is_some(), ..LotTerms::none(asset, number) }
+        })
     }
 
-    /// Returns whether any lot of the asset has a record.
+    /// Returns whether any lot of the asset has terms.
     pub fn has_terms_for(&self, asset: AssetId) -> bool {
-        self.by_lot.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some()
+        self.by_lot.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some() || self.expired.has_asset(asset)
     }
 
     /// Returns whether a lot is blocked.
     pub fn is_blocked(&self, asset: AssetId, number: Code) -> bool {
-        self.blocked.contains(&(asset, number))
+        self.has_any_blocked() && self.of(asset, number).is_blocked()
     }
 
     /// Returns whether any lot of the asset is blocked.
     pub fn has_blocked(&self, asset: AssetId) -> bool {
-        self.blocked.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some()
+        self.blocked.range((asset, Code::FIRST)..=(asset, Code::LAST)).next().is_some() || self.expired.has_asset(asset)
     }
 
     /// Returns whether any lot is blocked.
     #[inline]
     pub fn has_any_blocked(&self) -> bool {
-        !self.blocked.is_empty()
+        !self.blocked.is_empty() || !self.expired.is_empty()
     }
 
     /// Updates the index of blocked lots.
@@ -151,10 +157,11 @@ impl Ledger {
     /// Clears the expired flag of each lot whose last day has not ended. Called after the ledger's time has been set
     /// back.
     pub(crate) fn unexpire_lots(&mut self) {
-        let Terms { entries, by_lot, .. } = &self.production.lots.terms;
+        let all @ Terms { by_lot, expired, .. } = &self.production.lots.terms;
         let is_early =
             |terms: &LotTerms| terms.expired && terms.expires.is_some_and(|day| day.end() > self.header.time);
-        let early: Vec<LotTerms> = by_lot.values().map(|&slot| entries[slot]).filter(is_early).collect();
+        let lots = by_lot.keys().copied().chain(expired.iter().map(|(asset, number, _)| (asset, number)));
+        let early: Vec<LotTerms> = lots.map(|(asset, number)| all.of(asset, number)).filter(is_early).collect();
         for terms in early {
             self.store_terms(LotTerms { expired: false, ..terms });
         }
@@ -180,9 +187,16 @@ impl Ledger {
         let LotTerms { asset, number, .. } = terms;
         let before = self.production.lots.terms.of(asset, number);
         self.production.lots.follow_terms(&before, &terms);
-        self.production.lots.terms.index_blocked(&terms);
         before.deadline().map(|deadline| self.deadlines.remove(&deadline));
         self.deadlines.extend(terms.deadline());
+        let is_packed = terms.expired && !terms.quarantined && self.has(Rule::ExpiredLotsPacked);
+        self.put_expired_lot(asset, number, terms.expires.filter(|_| is_packed));
+        self.put_terms_record(if is_packed { LotTerms::none(asset, number) } else { terms });
+    }
+
+    fn put_terms_record(&mut self, terms: LotTerms) {
+        let LotTerms { asset, number, .. } = terms;
+        self.production.lots.terms.index_blocked(&terms);
         let existing = self.production.lots.terms.by_lot.get(&(asset, number)).copied();
         let is_any = terms != LotTerms::none(asset, number);
         let slot = match existing {

@@ -16,6 +16,7 @@ mod deliveries;
 mod details;
 mod deviations;
 mod disassembly;
+mod expired_lots;
 mod firming;
 mod invariants;
 mod issued;
@@ -73,6 +74,7 @@ use valuation::Values;
 use work_orders::WorkOrders;
 
 pub use costs::{CostInput, RollUpError, RolledUpCost};
+pub use expired_lots::BlockKey;
 pub(crate) use origins::OriginChange;
 pub use origins::OriginKey;
 pub(crate) use persist::Rows;
@@ -85,7 +87,8 @@ pub use requirements::{
 };
 pub use substitution::ProposedSubstitute;
 pub use units::UnitError;
-pub use valuation::ValueKey;
+pub(crate) use valuation::ValueHistory;
+pub use valuation::{TotalKey, ValueKey};
 pub use value::{MovingAverage, StockValue, UnitCost};
 
 /// The production state, apart from the balances.

@@ -371,22 +371,20 @@ impl WorkOrders {
             let Some(&order) = self.by_id.get(&part.work_order) else {
                 return Err(restore_error(Table::WorkOrderPart, slot, "belongs to no work order"));
             };
-            let entry = &mut self.entries[order];
+            let entry = &self.entries[order];
             if part.index as usize != entry.parts().count() {
                 return Err(restore_error(Table::WorkOrderPart, slot, "is out of order"));
             }
-            match part.part {
-                Progress::Line(_) if entry.yields.is_empty() && entry.operations.is_empty() => entry.lines.push(slot),
-                Progress::Yield(_) if entry.operations.is_empty() => entry.yields.push(slot),
-                Progress::Line(_) | Progress::Yield(_) => {
-                    return Err(restore_error(
-                        Table::WorkOrderPart,
-                        slot,
-                        "breaks the order of parts: lines, by-products, operations",
-                    ));
-                }
-                Progress::Operation(_) => entry.operations.push(slot),
+            let is_in_order = match part.part {
+                Progress::Line(_) => entry.yields.is_empty() && entry.operations.is_empty(),
+                Progress::Yield(_) => entry.operations.is_empty(),
+                Progress::Operation(_) => true,
+            };
+            if !is_in_order {
+                let reason = "breaks the order of parts: lines, by-products, operations";
+                return Err(restore_error(Table::WorkOrderPart, slot, reason));
             }
+            self.attach(order, slot);
         }
         Ok(())
     }

@@ -216,6 +216,14 @@ impl Ledger {
         entry.flat_map(|entry| entry.lots.values()).map(|&slot| &orders.lots[slot])
     }
 
+    /// Returns the open work orders that hold a lot, each with its units of that lot.
+    pub fn orders_holding(&self, asset: AssetId, number: Code) -> impl Iterator<Item = (&WorkOrder, &IssuedLot)> {
+        let orders = &self.production.work_orders;
+        let holding = orders.by_lot.range((asset, number, WorkOrderId(0))..=(asset, number, WorkOrderId(u64::MAX)));
+        let entries = holding.map(|(.., id)| &orders.entries[orders.by_id[id]]);
+        entries.filter_map(move |entry| Some((&entry.order, &orders.lots[*entry.lots.get(&(asset, number))?])))
+    }
+
     /// Returns a plant's open work orders, ordered by id.
     pub fn work_orders(&self, plant: PlantId) -> impl Iterator<Item = WorkOrderView<'_>> {
         self.entries_of(plant).map(|entry| self.work_order_view(entry))

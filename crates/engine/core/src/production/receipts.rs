@@ -1,5 +1,7 @@
 //! Receipts, which may have an expiry date, a price or, for returned goods, a reference to their original delivery.
 
+use std::collections::BTreeMap;
+
 use super::lots::LotPortion;
 use crate::command::{Receipt, ReceiptTerms, ReceiveGoods, ReceiveStock};
 use crate::event::{Effects, EventBody, RecordView};
@@ -9,6 +11,36 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::types::{Quantity, Sequence};
+
+/// The delivery that a return names.
+struct Delivery {
+    event: Sequence,
+    /// The delivered lots, unless the delivery is archived.
+    lots: Option<Vec<LotPortion>>,
+    /// Whether it is known to be a stock issue, which only a return can undo.
+    is_issue: bool,
+}
+
+impl Delivery {
+    fn read(
+        receipt: &ReceiveStock,
+        event: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Self {
+        let read = |record: RecordView<'_>| {
+            let own = record.lot_moves(event).iter().filter(|it| (it.to, it.asset) == (receipt.from, receipt.asset));
+            let lots = own.map(|it| LotPortion {
+                number: it.counted_to.unwrap_or(it.lot),
+                since: event,
+                quantity: it.quantity.0,
+            });
+            let is_issue = matches!(record.event(event), Some((EventBody::StockMoved(_), _)));
+            Self { event, lots: Some(lots.collect()), is_issue }
+        };
+        history.read_record(event, effects, read).ok().flatten().unwrap_or(Self { event, lots: None, is_issue: false })
+    }
+}
 
 impl Ledger {
     /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
@@ -40,9 +72,17 @@ impl Ledger {
         }
         match (&receive.receipt, delivery) {
             (Receipt::Stock(stock), Some(delivery)) => {
-                self.check_delivery(asset, stock.from, delivery, stock.quantity)?;
-                let lots = self.lots_of_return(stock, delivery, history, effects)?;
+                self.check_delivery(stock, delivery)?;
+                let has_lots = self.has(Rule::UndoReplaysRecord) && self.is_tracked(asset);
+                let delivered = has_lots.then(|| Delivery::read(stock, delivery, history, effects));
+                let lots = delivered.as_ref().map_or(Ok(Vec::new()), |it| self.lots_of_return(stock, it))?;
                 self.receive_returned(stock, &lots, effects)?;
+                if let Some(delivered) = delivered {
+                    self.production.values.note_return(stock, delivery);
+                    if !delivered.is_issue {
+                        self.production.values.forbid_undo(delivery);
+                    }
+                }
             }
             // Goods with a price were bought.
             (Receipt::Stock(stock), None) if price.is_some() => self.receive_purchased(stock, effects)?,
@@ -63,30 +103,30 @@ impl Ledger {
 
     /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must
     /// then be one of the delivery's.
-    fn lots_of_return(
-        &self,
-        receipt: &ReceiveStock,
-        delivery: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Result<Vec<LotPortion>, Rejection> {
-        let ReceiveStock { asset, quantity: Quantity(quantity), from, lot, .. } = *receipt;
-        if !self.has(Rule::UndoReplaysRecord) || !self.is_tracked(asset) {
-            return Ok(Vec::new());
-        }
-        let read = |record: RecordView<'_>| -> Vec<LotPortion> {
-            let own = record.lot_moves(delivery).iter().filter(|it| (it.to, it.asset) == (from, asset));
-            own.map(|it| LotPortion {
-                number: it.counted_to.unwrap_or(it.lot),
-                since: delivery,
-                quantity: it.quantity.0,
-            })
-            .collect()
-        };
-        let Ok(Some(delivered)) = history.read_record(delivery, effects, read) else {
+    fn lots_of_return(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Result<Vec<LotPortion>, Rejection> {
+        let ReceiveStock { asset, quantity: Quantity(quantity), lot, .. } = *receipt;
+        let Some(mut delivered) = delivery.lots.clone() else {
             // The delivery is archived, so only the user knows the lot.
             return lot.map(|_| Vec::new()).ok_or(Rejection::LotRequired);
         };
+        if !delivery.is_issue && lot.is_some() {
+            // A partial reversal has taken the last units.
+            let mut left =
+                u64::try_from(self.production.values.unreversed(receipt, delivery.event)).unwrap_or(u64::MAX);
+            for part in &mut delivered {
+                part.quantity = part.quantity.min(left);
+                left -= part.quantity;
+            }
+        }
+        let returned = self.production.values.returned_lots(receipt, delivery.event);
+        let mut returned: BTreeMap<_, _> = returned.map(|it| (it.number, it.quantity.0)).collect();
+        for part in &mut delivered {
+            let Some(returned) = returned.get_mut(&part.number) else { continue };
+            let back = part.quantity.min(*returned);
+            part.quantity -= back;
+            *returned -= back;
+        }
+        delivered.retain(|part| part.quantity > 0);
         let matching = delivered.iter().filter(|part| lot.is_none_or(|lot| lot == part.number));
         let total: u64 = matching.map(|part| part.quantity).sum();
         match (lot, delivered.first()) {

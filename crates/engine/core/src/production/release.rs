@@ -189,12 +189,7 @@ impl Ledger {
         for (index, part) in (0..).zip(parts) {
             let orders = &mut self.production.work_orders;
             let at = orders.parts.insert(WorkOrderPart { work_order: order.id, index, part });
-            let entry = &mut orders.entries[slot];
-            match part {
-                Progress::Line(_) => entry.lines.push(at),
-                Progress::Yield(_) => entry.yields.push(at),
-                Progress::Operation(_) => entry.operations.push(at),
-            }
+            orders.attach(slot, at);
             self.touch(Table::WorkOrderPart, at);
             order.parts = index + 1;
         }

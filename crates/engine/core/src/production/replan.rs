@@ -95,7 +95,7 @@ impl Ledger {
         let parts: Vec<Slot> = entry.parts().collect();
         (entry.lines, entry.yields, entry.operations) = (Vec::new(), Vec::new(), Vec::new());
         for part in parts {
-            self.production.work_orders.parts.remove(part);
+            self.production.work_orders.remove_part(order.location, part);
             self.touch(Table::WorkOrderPart, part);
         }
         self.add_parts(slot, order, lines, yields, &operations);

@@ -10,16 +10,21 @@
 //! | [`movements`] | Receipts, deliveries, returns, transfers and disassembly |
 //! | [`trades`] | Trades, and their cancellations and corrections |
 //! | [`orders`] | Work in progress |
+//! | [`late_cost`] | Prices that become known after the goods have moved on |
 //! | [`opening`] | Stock that existed before its valuation began |
 
 mod arithmetic;
+mod late_cost;
 mod layers;
 mod movements;
 mod opening;
 mod orders;
+mod returns;
 mod state;
 mod stock;
 mod trades;
+
+use std::ops::Bound;
 
 use crate::command::{Revaluation, RevalueStock};
 use crate::event::{Effects, EventBody, RecordView, StockValued, Valuation, ValueChange};
@@ -28,9 +33,11 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage};
 
+use late_cost::Journal;
+pub(crate) use late_cost::ValueHistory;
 use state::StockKey;
-pub use state::ValueKey;
 pub(crate) use state::Values;
+pub use state::{TotalKey, ValueKey};
 
 /// The maximum number of changes in one `StockValued` event.
 const CHANGES_MAX: usize = 1_000;
@@ -44,6 +51,12 @@ impl Ledger {
         stage: ValueStage,
     ) -> impl Iterator<Item = (StockCause, Valuation)> {
         self.production.values.totals_of(StockKey { plant, item }, stage)
+    }
+
+    /// Returns all running totals after a key, in the order of their keys.
+    pub fn value_totals_after(&self, after: Option<TotalKey>) -> impl Iterator<Item = (TotalKey, Valuation)> {
+        let start = after.map_or(Bound::Unbounded, Bound::Excluded);
+        self.production.values.totals.range((start, Bound::Unbounded)).map(|(key, total)| (*key, *total))
     }
 
     /// Returns the quantity and value of a plant's stock of an item, or the value of its work in progress.
@@ -99,12 +112,13 @@ impl Ledger {
 
     /// Values the events of the current record, and emits the resulting changes.
     #[inline(never)]
-    pub(crate) fn emit_stock_valued(&mut self, effects: &mut Effects) {
+    pub(crate) fn emit_stock_valued(&mut self, history: Option<&dyn ValueHistory>, effects: &mut Effects) {
         if !self.has(Rule::StockValued) {
             return;
         }
         if let Some(record) = effects.last_record() {
-            self.value_events(record);
+            let journal = history.filter(|_| self.has(Rule::ValueInBooks)).map(|it| Journal::new(it, effects));
+            self.value_events(record, journal.as_ref());
         }
         if self.production.values.has_changes() {
             let changes = self.production.values.take_changes();
@@ -116,12 +130,12 @@ impl Ledger {
         }
     }
 
-    fn value_events(&mut self, record: RecordView<'_>) {
+    fn value_events(&mut self, record: RecordView<'_>, journal: Option<&Journal<'_>>) {
         let reversed = movements::reversed_in(record);
         for (sequence, body, postings) in record.events() {
             match body {
                 EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_) => {
-                    self.value_trade(record, sequence, body, postings);
+                    self.value_trade(record, sequence, body, postings, journal);
                 }
                 EventBody::MaterialsIssued(_)
                 | EventBody::MaterialsReturned(_)
@@ -134,7 +148,7 @@ impl Ledger {
                 // A record starts with this event only if the command moved no goods, because they were already in
                 // stock.
                 EventBody::PurchaseReceived(received) if sequence == record.sequence => {
-                    self.price_earlier_receipts(record, received);
+                    self.price_earlier_receipts(record, received, journal);
                 }
                 // The goods came with an earlier event of this record: a stock movement, or a trade of a linked order.
                 EventBody::PurchaseReceived(received) => self.claim_trade(record, sequence, received),

@@ -7,13 +7,16 @@ use crate::command::{BomLine, ByProduct, CreateWorkOrder, SetWorkOrder};
 use crate::event::{Effects, EventBody, WorkOrderChanged, WorkOrderCreated};
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
-use crate::ledger::slots::Slab;
+use crate::ledger::slots::{Links, List, Slab};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{
     AccountId, AssetId, Code, CommandId, PlanId, PlantId, Quantity, WorkOrderChange, WorkOrderId, WorkOrderState,
 };
+
+/// The list tag for the requirements of one component in one location.
+const COMPONENT_LINES: u8 = 5;
 
 /// The in-memory form of a work order.
 #[derive(Debug)]
@@ -60,9 +63,35 @@ pub struct WorkOrders {
     pub by_location: BTreeSet<(AccountId, WorkOrderId)>,
     /// The orders, indexed by the lots that were issued to them.
     pub by_lot: BTreeSet<(AssetId, Code, WorkOrderId)>,
+    /// The requirements, indexed by location and component.
+    pub by_component: BTreeMap<(AccountId, AssetId), List<COMPONENT_LINES>>,
+    /// The links of the lists in `by_component`.
+    pub of_component: Links<COMPONENT_LINES>,
 }
 
 impl WorkOrders {
+    /// Appends a stored part to the parts of an order.
+    pub fn attach(&mut self, order: Slot, part: Slot) {
+        let entry = &mut self.entries[order];
+        match &self.parts[part].part {
+            Progress::Line(line) => {
+                entry.lines.push(part);
+                let lines = self.by_component.entry((entry.order.location, line.component)).or_default();
+                lines.push_back(&mut self.of_component, part);
+            }
+            Progress::Yield(_) => entry.yields.push(part),
+            Progress::Operation(_) => entry.operations.push(part),
+        }
+    }
+
+    /// Removes a part of an order that has this location.
+    pub fn remove_part(&mut self, location: AccountId, part: Slot) {
+        if let Progress::Line(line) = self.parts.remove(part).part {
+            let lines = self.by_component.get_mut(&(location, line.component)).expect("every line is indexed");
+            lines.remove(&mut self.of_component, part);
+        }
+    }
+
     /// Adds an order without parts.
     pub fn insert(&mut self, entry: WorkOrderEntry) -> Slot {
         let (id, location) = (entry.order.id, entry.order.location);
@@ -309,7 +338,7 @@ impl Ledger {
         orders.by_id.remove(&entry.order.id);
         orders.by_location.remove(&(entry.order.location, entry.order.id));
         for part in entry.parts() {
-            self.production.work_orders.parts.remove(part);
+            self.production.work_orders.remove_part(entry.order.location, part);
             self.touch(Table::WorkOrderPart, part);
         }
         for lot in entry.lots.into_values() {

@@ -9,7 +9,6 @@
 
 use std::cmp::Reverse;
 
-use super::records::Requirement;
 use crate::event::{Effects, EventBody, ReservationLost};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
@@ -17,7 +16,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, CancelReason, Quantity, StockMoveKind, WorkOrderId};
+use crate::types::{AccountId, AssetId, CancelReason, Quantity, StockMoveKind};
 
 impl StockMoveKind {
     /// Returns whether this kind of movement records a loss, rather than requesting goods.
@@ -80,11 +79,10 @@ impl Ledger {
     ) {
         let mut missing = missing.unsigned_abs();
         let balance = self.balances.entries.slot((location, asset)).expect("a reservation has a balance");
-        for (order, index) in self.holding_work_orders(location, asset) {
+        for (order, part) in self.holding_work_orders(location, asset) {
             if missing == 0 {
                 return;
             }
-            let part = self.production.work_orders.entries[order].lines[index];
             let line = self.production.work_orders.line_mut(part);
             let lost = missing.min(line.reserved.0);
             line.reserved.0 -= lost;
@@ -113,17 +111,12 @@ impl Ledger {
         self.fail_newest_reports(location, asset, missing.saturating_sub(before.abs_diff(reserved(self))), effects);
     }
 
-    /// Returns the work orders that reserve an asset in a location, each with its line index, latest start first.
-    fn holding_work_orders(&self, location: AccountId, asset: AssetId) -> Vec<(Slot, usize)> {
+    /// Returns the work orders that reserve an asset in a location, each with its line's slot, latest start first.
+    fn holding_work_orders(&self, location: AccountId, asset: AssetId) -> Vec<(Slot, Slot)> {
         let orders = &self.production.work_orders;
-        let holds = |line: &Requirement| line.component == asset && line.reserved > Quantity(0);
-        let mut holding: Vec<(Slot, usize)> = Vec::new();
-        let of_location = (location, WorkOrderId(0))..=(location, WorkOrderId(u64::MAX));
-        let ids = orders.by_location.range(of_location).map(|(_, id)| id);
-        for &order in ids.filter_map(|id| orders.by_id.get(id)) {
-            let mut lines = orders.entries[order].lines.iter();
-            holding.extend(lines.position(|&part| holds(orders.line(part))).map(|index| (order, index)));
-        }
+        let lines = orders.by_component.get(&(location, asset)).copied().unwrap_or_default();
+        let reserving = lines.iter(&orders.of_component).filter(|&part| orders.line(part).reserved > Quantity(0));
+        let mut holding: Vec<_> = reserving.map(|part| (orders.by_id[&orders.parts[part].work_order], part)).collect();
         holding.sort_unstable_by_key(|(order, _)| {
             let order = &orders.entries[*order].order;
             Reverse((order.start, order.id))

@@ -367,7 +367,7 @@ impl Ledger {
         self.enter_reached(next, effects);
         // If the order is only held back, nothing is emitted, so no record is started.
         if enters {
-            self.finish_record(effects);
+            self.finish_record(None, effects);
         }
         true
     }

@@ -1,6 +1,6 @@
 //! Types for prices and stock valuation.
 
-use super::{Price, Quantity};
+use super::{AccountType, Price, Quantity};
 use crate::codec::{numbered, record};
 
 record! {
@@ -66,9 +66,9 @@ numbered! {
         Consumed = 3,
         /// Issued to customers or other accounts, net of returns.
         Issued = 4,
-        /// Bought or sold on markets.
+        /// Bought on markets. Below feature level 4, also sold.
         Traded = 5,
-        /// Sent or received by ledger transfers.
+        /// Received by ledger transfers. Below feature level 4, also sent.
         Transferred = 6,
         /// Moved to or from another plant.
         Moved = 7,
@@ -88,6 +88,98 @@ numbered! {
         Opened = 14,
         /// A correction to the cost of goods that had already left.
         Corrected = 15,
+        /// Sold on markets, net of cancellations.
+        Sold = 16,
+        /// Sent by ledger transfers, net of returns.
+        Sent = 17,
+    }
+}
+
+impl StockCause {
+    /// Returns the cause that the API reports, which does not distinguish the direction of a trade or a transfer.
+    #[must_use]
+    pub const fn reported(self) -> Self {
+        match self {
+            Self::Sold => Self::Traded,
+            Self::Sent => Self::Transferred,
+            other => other,
+        }
+    }
+
+    /// Returns the account that is credited when this cause adds value. Returns `None` if the cause only moves value
+    /// within a plant, so that its changes in a record sum to zero.
+    #[must_use]
+    pub const fn offset_account(self) -> Option<ValueAccount> {
+        Some(match self {
+            Self::Made | Self::Consumed | Self::Disassembled => return None,
+            Self::Supplied | Self::Traded | Self::Transferred => ValueAccount::GoodsReceived,
+            Self::Issued | Self::Sold | Self::Sent => ValueAccount::CostOfGoodsSold,
+            Self::Moved => ValueAccount::OtherPlants,
+            Self::Scrapped => ValueAccount::Scrap,
+            Self::Counted | Self::Adjusted => ValueAccount::CountVariance,
+            Self::Work => ValueAccount::WorkAbsorbed,
+            Self::Revalued => ValueAccount::Revaluation,
+            Self::Opened => ValueAccount::Opening,
+            Self::Corrected => ValueAccount::PriceVariance,
+        })
+    }
+}
+
+impl ValueStage {
+    /// Returns the account that is debited when value enters this stage.
+    #[must_use]
+    pub const fn account(self) -> ValueAccount {
+        match self {
+            Self::Stock => ValueAccount::Inventory,
+            Self::InProgress => ValueAccount::WorkInProgress,
+        }
+    }
+}
+
+numbered! {
+    /// One of the accounts under which reports show a plant's stock value. They hold no money, so no command can post
+    /// to them.
+    pub enum ValueAccount {
+        /// The stock.
+        Inventory = 1,
+        /// The value in open work orders.
+        WorkInProgress = 2,
+        /// The goods that went to other plants, less those that came from them.
+        OtherPlants = 3,
+        /// The cost of the goods that were bought.
+        GoodsReceived = 4,
+        /// The stock that existed before its valuation began.
+        Opening = 5,
+        /// The cost of the goods that were delivered.
+        CostOfGoodsSold = 6,
+        /// The cost of work that went into products.
+        WorkAbsorbed = 7,
+        /// The cost of scrapped goods and abandoned work.
+        Scrap = 8,
+        /// The result of counts and adjustments.
+        CountVariance = 9,
+        /// The late costs that no goods carry.
+        PriceVariance = 10,
+        /// The result of revaluations.
+        Revaluation = 11,
+    }
+}
+
+impl ValueAccount {
+    /// Returns the account's type.
+    #[must_use]
+    pub const fn kind(self) -> AccountType {
+        match self {
+            Self::Inventory | Self::WorkInProgress | Self::OtherPlants => AccountType::Asset,
+            Self::GoodsReceived => AccountType::Liability,
+            Self::Opening => AccountType::Equity,
+            Self::CostOfGoodsSold
+            | Self::WorkAbsorbed
+            | Self::Scrap
+            | Self::CountVariance
+            | Self::PriceVariance
+            | Self::Revaluation => AccountType::Expense,
+        }
     }
 }
 

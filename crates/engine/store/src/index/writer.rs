@@ -150,9 +150,18 @@ impl IndexGuard<'_> {
             if scan.is_complete() || scan.from >= first {
                 return Ok(scan.found.pop());
             }
-            let reason = format!("a command needs {key:?} from event {from}, but the local index starts at {first}");
-            Err(StoreError::corrupt(Path::new("index"), 0, reason))
+            Err(not_local(key, from, first))
         }))
+    }
+
+    /// Like [`Self::last_between`], for the first `limit` events from `from` on.
+    pub(crate) fn first_from(&self, key: HistoryKey, from: Sequence, limit: usize) -> Vec<Sequence> {
+        let first = self.parts.first_of(key);
+        let mut scan = HistoryScan::new(key, from, Sequence(u64::MAX), Direction::Forward, limit);
+        let read =
+            if scan.from < first { Err(not_local(key, from, first)) } else { scan.add_runs(&self.parts.runs, first) };
+        scan.add_memtables(&self.parts);
+        self.found(read.map(|()| Some(scan.found))).unwrap_or_default()
     }
 
     /// Adds the history entries for the proposal's effects; `remember` has already added its commands. If this fills
@@ -161,6 +170,11 @@ impl IndexGuard<'_> {
         self.parts.active.note_histories(effects.records());
         self.parts.freeze_at(self.table_entries)
     }
+}
+
+fn not_local(key: HistoryKey, from: Sequence, first: Sequence) -> StoreError {
+    let reason = format!("a command needs {key:?} from event {from}, but the local index starts at {first}");
+    StoreError::corrupt(Path::new("index"), 0, reason)
 }
 
 impl History for IndexGuard<'_> {

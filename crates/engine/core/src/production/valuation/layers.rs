@@ -29,6 +29,8 @@ numbered! {
         Moved = 7,
         /// Goods that were delivered beyond the stock, so that their cost was only an estimate.
         Uncovered = 8,
+        /// Delivered goods that a transfer brought back, from feature level 4.
+        Returned = 9,
     }
 }
 

@@ -6,14 +6,15 @@
 use std::collections::BTreeMap;
 
 use super::arithmetic::apportion;
+use super::late_cost::{Journal, LateCost};
 use super::layers::{Layer, LayerKind, Reference, TransferLeg};
 use super::state::{DeliveryKey, StockKey};
 use crate::command::ReceiptTerms;
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, StockMoved, Valuation};
 use crate::ledger::Ledger;
 use crate::production::records::Purchase;
-use crate::rejection::Rejection;
-use crate::types::{AccountId, AssetId, Code, CommandId, ExactPrice, Quantity, Sequence, StockCause, StockMoveKind};
+use crate::rules::Rule;
+use crate::types::{AccountId, AssetId, Code, CommandId, ExactPrice, Sequence, StockCause, StockMoveKind};
 
 /// A movement of goods between two accounts.
 #[derive(Debug, Clone, Copy)]
@@ -66,20 +67,20 @@ fn purchase_of(record: RecordView<'_>) -> Option<&Purchase> {
     })
 }
 
+/// Returns whether a movement into or out of a plant has a price of its own, so that the average does not affect it.
+pub fn has_own_price(record: RecordView<'_>, moved: &StockMoved) -> bool {
+    let is_bought = || purchase_of(record).is_some() || receipt_terms(record).price.is_some();
+    moved.kind == StockMoveKind::Return || moved.kind == StockMoveKind::Receipt && is_bought()
+}
+
 impl Ledger {
-    /// Rejects a return that does not match a recent delivery to the account.
-    pub(crate) fn check_delivery(
-        &self,
-        item: AssetId,
-        account: AccountId,
-        event: Sequence,
-        quantity: Quantity,
-    ) -> Result<(), Rejection> {
-        let named = Reference::to_event(event);
-        let deliveries = self.production.values.deliveries.get(&DeliveryKey { item, account });
-        let delivered = deliveries.map_or(0, |list| list.sum(|layer| named.matches(layer.reference)).quantity);
-        let is_outside = !self.production.locations.contains_key(&account);
-        if is_outside && delivered >= quantity.0.max(1).into() { Ok(()) } else { Err(Rejection::UnknownDelivery) }
+    /// Returns the cause under which the goods that a movement delivers, or takes back, are booked.
+    pub(super) fn delivery_cause(&self, cause: StockCause) -> StockCause {
+        match cause {
+            StockCause::Traded if self.has(Rule::ValueInBooks) => StockCause::Sold,
+            StockCause::Transferred if self.has(Rule::ValueInBooks) => StockCause::Sent,
+            other => other,
+        }
     }
 
     /// Values the postings of a transfer, of a transaction's leg, or of any event that has no rule of its own.
@@ -165,7 +166,11 @@ impl Ledger {
             (Some(from), None) => self.value_delivery(from, movement),
             (None, Some(to)) => {
                 let returned = self.value_return(to, movement, None);
-                self.receive_unpriced(to, movement.cause, movement.reference, movement.quantity - returned);
+                if movement.reference.transfer.is_some() && self.has(Rule::ValueInBooks) {
+                    let receipts = &mut self.production.values.receipts;
+                    receipts.update(to, |list| list.push(LayerKind::Returned, movement.reference, returned));
+                }
+                self.receive_unpriced(to, movement.cause, movement.reference, movement.quantity - returned.quantity);
             }
             _ => {}
         }
@@ -203,7 +208,9 @@ impl Ledger {
             let goods = self.forget_receipt(key, receipt, quantity);
             self.production.values.send_back(key, cause, goods);
             quantity -= goods.quantity;
+            quantity -= self.deliver_again(key, Movement { quantity, ..movement }, receipt);
         }
+        let cause = self.delivery_cause(cause);
         let in_stock = self.production.values.held(key).quantity.max(0);
         let mut goods = self.withdraw(key, cause, quantity);
         self.production.values.deliveries.update(DeliveryKey { item, account }, |list| {
@@ -212,12 +219,24 @@ impl Ledger {
         });
     }
 
-    /// Adds returned goods to stock at the cost of earlier deliveries to the sender, and returns the quantity that
+    /// Undoes a return, at the cost at which its goods came back. Returns the quantity that the return covers.
+    fn deliver_again(&mut self, key: StockKey, movement: Movement, receipt: Reference) -> i128 {
+        let cause = self.delivery_cause(movement.cause);
+        let values = &mut self.production.values;
+        let rank = |layer: &Layer| (layer.kind == LayerKind::Returned && receipt.matches(layer.reference)).then_some(0);
+        let goods = values.receipts.update(key, |list| list.take(movement.quantity, rank));
+        values.send_back(key, cause, goods);
+        let receiver = DeliveryKey { item: movement.item, account: movement.to };
+        values.deliveries.update(receiver, |list| list.push(LayerKind::Delivered, movement.reference, goods));
+        goods.quantity
+    }
+
+    /// Adds returned goods to stock at the cost of earlier deliveries to the sender, and returns the goods that
     /// these deliveries cover. They are used in this order, and newest first within each group:
     ///
     /// 1. The delivery that `movement.undoes` specifies, if any, and then the merged layers, which may contain it.
     /// 2. The other deliveries, ranked for `lot` by [`Layer::rank_for`].
-    pub(super) fn value_return(&mut self, key: StockKey, movement: Movement, lot: Option<Code>) -> i128 {
+    pub(super) fn value_return(&mut self, key: StockKey, movement: Movement, lot: Option<Code>) -> Valuation {
         let Movement { item, from: account, quantity, cause, undoes, .. } = movement;
         let rank = |layer: &Layer| match undoes {
             Some(named) if named.matches(layer.reference) => Some(0),
@@ -234,8 +253,9 @@ impl Ledger {
             _ => part.goods,
         };
         let goods = parts.iter().map(cost).sum();
+        let cause = self.delivery_cause(cause);
         self.production.values.receive(key, cause, goods);
-        goods.quantity
+        goods
     }
 
     /// Adds goods at a known cost, which a later purchase receipt does not change.
@@ -253,7 +273,7 @@ impl Ledger {
     /// Removes up to `quantity` units of a receipt from the list of receipts that can still be assigned to a purchase.
     /// Returns the removed units and their cost.
     pub(super) fn forget_receipt(&mut self, key: StockKey, receipt: Reference, quantity: i128) -> Valuation {
-        let rank = |layer: &Layer| receipt.matches(layer.reference).then_some(0);
+        let rank = |layer: &Layer| (layer.kind != LayerKind::Returned && receipt.matches(layer.reference)).then_some(0);
         self.production.values.receipts.update(key, |list| list.take(quantity, rank))
     }
 
@@ -272,7 +292,7 @@ impl Ledger {
         } else {
             let undoes = terms.delivery.map(Reference::to_event);
             let returned = self.value_return(key, Movement { undoes, ..movement }, named_lot);
-            self.receive_unpriced(key, cause, reference, quantity - returned);
+            self.receive_unpriced(key, cause, reference, quantity - returned.quantity);
         }
     }
 
@@ -297,20 +317,33 @@ impl Ledger {
     /// Assigns earlier stock receipts to a purchase whose goods were already in stock when the purchase was received.
     /// Receipts without a price are taken first, and the newest first within each group. They are revalued at the
     /// purchase's price. Receipts with a price keep it, unless the command states a price.
-    pub(super) fn price_earlier_receipts(&mut self, record: RecordView<'_>, received: &PurchaseReceived) {
+    pub(super) fn price_earlier_receipts(
+        &mut self,
+        record: RecordView<'_>,
+        received: &PurchaseReceived,
+        journal: Option<&Journal<'_>>,
+    ) {
         let purchase = &received.purchase;
         let key = StockKey { plant: purchase.plant, item: purchase.item };
         let stated = receipt_terms(record).price;
         let price = stated.or_else(|| self.price_of(purchase, None));
         let values = &mut self.production.values;
-        let rank = |layer: &Layer| Some(u8::from(layer.kind != LayerKind::Unpriced));
+        let rank =
+            |layer: &Layer| (layer.kind != LayerKind::Returned).then_some(u8::from(layer.kind != LayerKind::Unpriced));
         let parts = values.receipts.update(key, |list| list.take_parts(received.quantity.0.into(), rank));
         let is_repriced = |part: &Layer| stated.is_some() || (price.is_some() && part.kind == LayerKind::Unpriced);
         let old: Valuation = parts.iter().filter(|part| is_repriced(part)).map(|part| part.goods).sum();
         let mut new = price.map_or(old, |price| Valuation::at_price(old.quantity, price));
-        values.reprice(key, StockCause::Supplied, old, new.value);
+        let cause = StockCause::Supplied;
+        if journal.is_none() {
+            values.reprice(key, cause, old, new.value);
+        }
         for part in parts.iter().rev() {
             let goods = if is_repriced(part) { new.split_off(part.goods.quantity) } else { part.goods };
+            if let Some(journal) = journal {
+                let receipt = part.reference.event;
+                self.book_late_cost(LateCost { key, cause, receipt, old: part.goods, new: goods }, journal);
+            }
             self.add_to_purchase(purchase, part.reference, goods);
         }
     }

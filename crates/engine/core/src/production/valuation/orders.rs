@@ -68,6 +68,13 @@ impl WorkOrder {
     }
 }
 
+impl WorkOrderCompleted {
+    /// Returns the number of good, scrapped and lost units.
+    pub(super) const fn units(&self) -> u64 {
+        self.good.0 + self.scrap.0 + self.loss.0
+    }
+}
+
 /// Returns the cost of an operation for the first `units` units of an order: the setup once, and their run time.
 fn work_cost(operation: &Operation, output: Quantity, units: u64) -> i128 {
     let (setup, run) = (u128::from(operation.setup_seconds), u128::from(operation.run_seconds));
@@ -114,6 +121,30 @@ impl Values {
         }
     }
 
+    /// Removes and returns the value of a material that the last `units` finished units used.
+    pub(super) fn take_material(&mut self, order: &WorkOrder, line: &Requirement, units: u64) -> i128 {
+        let (before, issued) = order.usage(line, order.done() - units);
+        let (after, _) = order.usage(line, order.done());
+        self.take_input(order, Input::Material(line.component), after - before, issued - before)
+    }
+
+    /// Writes off the units that an operation has spoilt, which used `value`.
+    pub(super) fn add_spoilt(&mut self, report: &OperationReported, value: i128) {
+        self.add_output(&report.order, LayerKind::Spoilt, None, Valuation { quantity: report.scrap.0.into(), value });
+    }
+
+    /// Books the units of a completion, which used `value`.
+    pub(super) fn add_completed(&mut self, completion: &WorkOrderCompleted, value: i128) {
+        let WorkOrderCompleted { order, good, by_products, .. } = completion;
+        let mut failed = Valuation { quantity: completion.units().into(), value };
+        if order.left() == 0 && good.0 > 0 {
+            failed.value += self.take_rest(order);
+        }
+        self.add_output(order, LayerKind::Made, completion.lot, failed.split_off(good.0.into()));
+        self.add_output(order, LayerKind::Scrapped, None, failed);
+        self.add_by_products(order, by_products);
+    }
+
     /// Spreads a cost that arises after units were finished over those units, in proportion to their quantity. A
     /// negative cost is spread in proportion to their value instead, so that no value becomes negative.
     fn add_late_cost(&mut self, order: &WorkOrder, cost: i128) {
@@ -136,7 +167,7 @@ impl Values {
     }
 
     /// Returns material to stock, at the average cost of its issues to the order.
-    fn return_material(&mut self, order: &WorkOrder, material: &MaterialMoved) {
+    pub(super) fn return_material(&mut self, order: &WorkOrder, material: &MaterialMoved) {
         let (item, quantity) = (material.component, i128::from(material.quantity.0));
         let (value, late) = self.inputs.update(InputKey { order: order.id, input: Input::Material(item) }, |input| {
             let value = input.total.split_off(quantity).value;
@@ -157,7 +188,7 @@ impl Values {
 
     /// Moves the cost of undone units back to the order's inputs. The cost comes from the completions of the specified
     /// lot first, and otherwise from the newest completions.
-    fn undo_completion(&mut self, undone: &CompletionUndone) {
+    pub(super) fn undo_completion(&mut self, undone: &CompletionUndone) {
         let (order, good) = (&undone.order, i128::from(undone.good.0));
         let (made, scrapped) = self.outputs.update(order.id, |list| {
             let failed = i128::from(undone.scrap.0) + i128::from(undone.loss.0);
@@ -185,7 +216,7 @@ impl Values {
 
     /// Clears the remaining work in progress if the order is done. A completed order adds it to the cost of its
     /// finished units, and a closed or cancelled order writes it off as scrap.
-    fn settle_order(&mut self, order: &WorkOrder) {
+    pub(super) fn settle_order(&mut self, order: &WorkOrder) {
         match order.state {
             WorkOrderState::Planned | WorkOrderState::Released | WorkOrderState::InProgress => {}
             WorkOrderState::Completed => {
@@ -240,7 +271,7 @@ impl Ledger {
         self.production.values.work_order = None;
     }
 
-    fn value_issues(&mut self, order: &WorkOrder, materials: &[MaterialMoved]) {
+    pub(super) fn value_issues(&mut self, order: &WorkOrder, materials: &[MaterialMoved]) {
         for MaterialMoved { component, quantity, .. } in materials {
             let key = StockKey { plant: order.plant, item: *component };
             let cost = self.withdraw(key, StockCause::Consumed, quantity.0.into());
@@ -260,24 +291,15 @@ impl Ledger {
         self.value_issues(order, &report.materials);
         if report.scrap > Quantity(0) {
             let value = self.take_used(order, report.scrap.0, index + 1);
-            let spoilt = Valuation { quantity: report.scrap.0.into(), value };
-            self.production.values.add_output(order, LayerKind::Spoilt, None, spoilt);
+            self.production.values.add_spoilt(report, value);
         }
         self.production.values.add_by_products(order, &report.by_products);
     }
 
     fn value_completion(&mut self, completion: &WorkOrderCompleted) {
-        let WorkOrderCompleted { order, good, scrap, loss, materials, by_products, .. } = completion;
-        self.value_issues(order, materials);
-        let units = good.0 + scrap.0 + loss.0;
-        let mut failed = Valuation { quantity: units.into(), value: self.take_used(order, units, usize::MAX) };
-        let values = &mut self.production.values;
-        if order.left() == 0 && good.0 > 0 {
-            failed.value += values.take_rest(order);
-        }
-        values.add_output(order, LayerKind::Made, completion.lot, failed.split_off(good.0.into()));
-        values.add_output(order, LayerKind::Scrapped, None, failed);
-        values.add_by_products(order, by_products);
+        self.value_issues(&completion.order, &completion.materials);
+        let value = self.take_used(&completion.order, completion.units(), usize::MAX);
+        self.production.values.add_completed(completion, value);
     }
 
     /// Removes and returns the value that the last `units` finished units used: their share of each material, and of
@@ -285,12 +307,7 @@ impl Ledger {
     fn take_used(&mut self, order: &WorkOrder, units: u64, operations: usize) -> i128 {
         let (orders, values) = (&self.production.work_orders, &mut self.production.values);
         let entry = &orders.entries[orders.by_id[&order.id]];
-        let mut value = 0;
-        for line in entry.lines.iter().map(|&part| orders.line(part)) {
-            let ((before, issued), (after, _)) =
-                (order.usage(line, order.done() - units), order.usage(line, order.done()));
-            value += values.take_input(order, Input::Material(line.component), after - before, issued - before);
-        }
+        let mut value = entry.lines.iter().map(|&part| values.take_material(order, orders.line(part), units)).sum();
         // The units that were finished earlier and passed through the operation.
         let mut finished = i128::from(order.done() - units);
         for (index, &part) in (0..).zip(entry.operations.iter().take(operations)) {

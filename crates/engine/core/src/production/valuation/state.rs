@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use super::layers::Layers;
 use super::orders::{Input, InputKey, InputValue};
+use super::returns::ReturnedLot;
 use super::stock::Stock;
 use crate::codec::{Decode, Encode, record, tagged};
 use crate::event::{Valuation, ValueChange};
@@ -70,6 +71,10 @@ tagged! {
         8 => Input(InputKey),
         /// The units that a work order has finished.
         9 => Output(WorkOrderId),
+        /// The lots that have come back from the recent deliveries of an item to an account.
+        10 => Returns(DeliveryKey),
+        /// A transfer or a trade whose lots a return has brought back. The stored value is only a placeholder.
+        11 => Returned(Sequence),
     }
 }
 
@@ -132,21 +137,30 @@ impl<K: Ord + Copy, V: Clone + Default + PartialEq> UndoMap<K, V> {
 #[derive(Debug, Default)]
 pub struct Values {
     pub(super) since: Sequence,
-    totals: UndoMap<TotalKey, Valuation>,
+    pub(super) totals: UndoMap<TotalKey, Valuation>,
     pub(super) stocks: UndoMap<StockKey, Stock>,
     pub(super) provisional: UndoMap<StockKey, Valuation>,
     pub(super) receipts: UndoMap<StockKey, Layers>,
     pub(super) deliveries: UndoMap<DeliveryKey, Layers>,
+    pub(super) returns: UndoMap<DeliveryKey, Vec<ReturnedLot>>,
+    pub(super) returned: UndoMap<Sequence, bool>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
     /// The work order that causes the changes that are being booked.
     pub(super) work_order: Option<WorkOrderId>,
     /// The changes of the current record.
-    changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
+    pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
+    /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.
+    pub(super) are_shares: bool,
 }
 
 impl Values {
+    /// Creates the empty shares of a late cost.
+    pub(super) fn shares() -> Self {
+        Self { are_shares: true, ..Self::default() }
+    }
+
     /// Adds a change to those of the current record.
     pub(super) fn note(&mut self, stock: StockKey, stage: ValueStage, cause: StockCause, change: Valuation) {
         *self.changes.entry((TotalKey { stock, stage, cause }, self.work_order)).or_default() += change;
@@ -190,6 +204,8 @@ impl Values {
         self.provisional.roll_back();
         self.receipts.roll_back();
         self.deliveries.roll_back();
+        self.returns.roll_back();
+        self.returned.roll_back();
         self.purchases.roll_back();
         self.inputs.roll_back();
         self.outputs.roll_back();
@@ -204,6 +220,8 @@ impl Ledger {
         self.store_map(|values| &mut values.provisional, ValueKey::Provisional);
         self.store_map(|values| &mut values.receipts, ValueKey::Receipts);
         self.store_map(|values| &mut values.deliveries, ValueKey::Deliveries);
+        self.store_map(|values| &mut values.returns, ValueKey::Returns);
+        self.store_map(|values| &mut values.returned, ValueKey::Returned);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
         self.store_map(|values| &mut values.outputs, ValueKey::Output);
@@ -236,6 +254,8 @@ impl Ledger {
             ValueKey::Provisional(key) => read(&mut values.provisional, key, bytes)?,
             ValueKey::Receipts(key) => read(&mut values.receipts, key, bytes)?,
             ValueKey::Deliveries(key) => read(&mut values.deliveries, key, bytes)?,
+            ValueKey::Returns(key) => read(&mut values.returns, key, bytes)?,
+            ValueKey::Returned(key) => read(&mut values.returned, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,

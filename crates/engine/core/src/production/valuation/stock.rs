@@ -37,6 +37,13 @@ record! {
     }
 }
 
+impl CostRange {
+    /// Returns the value of goods, moved into this range.
+    pub fn bound(self, goods: Valuation) -> i128 {
+        goods.value.min(self.highest.scaled_to(goods.quantity).value).max(self.lowest.scaled_to(goods.quantity).value)
+    }
+}
+
 impl Stock {
     /// Returns whether the values have the signs of their quantities, and the quantities fit in a balance.
     pub fn is_valid(&self) -> bool {
@@ -48,7 +55,7 @@ impl Stock {
     }
 
     /// Widens the range of costs to include the current average and the unit cost of `goods`.
-    fn include_cost(&mut self, goods: Valuation) {
+    pub(super) fn include_cost(&mut self, goods: Valuation) {
         for goods in [self.held, goods].into_iter().filter(|it| it.quantity > 0 && it.value >= 0) {
             let goods = goods.scaled_to(goods.quantity.min(VALUE_MAX));
             let costs = self.costs.get_or_insert(CostRange { lowest: goods, highest: goods });
@@ -84,7 +91,7 @@ impl Values {
         stock.held
     }
 
-    fn correct_to(&mut self, key: StockKey, value: i128) {
+    pub(super) fn correct_to(&mut self, key: StockKey, value: i128) {
         self.book(key, StockCause::Corrected, Valuation::of_value(value - self.held(key).value));
     }
 
@@ -118,9 +125,7 @@ impl Values {
         let Stock { held: before, costs, .. } = *stock;
         let after = self.book(key, cause, -goods);
         let value = match costs.filter(|_| after.quantity > 0) {
-            Some(CostRange { lowest, highest }) => {
-                after.value.min(highest.scaled_to(after.quantity).value).max(lowest.scaled_to(after.quantity).value)
-            }
+            Some(costs) => costs.bound(after),
             None if before.quantity == 0 => after.value,
             None => before.scaled_to(after.quantity).value,
         };
@@ -166,6 +171,7 @@ impl Ledger {
         match self.production.values.stocks.get(&key) {
             Some(stock) if stock.held.quantity != 0 => stock.held.scaled_to(quantity),
             Some(stock) if stock.last.value > 0 => stock.last.scaled_to(quantity),
+            _ if self.production.values.are_shares => Valuation { quantity, value: 0 },
             _ => self.at_standard_cost(key.item, quantity),
         }
     }

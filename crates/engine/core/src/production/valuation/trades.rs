@@ -5,7 +5,8 @@
 //! usable price, and enters at the buyer's own average. The buying plant never takes over the selling plant's cost,
 //! because its stock value would then reveal that cost.
 
-use super::layers::Reference;
+use super::late_cost::{Journal, LateCost};
+use super::layers::{Layers, Reference};
 use super::movements::Movement;
 use super::state::StockKey;
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, SettledTrade, TradeTerms, Valuation};
@@ -26,6 +27,7 @@ impl Ledger {
         event: Sequence,
         body: &EventBody,
         postings: &[Posting],
+        journal: Option<&Journal<'_>>,
     ) {
         let (trade, old, new) = match body {
             // A cancellation and its correction are one change, even if they post no goods.
@@ -45,13 +47,20 @@ impl Ledger {
         };
         let market = self.market(trade.terms.market).expect("markets are never removed");
         let (item, quote) = (market.base, market.quote);
-        self.value_traded_goods(&trade, (item, quote), old, new);
+        self.value_traded_goods(&trade, (item, quote), old, new, journal);
         // The quote asset can be an item too.
         self.value_postings(postings.iter().filter(|posting| posting.asset != item), TRADED);
     }
 
     /// Values the change of a trade's goods and notional from `old` to `new`.
-    fn value_traded_goods(&mut self, trade: &SettledTrade, assets: (AssetId, AssetId), old: Valuation, new: Valuation) {
+    fn value_traded_goods(
+        &mut self,
+        trade: &SettledTrade,
+        assets: (AssetId, AssetId),
+        old: Valuation,
+        new: Valuation,
+        journal: Option<&Journal<'_>>,
+    ) {
         let ((item, quote), TradeTerms { buyer, seller, .. }) = (assets, trade.terms);
         let (buying, selling) = (self.stock_key(buyer, item), self.stock_key(seller, item));
         if buying == selling {
@@ -63,7 +72,11 @@ impl Ledger {
         let back = Movement { from: buyer, to: seller, quantity: -more, undoes: Some(reference), ..sold };
         let is_priced = self.item(item).is_some_and(|item| item.currency == quote);
         match buying {
-            Some(key) if is_priced => self.revise_purchase(key, reference, old, new),
+            Some(_) if is_priced && self.production.values.are_shares => {}
+            Some(key) if is_priced => {
+                let old = journal.map_or(old, |journal| self.reprice_purchase(key, reference, old, new, journal));
+                self.revise_purchase(key, reference, old, new);
+            }
             Some(key) if more >= 0 => self.receive_unpriced(key, TRADED, reference, more),
             Some(key) => self.value_delivery(key, back),
             None => {}
@@ -72,10 +85,39 @@ impl Ledger {
             Some(key) if more >= 0 => self.value_delivery(key, sold),
             Some(key) => {
                 let returned = self.value_return(key, back, None);
-                self.receive_at_average(key, TRADED, back.quantity - returned);
+                self.receive_at_average(key, self.delivery_cause(TRADED), back.quantity - returned.quantity);
             }
             None => {}
         }
+    }
+
+    /// Gives all goods of a corrected purchase the new price, wherever they are now. Returns them at that price.
+    fn reprice_purchase(
+        &mut self,
+        key: StockKey,
+        trade: Reference,
+        old: Valuation,
+        new: Valuation,
+        journal: &Journal<'_>,
+    ) -> Valuation {
+        if old.quantity == 0 || new.quantity == 0 {
+            return old;
+        }
+        let new = new.scaled_to(old.quantity);
+        self.book_late_cost(LateCost { key, cause: TRADED, receipt: trade.event, old, new }, journal);
+        let reprice = |list: &mut Layers| {
+            let own = list.layers.iter_mut().filter(|layer| trade.matches(layer.reference));
+            own.for_each(|layer| layer.goods = new.scaled_to(layer.goods.quantity));
+        };
+        let values = &mut self.production.values;
+        values.receipts.update(key, reprice);
+        let has_trade = |list: &Layers| list.layers.iter().any(|layer| trade.matches(layer.reference));
+        let purchases: Vec<_> =
+            values.purchases.iter().filter(|(_, list)| has_trade(list)).map(|(id, _)| *id).collect();
+        for purchase in purchases {
+            values.purchases.update(purchase, reprice);
+        }
+        new
     }
 
     /// Replaces the purchase `old` with `new`. Either can be empty. The units that both have in common stay and are

@@ -226,6 +226,7 @@ impl Model {
         }
         if let (Receipt::Stock(stock), Some(delivery)) = (&receive.receipt, receive.terms.delivery) {
             self.give_back(self.returned_lots(stock, delivery).expect("checked"));
+            self.note_return(stock, delivery);
         }
         let mut events = match receive.receipt {
             Receipt::Stock(_) => {

@@ -196,7 +196,7 @@ impl Model {
             if amount > 0 {
                 let original = Original::Leg(reverse.original, leg.number);
                 let mut rejections = self.check_leg(&back, amount).err().map(|it| it.0).unwrap_or_default();
-                self.check_received(&self.last_received(original, amount.into()), false, &mut rejections);
+                self.check_undone(&self.last_received(original, amount.into()), &mut rejections);
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
             }

@@ -32,6 +32,8 @@ pub struct Received {
 #[derive(Debug, Clone, Default)]
 pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
+    /// The deliveries that a return has named.
+    returned: Vec<u64>,
     stacks: BTreeMap<Original, Vec<Received>>,
     /// The units that the next event gives back.
     pub next: Vec<Received>,
@@ -131,6 +133,27 @@ impl Model {
             return Err(Rejection::LotRequired);
         }
         Ok(if quantity == total { delivered } else { vec![Received { quantity, ..delivered[0] }] })
+    }
+
+    /// Rejects a reversal or a cancellation whose units are missing, blocked or partly returned.
+    pub(super) fn check_undone(&self, units: &[Received], rejections: &mut Vec<Rejection>) {
+        let is_returned = units.iter().any(|it| self.undo.returned.contains(&it.event));
+        rejections.extend(is_returned.then_some(Rejection::GoodsReturned));
+        self.check_received(units, false, rejections);
+    }
+
+    /// Removes the units of the lot that a return specifies from its delivery.
+    pub(super) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
+        let Some(units) = self.undo.by_event.get_mut(&delivery.0).filter(|_| self.level >= UNDO_RULES) else { return };
+        self.undo.returned.push(delivery.0);
+        let mut left = i128::from(receipt.quantity.0);
+        let returned = (receipt.from, receipt.asset, receipt.lot);
+        for it in units.iter_mut().filter(|it| (it.account, it.asset, Some(it.number)) == returned) {
+            let back = left.min(it.quantity);
+            it.quantity -= back;
+            left -= back;
+        }
+        units.retain(|it| it.quantity > 0);
     }
 
     /// Returns the lots of a by-product that the leader has resolved.

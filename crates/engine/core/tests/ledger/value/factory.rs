@@ -17,7 +17,7 @@ const YARD: AccountId = AccountId(2);
 const SHOP: AccountId = AccountId(3);
 /// An account that may become a location of the depot.
 const ANNEX: AccountId = AccountId(4);
-const DEALER: AccountId = AccountId(5);
+pub const DEALER: AccountId = AccountId(5);
 const FEES: AccountId = AccountId(6);
 /// The issuer for production, scrap and adjustments.
 const PROCESS: AccountId = AccountId(11);
@@ -286,6 +286,9 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
         up_to: true,
     };
     Some(match rng.below(9) {
+        1 if let Some((item, holder, _, quantity)) = some(rng, oracle.deliveries()) => {
+            Body::Transfer(transfer(holder, STORE, item, 1 + rng.below(quantity)))
+        }
         0 | 1 => Body::Transfer(any_transfer(rng)),
         2 => Body::Transfer(Transfer { mode: TransferMode::Pending { expires_at: None }, ..any_transfer(rng) }),
         3 => Body::PostPending(PostPending { transfer: some(rng, fold.pending.keys().copied())?, amount: None }),

@@ -5,6 +5,7 @@
 //! only moved and that the valued quantities equal the balances. The [`oracle`] recomputes the amounts.
 
 mod factory;
+mod late_price;
 mod movements;
 mod oracle;
 mod work;

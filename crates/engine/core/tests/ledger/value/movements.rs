@@ -23,6 +23,8 @@ pub enum Kind {
     Uncovered,
     /// Transferred to another plant.
     Sent,
+    /// Brought back by a transfer.
+    Returned,
 }
 
 /// A delivery or a receipt.

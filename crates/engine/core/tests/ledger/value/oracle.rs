@@ -2,7 +2,10 @@
 //! The oracle shares only type definitions with the core, and keeps the whole history.
 //!
 //! Every reported change must have been predicted. A prediction has no amount where the rules leave room: for a
-//! correction, and for whatever follows one in the same record.
+//! correction, and for whatever follows one in the same record. The oracle does not follow a late price at feature
+//! level 4, which `late_price.rs` checks, so it then no longer relies on the costs that it remembers for those items.
+
+mod trades;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,6 +44,7 @@ pub const CASES: &[&str] = &[
     "return of uncovered goods",
     "unknown delivery",
     "reversed receipt",
+    "reversed return",
     "bought",
     "cancelled or corrected purchase",
     "record without a command",
@@ -99,6 +103,10 @@ pub struct Oracle {
     corrected: BTreeSet<Key>,
     /// Set once a remembered cost may differ from the ledger's. From then on only conservation is checked.
     is_unsure: bool,
+    /// The items whose remembered costs a late price may have changed.
+    outdated: BTreeSet<AssetId>,
+    /// Whether the current record depends on such a cost.
+    uses_outdated: bool,
 }
 
 fn key_of(fold: &Fold, account: AccountId, item: AssetId) -> Option<Key> {
@@ -128,15 +136,20 @@ impl Oracle {
         for body in record.view().bodies() {
             let EventBody::StockValued(valued) = body else { continue };
             for it in &valued.changes {
-                *actual.entry(((it.plant, it.item), it.stage, it.cause)).or_insert(0) += it.change.value;
+                *actual.entry(((it.plant, it.item), it.stage, it.cause.reported())).or_insert(0) += it.change.value;
+                if self.uses_outdated {
+                    self.outdated.insert(it.item);
+                    it.work_order.into_iter().for_each(|id| self.orders.entry(id).or_default().is_irregular = true);
+                }
                 let is_internal = matches!(it.cause, Consumed | Made | Moved | Disassembled);
                 self.net_inflow += if is_internal { 0 } else { it.change.value };
                 self.coverage.see_if(it.cause == Corrected, "corrected");
                 self.coverage.see_if(command.is_none() && it.cause == Traded, "record without a command");
             }
         }
-        self.coverage.see(if self.is_unsure { "records checked for conservation only" } else { "records recomputed" });
-        for key in actual.keys().chain(self.expected.keys()).filter(|_| !self.is_unsure) {
+        let is_unsure = std::mem::take(&mut self.uses_outdated) || self.is_unsure;
+        self.coverage.see(if is_unsure { "records checked for conservation only" } else { "records recomputed" });
+        for key in actual.keys().chain(self.expected.keys()).filter(|_| !is_unsure) {
             let (actual, expected) =
                 (actual.get(key).copied().unwrap_or(0), self.expected.get(key).unwrap_or(&Some(0)));
             assert!(
@@ -183,6 +196,18 @@ impl Oracle {
         }
     }
 
+    fn note_late_price(&mut self, fold: &Fold, item: AssetId, is_repriced: bool) {
+        if is_repriced && fold.level >= 4 {
+            self.outdated.insert(item);
+            self.uses_outdated = true;
+        }
+    }
+
+    /// Notes that the current record uses the remembered cost of some units.
+    pub fn recall_cost(&mut self, item: AssetId, quantity: i128) {
+        self.uses_outdated |= quantity != 0 && self.outdated.contains(&item);
+    }
+
     /// Adds to a predicted change. `None` allows any amount.
     pub fn expect(&mut self, key: Key, stage: ValueStage, cause: StockCause, value: Option<i128>) {
         let sum = self.expected.entry((key, stage, cause)).or_insert(Some(0));
@@ -220,6 +245,7 @@ impl Oracle {
 
     /// Predicts that goods leave the stock at the cost at which they were received.
     pub fn send_back(&mut self, key: Key, cause: StockCause, goods: Valuation) {
+        self.recall_cost(key.1, goods.quantity);
         if goods.quantity > 0 {
             self.change(key, cause, -goods);
             self.allow_correction(key);
@@ -243,6 +269,7 @@ impl Oracle {
 
     fn at_average(&mut self, fold: &Fold, key: Key, quantity: i128) -> Valuation {
         self.is_unsure |= quantity != 0 && self.corrected.contains(&key);
+        self.recall_cost(key.1, if self.held(key).quantity == 0 { quantity } else { 0 });
         let last = self.last_stock.get(&key).copied().filter(|last| last.value > 0);
         let (case, cost) = match (self.held(key), last) {
             (held, _) if held.quantity != 0 => ("at the average", held),
@@ -364,6 +391,7 @@ impl Oracle {
         self.coverage.see_if(own.quantity > 0, "return of a named delivery");
         self.coverage.see_if(newest.quantity > 0, "return of the newest delivery");
         let mut goods = own + newest;
+        self.recall_cost(key.1, goods.quantity);
         for part in uncovered {
             self.coverage.see_if(part.quantity > 0, "return of uncovered goods");
             goods += self.at_average(fold, key, part.quantity) - part;
@@ -375,7 +403,8 @@ impl Oracle {
     /// Predicts that the goods of a receipt go back, and returns the quantity that the receipt does not cover.
     fn undo_receipt(&mut self, key: Key, quantity: i128, cause: StockCause, named: Option<Name>) -> i128 {
         let list = self.received.entry(key).or_default();
-        let goods = take_newest(list, quantity, |it| named.is_some_and(|name| it.has_name(name)));
+        let goods =
+            take_newest(list, quantity, |it| it.kind != Kind::Returned && named.is_some_and(|name| it.has_name(name)));
         self.coverage.see_if(goods.quantity > 0, "reversed receipt");
         self.send_back(key, cause, goods);
         quantity - goods.quantity
@@ -408,10 +437,21 @@ impl Oracle {
             }
             (Some(key), None) => {
                 let rest = self.undo_receipt(key, quantity, cause, undone);
-                self.deliver(fold, key, (to, rest), cause, name);
+                let is_undone = |it: &Movement| undone.is_some_and(|name| it.has_name(name));
+                let goods = take_newest(self.received.entry(key).or_default(), rest, is_undone);
+                self.coverage.see_if(goods.quantity > 0, "reversed return");
+                self.send_back(key, cause, goods);
+                let again = Movement { name, lot: None, goods, kind: Kind::Delivered };
+                self.is_unsure |= remember(self.delivered.entry((item, to)).or_default(), again);
+                self.deliver(fold, key, (to, rest - goods.quantity), cause, name);
             }
             (None, Some(key)) => {
+                let before = self.held(key);
                 let rest = self.take_back(fold, key, (from, quantity), cause, undone);
+                if fold.level >= 4 && name.1.is_some() {
+                    let returned = Movement { name, lot: None, goods: self.held(key) - before, kind: Kind::Returned };
+                    self.is_unsure |= remember(self.received.entry(key).or_default(), returned);
+                }
                 let goods = self.at_average(fold, key, rest);
                 self.receive(key, if cause == Issued { Supplied } else { cause }, name, goods, Kind::Unpriced);
             }
@@ -488,75 +528,11 @@ impl Oracle {
         let is_repriced = |it: &Movement| is_stated || it.kind == Kind::Unpriced;
         let old: Valuation = claimed.iter().filter(|it| is_repriced(it)).map(|it| it.goods).sum();
         let mut paid = at_price(self.price_of(purchase, command, fold), old.quantity);
+        self.note_late_price(fold, key.1, old.quantity > 0);
         self.reprice(key, Supplied, old.quantity, paid.value - old.value);
         for it in claimed.into_iter().rev() {
             let goods = if is_repriced(&it) { take(&mut paid, it.goods.quantity) } else { it.goods };
             self.is_unsure |= remember(self.purchased.entry(purchase.id).or_default(), Movement { goods, ..it });
-        }
-    }
-
-    fn trade(&mut self, record: &Record, (event, body, postings): (Sequence, &EventBody, &[Posting]), fold: &Fold) {
-        let settled = |(event, body, _)| SettledTrade::of(event, record.stamp.time, body);
-        let goods =
-            |it: SettledTrade| Valuation { quantity: it.terms.quantity.0.into(), value: it.terms.notional.0.into() };
-        let (trade, old, new) = match (body, settled((event, body, postings))) {
-            (EventBody::TradeCancelled(it), _) => {
-                let correction = record.view().events().filter_map(settled).find(|new| new.corrects == it.trade.id);
-                (it.trade, goods(it.trade), correction.map(goods).unwrap_or_default())
-            }
-            (_, Some(trade)) if trade.id == trade.original => (trade, Valuation::default(), goods(trade)),
-            (_, correction) => (correction.unwrap(), Valuation::default(), Valuation::default()),
-        };
-        let market = &fold.markets[&trade.terms.market].0;
-        let is_priced = fold.production.items[&market.base].currency == market.quote;
-        self.exchange_goods(fold, &trade, (market.base, is_priced), old, new);
-        let mut paid: BTreeMap<Key, i128> = BTreeMap::new();
-        for posting in postings.iter().filter(|it| it.asset == market.quote) {
-            if let Some(key) = key_of(fold, posting.account, posting.asset) {
-                *paid.entry(key).or_default() += i128::from(posting.amount.0);
-            }
-        }
-        paid.into_iter().for_each(|(key, change)| _ = self.change_at_average(fold, key, Traded, change));
-    }
-
-    fn exchange_goods(
-        &mut self,
-        fold: &Fold,
-        trade: &SettledTrade,
-        (item, is_priced): (AssetId, bool),
-        mut old: Valuation,
-        mut new: Valuation,
-    ) {
-        let (buyer, seller, name) = (trade.terms.buyer, trade.terms.seller, (Some(trade.original), None));
-        let (more, keys) = (new.quantity - old.quantity, [buyer, seller].map(|it| key_of(fold, it, item)));
-        match keys {
-            [buying, selling] if buying == selling => return,
-            [Some(key), _] if is_priced => {
-                self.coverage.see(if old.quantity == 0 { "bought" } else { "cancelled or corrected purchase" });
-                let kept = old.quantity.min(new.quantity);
-                let difference = take(&mut new, kept).value - take(&mut old, kept).value;
-                take_newest(self.received.entry(key).or_default(), old.quantity, |it| it.has_name(name));
-                self.send_back(key, Traded, old);
-                self.reprice(key, Traded, kept, difference);
-                self.receive(key, Traded, name, new, Kind::Priced);
-            }
-            [Some(key), selling] if more >= 0 => {
-                self.coverage.see_if(selling.is_some() && more > 0, "trade between plants in another currency");
-                let goods = self.at_average(fold, key, more);
-                self.receive(key, Traded, name, goods, Kind::Unpriced);
-            }
-            [Some(key), _] => {
-                let rest = self.undo_receipt(key, -more, Traded, Some(name));
-                self.deliver(fold, key, (seller, rest), Traded, name);
-            }
-            [None, _] => {}
-        }
-        let Some(key) = keys[1] else { return };
-        if more >= 0 {
-            self.deliver(fold, key, (buyer, more), Traded, name);
-        } else {
-            let rest = self.take_back(fold, key, (buyer, -more), Traded, Some(name));
-            self.change_at_average(fold, key, Traded, rest);
         }
     }
 

@@ -45,7 +45,7 @@ pub struct OrderCost {
     operations: BTreeMap<u32, Valuation>,
     /// The good units of each completion.
     made: Vec<Valuation>,
-    is_irregular: bool,
+    pub is_irregular: bool,
 }
 
 impl OrderCost {
@@ -152,6 +152,7 @@ impl Oracle {
         let is_late = order.state == WorkOrderState::Completed;
         self.coverage.see(if is_late { "material returned from a completed order" } else { "material returned" });
         let goods = take(self.cost(order).issued.get_mut(&it.component).unwrap(), it.quantity.0.into());
+        self.recall_cost(it.component, goods.quantity);
         self.change((order.plant, it.component), Consumed, goods);
         self.add_to_order(order, Consumed, -goods.value);
         self.cost(order).is_irregular = true;

@@ -14,7 +14,7 @@ use crate::limits::{LIST_EVENTS_MAX, TRACE_MOVES_MAX};
 use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::MaterialChange;
-use counterfoil_core::event::{EventBody, LotMove, MaterialMoved};
+use counterfoil_core::event::{CompletionUndone, EventBody, LotMove, MaterialMoved};
 use counterfoil_core::production::records::{LotTerms, Requirement, WorkOrder};
 use counterfoil_core::types::{AssetId, Code, PlantId, Sequence, WorkOrderId};
 use counterfoil_proto::convert::{Invalid, ToWire, request};
@@ -141,6 +141,16 @@ struct LotUse {
     backflushed: u64,
 }
 
+/// The most of each component lot that some products can contain.
+type PartLots = BTreeMap<(AssetId, Code), u64>;
+
+fn add_lots(sum: &mut PartLots, more: impl IntoIterator<Item = ((AssetId, Code), u64)>) {
+    for (lot, quantity) in more {
+        let sum = sum.entry(lot).or_default();
+        *sum = sum.saturating_add(quantity);
+    }
+}
+
 /// One component of the requested products.
 #[derive(Debug, Clone)]
 pub struct Content {
@@ -172,6 +182,10 @@ pub struct OrderHistory {
     lots: BTreeMap<AssetId, BTreeMap<Code, LotUse>>,
     /// The components whose lots cannot be attributed to single completions.
     shared: BTreeSet<AssetId>,
+    /// The parts of each product lot.
+    parts_by_lot: BTreeMap<Code, PartLots>,
+    /// The number of undone units that have not been completed again, and their parts.
+    undone: (u64, PartLots),
 }
 
 impl OrderHistory {
@@ -208,6 +222,8 @@ impl OrderHistory {
             issued: Quantities::new(),
             lots: BTreeMap::new(),
             shared: BTreeSet::new(),
+            parts_by_lot: BTreeMap::new(),
+            undone: (0, PartLots::new()),
         }
     }
 
@@ -239,7 +255,7 @@ impl OrderHistory {
             EventBody::MaterialsChanged(it) => self.change(it.component, it.change, requirements(&it.lines)),
             EventBody::MaterialsIssued(it) => {
                 self.shared.extend(it.materials.iter().map(|material| material.component));
-                self.issue(order, &it.materials, moves, false);
+                self.issue(order, &it.materials, moves);
             }
             EventBody::MaterialsReturned(it) => {
                 self.shared.insert(it.material.component);
@@ -250,15 +266,15 @@ impl OrderHistory {
                     used.issued = used.issued.saturating_sub(moved.quantity.0);
                 }
             }
-            EventBody::OperationReported(it) => self.issue(order, &it.materials, moves, false),
+            EventBody::OperationReported(it) => self.issue(order, &it.materials, moves),
             EventBody::WorkOrderCompleted(it) => {
                 let units = requested(it.good.0);
                 self.run.requested += i128::from(units);
-                self.issue(order, &it.materials, moves, units > 0);
+                self.issue(order, &it.materials, moves);
+                self.attribute_parts(order, it.good.0, moves, units > 0);
             }
             EventBody::CompletionUndone(it) => {
-                // The materials stay issued, and go into whichever units are completed next.
-                self.shared.extend(self.issued.keys().copied());
+                self.release_parts(it, moves);
                 self.run.requested -= i128::from(requested(it.good.0));
                 let done_before = self.earlier_runs.last().map_or(0, |run| run.order.done());
                 if order.done() < done_before || self.run.requested < 0 {
@@ -287,7 +303,7 @@ impl OrderHistory {
         }
     }
 
-    fn issue(&mut self, order: &WorkOrder, materials: &[MaterialMoved], moves: &[LotMove], is_requested: bool) {
+    fn issue(&mut self, order: &WorkOrder, materials: &[MaterialMoved], moves: &[LotMove]) {
         for material in materials {
             let issued = self.issued.entry(material.component).or_default();
             *issued = issued.saturating_add(material.quantity.0);
@@ -295,8 +311,35 @@ impl OrderHistory {
         for moved in moves.iter().filter(|moved| moved.from == order.location) {
             let used = self.lots.entry(moved.asset).or_default().entry(moved.lot).or_default();
             used.issued = used.issued.saturating_add(moved.quantity.0);
-            used.backflushed = used.backflushed.saturating_add(if is_requested { moved.quantity.0 } else { 0 });
         }
+    }
+
+    /// Assigns the lots that a completion backflushed to its products, with those that undone units have left.
+    fn attribute_parts(&mut self, order: &WorkOrder, good: u64, moves: &[LotMove], is_requested: bool) {
+        let (undone, left) = &mut self.undone;
+        *undone = undone.saturating_sub(good);
+        let mut parts = if *undone > 0 { left.clone() } else { std::mem::take(left) };
+        let consumed = moves.iter().filter(|it| it.from == order.location);
+        add_lots(&mut parts, consumed.map(|it| ((it.asset, it.lot), it.quantity.0)));
+        for (&(asset, lot), &quantity) in parts.iter().filter(|_| is_requested) {
+            let used = self.lots.entry(asset).or_default().entry(lot).or_default();
+            used.backflushed = used.backflushed.saturating_add(quantity).min(used.issued);
+        }
+        if let Some(made) = moves.iter().find(|it| (it.asset, it.to) == (order.product, order.output)) {
+            add_lots(self.parts_by_lot.entry(made.lot).or_default(), parts);
+        }
+    }
+
+    /// Notes that the materials of undone units stay issued, and go into whichever units are completed next.
+    fn release_parts(&mut self, undone: &CompletionUndone, moves: &[LotMove]) {
+        let products = moves.iter().filter(|it| it.asset == undone.order.product);
+        let parts: Option<Vec<_>> = products.map(|it| self.parts_by_lot.get(&it.lot)).collect();
+        // Scrapped and untracked units have no lot that identifies their parts.
+        match parts.filter(|parts| !parts.is_empty() && undone.scrap.0 == 0 && undone.loss.0 == 0) {
+            Some(parts) => parts.into_iter().for_each(|parts| add_lots(&mut self.undone.1, parts.clone())),
+            None => self.shared.extend(self.issued.keys().copied()),
+        }
+        self.undone.0 = self.undone.0.saturating_add(undone.good.0);
     }
 
     /// Returns the parts that the requested products contain.

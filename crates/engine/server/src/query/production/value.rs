@@ -10,6 +10,7 @@ mod totals;
 mod work_order;
 
 pub use replay::ReplayCache;
+pub use totals::total_at;
 pub use work_order::{ActualCost, actual_cost};
 
 use std::collections::BTreeMap;
@@ -161,7 +162,7 @@ impl ItemPage {
                 next_page_token = page.token_before(item.index);
                 break;
             }
-            let mut stock = item.stock.over(period, reading, &mut events)?;
+            let mut stock = item.stock.over(period, &mut events)?;
             if recomputed {
                 let replayed = (period.opening.plus(1), upgrade.unwrap_or(end));
                 let earlier = replays.replay(&item.stocked, method, replayed, &mut events)?;
@@ -172,7 +173,7 @@ impl ItemPage {
             }
             let (stock, in_progress) = match method {
                 Method::Standard => (stock.at_cost(item.stocked.standard), Report::default()),
-                Method::Average => (stock, item.in_progress.over(period, reading, &mut events)?),
+                Method::Average => (stock, item.in_progress.over(period, &mut events)?),
             };
             day_count += stock.days.len() + in_progress.days.len();
             if stock != Report::default() || in_progress != Report::default() {
@@ -199,7 +200,7 @@ fn too_large(TooLarge(item): TooLarge) -> ApiError {
 fn stock_value(opening: Valuation, changes: impl IntoIterator<Item = (StockCause, Valuation)>) -> StockValue {
     let mut sums = BTreeMap::<_, Valuation>::new();
     for (cause, change) in changes {
-        *sums.entry(cause).or_default() += change;
+        *sums.entry(cause.reported()).or_default() += change;
     }
     let closing = opening + sums.values().copied().sum::<Valuation>();
     StockValue { opening, changes: sums.into_iter().filter(|(_, sum)| *sum != Valuation::default()).collect(), closing }

@@ -264,6 +264,8 @@ impl World {
         self.coverage.extend(is_in_key_run.then_some("history in a key run"));
         let mut guard = self.writer.index_guard();
         assert_eq!(guard.last_between(key, from.max(horizon.plus(1)), until), expected, "{context}");
+        let next = guard.first_from(key, from.max(horizon.plus(1)), limit).into_iter().filter(|event| *event <= until);
+        assert!(next.eq(events.iter().copied().filter(|event| *event > horizon).take(limit)), "{context}");
         guard.check().expect("everything after the horizons must be local");
     }
 

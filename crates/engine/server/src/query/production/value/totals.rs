@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::{Report, stock_value};
 use crate::errors::ApiError;
-use crate::history::{EventReader, HistoryReader, ReadFault};
+use crate::history::{EventReader, ReadFault};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, Valuation};
 use counterfoil_core::types::{AssetId, Day, PlantId, Sequence, StockCause, ValueStage};
@@ -53,25 +53,11 @@ impl Totals {
 
     /// Returns the valuation over a period. For each cause, this reads at most one event for either end of the period,
     /// and with `by_day` one more for each day with a change.
-    pub(super) fn over(
-        &self,
-        period: Period,
-        reading: &HistoryReader,
-        events: &mut EventReader<'_>,
-    ) -> Result<Report, ReadFault> {
+    pub(super) fn over(&self, period: Period, events: &mut EventReader<'_>) -> Result<Report, ReadFault> {
         let (mut opening, mut changes, mut daily) = (Valuation::default(), Vec::new(), BTreeMap::new());
         for &(cause, current) in &self.current {
             let key = HistoryKey::Value(self.plant, self.item, self.stage, cause);
-            let mut total_at = |at: Sequence| -> Result<_, ReadFault> {
-                // If the events after `at` are on the local disk, derive the total from the next change, because the
-                // previous change may be in the archive.
-                if at > Sequence(0) && at.plus(1) >= reading.first_local() {
-                    let next = change_at(key, reading.first_in(key, at.plus(1)..=period.last)?, events)?;
-                    return Ok(next.map_or(current, |next| next.before));
-                }
-                let previous = change_at(key, reading.last_in(key, Sequence(1)..=at)?, events)?;
-                Ok(previous.map(|it| it.total).unwrap_or_default())
-            };
+            let mut total_at = |at| total_at(key, (current, period.last), at, events);
             let (before, after) = (total_at(period.opening)?, total_at(period.end)?);
             opening += before;
             changes.push((cause, after - before));
@@ -86,6 +72,24 @@ impl Totals {
         });
         Ok(Report { value: stock_value(opening, changes), days: days.collect() })
     }
+}
+
+/// Returns a running total after event `at`. The state had the total `current` after event `last`.
+pub fn total_at(
+    key: HistoryKey,
+    (current, last): (Valuation, Sequence),
+    at: Sequence,
+    events: &mut EventReader<'_>,
+) -> Result<Valuation, ReadFault> {
+    let reading = events.reading();
+    // If the events after `at` are on the local disk, derive the total from the next change, because the previous
+    // change may be in the archive.
+    if at > Sequence(0) && at.plus(1) >= reading.first_local() {
+        let next = change_at(key, reading.first_in(key, at.plus(1)..=last)?, events)?;
+        return Ok(next.map_or(current, |next| next.before));
+    }
+    let previous = change_at(key, reading.last_in(key, Sequence(1)..=at)?, events)?;
+    Ok(previous.map(|it| it.total).unwrap_or_default())
 }
 
 /// Adds one total's net change on each day of the period to `daily`. It reads only the last change of each day.

@@ -1,0 +1,309 @@
+//! Computes the shares of a late cost, by replaying the records of every stock and work order that it reaches.
+//!
+//! Shares are computed for the cost's absolute value, so the opposite correction has the same shares. After each record,
+//! the quantities are set to those that the record reports. A movement that cannot carry a share is therefore skipped.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{Journal, LateCost};
+use crate::command::Revaluation;
+use crate::event::{EventBody, Posting, Record, RecordView, SettledTrade, StockMoved, Valuation, ValueTopic};
+use crate::ledger::Ledger;
+use crate::production::records::{Requirement, WorkOrder};
+use crate::production::valuation::arithmetic::{apportion, share};
+use crate::production::valuation::layers::{Layer, LayerKind, Reference};
+use crate::production::valuation::movements::{has_own_price, reversed_in};
+use crate::production::valuation::orders::Input;
+use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
+use crate::types::{AssetId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
+
+/// Returns the shares of a late cost, and the work orders that it reached. `receipt` is the record of its receipt.
+pub fn follow(
+    ledger: &mut Ledger,
+    cost: LateCost,
+    receipt: &Record,
+    journal: &Journal<'_>,
+) -> (Values, Vec<WorkOrder>) {
+    let actual = std::mem::replace(&mut ledger.production.values, Values::shares());
+    let mut trace = Trace {
+        ledger,
+        actual: &actual,
+        journal,
+        cost,
+        unreceived: Valuation { value: (cost.new.value - cost.old.value).abs(), ..cost.old },
+        queue: BTreeSet::new(),
+        stocks: BTreeMap::new(),
+        orders: BTreeMap::new(),
+    };
+    trace.run(receipt.view());
+    let orders = trace.orders.into_values().map(|it| it.order).collect();
+    (std::mem::replace(&mut ledger.production.values, actual), orders)
+}
+
+struct Trace<'a> {
+    /// The ledger, with the shares in place of its values.
+    ledger: &'a mut Ledger,
+    actual: &'a Values,
+    journal: &'a Journal<'a>,
+    cost: LateCost,
+    /// The part of the cost whose goods have not arrived yet. A correction of a trade's quantity delivers some later.
+    unreceived: Valuation,
+    /// The next event of each topic that is followed.
+    queue: BTreeSet<(Sequence, ValueTopic)>,
+    /// The stocks that are followed, each with its running quantities by cause.
+    stocks: BTreeMap<StockKey, BTreeMap<StockCause, i128>>,
+    orders: BTreeMap<WorkOrderId, FollowedOrder>,
+}
+
+struct FollowedOrder {
+    order: WorkOrder,
+    required: BTreeMap<AssetId, Quantity>,
+}
+
+impl Trace<'_> {
+    fn shares(&mut self) -> &mut Values {
+        &mut self.ledger.production.values
+    }
+
+    fn run(&mut self, receipt: RecordView<'_>) {
+        self.follow_stock(self.cost.key, receipt.last_sequence());
+        self.receive_cost(receipt);
+        while let Some(&(event, _)) = self.queue.first().filter(|_| !self.journal.is_exhausted()) {
+            // A node that fails to read its journal stops before it stores the result.
+            let Some(record) = self.journal.record(event) else { break };
+            self.replay(record.view());
+        }
+        self.add_cost(self.unreceived.quantity);
+        self.estimate_rest();
+    }
+
+    fn replay(&mut self, record: RecordView<'_>) {
+        let reversed = reversed_in(record);
+        for (event, body, postings) in record.events() {
+            if let Some(order) = body.work_order() {
+                self.replay_order(record, order, body, postings);
+                continue;
+            }
+            let senders = self.cover_arrivals(event, postings);
+            match body {
+                EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_) => {
+                    self.ledger.value_trade(record, event, body, postings, None);
+                }
+                EventBody::StockMoved(moved) => self.replay_stock_move(record, event, moved),
+                EventBody::StockRevalued(it) if matches!(it.change, Revaluation::Price(_)) => {
+                    let key = StockKey { plant: it.plant, item: it.item };
+                    let replaced = self.shares().held(key).value;
+                    self.shares().book(key, StockCause::Revalued, Valuation::of_value(-replaced));
+                }
+                _ => self.ledger.value_transfer(event, body, postings, reversed),
+            }
+            for sender in senders {
+                self.shares().deliveries.update(sender, |list| list.layers.retain(|it| it.kind != LayerKind::Priced));
+            }
+        }
+        self.advance_past(record);
+        self.receive_cost(record);
+    }
+
+    /// Goods that arrive without a price take a share of the average only while their cost is still an estimate. All
+    /// others are treated as returns of a delivery from before the trace, which this adds. Returns their senders.
+    fn cover_arrivals(&mut self, event: Sequence, postings: &[Posting]) -> Vec<DeliveryKey> {
+        let mut senders = Vec::new();
+        for credit in postings.iter().filter(|it| it.amount.0 > 0) {
+            let Some(key) = self.followed_stock(credit) else { continue };
+            let Some(debit) = postings.iter().find(|it| it.asset == key.item && it.amount.0 < 0) else { continue };
+            let is_estimate = |it: &Layer| it.kind == LayerKind::Unpriced && it.reference.event == event;
+            let estimated = self.actual.receipts.get(&key).map_or(0, |list| list.sum(is_estimate).quantity);
+            let goods = Valuation { quantity: i128::from(credit.amount.0) - estimated, value: 0 };
+            if goods.quantity > 0 {
+                let sender = DeliveryKey { item: key.item, account: debit.account };
+                let earlier = Layer { kind: LayerKind::Priced, reference: Reference::default(), goods };
+                self.shares().deliveries.edit(sender).layers.insert(0, earlier);
+                senders.push(sender);
+            }
+        }
+        senders
+    }
+
+    fn followed_stock(&self, posting: &Posting) -> Option<StockKey> {
+        self.ledger.stock_key(posting.account, posting.asset).filter(|key| self.stocks.contains_key(key))
+    }
+
+    fn replay_stock_move(&mut self, record: RecordView<'_>, event: Sequence, moved: &StockMoved) {
+        match [moved.from, moved.to].map(|account| self.ledger.stock_key(account, moved.asset)) {
+            [Some(product), None] if moved.kind == StockMoveKind::Disassembly => {
+                self.replay_disassembly(record, product, moved.quantity.0.into());
+            }
+            [None, _] | [_, None] if has_own_price(record, moved) => {}
+            _ => self.ledger.value_stock_move(record, event, moved),
+        }
+    }
+
+    /// Spreads a product's share over its parts as its value was spread.
+    fn replay_disassembly(&mut self, record: RecordView<'_>, product: StockKey, quantity: i128) {
+        let is_part = |cause, change: Valuation| cause == StockCause::Disassembled && change.value > 0;
+        let parts: Vec<_> = record.value_changes().filter(|it| is_part(it.cause, it.change)).collect();
+        let cause = if parts.is_empty() { StockCause::Scrapped } else { StockCause::Disassembled };
+        let value = self.ledger.withdraw(product, cause, quantity).value;
+        let weights: Vec<_> = parts.iter().map(|part| part.change.value).collect();
+        for (part, value) in parts.into_iter().zip(apportion(value, &weights)) {
+            self.shares().receive(StockKey { item: part.item, ..product }, cause, Valuation { value, ..part.change });
+        }
+    }
+
+    fn replay_order(&mut self, record: RecordView<'_>, order: &WorkOrder, body: &EventBody, postings: &[Posting]) {
+        if !self.orders.contains_key(&order.id) {
+            let taken = postings.iter().filter(|it| it.amount.0 < 0).filter_map(|it| self.followed_stock(it));
+            if taken.map(|key| self.ledger.estimate(key, i64::MAX.into())).all(|goods| goods.value == 0) {
+                return;
+            }
+            self.follow_order(order, record.sequence);
+        }
+        self.replay_work(order, body);
+    }
+
+    /// Starts to follow an order at the record that starts with `until`. Its earlier events take no share, but they
+    /// determine which part of a material its units use.
+    fn follow_order(&mut self, order: &WorkOrder, until: Sequence) {
+        let topic = ValueTopic::WorkOrder(order.id);
+        self.orders.insert(order.id, FollowedOrder { order: *order, required: BTreeMap::new() });
+        let stocks = std::mem::take(&mut self.shares().stocks);
+        let mut position = Sequence(order.id.0);
+        while let Some(event) = self.journal.next_event(topic, position).filter(|event| *event < until) {
+            let Some(record) = self.journal.record(event).filter(|_| !self.journal.is_exhausted()) else { break };
+            let (body, _) = record.view().event(event).expect("a record contains its event");
+            self.replay_work(body.work_order().expect("the topic lists the order's events"), body);
+            position = event;
+        }
+        self.shares().stocks = stocks;
+        self.queue.insert((until, topic));
+    }
+
+    fn replay_work(&mut self, order: &WorkOrder, body: &EventBody) {
+        self.shares().work_order = Some(order.id);
+        match body {
+            EventBody::WorkOrderReleased(it) => self.note_requirements(order, &it.lines),
+            EventBody::WorkOrderReplanned(it) => self.note_requirements(order, &it.lines),
+            EventBody::MaterialsChanged(it) => self.note_requirements(order, &it.lines),
+            EventBody::MaterialsIssued(it) => self.ledger.value_issues(order, &it.materials),
+            EventBody::MaterialsReturned(it) => self.shares().return_material(order, &it.material),
+            EventBody::OperationReported(it) => {
+                self.ledger.value_issues(order, &it.materials);
+                let value = if it.scrap > Quantity(0) { self.take_materials(order, it.scrap.0) } else { 0 };
+                self.shares().add_spoilt(it, value);
+            }
+            EventBody::WorkOrderCompleted(it) => {
+                self.ledger.value_issues(order, &it.materials);
+                let value = self.take_materials(order, it.units());
+                self.shares().add_completed(it, value);
+            }
+            EventBody::CompletionUndone(it) => self.shares().undo_completion(it),
+            _ => {}
+        }
+        self.shares().settle_order(order);
+        self.shares().work_order = None;
+    }
+
+    fn note_requirements(&mut self, order: &WorkOrder, lines: &[Requirement]) {
+        let followed = self.orders.get_mut(&order.id).expect("the order is followed");
+        followed.required.extend(lines.iter().map(|line| (line.component, line.required)));
+    }
+
+    /// Removes and returns the share that the last `units` finished units used.
+    fn take_materials(&mut self, order: &WorkOrder, units: u64) -> i128 {
+        let mut value = 0;
+        for (key, input) in self.shares().inputs_of(order.id).collect::<Vec<_>>() {
+            let Input::Material(component) = key.input else { continue };
+            let issued = Quantity(input.total.quantity as u64);
+            // The requirement is unknown if the order's release is archived.
+            let required = self.orders[&order.id].required.get(&component).copied().unwrap_or(issued);
+            let line = Requirement { component, required, issued, reserved: Quantity(0), cost: 0 };
+            value += self.shares().take_material(order, &line, units);
+        }
+        value
+    }
+
+    /// Takes the quantities from a replayed record, follows the stocks that it gave a share, and queues the next events.
+    fn advance_past(&mut self, record: RecordView<'_>) {
+        let end = record.last_sequence();
+        while let Some(&(event, topic)) = self.queue.first().filter(|(event, _)| *event <= end) {
+            self.queue.remove(&(event, topic));
+            self.queue.extend(self.journal.next_event(topic, end).map(|next| (next, topic)));
+        }
+        for it in record.value_changes().filter(|it| it.stage == ValueStage::Stock) {
+            if let Some(quantities) = self.stocks.get_mut(&StockKey { plant: it.plant, item: it.item }) {
+                quantities.insert(it.cause, it.total.quantity);
+            }
+        }
+        for (key, held) in self.shares().stocks.iter().map(|(key, it)| (*key, it.held)).collect::<Vec<_>>() {
+            if self.stocks.contains_key(&key) {
+                self.set_quantity(key);
+            } else if held.value == 0 {
+                self.shares().stocks.remove(key);
+            } else {
+                self.follow_stock(key, end);
+            }
+        }
+    }
+
+    /// Starts to follow a stock after an event. Each of its totals was then what its next change started from.
+    fn follow_stock(&mut self, key: StockKey, after: Sequence) {
+        let mut quantities = BTreeMap::new();
+        for (cause, current) in self.actual.totals_of(key, ValueStage::Stock) {
+            let topic = ValueTopic::Stock(key.plant, key.item, cause);
+            let next = self.journal.next_event(topic, after);
+            self.queue.extend(next.map(|event| (event, topic)));
+            let record = next.and_then(|event| self.journal.record(event));
+            let change = record.as_ref().and_then(|it| it.view().value_changes().find(|it| it.topic() == Some(topic)));
+            quantities.insert(cause, change.map_or(current, |it| it.total - it.change).quantity);
+        }
+        // The goods that covered negative stock had already left.
+        let in_stock = self.shares().held(key).split_off(quantities.values().sum::<i128>().max(0));
+        self.shares().correct_to(key, in_stock.value);
+        self.stocks.insert(key, quantities);
+        self.set_quantity(key);
+    }
+
+    fn set_quantity(&mut self, key: StockKey) {
+        let quantity = self.stocks[&key].values().sum();
+        let stock = self.shares().stocks.edit(key);
+        stock.held.quantity = quantity;
+        // The goods of the skipped receipts have no share.
+        stock.include_cost(Valuation { quantity: 1, value: 0 });
+        self.shares().clear_wrong_sign(key);
+    }
+
+    /// Adds the cost of those goods that a record has received.
+    fn receive_cost(&mut self, record: RecordView<'_>) {
+        for (event, body, _) in record.events() {
+            let received = self.cost.old.quantity - self.unreceived.quantity;
+            match SettledTrade::of(event, record.stamp.time, body) {
+                Some(trade) if trade.original == self.cost.receipt => {
+                    self.add_cost((i128::from(trade.terms.quantity.0) - received).max(0));
+                }
+                None if event == self.cost.receipt => self.add_cost(self.cost.old.quantity),
+                _ => {}
+            }
+        }
+    }
+
+    fn add_cost(&mut self, quantity: i128) {
+        let LateCost { key, cause, .. } = self.cost;
+        let goods = self.unreceived.split_off(quantity);
+        self.shares().reprice(key, cause, Valuation { value: 0, ..goods }, goods.value);
+    }
+
+    /// Values the movements that were not read as one period, in which all receipts come first (a periodic average).
+    /// The share of the goods that left becomes a correction.
+    fn estimate_rest(&mut self) {
+        for (key, quantities) in std::mem::take(&mut self.stocks) {
+            let totals = self.actual.totals_of(key, ValueStage::Stock);
+            let left: i128 = totals.map(|(cause, total)| (quantities[&cause] - total.quantity).max(0)).sum();
+            if left > 0 {
+                let kept = self.actual.held(key).quantity.max(0);
+                let value = share(self.shares().held(key).value, kept, kept + left);
+                self.shares().correct_to(key, value);
+            }
+        }
+    }
+}

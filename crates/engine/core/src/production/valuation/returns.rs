@@ -1,0 +1,91 @@
+//! What is left to return of the recent deliveries.
+
+use super::layers::Reference;
+use super::state::{DeliveryKey, Values};
+use crate::codec::record;
+use crate::command::ReceiveStock;
+use crate::figures::Figure;
+use crate::ledger::Ledger;
+use crate::production::lots::LotPortion;
+use crate::rejection::Rejection;
+use crate::types::{Code, Quantity, Sequence};
+
+record! {
+    /// Units that have come back from a delivery.
+    #[derive(Copy)]
+    pub struct ReturnedLot {
+        /// The delivery's event.
+        pub delivery: Sequence,
+        /// The lot.
+        pub number: Code,
+        /// The quantity.
+        pub quantity: Quantity,
+    }
+}
+
+impl DeliveryKey {
+    const fn of_return(receipt: &ReceiveStock) -> Self {
+        Self { item: receipt.asset, account: receipt.from }
+    }
+}
+
+impl Values {
+    /// Returns the units of a delivery that can still be returned under its sequence.
+    fn returnable(&self, key: DeliveryKey, delivery: Sequence) -> i128 {
+        let named = Reference::to_event(delivery);
+        self.deliveries.get(&key).map_or(0, |list| list.sum(|layer| named.matches(layer.reference)).quantity)
+    }
+
+    /// Returns the lots that earlier returns of a delivery have specified.
+    pub(crate) fn returned_lots(
+        &self,
+        receipt: &ReceiveStock,
+        delivery: Sequence,
+    ) -> impl Iterator<Item = &ReturnedLot> {
+        self.returns
+            .get(&DeliveryKey::of_return(receipt))
+            .into_iter()
+            .flatten()
+            .filter(move |it| it.delivery == delivery)
+    }
+
+    /// Returns the units of a delivery that no reversal has taken back. Those that were returned by lot still count.
+    pub(crate) fn unreversed(&self, receipt: &ReceiveStock, delivery: Sequence) -> i128 {
+        let returned: i128 = self.returned_lots(receipt, delivery).map(|it| i128::from(it.quantity.0)).sum();
+        self.returnable(DeliveryKey::of_return(receipt), delivery) + returned
+    }
+
+    /// Records that lots of a transfer or a trade have been returned, so that it can no longer be undone.
+    pub(crate) fn forbid_undo(&mut self, delivery: Sequence) {
+        *self.returned.edit(delivery) = true;
+    }
+
+    /// Records the lot that a return specifies, before the return is valued. Forgets the deliveries that no later return
+    /// can name.
+    pub(crate) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
+        let key = DeliveryKey::of_return(receipt);
+        let mut lots = self.returns.get(&key).cloned().unwrap_or_default();
+        match lots.iter_mut().find(|it| (it.delivery, Some(it.number)) == (delivery, receipt.lot)) {
+            Some(earlier) => earlier.quantity.0 += receipt.quantity.0,
+            None => lots.extend(receipt.lot.map(|number| ReturnedLot { delivery, number, quantity: receipt.quantity })),
+        }
+        let returning = |of: Sequence| if of == delivery { i128::from(receipt.quantity.0) } else { 0 };
+        lots.retain(|it| self.returnable(key, it.delivery) > returning(it.delivery));
+        self.returns.update(key, |stored| *stored = lots);
+    }
+}
+
+impl Ledger {
+    /// Rejects undoing a movement of which a return has brought back lots, because they would come back twice.
+    pub(crate) fn check_not_returned(&self, lots: &[LotPortion]) -> Result<(), Rejection> {
+        let returned = lots.iter().find(|part| self.production.values.returned.contains_key(&part.since));
+        returned.map_or(Ok(()), |part| Err(self.explain(Rejection::GoodsReturned, [Figure::Lot(part.number)])))
+    }
+
+    /// Rejects a return that does not match a recent delivery to its sender.
+    pub(crate) fn check_delivery(&self, receipt: &ReceiveStock, delivery: Sequence) -> Result<(), Rejection> {
+        let left = self.production.values.returnable(DeliveryKey::of_return(receipt), delivery);
+        let is_outside = !self.production.locations.contains_key(&receipt.from);
+        if is_outside && left >= receipt.quantity.0.max(1).into() { Ok(()) } else { Err(Rejection::UnknownDelivery) }
+    }
+}
