@@ -90,7 +90,23 @@ async fn composition(node: &TestNode, lot: &str) -> Vec<String> {
 
 async fn recall(node: &TestNode, asset_id: u32, lot: &str) -> pb::GetRecallResponse {
     let request = pb::GetRecallRequest { asset_id, lot: lot.to_owned(), consistency: None };
-    client(node).get_recall(request).await.expect("the query succeeds").into_inner()
+    let mut client = client(node);
+    let whole = client.get_recall(request).await.expect("the query succeeds").into_inner();
+    // Pages of one entry must add up to the same recall.
+    let mut paged = pb::GetRecallResponse { position: whole.position, ..Default::default() };
+    let mut token = Some(String::new());
+    while let Some(page) = token.map(|token| pb::Page { size: 1, token, descending: false }) {
+        let request = pb::ListRecallRequest { asset_id, lot: lot.to_owned(), page: Some(page), consistency: None };
+        let page = client.list_recall(request).await.expect("the query succeeds").into_inner();
+        let [entry] = page.entries.try_into().expect("one entry");
+        paged.lots.extend(entry.lot);
+        paged.issued_lots.extend(entry.issued_lots);
+        paged.untracked.extend(entry.untracked);
+        token = Some(page.next_page_token).filter(|token| !token.is_empty());
+    }
+    paged.issued_lots.sort_by_key(|it| (it.work_order_id, it.asset_id, it.lot.clone()));
+    assert_eq!(paged, whole);
+    whole
 }
 
 /// Returns the shelf's posted, blocked and available glue, now or after event `at_sequence`, and the sequence read.

@@ -96,6 +96,7 @@ requests! {
     |_it| TraceLotRequest { asset_id: GLUE, lot: "G-1".to_owned(), direction: pb::TraceDirection::Forward.into() }
     |_it| GetPromiseRequest { plant_id: PLANT, item_id: WHEEL }
     |_it| GetRecallRequest { asset_id: GLUE, lot: "G-1".to_owned() }
+    |_it| ListRecallRequest { asset_id: GLUE, lot: "G-1".to_owned() }
     |_it| GetCompositionRequest { plant_id: PLANT, product_id: WHEEL }
     |_it| FindItemsRequest { text: "WHEEL".to_owned() }
     |_it| ListExpiringLotsRequest { plant_id: PLANT }

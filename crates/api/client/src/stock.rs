@@ -2,9 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use counterfoil_core::types::{StockCause, ValueAccount, ValueStage};
+
 use crate::api::command::Body;
 use crate::api::set_lot::Change;
 use crate::{Client, ClientError, api, dates, id_to_bytes, random_id, rejections};
+
+/// The largest page of a recall.
+const RECALL_PAGE_SIZE: u32 = 1_000;
 
 /// The reason why a lot could not be changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -73,7 +78,7 @@ pub fn describe_expiry(terms: &api::LotTerms) -> Option<String> {
 }
 
 /// Quarantines every lot that a recall finds, with the reason code `reason`, and returns the final recall. If that
-/// recall is truncated, some affected lots are not quarantined.
+/// recall is truncated, [`complete_recall`] returns the rest.
 ///
 /// # Errors
 /// Returns the first error. Lots that are already quarantined stay so, and it is safe to retry.
@@ -94,6 +99,49 @@ pub async fn quarantine_recalled(
             return response.recall.ok_or(LotError::Rejected(response.rejection));
         }
     }
+}
+
+/// Replaces a truncated recall with the whole recall, which it reads page by page.
+///
+/// # Errors
+/// Returns an error if a request fails. The recall is then unchanged.
+pub async fn complete_recall(client: &Client, recall: &mut api::GetRecallResponse) -> Result<(), ClientError> {
+    let Some(first) = recall.lots.first().and_then(|lot| lot.terms.clone()).filter(|_| recall.truncated) else {
+        return Ok(());
+    };
+    let page = Some(api::Page { size: RECALL_PAGE_SIZE, ..Default::default() });
+    let mut pages =
+        client.pages(api::ListRecallRequest { asset_id: first.asset_id, lot: first.lot, page, consistency: None });
+    let mut whole = api::GetRecallResponse::default();
+    let name = |lot: &api::RecalledLot| lot.terms.as_ref().map(|terms| (terms.asset_id, terms.lot.clone()));
+    while let Some(page) = pages.next().await? {
+        whole.position = page.position;
+        for entry in page.entries {
+            match (whole.lots.last_mut(), entry.lot) {
+                (Some(last), Some(lot)) if name(last) == name(&lot) => last.whereabouts.extend(lot.whereabouts),
+                (_, lot) => whole.lots.extend(lot),
+            }
+            whole.issued_lots.extend(entry.issued_lots);
+            whole.untracked.extend(entry.untracked);
+        }
+    }
+    *recall = whole;
+    Ok(())
+}
+
+/// Returns the account that a change in value debits and, unless the value only moved within its plant, the account
+/// that it credits. Each comes with its type.
+pub fn value_accounts(change: &api::ValueChange) -> impl Iterator<Item = (api::ValueAccount, api::AccountType)> {
+    let stage = if change.in_progress { ValueStage::InProgress } else { ValueStage::Stock };
+    let reported = u8::try_from(change.offset_account).ok().and_then(ValueAccount::from_number);
+    // Nodes before version 0.3.0 report only the cause.
+    let offset = reported.or_else(|| StockCause::from_number(u8::try_from(change.cause).ok()?)?.offset_account());
+    std::iter::once(stage.account()).chain(offset).map(|account| {
+        let name = api::ValueAccount::try_from(i32::from(account.number())).expect("the enums have the same numbers");
+        let kind =
+            api::AccountType::try_from(i32::from(account.kind().number())).expect("the enums have the same numbers");
+        (name, kind)
+    })
 }
 
 /// Fetches the requested page of a stock valuation and all later pages, and merges them into one response.

@@ -220,23 +220,17 @@ async fn recall(
     let asset_id = context.names.item_asset(&lot.asset).await?.asset_id;
     let request = api::GetRecallRequest { asset_id, lot: lot.lot, consistency: fresh.consistency() };
     context.require_non_spreadsheet()?;
-    let response = match &quarantine {
+    let mut response = match &quarantine {
         Some(reason) => stock::quarantine_recalled(&context.client, request, reason).await?,
         None => context.client.get_recall(request).await?,
     };
+    let completed = stock::complete_recall(&context.client, &mut response).await;
     if !context.printed_json(&response)? {
         print_recalled(context, &response.lots).await?;
         print_issued(context, &response.issued_lots).await?;
     }
     note_untracked(context, &response.untracked).await;
-    if !response.truncated {
-        return Ok(());
-    }
-    let missed = if quarantine.is_some() { "were neither listed nor quarantined" } else { "are not listed" };
-    Err(CliError::Check(format!(
-        "the recall is incomplete: it reached its size limit, so further lots {missed}; recall each listed product \
-         lot separately, and check the work orders that used this lot"
-    )))
+    completed.map_err(|error| CliError::Check(format!("the recall is incomplete: failed to read the rest: {error}")))
 }
 
 /// Prints the open work orders that hold recalled lots, if there are any.

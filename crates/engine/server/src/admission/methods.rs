@@ -124,6 +124,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.ProductionService/TraceLot", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/GetPromise", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/GetRecall", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.ProductionService/ListRecall", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/GetComposition", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/FindItems", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/ListExpiringLots", Purpose::Read, Kind::Call),

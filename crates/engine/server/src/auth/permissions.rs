@@ -114,6 +114,7 @@ required_permission! {
     // A lot can pass through any account, so its trace can reveal any account's movements.
     TraceLotRequest { |_| Permission::TO_READ_ALL }
     GetRecallRequest { |_| Permission::TO_READ_ALL }
+    ListRecallRequest { |_| Permission::TO_READ_ALL }
     GetCompositionRequest { |it| plant(it.plant_id) }
     ListExpiringLotsRequest { |it| plant(it.plant_id) }
     ListStockValueRequest { |it| plant(it.plant_id) }

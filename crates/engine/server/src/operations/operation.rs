@@ -77,6 +77,7 @@ reads! {
     get_plan(GetPlanRequest) -> GetPlanResponse;
     get_purchase(GetPurchaseRequest) -> GetPurchaseResponse;
     get_recall(GetRecallRequest) -> GetRecallResponse;
+    list_recall(ListRecallRequest) -> ListRecallResponse;
     get_requirements(GetRequirementsRequest) -> GetRequirementsResponse;
     get_transfer(GetTransferRequest) -> GetTransferResponse;
     get_work_order(GetWorkOrderRequest) -> GetWorkOrderResponse;

@@ -10,7 +10,7 @@ use crate::commands::Commands;
 use crate::field_check::refuse_unknown_in;
 use crate::forward::Forwarder;
 use crate::history::History;
-use crate::query::{Queries, QueryRpcs};
+use crate::query::{Queries, QueryRpcs, ReportCache};
 use counterfoil_proto::rpc::{Payload as _, UnaryRequest};
 
 pub(super) type RpcResult<R> = Result<Response<R>, Status>;
@@ -18,12 +18,14 @@ pub(super) type RpcResult<R> = Result<Response<R>, Status>;
 /// The operation service of one node.
 pub(crate) struct Operations {
     backend: Arc<Backend>,
+    /// The progress of the unfinished calls of `QuarantineRecall`.
+    pub(super) recalls: ReportCache,
 }
 
 impl Operations {
     pub(crate) fn new(commands: Commands, queries: Queries, history: History) -> Self {
         let backend = Backend { commands, queries: QueryRpcs(queries), history };
-        Self { backend: Arc::new(backend) }
+        Self { backend: Arc::new(backend), recalls: ReportCache::default() }
     }
 
     /// Starts an operation on this node. Use it if the ledger rejects the commands when their inputs are outdated.

@@ -26,6 +26,7 @@ mod transfers;
 mod venue;
 mod walk;
 
+pub(crate) use accounting::ReportCache;
 pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
 pub use paging::{Cursor, PageQuery};

@@ -66,6 +66,7 @@ no_redaction! {
     GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse GetComponentsResponse ConvertQuantityResponse
     ListWhereUsedResponse ExplodeBomResponse RollUpCostResponse ListStockResponse ListReorderResponse ListStockPoliciesResponse ListLotsResponse
     ListWorkOrdersResponse TraceLotResponse GetPromiseResponse GetRecallResponse ListExpiringLotsResponse ListStockValueResponse
+    ListRecallResponse
     FindItemsResponse GetCompositionResponse GetProductionStateResponse ListPurchasesResponse GetBookResponse
     StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse GetAncestryResponse

@@ -10,4 +10,4 @@ mod statement;
 mod transactions;
 mod trial_balance;
 
-pub use reports::ReportCache;
+pub use reports::{Bookmark, ReportCache, ReportPage};

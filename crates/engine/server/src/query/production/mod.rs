@@ -21,7 +21,7 @@ mod work_orders;
 
 pub use components::components;
 pub use composition::{Content, OrderHistory, ProductFilter, Source, is_exhausted};
-pub(super) use value::ReplayCache;
+pub(super) use value::{ReplayCache, total_at};
 
 use crate::errors::ApiError;
 use counterfoil_core::Ledger;

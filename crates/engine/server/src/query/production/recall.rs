@@ -1,18 +1,35 @@
 //! Recalls, which locate the units of a lot and of everything made from it, and lists of expiring lots.
+//!
+//! A large recall takes several requests. Its trace waits in the report cache between them. The trace is deterministic,
+//! so a node that does not have it repeats it, and then continues at the token's position.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
 
-use super::known_plant;
-use super::trace::{Trace, plant_ids};
+use super::trace::{FoundLot, Trace, plant_ids};
+use super::{known_item, known_plant};
 use crate::errors::ApiError;
-use crate::history::HistoryReader;
-use crate::limits::TRACE_MOVES_MAX;
+use crate::history::{HistoryReader, ReadFault};
+use crate::limits::{CACHED_REPORT_BYTES_MAX, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, TRACE_MOVES_MAX};
 use crate::query::Queries;
+use crate::query::accounting::{Bookmark, ReportPage};
 use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
-use counterfoil_core::types::{AccountId, AssetId, Code, Day, WorkOrderId};
-use counterfoil_proto::convert::{ToWire, lots, request};
+use counterfoil_core::types::{AccountId, AssetId, Code, Day, Sequence, WorkOrderId};
+use counterfoil_machine as machine;
+use counterfoil_proto::convert::{Invalid, ToWire, lots, request};
 use counterfoil_proto::v1 as pb;
+
+/// The approximate memory of a traced lot, and of each account that has held it.
+const LOT_BYTES: usize = 512;
+const HOLDER_BYTES: usize = 48;
+
+/// The cache key of a trace: its lot, and the last event that it reads.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+struct RecallKey((AssetId, Code), Sequence);
+
+/// The start of a page: the index of a lot or of untracked goods, and the first account that is listed for the lot.
+type PageStart = (usize, AccountId);
 
 /// The purpose (stock, production, scrap or adjustment) and the plant of each plant account, by account id.
 type AccountRoles = BTreeMap<u64, (pb::LotPlace, u32)>;
@@ -26,34 +43,91 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let asset = request::asset_id(req.asset_id, "asset_id")?;
         let number = request::lot_number(&req.lot, "lot")?;
-        let find = move |ledger: &Ledger| {
-            super::known_item(ledger, asset).map(|()| (account_roles(ledger), plant_ids(ledger)))
-        };
+        let find =
+            move |ledger: &Ledger| known_item(ledger, asset).map(|()| (account_roles(ledger), plant_ids(ledger)));
         let state_read = self.reads.inspect(consistency, find).await?;
         let (account_roles, plants) = state_read.value?;
         let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
-            let mut trace = Trace::new(reading, plants, last, pb::TraceDirection::Forward);
-            // Allow as many lots as movements, because one lot can go into thousands of serial numbers. The response
-            // stays small, because a recall does not return the movements.
-            trace.follow(asset, number, TRACE_MOVES_MAX)?;
-            Ok((trace.lots, trace.orders, trace.untracked, trace.truncated))
+            let mut trace = Trace::new((asset, number), plants, last, pb::TraceDirection::Forward);
+            trace.advance(reading, |it| it.lots.len() > TRACE_MOVES_MAX)?;
+            check_found(&trace, (asset, number))?;
+            let (entries, next) = page_of(&trace, &account_roles, PageStart::default(), TRACE_MOVES_MAX);
+            Ok((entries, next.is_some() || !trace.is_complete(), trace.orders))
         };
-        let (traced, orders, untracked, truncated) = self.history.read(read).await?;
-        if traced.first().is_none_or(|lot| lot.moves.is_empty()) {
-            return Err(ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") });
+        let (entries, truncated, orders) = self.history.read(read).await?;
+        let mut response =
+            pb::GetRecallResponse { truncated, position: Some(state_read.position), ..Default::default() };
+        for entry in self.with_state(entries, last).await? {
+            response.lots.extend(entry.lot);
+            response.issued_lots.extend(entry.issued_lots);
+            response.untracked.extend(entry.untracked);
         }
-        let lots = traced.into_iter().map(|lot| recalled(&lot, &account_roles)).collect();
-        let untracked = untracked.into_iter().filter_map(|((asset, order), quantity)| {
-            let quantity = (quantity > 0).then(|| u64::try_from(quantity).unwrap_or(u64::MAX))?;
-            Some(pb::UntrackedGoods { asset_id: asset.0, work_order_id: order.map_or(0, |order| order.0), quantity })
-        });
-        let untracked: Vec<_> = untracked.take(TRACE_MOVES_MAX + 1).collect();
-        let truncated = truncated || untracked.len() > TRACE_MOVES_MAX;
-        let position = Some(state_read.position);
-        let response = pb::GetRecallResponse { lots, truncated, position, issued_lots: Vec::new(), untracked };
-        let add_state = move |ledger: &Ledger| with_state(ledger, response, &orders);
-        Ok(self.reads.inspect(request::Consistency::AtLeast(last), add_state).await?.value)
+        response.issued_lots.retain(|it| orders.contains(&WorkOrderId(it.work_order_id)));
+        response.issued_lots.sort_by_cached_key(|it| (it.work_order_id, it.asset_id, it.lot.clone()));
+        Ok(response)
+    }
+
+    pub(in crate::query) async fn list_recall(
+        &self,
+        req: pb::ListRecallRequest,
+    ) -> Result<pb::ListRecallResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let lot = (request::asset_id(req.asset_id, "asset_id")?, request::lot_number(&req.lot, "lot")?);
+        let filters = pb::ListRecallRequest { page: None, consistency: None, ..req.clone() };
+        let page = ReportPage::of(req.page.as_ref(), "recall", &filters, (PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX))?;
+        if page.descending {
+            return Err(Invalid::not_allowed("page.descending", "is not supported by a recall").into());
+        }
+        let find =
+            move |ledger: &Ledger| known_item(ledger, lot.0).map(|()| (account_roles(ledger), plant_ids(ledger)));
+        let state_read = self.inspect_pinned(&page, consistency, find).await?;
+        let (account_roles, plants) = state_read.value?;
+        let pinned = state_read.sequence;
+        let key = RecallKey(lot, pinned);
+        let new = || Arc::new(Mutex::new(Trace::new(lot, plants, pinned, pb::TraceDirection::Forward)));
+        let shared = self.reports.get(&key).unwrap_or_else(new);
+        // The number of requests gives each empty page a new token.
+        let [index, account, requests] = page.after.map_or([0; 3], |after| after.cursor);
+        let start = (usize::try_from(index).unwrap_or(usize::MAX), AccountId(account));
+        let trace = Arc::clone(&shared);
+        let read = move |reading: &HistoryReader| {
+            let mut trace = machine::lock(&trace);
+            trace.advance(reading, |_| false)?;
+            check_found(&trace, lot)?;
+            let found = trace.is_complete().then(|| page_of(&trace, &account_roles, start, page.size));
+            Ok((found.unwrap_or((Vec::new(), Some(start))), cached_bytes(&trace)))
+        };
+        let ((entries, next), bytes) = self.history.read(read).await?;
+        let mut entries = self.with_state(entries, pinned).await?;
+        for entry in &mut entries {
+            // A complete trace is locked only briefly.
+            let trace = machine::lock(&shared);
+            entry.issued_lots.retain(|it| trace.orders.contains(&WorkOrderId(it.work_order_id)));
+        }
+        if let Some(continued) = entries.first_mut().filter(|_| account > 0) {
+            continued.issued_lots.clear();
+        }
+        let mut response =
+            pb::ListRecallResponse { entries, position: Some(state_read.position), ..Default::default() };
+        if let Some((index, AccountId(account))) = next {
+            self.reports.put(key, shared, bytes);
+            let cursor = [index as u64, account, requests.wrapping_add(1)];
+            response.next_page_token = page.token(Bookmark { pinned, cursor });
+        }
+        Ok(response)
+    }
+
+    async fn with_state(
+        &self,
+        mut entries: Vec<pb::RecallEntry>,
+        last: Sequence,
+    ) -> Result<Vec<pb::RecallEntry>, ApiError> {
+        let add = move |ledger: &Ledger| {
+            entries.iter_mut().for_each(|entry| add_state(ledger, entry));
+            entries
+        };
+        Ok(self.reads.inspect(request::Consistency::AtLeast(last), add).await?.value)
     }
 
     pub(in crate::query) async fn list_expiring_lots(
@@ -96,51 +170,75 @@ fn account_roles(ledger: &Ledger) -> AccountRoles {
     account_roles
 }
 
-/// Returns the accounts that hold units of a lot, meaning that they received more than they passed on.
-fn recalled(lot: &pb::TracedLot, account_roles: &AccountRoles) -> pb::RecalledLot {
-    let mut held: BTreeMap<u64, (i128, u64)> = BTreeMap::new();
-    for moved in &lot.moves {
-        held.entry(moved.from_account_id).or_default().0 -= i128::from(moved.quantity);
-        let (quantity, last_time) = held.entry(moved.to_account_id).or_default();
-        (*quantity, *last_time) = (*quantity + i128::from(moved.quantity), moved.time);
-    }
-    let whereabouts = held.into_iter().filter_map(|(account_id, (quantity, last_time))| {
-        let quantity = u64::try_from(quantity).ok().filter(|quantity| *quantity > 0)?;
-        let (place, plant_id) = account_roles.get(&account_id).copied().unwrap_or((pb::LotPlace::Receiver, 0));
-        Some(pb::LotWhereabouts { account_id, place: place.into(), plant_id, quantity, last_time })
-    });
-    pb::RecalledLot {
-        terms: Some(pb::LotTerms { asset_id: lot.asset_id, lot: lot.lot.clone(), ..Default::default() }),
-        depth: lot.depth,
-        by_work_order_id: lot.by_work_order_id,
-        whereabouts: whereabouts.collect(),
-    }
+fn check_found(trace: &Trace, (asset, number): (AssetId, Code)) -> Result<(), ReadFault> {
+    let missing = || ApiError::NotFound { what: "lot", key: format!("{number} of asset {asset}") };
+    if trace.has_found_lot() { Ok(()) } else { Err(missing().into()) }
 }
 
-/// Adds each lot's current status, and the quantities of the recalled lots that were issued to those work orders in
-/// `orders` that still have units to make.
-fn with_state(
-    ledger: &Ledger,
-    mut response: pb::GetRecallResponse,
-    orders: &BTreeSet<WorkOrderId>,
-) -> pb::GetRecallResponse {
-    let mut recalled = BTreeSet::new();
-    for terms in response.lots.iter_mut().filter_map(|lot| lot.terms.as_mut()) {
-        if let Some(number) = Code::new(&terms.lot) {
-            recalled.insert((AssetId(terms.asset_id), number));
-            *terms = ledger.lot_terms(AssetId(terms.asset_id), number).to_wire();
+/// Returns the size at which the cache counts a trace. It is at most half of the cache, which would otherwise drop a
+/// large trace before its next page.
+fn cached_bytes(trace: &Trace) -> usize {
+    let bytes: usize = trace.lots.iter().map(|lot| LOT_BYTES + HOLDER_BYTES * lot.holders.len()).sum();
+    bytes.min(CACHED_REPORT_BYTES_MAX / 2)
+}
+
+/// Returns up to `size` entries, which have at most [`TRACE_MOVES_MAX`] whereabouts, and the start of the next page.
+fn page_of(
+    trace: &Trace,
+    roles: &AccountRoles,
+    start: PageStart,
+    size: usize,
+) -> (Vec<pb::RecallEntry>, Option<PageStart>) {
+    let (first, mut account) = start;
+    let mut entries = Vec::new();
+    let mut room = TRACE_MOVES_MAX;
+    for (index, lot) in trace.lots.iter().enumerate().skip(first) {
+        if entries.len() == size || room == 0 {
+            return (entries, Some((index, AccountId(0))));
+        }
+        let mut holders = whereabouts(lot, std::mem::take(&mut account), roles);
+        let recalled = pb::RecalledLot {
+            terms: Some(pb::LotTerms { asset_id: lot.asset.0, lot: lot.number.to_string(), ..Default::default() }),
+            depth: lot.depth,
+            by_work_order_id: lot.by.map_or(0, |order| order.0),
+            whereabouts: holders.by_ref().take(room).collect(),
+        };
+        room -= recalled.whereabouts.len();
+        entries.push(pb::RecallEntry { lot: Some(recalled), ..Default::default() });
+        if let Some(next) = holders.next() {
+            return (entries, Some((index, AccountId(next.account_id))));
         }
     }
-    let open = orders.iter().filter_map(|id| ledger.work_order(*id)).map(|view| view.order);
-    for order in open.filter(|order| order.left() > 0) {
-        let issued = ledger.issued_lots(order.id).filter(|lot| recalled.contains(&(lot.component, lot.number)));
-        response.issued_lots.extend(issued.map(|lot| pb::IssuedLot {
-            work_order_id: order.id.0,
-            product_id: order.product.0,
-            asset_id: lot.component.0,
-            lot: lot.number.to_string(),
-            quantity: lot.quantity.0,
-        }));
+    for (index, goods) in (trace.lots.len()..).zip(trace.untracked()).skip_while(|(index, _)| *index < first) {
+        if entries.len() == size {
+            return (entries, Some((index, AccountId(0))));
+        }
+        entries.push(pb::RecallEntry { untracked: Some(goods), ..Default::default() });
     }
-    response
+    (entries, None)
+}
+
+/// Returns the accounts from `first` on that hold units of a lot, meaning that they received more than they passed on.
+fn whereabouts(lot: &FoundLot, first: AccountId, roles: &AccountRoles) -> impl Iterator<Item = pb::LotWhereabouts> {
+    lot.holders.range(first..).filter(|(_, held)| held.quantity > 0).map(|(&AccountId(account_id), held)| {
+        let (place, plant_id) = roles.get(&account_id).copied().unwrap_or((pb::LotPlace::Receiver, 0));
+        let quantity = held.quantity.unsigned_abs();
+        pb::LotWhereabouts { account_id, place: place.into(), plant_id, quantity, last_time: held.last_received }
+    })
+}
+
+/// Adds a lot's current status, and its units in the work orders that still have units to make.
+fn add_state(ledger: &Ledger, entry: &mut pb::RecallEntry) {
+    let Some(terms) = entry.lot.as_mut().and_then(|lot| lot.terms.as_mut()) else { return };
+    let asset = AssetId(terms.asset_id);
+    let number = Code::new(&terms.lot).expect("a traced lot has a valid number");
+    *terms = ledger.lot_terms(asset, number).to_wire();
+    let open = ledger.orders_holding(asset, number).filter(|(order, _)| order.left() > 0);
+    entry.issued_lots.extend(open.map(|(order, lot)| pb::IssuedLot {
+        work_order_id: order.id.0,
+        product_id: order.product.0,
+        asset_id: asset.0,
+        lot: number.to_string(),
+        quantity: lot.quantity.0,
+    }));
 }

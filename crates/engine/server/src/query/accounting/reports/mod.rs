@@ -12,7 +12,7 @@ pub(super) mod testing;
 
 pub use cache::ReportCache;
 pub(super) use dated::{backdated, for_each_record, postdated};
-pub(super) use page::{Bookmark, ReportPage};
+pub use page::{Bookmark, ReportPage};
 pub(super) use past::{posted_at, seek_posted};
 
 use crate::errors::ApiError;
@@ -27,7 +27,7 @@ use counterfoil_proto::v1 as pb;
 impl Queries {
     /// Reads the live state for a page of a report. The result has the report's pinned sequence, although its value
     /// may be newer.
-    pub(super) async fn inspect_pinned<T: Send + 'static>(
+    pub(in crate::query) async fn inspect_pinned<T: Send + 'static>(
         &self,
         page: &ReportPage,
         consistency: Consistency,
