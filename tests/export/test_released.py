@@ -11,6 +11,8 @@ from cluster import DevCluster
 from oracle import Schema, assert_balances, parquet_table, query_duckdb
 
 RELEASES = Path(__file__).resolve().parents[1] / "released"
+# An export keeps its schema version, so it gets no table that would miss its earlier events.
+VERSION_2_TABLES = ("lot_movements", "value_postings", "market_terms", "account_groups")
 
 
 @pytest.fixture(scope="module", params=["86b1b5a"])
@@ -38,7 +40,11 @@ def uninterrupted(export, postgres, schema):
 
 
 def assert_continued(before, after, uninterrupted):
-    assert after == uninterrupted.read_postgres()
+    whole = uninterrupted.read_postgres()
+    for table in VERSION_2_TABLES:
+        del whole[table]
+        assert not before.pop(table, None) and not after.pop(table, None), table
+    assert after == whole
     assert len(after["postings"]) > len(before["postings"])
     for table, rows in before.items():
         assert rows, table

@@ -20,6 +20,7 @@ def prepare(cluster: Cluster) -> None:
     """Loads the console's sample data, and values at the limits of the export schema's types."""
     fill(cluster)
     cluster.submit(1, {"createAccount": {"accountId": str(LARGEST_ACCOUNT)}})
+    cluster.submit(1, {"assignSelfTradeGroup": {"accountId": str(LARGEST_ACCOUNT), "group": "DESK"}})
     for asset, scale in ((COARSE, 0), (FINE, 12)):
         cluster.submit(1, {"createAsset": {"assetId": asset, "code": f"SCALE{scale}", "scale": scale, "kind": "CURRENCY"}})
         cluster.submit(1, *({"transfer": move(ISSUER, LARGEST_ACCOUNT, amount, asset)} for amount in (1, LARGEST_AMOUNT - 1)))

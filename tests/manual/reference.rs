@@ -375,7 +375,8 @@ fn the_export_schema_is_current() {
     );
     for table in Table::ALL {
         let columns = export_columns(&table.columns()[COMMON_COLUMNS..]);
-        page += &format!("\n## {}\n\n{}\n\n{columns}", table.name(), table.description());
+        let since = if table.since() > 1 { format!(" Added in version {}.", table.since()) } else { String::new() };
+        page += &format!("\n## {}\n\n{}{since}\n\n{columns}", table.name(), table.description());
     }
     assert_current("export-schema.md", &page);
 }

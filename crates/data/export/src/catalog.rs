@@ -43,6 +43,7 @@ pub struct MissingIds {
     pub accounts: BTreeSet<u64>,
     pub assets: BTreeSet<u32>,
     pub markets: BTreeSet<u32>,
+    pub items: BTreeSet<u32>,
 }
 
 /// A cache of names and scales.
@@ -54,6 +55,8 @@ pub struct Catalog {
     pub names_as_of: u64,
     pub assets: HashMap<u32, Asset>,
     pub markets: HashMap<u32, Market>,
+    /// The currency of each item.
+    pub currencies: HashMap<u32, u32>,
     pub event_names: HashMap<Discriminant<Body>, String>,
 }
 
@@ -70,6 +73,7 @@ impl Catalog {
                 Body::MarketCreated(it) => {
                     self.add_market(it.market_id, &it.symbol, [it.base_asset_id, it.quote_asset_id], it.price_decimals);
                 }
+                Body::ItemDefined(it) => _ = self.currencies.insert(it.asset_id, it.currency_asset_id),
                 Body::AccountCreated(it) => _ = self.accounts.entry(it.account_id).or_default(),
                 Body::AccountDescribed(it) if !it.name.is_empty() => {
                     self.accounts.insert(it.account_id, it.name.as_str().into());
@@ -103,6 +107,12 @@ impl Catalog {
         for (id, response) in missing.markets.iter().zip(responses) {
             let it = response.market.ok_or_else(|| absent("market"))?;
             self.add_market(*id, &it.symbol, [it.base_asset_id, it.quote_asset_id], it.price_decimals);
+        }
+
+        let requests =
+            missing.items.iter().map(|&asset_id| client.get_item(api::GetItemRequest { asset_id, consistency: None }));
+        for (id, response) in missing.items.iter().zip(query_all(requests.collect()).await?) {
+            self.currencies.insert(*id, response.item.ok_or_else(|| absent("item"))?.currency_asset_id);
         }
 
         let requests = missing.assets.iter().map(|id| {

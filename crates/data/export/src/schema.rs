@@ -1,7 +1,8 @@
 //! The export schema: the one definition from which every sink, and docs/reference/export-schema.md, derive their tables.
 
-/// The schema version. Any change to the tables requires a new version, because destinations store it in their cursor.
-pub const SCHEMA_VERSION: u32 = 1;
+/// The schema version of a new export. A version only adds tables. An export keeps the version that it started with,
+/// because a table that it added later would miss the earlier events.
+pub const SCHEMA_VERSION: u32 = 2;
 
 /// The number of digits of a [`Type::Decimal`].
 pub const DECIMAL_PRECISION: u32 = 38;
@@ -60,11 +61,15 @@ pub enum Table {
     Orders,
     Trades,
     StockMovements,
+    LotMovements,
+    ValuePostings,
+    MarketTerms,
+    AccountGroups,
 }
 
 impl Table {
     /// Every table. `table as usize` is a table's index in this list.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 12] = [
         Self::Assets,
         Self::Markets,
         Self::Accounts,
@@ -73,7 +78,22 @@ impl Table {
         Self::Orders,
         Self::Trades,
         Self::StockMovements,
+        Self::LotMovements,
+        Self::ValuePostings,
+        Self::MarketTerms,
+        Self::AccountGroups,
     ];
+
+    /// Returns the schema version that added the table.
+    #[must_use]
+    pub fn since(self) -> u32 {
+        if self < Self::LotMovements { 1 } else { 2 }
+    }
+
+    /// Returns the tables of a schema version.
+    pub fn of_version(version: u32) -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().filter(move |table| table.since() <= version)
+    }
 
     /// Returns the table's name.
     #[must_use]
@@ -103,6 +123,10 @@ impl Table {
             Self::Orders => ORDERS,
             Self::Trades => TRADES,
             Self::StockMovements => STOCK_MOVEMENTS,
+            Self::LotMovements => LOT_MOVEMENTS,
+            Self::ValuePostings => VALUE_POSTINGS,
+            Self::MarketTerms => MARKET_TERMS,
+            Self::AccountGroups => ACCOUNT_GROUPS,
         }
     }
 }
@@ -261,7 +285,64 @@ const STOCK_MOVEMENTS: Definition = table! {
     asset: Text = "Its code.",
     quantity: Decimal = "The quantity moved. It is 0 if a count matched the recorded stock.",
     counted: Decimal null = "For a count: the counted quantity.",
-    lot: Text null = "The lot that the stock command specified.",
+    lot: Text null = "The lot that the stock command specified. `lot_movements` has the lots that moved.",
     reason: Text null = "The reason that the stock command gave.",
     work_order_id: Integer null = "The work order.",
+};
+
+const LOT_MOVEMENTS: Definition = table! {
+    "lot_movements" "One row for each lot that moves between two accounts, whatever moved it."
+    cause_sequence: Integer = "The `sequence` of the movement in `postings` and the other tables.",
+    from_account_id: AccountId null = "The account that the units left.",
+    from_account: Text null = "Its name.",
+    to_account_id: AccountId null = "The account that received the units.",
+    to_account: Text null = "Its name.",
+    asset_id: Integer = "The item.",
+    asset: Text = "Its code.",
+    lot: Text = "The lot or serial number.",
+    quantity: Decimal = "The quantity moved.",
+    merged_into: Text null = "Below feature level 4: the lot under which the receiver stored the units, if it had too many.",
+};
+
+const VALUE_POSTINGS: Definition = table! {
+    "value_postings" "The [stock value](stock-value.md#in-the-books) in double entry. The rows of one command sum to zero for \
+    each plant and currency. With `postings`, they add up to the trial balance."
+    plant_id: Integer = "The plant.",
+    value_account: Text = "The API's `ValueAccount`, such as `inventory` or `cost_of_goods_sold`.",
+    account_type: Text = "`asset`, `liability`, `equity` or `expense`.",
+    currency_id: Integer = "The item's currency.",
+    currency: Text = "Its code.",
+    amount: Decimal = "The change in value. A credit is positive and a debit is negative.",
+    item_id: Integer = "The item in stock, or the product of the work in progress.",
+    item: Text = "Its code.",
+    quantity: Decimal null = "For `inventory`: the increase in the quantity in stock.",
+    cause: Text = "The API's `StockCause`, such as `supplied` or `consumed`.",
+    work_order_id: Integer null = "The work order that caused the change.",
+    effective_date: Date = "The date on which the posting counts in reports.",
+    command_sequence: Integer = "The `sequence` of the command's first event. Its movements are between that and this row.",
+};
+
+const MARKET_TERMS: Definition = table! {
+    "market_terms" "One row each time a market is created (`market_created`) or amended (`market_amended`), or a fee tier's \
+    rates are set (`fee_tier_set`). A column that the event does not set is null. A tier's row without rates removes them."
+    market_id: Integer null = "The market. Null for a tier's rates in all markets.",
+    market: Text null = "Its symbol.",
+    fee_tier: Text null = "The tier that the fees apply to.",
+    price_decimals: Integer null = "The decimal places that prices have beyond those of the quote asset.",
+    tick: Decimal null = "The tick size.",
+    lot_size: Decimal null = "The lot size.",
+    maker_rate: Decimal null = "The maker's fee as a fraction of the notional. A rebate is negative.",
+    taker_rate: Decimal null = "The taker's.",
+    maker_fee_per_million: Decimal null = "The maker's fee for a million whole units, which is exact where that of one is not.",
+    taker_fee_per_million: Decimal null = "The taker's.",
+    minimum_fee: Decimal null = "The lowest fee of an order that has a fill; 0 for none.",
+    maximum_fee: Decimal null = "The highest fee of an order; 0 for none.",
+};
+
+const ACCOUNT_GROUPS: Definition = table! {
+    "account_groups" "One row each time an account joins or leaves a self-trade group (`self_trade_group_assigned`) or a fee \
+    tier (`fee_tier_assigned`)."
+    account_id: AccountId = "The account.",
+    account: Text null = "Its name.",
+    group_name: Text null = "The group or the tier. Null if the account leaves it.",
 };

@@ -371,7 +371,7 @@ fn check_timeline(cursor: &Cursor, message: &api::WatchResponse) -> Result<(), E
 /// Checks a stored cursor against the ledger's id and last sequence.
 fn check_cursor(cursor: &Cursor, ledger_id: &str, end: u64) -> Result<(), ExportError> {
     let exported = cursor.sequence.max(cursor.record.map_or(0, |mark| mark.sequence));
-    if cursor.schema_version != SCHEMA_VERSION {
+    if !(1..=SCHEMA_VERSION).contains(&cursor.schema_version) {
         Err(ExportError::SchemaVersion(cursor.schema_version))
     } else if cursor.ledger_id != ledger_id && !ledger_id.is_empty() {
         Err(ExportError::OtherLedger { stored: cursor.ledger_id.clone(), found: ledger_id.to_owned() })

@@ -1,9 +1,10 @@
 //! Converts records to rows. Each function lists its values in the order of the table's columns in `schema.rs`.
 //!
-//! This file has the postings and the definitions; `payments`, `trading` and `stock` have the other tables.
+//! This file has the postings and the definitions; `payments`, `trading`, `terms` and `stock` have the other tables.
 
 mod payments;
 mod stock;
+mod terms;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -76,6 +77,10 @@ impl<'a> Converter<'a> {
                 self.payment(body, &event.postings, &command, date);
                 self.trading(body, record.events.get(index + 1).and_then(|next| next.body.as_ref()));
                 self.stock(body, &event.postings);
+                if self.batch.cursor.schema_version >= Table::LotMovements.since() {
+                    self.terms(body);
+                    self.lots_and_value(body, record.events[0].sequence, date);
+                }
             }
         }
     }

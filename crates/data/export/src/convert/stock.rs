@@ -1,7 +1,8 @@
-//! The rows of `stock_movements`.
+//! The rows of `stock_movements`, `lot_movements` and `value_postings`.
 
 use counterfoil_client::api::event::Body;
 use counterfoil_client::api::{self, StockMoveKind};
+use counterfoil_client::stock::value_accounts;
 
 use super::text::{ShortText, optional};
 use super::{Converter, decimal, optional_id};
@@ -23,6 +24,64 @@ impl Converter<'_> {
         };
         for moved in movements(postings) {
             self.movement(Text("work_order"), &moved, order.as_ref().map_or(0, |order| order.work_order_id));
+        }
+    }
+
+    /// `first` is the sequence of the record's first event.
+    pub(super) fn lots_and_value(&mut self, body: &Body, first: u64, date: Value<'_>) {
+        match body {
+            Body::LotsMoved(it) => it.moves.iter().for_each(|moved| self.lot_movement(moved)),
+            Body::StockValued(it) => it.changes.iter().for_each(|change| self.value_postings(change, first, date)),
+            _ => {}
+        }
+    }
+
+    fn lot_movement(&mut self, it: &api::LotMove) {
+        let (from_id, from) = self.account(it.from_account_id);
+        let (to_id, to) = self.account(it.to_account_id);
+        let asset = self.asset(it.asset_id);
+        let row = [
+            Integer(self.sequence.cast_signed() - 1),
+            from_id,
+            from,
+            to_id,
+            to,
+            Integer(it.asset_id.into()),
+            Text(&asset.code),
+            Text(&it.lot),
+            decimal(asset, it.quantity),
+            optional(&it.counted_to),
+        ];
+        self.push(Table::LotMovements, &row);
+    }
+
+    fn value_postings(&mut self, it: &api::ValueChange, first: u64, date: Value<'_>) {
+        let item = self.asset(it.item_id);
+        let Some(&currency_id) = self.catalog.currencies.get(&it.item_id) else {
+            self.missing.items.insert(it.item_id);
+            return;
+        };
+        let currency = self.asset(currency_id);
+        let cause = ShortText::word(it.cause().as_str_name(), "STOCK_CAUSE_");
+        for ((account, kind), sign) in value_accounts(it).zip([-1, 1]) {
+            let name = ShortText::word(account.as_str_name(), "VALUE_ACCOUNT_");
+            let kind = ShortText::word(kind.as_str_name(), "ACCOUNT_TYPE_");
+            let row = [
+                Integer(it.plant_id.into()),
+                name.required(),
+                kind.required(),
+                Integer(currency_id.into()),
+                Text(&currency.code),
+                decimal(currency, sign * i128::from(it.value)),
+                Integer(it.item_id.into()),
+                Text(&item.code),
+                if account == api::ValueAccount::Inventory { decimal(item, it.quantity) } else { Null },
+                cause.required(),
+                optional_id(it.work_order_id),
+                date,
+                Integer(first.cast_signed()),
+            ];
+            self.push(Table::ValuePostings, &row);
         }
     }
 

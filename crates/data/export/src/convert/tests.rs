@@ -6,7 +6,7 @@ use counterfoil_client::api::{self, Side};
 use super::convert;
 use crate::catalog::Catalog;
 use crate::rows::Value;
-use crate::schema::Table;
+use crate::schema::{SCHEMA_VERSION, Table};
 use crate::sink::Cursor;
 
 /// 2026-01-02T00:00:00.000001999Z.
@@ -45,7 +45,7 @@ fn catalog() -> Catalog {
 fn rows(events: Vec<(Body, Vec<api::Posting>)>, table: Table, columns: &str) -> Vec<String> {
     let (mut catalog, records) = (catalog(), record(events));
     catalog.learn(&records).unwrap();
-    let batch = convert(&catalog, &records, &Cursor::default()).unwrap();
+    let batch = convert(&catalog, &records, &Cursor { schema_version: SCHEMA_VERSION, ..Cursor::default() }).unwrap();
     let rows = &batch.tables[table as usize];
     let text = |row: usize, name: &str| match rows
         .value(row, table.columns().iter().position(|it| it.name == name).unwrap())
@@ -200,6 +200,12 @@ fn prices_have_the_further_decimal_places_of_their_market() {
     let events = |body| vec![(Body::MarketCreated(market.clone()), Vec::new()), (body, Vec::new())];
     assert_eq!(rows(events(Body::Trade(trade)), Table::Trades, "price notional buyer_fee"), ["1.08345 108.35 0.5"]);
     assert_eq!(rows(events(Body::OrderReplaced(replaced)), Table::Orders, "price"), ["1.08346"]);
+    let unit_fees = Some(api::UnitFees { maker_per_unit: -1, taker_per_unit: 500_000, minimum: 100, maximum: 0 });
+    let amended =
+        api::AmendMarket { market_id: 2, tick: Some(5), taker_fee: Some(150), unit_fees, ..Default::default() };
+    let columns = "price_decimals tick taker_rate maker_fee_per_million taker_fee_per_million minimum_fee";
+    let expected = ["3 0 0 - - -", "- 0.00005 0.00015 -0.01 5000 1"];
+    assert_eq!(rows(events(Body::MarketAmended(amended)), Table::MarketTerms, columns), expected);
 }
 
 #[test]
@@ -210,5 +216,31 @@ fn a_new_order_has_the_terms_of_the_following_event() {
     assert_eq!(
         rows(events.map(|body| (body, Vec::new())).into(), Table::Orders, "stop_price display_quantity"),
         ["90 5"]
+    );
+}
+
+#[test]
+fn a_change_in_value_has_an_offset_unless_it_stays_in_the_plant() {
+    use api::StockCause::{Consumed, Supplied, Traded};
+    let change = |cause: api::StockCause, quantity| api::ValueChange {
+        item_id: BOLT,
+        cause: cause.into(),
+        quantity,
+        value: quantity * 150,
+        ..Default::default()
+    };
+    let sold = api::ValueChange { offset_account: api::ValueAccount::CostOfGoodsSold.into(), ..change(Traded, -3) };
+    let valued = api::StockValued { changes: vec![change(Supplied, 10), change(Consumed, -2), sold] };
+    let item = api::DefineItem { asset_id: BOLT, currency_asset_id: USD, ..Default::default() };
+    let events = [Body::ItemDefined(item), Body::StockValued(valued)].map(|body| (body, Vec::new()));
+    assert_eq!(
+        rows(events.into(), Table::ValuePostings, "value_account account_type amount currency quantity"),
+        [
+            "inventory asset -15 USD 10",
+            "goods_received liability 15 USD -",
+            "inventory asset 3 USD -2",
+            "inventory asset 4.5 USD -3",
+            "cost_of_goods_sold expense -4.5 USD -",
+        ]
     );
 }

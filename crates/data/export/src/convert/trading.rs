@@ -85,7 +85,7 @@ impl<'a> Converter<'a> {
     }
 
     /// Returns a market's symbol, base asset and quote asset.
-    fn market(&mut self, id: u32) -> (&'a str, &'a Asset, &'a Asset) {
+    pub(super) fn market(&mut self, id: u32) -> (&'a str, &'a Asset, &'a Asset) {
         let Some(market) = self.catalog.markets.get(&id) else {
             self.missing.markets.insert(id);
             return ("", &MISSING_ASSET, &MISSING_ASSET);
@@ -93,7 +93,7 @@ impl<'a> Converter<'a> {
         (&market.symbol, self.asset(market.base), self.asset(market.quote))
     }
 
-    fn price(&self, market_id: u32, quote: &Asset, price: u64) -> Value<'static> {
+    pub(super) fn price(&self, market_id: u32, quote: &Asset, price: u64) -> Value<'static> {
         let divisor = self.catalog.markets.get(&market_id).map_or(1, |market| market.price_divisor);
         Value::Decimal(i128::from(price) * (quote.factor / divisor))
     }

@@ -13,7 +13,7 @@ use parquet::file::writer::{SerializedColumnWriter, SerializedFileWriter};
 use parquet::schema::types::Type as Field;
 
 use crate::rows::{Rows, Value};
-use crate::schema::{ACCOUNT_ID_PRECISION, Column, DECIMAL_PRECISION, DECIMAL_SCALE, SCHEMA_VERSION, Table, Type};
+use crate::schema::{ACCOUNT_ID_PRECISION, Column, DECIMAL_PRECISION, DECIMAL_SCALE, Table, Type};
 
 /// The key of the schema version in a file's metadata.
 pub const VERSION_KEY: &str = "counterfoil.schema_version";
@@ -116,7 +116,7 @@ impl TableEncoder {
 fn open_file(table: Table, day: i64, first_sequence: i64) -> Result<OpenFile> {
     let fields = table.columns().iter().map(|column| field(column).map(Arc::new)).collect::<Result<_>>()?;
     let schema = Field::group_type_builder(table.name()).with_fields(fields).build()?;
-    let version = KeyValue::new(VERSION_KEY.to_owned(), SCHEMA_VERSION.to_string());
+    let version = KeyValue::new(VERSION_KEY.to_owned(), table.since().to_string());
     let mut properties = WriterProperties::builder()
         .set_compression(Compression::ZSTD(ZstdLevel::default()))
         .set_statistics_enabled(EnabledStatistics::Chunk)

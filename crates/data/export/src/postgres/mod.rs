@@ -137,29 +137,47 @@ impl PostgresSink {
         let (has_schema, has_tables, encoding): (bool, bool, &str) =
             (row.try_get(0)?, row.try_get(1)?, row.try_get(2)?);
         if has_tables {
-            return Ok(());
+            return self.upgrade_unused(transaction).await;
         }
         if encoding != "UTF8" {
             return Err(Failure::Conflict(format!("the database's encoding is {encoding}; use a UTF8 database")));
         }
         // `IF NOT EXISTS` would require the privilege to create schemas even if this one exists.
         let mut statements = if has_schema { Vec::new() } else { vec![format!("CREATE SCHEMA {schema}")] };
-        statements.extend(Table::ALL.map(|table| {
-            let columns = table.columns().iter().map(|column| {
-                let constraint = if column.nullable { "" } else { " NOT NULL" };
-                format!("{} {}{constraint}, ", quote(column.name), copy::sql_type(column.kind))
-            });
-            format!(
-                "CREATE TABLE {schema}.{} ({}PRIMARY KEY (sequence, line))",
-                table.name(),
-                columns.collect::<String>()
-            )
-        }));
+        statements.extend(Table::ALL.map(|table| self.definition_of(table)));
         statements.push(format!(
             "CREATE TABLE {cursor} (schema_version bigint PRIMARY KEY, sequence bigint NOT NULL, state text); \
              INSERT INTO {cursor} VALUES ({SCHEMA_VERSION}, 0, NULL)"
         ));
         Ok(transaction.batch_execute(&statements.join("; ")).await?)
+    }
+
+    /// Adds the newer tables to a schema of version 1 that has no events yet, because its export starts afresh.
+    async fn upgrade_unused(&self, transaction: &Transaction<'_>) -> Result<(), Failure> {
+        let update = format!(
+            "UPDATE {}.{CURSOR_TABLE} SET schema_version = {SCHEMA_VERSION} WHERE schema_version = 1 AND state IS NULL",
+            self.schema
+        );
+        if transaction.execute(&update, &[]).await? > 0 {
+            for table in Table::ALL.into_iter().filter(|table| table.since() > 1) {
+                transaction.batch_execute(&self.definition_of(table)).await?;
+            }
+        }
+        Ok(())
+    }
+
+    fn definition_of(&self, table: Table) -> String {
+        let columns = table.columns().iter().map(|column| {
+            let constraint = if column.nullable { "" } else { " NOT NULL" };
+            format!("{} {}{constraint}, ", quote(column.name), copy::sql_type(column.kind))
+        });
+        let columns: String = columns.collect();
+        format!("CREATE TABLE {}.{} ({columns}PRIMARY KEY (sequence, line))", self.schema, table.name())
+    }
+
+    /// Returns the tables that the schema has.
+    fn tables(&self) -> Vec<Table> {
+        Table::of_version(self.cursor.as_ref().map_or(SCHEMA_VERSION, |cursor| cursor.schema_version)).collect()
     }
 
     async fn read_cursor(&self, transaction: &Transaction<'_>) -> Result<Option<Cursor>, Failure> {
@@ -169,7 +187,7 @@ impl PostgresSink {
             return Err(conflict(format!("{CURSOR_TABLE} must have exactly one row")));
         };
         let (version, sequence, state): (i64, i64, Option<&str>) = (row.try_get(0)?, row.try_get(1)?, row.try_get(2)?);
-        if version != i64::from(SCHEMA_VERSION) {
+        if !(1..=i64::from(SCHEMA_VERSION)).contains(&version) {
             return Err(conflict(format!(
                 "the tables have schema version {version}, but this exporter writes version {SCHEMA_VERSION}"
             )));

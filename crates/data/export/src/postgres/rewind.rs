@@ -22,7 +22,7 @@ impl PostgresSink {
     ) -> Result<BTreeMap<u64, String>, SinkError> {
         let schema = &self.schema;
         let mut names = BTreeMap::new();
-        for table in Table::ALL {
+        for table in self.tables() {
             for [id, name] in account_columns(table) {
                 let select = format!("SELECT DISTINCT {id}::text, {name} FROM {schema}.{}", table.name());
                 for range in ranges(after, self.committed()) {
@@ -57,7 +57,7 @@ impl PostgresSink {
         let fork = rewind.cursor.sequence;
         let ids = rewind.unnamed_accounts.iter().map(u64::to_string).collect::<Vec<_>>().join(", ");
         let transaction = self.attempt("rewind", self.move_cursor(client, &rewind.cursor)).await?;
-        for table in Table::ALL {
+        for table in self.tables() {
             let name = format!("{}.{}", self.schema, table.name());
             self.execute_between(&transaction, &format!("DELETE FROM {name} WHERE"), fork, self.committed()).await?;
             if !ids.is_empty() {

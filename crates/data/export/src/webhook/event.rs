@@ -80,7 +80,8 @@ impl Event<'_> {
     pub(super) fn payload(&self) -> String {
         let cursor = &self.batch.cursor;
         let mut data = json!({
-            "schema_version": cursor.schema_version,
+            // A receiver of an earlier version can read every event that has one of its tables.
+            "schema_version": self.rows().next().map(|(rows, _)| rows.table().since()),
             "ledger_id": cursor.ledger_id_of(self.sequence),
             "timeline_id": cursor.timeline_id_of(self.sequence),
             "sequence": self.sequence,
