@@ -27,13 +27,16 @@ class Run:
 def start_run(binary: Path, directory: Path, seed: int, steps: int, is_level_3: bool = False) -> Iterator[Run]:
     """Yields a finished run whose node is still up."""
     checker = Checker()
+    overdue: set[str] = set()
     transcript = directory / "steps.jsonl"
     with DevCluster(binary, directory, size=1, options=["--bare"]) as cluster:
         with contextlib.closing(Recorder(cluster)) as recorder, transcript.open("w") as output:
-            for count, step in enumerate(play(recorder, seed, has_refund_rpc=not is_level_3), 1):
+            for count, step in enumerate(play(recorder, seed, has_refund_rpc=not is_level_3, overdue=overdue), 1):
                 print(json.dumps({"sequence": step.sequence, "command": step.command, "records": step.records}), file=output)
                 checker.check(step)
-                is_covered = is_level_3 or not checker.missing_cases()
-                if step.report.is_full and count >= steps + (0 if is_covered else EXTRA_STEPS_MAX):
+                if count >= steps // 2 and not is_level_3:
+                    overdue.clear()
+                    overdue.update(checker.missing_cases())
+                if step.report.is_full and count >= steps + (EXTRA_STEPS_MAX if overdue else 0):
                     break
         yield Run(cluster, recorder.steps, checker, transcript)

@@ -17,15 +17,15 @@ Story = Generator[Json, Step, None]
 CONCURRENT_STORIES = 4
 
 
-def play(recorder: Recorder, seed: int, has_refund_rpc: bool) -> Iterator[Step]:
-    """Executes commands for as long as the caller iterates."""
+def play(recorder: Recorder, seed: int, has_refund_rpc: bool, overdue: set[str]) -> Iterator[Step]:
+    """Executes commands for as long as the caller iterates. Prefers stories for the cases that it puts in `overdue`."""
     stories = Stories(seed, recorder.steps, has_refund_rpc)
     yield from map(recorder.execute, stories.opening_stock())
     waiting = stories.shuffled()
     running: dict[Story, Step | None] = {}
     while True:
         while len(running) < CONCURRENT_STORIES:
-            running[next(waiting)] = None
+            running[stories.targeted(overdue) or next(waiting)] = None
         story = stories.random.choice(list(running))
         try:
             command = story.send(running[story])
@@ -56,6 +56,21 @@ class Stories:
             deck += [self.quarantine(), self.expiry(), self.late_price()]
             self.random.shuffle(deck)
             yield from deck
+
+    def targeted(self, cases: set[str]) -> Story | None:
+        """Usually returns a story for one of the rare cases. The other stories must continue, because they supply stock."""
+        stories = {
+            "customer return": self.delivery,
+            "supplier return": self.purchase,
+            "transfer reversal": lambda: self.transfer(pending=False),
+            "transaction reversal": lambda: self.transaction(pending=False),
+            "material return": lambda: self.work_order(backflush=False),
+            "late price correction": self.late_price,
+            "receiveStock": self.receipts,
+        }
+        stories |= dict.fromkeys(("undone completion", "salvage", "releaseWorkOrder"), lambda: self.work_order(backflush=True))
+        wanted = [story for name, story in stories.items() if any(case.endswith(name) for case in cases)]
+        return self.random.choice(wanted)() if wanted and self.chance(0.8) else None
 
     def chance(self, probability: float) -> bool:
         return self.random.random() < probability
