@@ -71,7 +71,8 @@ async fn each_kind_of_command_returns_its_effects() {
     node.accept(command(Body::SetAccountState(frozen))).await;
     let failure = node.send(command(Body::Transfer(transfer(BOB, ANN, USD, 1)))).await;
     assert_eq!(failure.rejection(), pb::Rejection::AccountFrozen);
-    let terms = pb::SetAccountAsset { account_id: FEES, asset_id: USD, allowed: true, credit_limit: 5 };
+    let terms =
+        pb::SetAccountAsset { account_id: FEES, asset_id: USD, allowed: true, credit_limit: 5, ..Default::default() };
     node.accept(command(Body::SetAccountAsset(terms))).await;
     cluster.stop().await;
 }

@@ -166,6 +166,9 @@ async fn statements_and_reports_follow_their_filters() {
     )
     .await;
     shows(&web, "/reports?by=type&prefix=shops", &["liability USD 21.50 Total"]).await;
+    shows(&web, "/reports?report=income-statement", &["No balances match"]).await;
+    shows(&web, "/reports?from=2020-02-01&through=2020-02-29", &["Total USD 12.50 12.50"]).await;
+    shows(&web, "/transactions?through=2020-01-31", &["posted 2020-01-"]).await;
     let csv = page(&web, "/reports.csv?through=2020-01-31").await;
     assert_eq!(
         csv.lines().skip(1).collect::<Vec<_>>(),

@@ -112,6 +112,44 @@ fn accounts_are_named_described_and_found() {
     let trail = books.text("access audit --limit 0");
     assert_shows(&trail, &["revoked the role trader on the accounts at or below club from eve"]);
     assert!(!trail.contains("cannot describe"), "{trail}");
+    assert_payment_controls(&books);
+    assert_reports_of_a_period(&books);
+}
+
+fn assert_payment_controls(books: &Books) {
+    let pay = "transaction create --leg club:ann takings 30 SEK --date 2024-02-05 --require club:ann SEK";
+    books.fails(3, &format!("{pay} available-min=70.01"), &["BALANCE_CONDITION_FAILED"]);
+    books.fails(2, &format!("{pay} balance=1"), &["expected available-min="]);
+    assert_eq!(books.json("balance list --account club:ann")["balances"][0]["version"], 1);
+    books.twice(&format!("{pay} version=1 --require vault SEK posted-max=-100 --key dues"));
+    books.fails(3, &format!("{pay} version=1"), &["BALANCE_VERSION_DIFFERS"]);
+
+    books.text("account freeze club:ann --side debit");
+    books.fails(3, "transaction create --leg club:ann takings 1 SEK", &["ACCOUNT_FROZEN"]);
+    books.text("transaction reverse dues --key mistake");
+    books.text("account unfreeze club:ann");
+    books.text("transaction reverse mistake");
+    assert_shows(&books.text("transaction show dues"), &["reversal undone 30.00 SEK", "SEK 30.00 0.00 0.00"]);
+
+    books.fails(3, "transaction reverse deposit", &["INSUFFICIENT_AVAILABLE"]);
+    books.text("transaction reverse deposit --force --key chargeback");
+    assert_shows(&books.text("transaction show chargeback"), &["forced yes"]);
+    assert_shows(&books.text("access audit --kind forced-posting"), &["100.00"]);
+    books.text("account set-asset vault --asset SEK --balance-max 0");
+    books.fails(3, "transaction create --leg takings vault 1 SEK", &["BALANCE_ABOVE_MAX"]);
+}
+
+fn assert_reports_of_a_period(books: &Books) {
+    books.text("account open postage --type expense");
+    books.text("transaction create --leg postage club:ann 1 SEK --date 2024-01-31");
+    books.text("transaction create --leg postage club:ann 4 SEK --date 2024-02-29 --key stamps");
+    let february = "--from 2024-02-01 --through 2024-02-29";
+    let report = books.text(&format!("report income-statement {february}"));
+    assert_shows(&report, &["postage expense SEK 4.00", "takings revenue SEK 30.00", "(net income) SEK 26.00"]);
+    assert!(!report.contains("club:ann"), "{report}");
+    let listed = books.json(&format!("transaction list {february}"));
+    let keys: Vec<_> = listed["transactions"].as_array().expect("a list").iter().map(|it| it["key"].clone()).collect();
+    assert_eq!(keys, ["dues", "stamps"]);
 }
 
 #[test]

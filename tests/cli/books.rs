@@ -124,7 +124,7 @@ fn a_dry_run_predicts_the_import_of_a_chart_and_a_journal() {
 
     let accounts = ["shop:bank", "shop:wallets:ann", "expenses:fees"].map(|name| books.account(name));
     let (asset, liability) = (api::AccountType::Asset, api::AccountType::Liability);
-    let expected = [(asset, true), (liability, false), (api::AccountType::Expense, true)];
+    let expected = [(asset, false), (liability, false), (api::AccountType::Expense, false)];
     assert_eq!(accounts.each_ref().map(|account| (account.r#type(), account.issuer)), expected);
     assert_eq!(entries(&accounts[0].metadata), [("code", "1000")].into());
     let sale = books.transaction("import:books:id:3").expect("the transaction");

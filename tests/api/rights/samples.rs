@@ -228,7 +228,13 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
         Body::CreateAsset(pb::CreateAsset { asset_id: USD, code: "USD".to_owned(), scale: 0, kind }),
         Body::CreateAccount(pb::CreateAccount { account_id: ANN, ..Default::default() }),
         Body::SetAccountState(pb::SetAccountState { account_id: ANN, state: pb::AccountState::Active.into() }),
-        Body::SetAccountAsset(pb::SetAccountAsset { account_id: ANN, asset_id: USD, allowed: true, credit_limit: 0 }),
+        Body::SetAccountAsset(pb::SetAccountAsset {
+            account_id: ANN,
+            asset_id: USD,
+            allowed: true,
+            credit_limit: 0,
+            ..Default::default()
+        }),
         market(MARKET, "X/USD", AAPL),
         Body::SetMarketPhase(pb::SetMarketPhase { market_id: MARKET, phase: pb::Phase::Continuous.into() }),
         Body::SetMarketSchedule(pb::SetMarketSchedule { market_id: MARKET, changes: Vec::new() }),

@@ -3,12 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::History as _;
 use counterfoil_core::archive::{ArchiveStep, Volume};
 use counterfoil_core::command::{Command, Proposal};
 use counterfoil_core::event::Record;
 use counterfoil_core::history::Original;
-use counterfoil_core::types::Sequence;
 
 use crate::bench::Bench;
 
@@ -36,12 +34,10 @@ impl Bench {
     pub fn records_to_attach(&self, commands: &[Command]) -> Vec<Record> {
         let mut attached = BTreeMap::new();
         for original in commands.iter().filter_map(|command| Original::of(&command.body)) {
-            let Some(entered) = self.history.find(&original.key()).map(|used| used.sequence) else { continue };
-            let last = original.topics().map(|topic| self.history.last_event(topic, entered, Sequence(u64::MAX)));
-            for event in Original::events(entered, last) {
-                let record = &self.records[self.records.partition_point(|record| record.sequence <= event) - 1];
-                attached.insert(record.sequence, record.clone());
-            }
+            let record =
+                |event| Some(self.records[self.records.partition_point(|record| record.sequence <= event) - 1].clone());
+            attached
+                .extend(original.records(&self.history, record).into_iter().map(|record| (record.sequence, record)));
         }
         attached.into_values().collect()
     }

@@ -69,6 +69,8 @@ pub struct Account {
     pub cancel_all_at: Option<Timestamp>,
     /// Credit limit per asset, and whether a restricted account may hold it.
     pub terms: BTreeMap<AssetId, (i64, bool)>,
+    /// The assets whose right to issue was granted or withheld.
+    pub may_issue: BTreeMap<AssetId, Option<bool>>,
 }
 
 /// The state rebuilt from the journal.
@@ -242,8 +244,10 @@ impl Fold {
         assert!(self.assets.contains_key(&posting.asset));
         match self.accounts[&posting.account].state {
             AccountState::Active => {}
-            AccountState::Frozen if is_cancellation => {}
+            AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen if is_cancellation => {}
             AccountState::Frozen => assert!(posting.amount.0 == 0 && posting.hold.0 <= 0, "frozen: {posting:?}"),
+            AccountState::DebitsFrozen => assert!(posting.amount.0 >= 0 && posting.hold.0 <= 0, "frozen: {posting:?}"),
+            AccountState::CreditsFrozen => assert!(posting.amount.0 <= 0, "frozen: {posting:?}"),
             AccountState::Closed => assert!(posting.amount.0 == 0 && posting.hold.0 == 0, "closed: {posting:?}"),
         }
     }
@@ -272,6 +276,7 @@ impl Fold {
                     restricted: new.restricted,
                     cancel_all_at: None,
                     terms: BTreeMap::new(),
+                    may_issue: BTreeMap::new(),
                 };
                 assert!(self.accounts.insert(new.account, account).is_none());
                 expect(postings, &[]);
@@ -293,6 +298,8 @@ impl Fold {
             EventBody::AccountAssetSet(set) => {
                 let account = self.accounts.get_mut(&set.account).expect("known");
                 account.terms.insert(set.asset, (set.credit_limit.0, set.allowed));
+                let is_limited = self.level >= 4 && set.credit_limit.0 > 0;
+                account.may_issue.insert(set.asset, set.may_issue.or(is_limited.then_some(false)));
                 self.touched.insert((set.account, set.asset));
                 self.balances.entry((set.account, set.asset)).or_default();
                 expect(postings, &[]);
@@ -511,7 +518,9 @@ impl Fold {
             let held = self.balances[key];
             let credit = terms.terms.get(asset).map_or(0, |terms| terms.0);
             let overdraft = self.venue.overdrafts.get(key).copied().unwrap_or(0);
-            let legal = terms.issuer || held.available() >= overdraft.min(-i128::from(credit));
+            let is_debit_normal = self.accounting.descriptions.get(account).is_some_and(|it| it.is_debit_normal());
+            let is_unlimited = terms.may_issue.get(asset).copied().flatten().unwrap_or(terms.issuer || is_debit_normal);
+            let legal = is_unlimited || held.available() >= overdraft.min(-i128::from(credit));
             assert!(legal, "account {account} asset {asset}: {held:?} is below -{credit}");
         }
     }

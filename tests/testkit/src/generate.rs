@@ -457,6 +457,7 @@ impl Generator {
             asset: self.asset(rng),
             allowed: rng.chance(60),
             credit_limit,
+            ..Default::default()
         })
     }
 

@@ -125,11 +125,14 @@ pub enum AccountingKind {
     ChangeHold,
     Refund,
     Period,
+    /// A limit, the right to issue, or a freeze of one side.
+    Control,
 }
 
 impl AccountingKind {
-    const ALL: [(Self, u64); 7] = [
+    const ALL: [(Self, u64); 8] = [
         (Self::Open, 5),
+        (Self::Control, 5),
         (Self::Describe, 9),
         (Self::Transaction, 18),
         (Self::Hold, 10),
@@ -394,7 +397,13 @@ impl Swarm {
         if self.production.is_some() {
             bodies.extend(self.production_items(&mut rng));
         }
-        let allow = |asset| SetAccountAsset { account: RESTRICTED, asset, allowed: true, credit_limit: Amount(50) };
+        let allow = |asset| SetAccountAsset {
+            account: RESTRICTED,
+            asset,
+            allowed: true,
+            credit_limit: Amount(50),
+            ..Default::default()
+        };
         bodies.push(Body::SetAccountAsset(allow(USD)));
         bodies.extend(self.markets.iter().cloned().map(Body::CreateMarket));
         for trader in 0..self.traders {

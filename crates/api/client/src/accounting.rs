@@ -60,7 +60,22 @@ words! {
 /// Returns the word for a later change to a transaction, such as `captured` or `reversed`.
 #[must_use]
 pub fn transaction_change(change: &api::TransactionChange) -> String {
+    if change.reversal_undone {
+        return "reversal undone".to_owned();
+    }
     if change.reversal { "reversed".to_owned() } else { leg_change(change.change) }
+}
+
+/// Returns the last row of an income statement in one asset: a profit is a credit, and a loss a debit.
+#[must_use]
+pub fn net_income(total: &api::TrialBalanceTotal) -> api::TrialBalanceRow {
+    api::TrialBalanceRow {
+        name: if total.debit > total.credit { "(net loss)" } else { "(net income)" }.to_owned(),
+        asset_id: total.asset_id,
+        debit: total.debit.saturating_sub(total.credit),
+        credit: total.credit.saturating_sub(total.debit),
+        ..api::TrialBalanceRow::default()
+    }
 }
 
 /// Returns an account's name, or its number if it has no name.

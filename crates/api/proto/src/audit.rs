@@ -19,6 +19,7 @@ pub fn kind_of(body: &Body) -> AuditKind {
             AuditAct::Audited => AuditKind::TrailRead,
             AuditAct::Unspecified => AuditKind::Unspecified,
         },
+        Body::LegChanged(_) => AuditKind::ForcedPosting,
         _ => AuditKind::ReferenceData,
     }
 }

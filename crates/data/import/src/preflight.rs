@@ -65,7 +65,9 @@ async fn check_accounts(client: &Client, import: &PreparedImport) -> Result<(), 
     }
     for (id, step) in changed.into_iter().filter(|(id, _)| known.caller.reads(Over::AccountId(*id))) {
         let rejection = match accounts::get(client, id).await?.unwrap_or_default().state() {
-            api::AccountState::Frozen => api::Rejection::AccountFrozen,
+            api::AccountState::Frozen | api::AccountState::DebitsFrozen | api::AccountState::CreditsFrozen => {
+                api::Rejection::AccountFrozen
+            }
             api::AccountState::Closed => api::Rejection::AccountClosed,
             _ => continue,
         };

@@ -141,6 +141,14 @@ record! {
     }
 }
 
+impl CreateAccount {
+    /// Returns whether the new account is an asset or expense account.
+    #[must_use]
+    pub fn is_debit_normal(&self) -> bool {
+        self.description.as_deref().is_some_and(AccountDescription::is_debit_normal)
+    }
+}
+
 record! {
     /// Freezes, unfreezes or closes an account.
     pub struct SetAccountState {
@@ -153,6 +161,7 @@ record! {
 
 record! {
     /// Sets an account's terms for one asset.
+    #[derive(Default)]
     pub struct SetAccountAsset {
         /// The account.
         pub account: AccountId,
@@ -162,6 +171,12 @@ record! {
         pub allowed: bool,
         /// How far the available balance may go below zero. Must not be negative.
         pub credit_limit: Amount,
+    }
+    optional {
+        /// Whether the balance may go below zero without a limit. By default, the account determines that.
+        1 => pub may_issue: Option<bool>,
+        /// The highest balance that the account may reach.
+        2 => pub balance_max: Option<Amount>,
     }
 }
 
@@ -350,6 +365,7 @@ impl Command {
         }
         match self.body {
             Body::SetTradingHours(_) | Body::EditTradingCalendar(_) => self.fingerprint_without_offsets(),
+            Body::CreateAccount(_) => self.fingerprint_with_implied_issuer(),
             _ => hash64(encoded),
         }
     }
@@ -387,9 +403,26 @@ impl Command {
     fn fingerprint_without_offsets(&self) -> u64 {
         hash64(&Self { body: self.body.without_utc_offsets(), ..self.clone() }.to_bytes())
     }
+
+    /// A request to open an account has the same fingerprint before and after an upgrade.
+    #[cold]
+    fn fingerprint_with_implied_issuer(&self) -> u64 {
+        let mut command = self.clone();
+        command.body.imply_issuer();
+        hash64(&command.to_bytes())
+    }
 }
 
 impl Body {
+    /// Makes a new asset or expense account an issuer, which the ledger requires below
+    /// [`SEPARATE_ISSUERS_SINCE`](crate::rules::SEPARATE_ISSUERS_SINCE).
+    #[inline]
+    pub fn imply_issuer(&mut self) {
+        if let Self::CreateAccount(new) = self {
+            new.issuer |= new.is_debit_normal();
+        }
+    }
+
     /// Returns the command as the client sent it.
     #[must_use]
     pub fn without_utc_offsets(&self) -> Self {

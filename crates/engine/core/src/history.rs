@@ -8,6 +8,8 @@
 //! | the archive horizon | records and trades. A reversal uses the records that are attached to its proposal |
 //! | the key horizon | commands, and with them the transfers and transactions that they created |
 //!
+//! From feature level 4, a hold stays visible until the key horizon passes its last change.
+//!
 //! The id of a command at or before the key horizon can be used again. Events that name such an id, and that precede
 //! the newest command with that id, belong to the earlier command and are ignored.
 
@@ -17,10 +19,10 @@ use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;
 use crate::state::{History, HistoryEntry};
-use crate::types::{CommandId, MarketId, OrderId, PrincipalId, Sequence};
+use crate::types::{Amount, CommandId, MarketId, OrderId, PrincipalId, Sequence};
 
 /// The maximum number of a hold's changes that one reversal reads.
-const CHANGES_MAX: usize = 1 << 10;
+pub(crate) const CHANGES_MAX: usize = 1 << 10;
 
 /// A list of events that the ledger looks up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -89,13 +91,6 @@ impl Original {
             Self::Transfer(id) => [Topic::EndOf(id), Topic::ReversalsOf(id)],
             Self::Transaction(id) => [Topic::ChangesOfTransaction(id), Topic::ReversalsOfTransaction(id)],
         }
-    }
-
-    /// Returns the events whose records a leader attaches to a reversal: the original's last change, and its last
-    /// reversal. `entered` is the first event of the original transfer or transaction. For each of the [`Self::topics`],
-    /// `last` holds the topic's last event after `entered`, if there is one.
-    pub fn events(entered: Sequence, last: [Option<Sequence>; 2]) -> impl Iterator<Item = Sequence> {
-        std::iter::once(last[0].unwrap_or(entered)).chain(last[1])
     }
 }
 
@@ -170,17 +165,67 @@ impl<'a, H: History> HistoryView<'a, H> {
         let (original, mut totals) = (Original::Transaction(id), TransactionTotals::new(id));
         let Some(entered) = self.entered(original, effects) else { return Ok(totals) };
         self.read_original(original, entered, |record, _| record.bodies().for_each(|body| totals.apply(body)))?;
-        // Only a record's first and last transaction events need checking: a command changes one transaction, starting
-        // with its first event, and reverses at most one, in its last events. The records of write-offs and expiries
-        // are skipped, because they do not change what a transaction has posted.
+        // The records of write-offs and expiries are skipped, because they do not change what a transaction has posted.
+        // A command changes one transaction, starting with its first event, and reverses others in its last events.
         let concerns = |record: &RecordView<'_>| {
             let mut ids = record.bodies().filter_map(EventBody::transaction);
             record.sequence >= entered
                 && record.origin.is_some_and(|origin| origin.key.scope == Scope::Transfer)
-                && (ids.next() == Some(id) || ids.next_back() == Some(id))
+                && ids.next().is_some_and(|own| own == id || ids.rev().take_while(|it| *it != own).any(|it| it == id))
         };
         effects.records().filter(concerns).flat_map(RecordView::bodies).for_each(|body| totals.apply(body));
         Ok(totals)
+    }
+
+    /// Returns a hold's last change, if that is after the key horizon and the hold's creation is not.
+    pub fn last_change_of_old_hold(&self, id: CommandId, effects: &Effects) -> Option<Sequence> {
+        if self.horizons.keys == Sequence(0) {
+            return None;
+        }
+        let change =
+            self.last_between(Topic::ChangesOfTransaction(id), self.horizons.keys, Sequence(u64::MAX), effects);
+        change.filter(|_| self.find(&CommandKey::transfer(id)).is_none())
+    }
+
+    /// Returns the totals of a hold that [`Self::last_change_of_old_hold`] has found. `early_refunds` are its reversed
+    /// totals, unless it has a reversal after the key horizon.
+    pub fn totals_of_old_hold(
+        &self,
+        id: CommandId,
+        early_refunds: &[Amount],
+        effects: &Effects,
+    ) -> Result<TransactionTotals, RecordArchived> {
+        let topics = Original::Transaction(id).topics();
+        let [change, reversal] =
+            topics.map(|topic| self.last_between(topic, self.horizons.keys, Sequence(u64::MAX), effects));
+        let mut totals = TransactionTotals::new(id);
+        for event in change.into_iter().chain(reversal) {
+            self.read_indexed(event, effects, |record| record.bodies().for_each(|body| totals.apply(body)))?;
+        }
+        if reversal.is_none() {
+            totals.set_reversed(early_refunds);
+        }
+        Ok(totals)
+    }
+
+    /// Returns a topic's last event between two events, both exclusive.
+    fn last_between(&self, topic: Topic, after: Sequence, before: Sequence, effects: &Effects) -> Option<Sequence> {
+        let newest = effects.last_sequence_before(before, |body| Topic::of(body) == Some(topic));
+        let until = Some(Sequence(before.0 - 1)).filter(|until| *until > after);
+        newest.filter(|it| *it > after).or_else(|| self.history.last_event(topic, after, until?))
+    }
+
+    /// Calls `read` with the record of an event that a lookup has returned. An archived record must be attached.
+    pub fn read_indexed<T>(
+        &self,
+        event: Sequence,
+        effects: &Effects,
+        read: impl FnOnce(RecordView<'_>) -> T,
+    ) -> Result<T, RecordArchived> {
+        if self.is_archived(event) {
+            return Ok(read(self.attached_record(event)?.view()));
+        }
+        Ok(self.read_record(event, effects, read)?.expect("an indexed event has a record"))
     }
 
     /// Calls `read` with the records that changed an original, newest first, and then with the one that created it, until
@@ -191,19 +236,13 @@ impl<'a, H: History> HistoryView<'a, H> {
         effects: &Effects,
         mut read: impl FnMut(RecordView<'_>) -> bool,
     ) -> Result<(), Rejection> {
-        let Some(entered) = self.entered(original, effects) else { return Ok(()) };
+        let created = self.entered(original, effects);
+        let entered = created.unwrap_or(self.horizons.keys);
         let (topic, mut before) = (original.topics()[0], Sequence(u64::MAX));
         for _ in 0..CHANGES_MAX {
-            let newest = effects.last_sequence_before(before, |body| Topic::of(body) == Some(topic));
-            let until = Some(Sequence(before.0 - 1)).filter(|until| *until > entered);
-            let change = newest.filter(|it| *it > entered).or_else(|| self.history.last_event(topic, entered, until?));
-            before = change.unwrap_or(entered);
-            let is_done = if self.is_archived(before) {
-                read(self.attached_record(before)?.view())
-            } else {
-                self.read_record(before, effects, &mut read)?.expect("an indexed event has a record")
-            };
-            if is_done || change.is_none() {
+            let change = self.last_between(topic, entered, before, effects);
+            before = change.or(created).ok_or(RecordArchived)?;
+            if self.read_indexed(before, effects, &mut read)? || change.is_none() {
                 return Ok(());
             }
         }
@@ -271,7 +310,7 @@ impl<'a, H: History> HistoryView<'a, H> {
 
     /// Returns the first event of the command that created `original`. If the history does not have that command,
     /// searches `effects`, because the earlier commands of the current linked chain are not in the history yet.
-    fn entered(&self, original: Original, effects: &Effects) -> Option<Sequence> {
+    pub fn entered(&self, original: Original, effects: &Effects) -> Option<Sequence> {
         let key = original.key();
         self.find(&key).map(|used| used.sequence).or_else(|| {
             let record = effects.records().find(|record| record.origin.is_some_and(|origin| origin.key == key));
@@ -289,7 +328,7 @@ impl<'a, H: History> HistoryView<'a, H> {
         let last = original.topics().map(|topic| self.history.last_event(topic, entered, Sequence(u64::MAX)));
         // A transfer's last reversal has all its amounts.
         let is_superseded = matches!(original, Original::Transfer(_)) && last[1].is_some();
-        for event in Original::events(entered, last).skip(is_superseded.into()) {
+        for event in std::iter::once(last[0].unwrap_or(entered)).chain(last[1]).skip(is_superseded.into()) {
             if self.is_archived(event) {
                 read(self.attached_record(event)?.view(), event);
             } else if let Some(record) = self.recent_record(event) {

@@ -7,6 +7,7 @@
 pub mod access;
 pub mod accounting;
 pub mod archive;
+pub mod attachments;
 mod capture;
 pub mod codec;
 pub mod command;

@@ -319,6 +319,18 @@ numbered! {
         ReversalBeforeOriginal = 187,
         /// The account is a party to a pending transfer or transaction.
         AccountHasHolds = 188,
+        /// The balance, with what open orders would add to it, would exceed the account's maximum balance.
+        BalanceAboveMax = 189,
+        /// A resulting balance is outside the bounds that the transaction's conditions set.
+        BalanceConditionFailed = 190,
+        /// A balance does not have the version that the transaction expects. Read it again, and use a new key.
+        BalanceVersionDiffers = 191,
+        /// The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
+        UndoIsFinal = 192,
+        /// The reversal moved lots, and its original has a later reversal. Undo that one first.
+        LaterReversalStands = 193,
+        /// The amount would leave a name prefix whose accounts do not have it in total.
+        PrefixNotFunded = 194,
     }
 }
 

@@ -51,6 +51,9 @@ pub const AUCTION_KINDS_SINCE: u32 = Rule::TradingDays.since();
 /// The first level that has positions per asset.
 pub const POSITIONS_SINCE: u32 = Rule::Positions.since();
 
+/// The first level at which an account's type does not make it an issuer.
+pub const SEPARATE_ISSUERS_SINCE: u32 = Rule::SeparateIssuers.since();
+
 /// A rule that the first release did not have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rule {
@@ -137,6 +140,13 @@ pub(crate) enum Rule {
     WholeTransactions,
     /// An account's name and type cannot change while a period in which it existed is closed.
     ClosedChart,
+    /// An asset or expense account is not an issuer, an issuer's credit limit applies, and a role over a name prefix does
+    /// not let an operator create money outside it (`accounting/funds.rs`, `accounting/tenants.rs`).
+    SeparateIssuers,
+    /// A hold stays known for the key window after its last change. Previously the window counted from its creation.
+    HoldsAgeFromChange,
+    /// Reversing a reversal makes its amounts reversible again.
+    UndoneReversals,
 }
 
 impl Rule {
@@ -178,6 +188,9 @@ impl Rule {
             | Self::LotsNeverMerge
             | Self::UndoReplaysRecord
             | Self::WholeTransactions
+            | Self::SeparateIssuers
+            | Self::HoldsAgeFromChange
+            | Self::UndoneReversals
             | Self::ClosedChart => 4,
         }
     }
@@ -196,6 +209,9 @@ impl Ledger {
             }
             if (from + 1..=to).contains(&Rule::Positions.since()) {
                 self.begin_positions();
+            }
+            if (from + 1..=to).contains(&Rule::HoldsAgeFromChange.since()) {
+                self.begin_early_refunds();
             }
             if (from + 1..=to).contains(&Rule::TradingDays.since()) {
                 self.begin_trading_days();

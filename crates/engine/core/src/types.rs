@@ -238,6 +238,10 @@ numbered! {
         Frozen = 2,
         /// Permanently closed, with every balance at zero.
         Closed = 3,
+        /// Like `Frozen`, but transfers and transactions can credit the account.
+        DebitsFrozen = 4,
+        /// Like `Frozen`, but transfers and transactions can debit the account.
+        CreditsFrozen = 5,
     }
 }
 

@@ -12,7 +12,7 @@ use counterfoil_core::Command;
 use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
-use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
+use counterfoil_core::rules::{RUNNING_CALENDARS_SINCE, SEPARATE_ISSUERS_SINCE};
 use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
@@ -152,6 +152,7 @@ pub fn session_batch(
         let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
         let mut command = convert(&item, &now, in_list)?;
         admit_offsets(&mut command, level, &mut offsets)?;
+        imply_issuer(&mut command, level);
         check_new_name(&command, caller).map_err(in_list)?;
         check_new_currency(&command, caller).map_err(in_list)?;
         check_prices(&command, caller)?;
@@ -193,6 +194,7 @@ pub fn single(
         command.annotations.get_or_insert_default().request_hash = request_hash;
     }
     admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
+    imply_issuer(&mut command, caller.access_policy().level);
     check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
     check_new_currency(&command, caller).map_err(|invalid| invalid.within("command"))?;
     check_prices(&command, caller)?;
@@ -242,6 +244,14 @@ fn admit_offsets(command: &mut Command, level: u32, total: &mut usize) -> Result
         ));
     }
     Ok(())
+}
+
+/// Gives a request to open an account the meaning that it has at the cluster's level.
+#[inline]
+fn imply_issuer(command: &mut Command, level: u32) {
+    if level < SEPARATE_ISSUERS_SINCE {
+        command.body.imply_issuer();
+    }
 }
 
 /// Returns the number of per-leg amounts in a command.

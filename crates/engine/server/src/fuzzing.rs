@@ -58,7 +58,13 @@ pub fn requests() -> Vec<Vec<u8>> {
         Body::CreateAsset(pb::CreateAsset { asset_id: 1, code: "USD".to_owned(), scale: 2, kind }),
         Body::CreateAccount(pb::CreateAccount { account_id: 1, user_data: id(), ..Default::default() }),
         Body::SetAccountState(pb::SetAccountState { account_id: 1, state: pb::AccountState::Frozen.into() }),
-        Body::SetAccountAsset(pb::SetAccountAsset { account_id: 1, asset_id: 1, allowed: true, credit_limit: 9 }),
+        Body::SetAccountAsset(pb::SetAccountAsset {
+            account_id: 1,
+            asset_id: 1,
+            allowed: true,
+            credit_limit: 9,
+            ..Default::default()
+        }),
         Body::CreateMarket(market),
         Body::SetMarketPhase(pb::SetMarketPhase { market_id: 1, phase: pb::Phase::Halted.into() }),
         Body::SetMarketSchedule(pb::SetMarketSchedule {

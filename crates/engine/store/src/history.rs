@@ -4,7 +4,7 @@ use crate::StoreError;
 use crate::index::{Direction, HistoryKey, IndexGuard, IndexReader};
 use crate::journal::Journal;
 use counterfoil_core::command::CommandKey;
-use counterfoil_core::history::{Original, Topic};
+use counterfoil_core::history::Topic;
 use counterfoil_core::types::Sequence;
 use counterfoil_core::{History, HistoryEntry, Record};
 
@@ -49,17 +49,16 @@ const fn history_key(topic: Topic) -> HistoryKey {
 }
 
 impl IndexReader {
-    /// Returns the sequences of the events whose journal records the ledger would read if it reversed `original` now.
+    /// Like [`History::last_event`]. Skips the events that only the archive's index has, which the ledger ignores.
     ///
     /// # Errors
     /// Returns an error if the index cannot be read.
-    pub fn events_to_reverse(&self, original: Original) -> Result<Vec<Sequence>, StoreError> {
-        let Some(HistoryEntry { sequence: entered, .. }) = self.find(&original.key())? else { return Ok(Vec::new()) };
-        let [changed, reversed] = original.topics().map(|topic| {
-            let last =
-                self.scan_between(history_key(topic), entered.plus(1), Sequence(u64::MAX), Direction::Backward, 1);
-            last.map(|mut last| last.pop())
-        });
-        Ok(Original::events(entered, [changed?, reversed?]).collect())
+    pub fn last_event(&self, topic: Topic, after: Sequence, until: Sequence) -> Result<Option<Sequence>, StoreError> {
+        let key = history_key(topic);
+        let from = after.plus(1).max(self.first_local(key));
+        if from > until {
+            return Ok(None);
+        }
+        Ok(self.scan_between(key, from, until, Direction::Backward, 1)?.pop())
     }
 }

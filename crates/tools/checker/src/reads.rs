@@ -69,7 +69,11 @@ fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<
     if expected.as_ref() != Some(returned) {
         return Some(format!("account {id} with the wrong attributes"));
     }
-    let balances: Vec<_> = ledger.balances(id).map(|balance| state::balance(ledger, balance)).collect();
+    let mut balances: Vec<_> = ledger.balances(id).map(|balance| state::balance(ledger, balance)).collect();
+    // Such a node also reports no versions.
+    if ledger.feature_level() <= LEVEL_ACCOUNTING && saw.balances.iter().all(|balance| balance.version == 0) {
+        balances.iter_mut().for_each(|balance| balance.version = 0);
+    }
     if balances != saw.balances {
         return Some(format!("balances of account {id} {:?} instead of {balances:?}", saw.balances));
     }

@@ -13,6 +13,7 @@ use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, Res
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
+use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 use counterfoil_core::types::{LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{History as _, Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
@@ -170,9 +171,7 @@ impl Replay {
 
     /// Returns the records that a leader attaches to a reversal.
     fn records_of(&self, original: Original) -> Vec<Record> {
-        let Some(entered) = self.used.find(&original.key()).map(|used| used.sequence) else { return Vec::new() };
-        let last = original.topics().map(|topic| self.used.last_event(topic, entered, Sequence(u64::MAX)));
-        Original::events(entered, last).filter_map(|event| self.used.record(event)).collect()
+        original.records(&self.used, |event| self.used.record(event))
     }
 
     fn compare_result(&self, operation: &Operation, record: RecordView<'_>, report: &mut Report) {
@@ -246,6 +245,9 @@ fn command(
     let lease = foreign::take_anonymous_lease(&mut wire);
     let checked = convert::command::command(&wire);
     let mut command = checked.map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))?;
+    if ledger.feature_level() < SEPARATE_ISSUERS_SINCE {
+        command.body.imply_issuer();
+    }
     if let Some(lease) = lease {
         command.join_lease(lease);
     }

@@ -43,7 +43,7 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
     Ok((client, leader))
 }
 
-/// Grants the administrator all other roles. By itself, the administrator role only permits managing access.
+/// Grants the administrator the roles for everyday work. By itself, its role only permits managing access.
 async fn grant_all_roles(client: &Client) -> Result<(), ClusterError> {
     let principal = client.get_caller(api::GetCallerRequest {}).await?.principal;
     for role in [api::Role::Trader, api::Role::Planner, api::Role::Operator] {

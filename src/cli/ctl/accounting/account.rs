@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::accounts;
+use super::arguments::bound;
 use crate::cli::ctl::base::keys::user_data;
 use crate::cli::ctl::base::values::{new_id, parse};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
@@ -47,7 +48,13 @@ pub enum Verb {
         list: ListArgs,
     },
     /// Freeze an account: block all debits and credits, and cancel its orders
-    Freeze(StateChange),
+    Freeze {
+        #[command(flatten)]
+        change: StateChange,
+        /// Block only this side; transfers and transactions can still use the other [default: both sides]
+        #[arg(long, ignore_case = true, value_enum)]
+        side: Option<words::EntrySide>,
+    },
     /// Reactivate a frozen account
     Unfreeze(StateChange),
     /// Close an account permanently; all its balances must be zero
@@ -86,7 +93,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's credit limit for an asset, and whether it may receive the asset. An omitted option resets its
+    /// Set an account's limits for an asset, and whether it may receive the asset. An omitted option resets its
     /// setting to the default
     SetAsset {
         /// Account name or number
@@ -98,9 +105,17 @@ pub enum Verb {
         /// --restricted [default: allow]
         #[arg(long)]
         forbid: bool,
-        /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset
+        /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset. For an issuer
+        /// and for an asset or expense account, 0 means no limit
         #[arg(long, default_value = "0")]
         credit_limit: String,
+        /// With true, the account may go below zero in this asset without a limit; with false, even a credit limit of 0
+        /// applies [default: true for an issuer]
+        #[arg(long, value_name = "BOOLEAN")]
+        may_issue: Option<bool>,
+        /// Highest balance, as credits minus debits; 0 keeps an asset account from being overdrawn [default: no limit]
+        #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true)]
+        balance_max: Option<String>,
         #[command(flatten)]
         key: Key,
     },
@@ -135,7 +150,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::ListAccountsRequest { page: None, consistency: list.consistency() };
             context.list(request, &list.page, print_accounts).await
         }
-        Verb::Freeze(change) => set_state(context, change, api::AccountState::Frozen).await,
+        Verb::Freeze { change, side } => {
+            let state = match side {
+                None => api::AccountState::Frozen,
+                Some(words::EntrySide::Debit) => api::AccountState::DebitsFrozen,
+                Some(words::EntrySide::Credit) => api::AccountState::CreditsFrozen,
+            };
+            set_state(context, change, state).await
+        }
         Verb::Unfreeze(change) => set_state(context, change, api::AccountState::Active).await,
         Verb::Close(change) => set_state(context, change, api::AccountState::Closed).await,
         Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
@@ -158,13 +180,15 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let assign = api::AssignSelfTradeGroup { account_id, group: group.unwrap_or_default() };
             context.execute(key, api::command::Body::AssignSelfTradeGroup(assign)).await
         }
-        Verb::SetAsset { account, asset, forbid, credit_limit, key } => {
+        Verb::SetAsset { account, asset, forbid, credit_limit, may_issue, balance_max, key } => {
             let asset = context.names.asset(&asset).await?;
             let terms = api::SetAccountAsset {
                 account_id: context.account(&account).await?,
                 asset_id: asset.asset_id,
                 allowed: !forbid,
                 credit_limit: parse("--credit-limit", &credit_limit, asset.scale)?,
+                may_issue,
+                balance_max: balance_max.map(|text| bound("--balance-max", &text, asset.scale)).transpose()?,
             };
             context.execute(key, api::command::Body::SetAccountAsset(terms)).await
         }

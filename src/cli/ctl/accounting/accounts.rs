@@ -13,7 +13,7 @@ use api::command::Body;
 pub struct Open {
     /// Unique, permanent name, with colons between the levels, such as customers:ann:cash
     name: String,
-    /// Account type; asset and expense accounts are always issuers, which may go below zero [default: no type]
+    /// Account type; asset and expense accounts can have debit balances, which are below zero [default: no type]
     #[arg(long = "type", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
     /// Application-defined metadata entry (repeatable)
@@ -40,7 +40,7 @@ pub struct Describe {
     /// Unique, permanent name, for an account that has none
     #[arg(long, group = "change", value_parser = NonEmptyStringValueParser::new())]
     name: Option<String>,
-    /// Account type; only an issuer (an account that may go below zero) can be an asset or expense account
+    /// Account type; an account cannot lose the type that allows its debit balance
     #[arg(long = "type", group = "change", ignore_case = true, value_enum, value_name = "TYPE")]
     kind: Option<AccountType>,
     /// Metadata entry to add or replace; KEY= without a value removes the entry (repeatable)

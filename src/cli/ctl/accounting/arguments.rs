@@ -1,10 +1,20 @@
-//! Parsers for the dates and the metadata of accounts and transactions.
+//! Parsers for the dates, the bounds and the metadata of accounts and transactions.
 
+use crate::cli::ctl::base::CliError;
+use crate::cli::ctl::base::values::parse;
 use crate::client::{api, dates};
 
 /// Validates a `YYYY-MM-DD` date.
 pub fn date(text: &str) -> Result<String, dates::DateError> {
     dates::parse(text).map(dates::format)
+}
+
+/// Parses a bound on a balance, which may be negative.
+pub fn bound(option: &'static str, text: &str, scale: u32) -> Result<i64, CliError> {
+    let (sign, digits) = text.strip_prefix('-').map_or((1, text), |digits| (-1, digits));
+    let amount =
+        i64::try_from(parse(option, digits, scale)?).map_err(|_| CliError::usage(option, "the amount is too large"))?;
+    Ok(sign * amount)
 }
 
 /// Parses `KEY=VALUE`.

@@ -188,7 +188,7 @@ fn summary_text(summary: &Summary<'_>) -> String {
     let rows = [
         ("assets", format!("{} created", summary.new_assets.len())),
         ("accounts", format!("{} opened ({unlisted} found only in transactions), {existing} existing", opened.len())),
-        ("issuers", format!("{issuers} of the opened accounts may go below zero")),
+        ("issuers", format!("{issuers} of the opened accounts")),
         (
             "transactions",
             format!("{} imported, {} imported earlier", summary.new_transactions, summary.already_imported),

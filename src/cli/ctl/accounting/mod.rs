@@ -6,6 +6,7 @@ mod arguments;
 pub mod asset;
 pub mod balance;
 pub mod books;
+mod conditions;
 mod legs;
 pub mod period;
 pub mod posting;

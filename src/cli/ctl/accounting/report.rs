@@ -1,4 +1,4 @@
-//! `ctl report`: trial balances and statements.
+//! `ctl report`: trial balances, income statements and account statements.
 //!
 //! The API returns a report's totals or balances only with the first page. This module copies them to the later pages,
 //! because it prints them after the last row.
@@ -18,6 +18,8 @@ const TRIAL_BALANCE_PAGE_SIZE: u32 = 10_000;
 pub enum Verb {
     /// Show the debit or credit balance of every account, name prefix or account type
     TrialBalance(TrialBalance),
+    /// Show the revenue, the expenses and the net income of a period
+    IncomeStatement(TrialBalance),
     /// Show an account's entries in a period, with its opening and closing balances
     Statement(Statement),
 }
@@ -50,18 +52,18 @@ pub struct TrialBalance {
 pub struct Statement {
     /// Account name or number
     account: Account,
-    /// First day to include (YYYY-MM-DD) [default: no limit]
-    #[arg(long, value_name = "DATE", value_parser = date)]
-    from: Option<String>,
     #[command(flatten)]
     selection: Selection,
     #[command(flatten)]
     fresh: ConsistencyArgs,
 }
 
-/// The options that select the entries of both reports.
+/// The options that select the entries of a report.
 #[derive(Debug, clap::Args)]
 struct Selection {
+    /// First day to include (YYYY-MM-DD) [default: no limit]
+    #[arg(long, value_name = "DATE", value_parser = date)]
+    from: Option<String>,
     /// Last day to include (YYYY-MM-DD) [default: no limit]
     #[arg(long, value_name = "DATE", value_parser = date)]
     through: Option<String>,
@@ -76,10 +78,11 @@ struct Selection {
 impl Selection {
     /// Prints what a report covers. CSV and XLSX output holds only the table, so their title goes to standard error.
     fn print_title(&self, context: &Context, subject: &str, position: Option<api::Position>) -> Result<(), CliError> {
+        let from = self.from.as_ref().map(|date| format!(" from {date}")).unwrap_or_default();
         let through = self.through.as_ref().map(|date| format!(" through {date}")).unwrap_or_default();
         let basis = if self.basis == DateBasis::Recorded { "recorded" } else { "effective" };
         let title =
-            format!("{subject}{through} by {basis} date, at sequence {}", position.unwrap_or_default().sequence);
+            format!("{subject}{from}{through} by {basis} date, at sequence {}", position.unwrap_or_default().sequence);
         if context.is_for_spreadsheet() {
             warn(&title);
             return Ok(());
@@ -90,12 +93,13 @@ impl Selection {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
-        Verb::TrialBalance(args) => trial_balance(context, args).await,
+        Verb::TrialBalance(args) => trial_balance(context, args, false).await,
+        Verb::IncomeStatement(args) => trial_balance(context, args, true).await,
         Verb::Statement(args) => statement(context, args).await,
     }
 }
 
-async fn trial_balance(context: &mut Context, args: TrialBalance) -> Result<(), CliError> {
+async fn trial_balance(context: &mut Context, args: TrialBalance, income_statement: bool) -> Result<(), CliError> {
     let grouping = args.by.unwrap_or(if args.depth.is_some() { Grouping::Prefix } else { Grouping::Account });
     if args.depth.is_some() && grouping != Grouping::Prefix {
         return Err(CliError::usage("--depth", "requires --by prefix"));
@@ -104,6 +108,8 @@ async fn trial_balance(context: &mut Context, args: TrialBalance) -> Result<(), 
         through_date: args.selection.through.clone().unwrap_or_default(),
         basis: args.selection.basis.into(),
         grouping: grouping.into(),
+        from_date: args.selection.from.clone().unwrap_or_default(),
+        income_statement,
         name_prefix: args.prefix.clone().unwrap_or_default(),
         depth: args.depth.unwrap_or(0),
         asset_id: context.asset_id(args.selection.asset.as_deref()).await?,
@@ -124,9 +130,10 @@ async fn trial_balance(context: &mut Context, args: TrialBalance) -> Result<(), 
     let show = async |context: &mut Context, response: &api::GetTrialBalanceResponse| {
         if std::mem::take(&mut is_first) {
             let prefix = args.prefix.as_ref().map(|prefix| format!(" of {prefix}")).unwrap_or_default();
-            args.selection.print_title(context, &format!("trial balance{prefix}"), response.position)?;
+            let report = if income_statement { "income statement" } else { "trial balance" };
+            args.selection.print_title(context, &format!("{report}{prefix}"), response.position)?;
         }
-        print_trial_balance(context, response, grouping).await
+        print_trial_balance(context, response, grouping, income_statement).await
     };
     context.list_as::<api::GetTrialBalanceRequest, _>(query, &PageArgs::ALL, move_totals, show).await
 }
@@ -136,6 +143,7 @@ async fn print_trial_balance(
     context: &mut Context,
     page: &api::GetTrialBalanceResponse,
     grouping: Grouping,
+    is_income_statement: bool,
 ) -> Result<(), CliError> {
     let total = |it: &api::TrialBalanceTotal| api::TrialBalanceRow {
         name: "(total)".to_owned(),
@@ -144,7 +152,8 @@ async fn print_trial_balance(
         credit: it.credit,
         ..api::TrialBalanceRow::default()
     };
-    let totals: Vec<_> = page.totals.iter().filter(|_| context.output != Output::Csv).map(total).collect();
+    let net = page.totals.iter().filter(|_| is_income_statement).map(accounting::net_income);
+    let totals: Vec<_> = page.totals.iter().map(total).chain(net).filter(|_| context.output != Output::Csv).collect();
     // A table of groups omits the first column, which holds account numbers.
     let is_table = context.output == Output::Table;
     let first = usize::from(is_table && grouping != Grouping::Account);
@@ -167,7 +176,7 @@ async fn statement(context: &mut Context, args: Statement) -> Result<(), CliErro
     let query = api::GetStatementRequest {
         account_id: context.account(&args.account).await?,
         asset_id: context.asset_id(args.selection.asset.as_deref()).await?,
-        from_date: args.from.clone().unwrap_or_default(),
+        from_date: args.selection.from.clone().unwrap_or_default(),
         through_date: args.selection.through.clone().unwrap_or_default(),
         basis: args.selection.basis.into(),
         page: None,
@@ -183,8 +192,7 @@ async fn statement(context: &mut Context, args: Statement) -> Result<(), CliErro
         let is_first = std::mem::take(&mut is_first);
         if is_first {
             let account = label(query.account_id, response.account.as_ref().map_or("", |account| &account.name));
-            let from = args.from.as_ref().map(|date| format!(" from {date}")).unwrap_or_default();
-            args.selection.print_title(context, &format!("statement of account {account}{from}"), response.position)?;
+            args.selection.print_title(context, &format!("statement of account {account}"), response.position)?;
         }
         print_statement(context, &query, response, is_first).await
     };

@@ -3,6 +3,7 @@
 use bytes::Bytes;
 
 use super::arguments::{date, metadata_entry, metadata_filter};
+use super::conditions::Conditions;
 use super::legs::{Legs, read_amounts};
 use super::transaction_output::{print_changes, print_holds, print_leg_amounts, print_list, print_transaction};
 use crate::cli::ctl::base::keys::{command_id, text_key};
@@ -68,6 +69,9 @@ pub enum Verb {
         /// Amount to reverse for each leg, in order [default: everything that is posted and not yet reversed]
         #[arg(value_name = "AMOUNT")]
         amounts: Vec<String>,
+        /// Reverse even if that overdraws an account, as for a chargeback. Requires the controller role, and is audited
+        #[arg(long)]
+        force: bool,
         #[command(flatten)]
         annotations: Annotations,
         #[command(flatten)]
@@ -80,7 +84,7 @@ pub enum Verb {
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
-    /// Find transactions by reference or metadata, and list their legs
+    /// Find transactions by reference, metadata or date, and list their legs
     List(List),
     /// List the pending transactions and transfers that an account pays or receives
     Holds(Holds),
@@ -90,6 +94,11 @@ pub enum Verb {
 pub struct Create {
     #[command(flatten)]
     legs: Legs,
+    #[command(flatten)]
+    conditions: Conditions,
+    /// Post even beyond the funds and limits of the accounts. Requires the controller role, and is audited
+    #[arg(long, conflicts_with = "pending")]
+    force: bool,
     #[command(flatten)]
     annotations: Annotations,
     /// Hold the amounts until the transaction is posted, is voided or expires
@@ -139,6 +148,12 @@ pub struct List {
     /// List the transactions that have a metadata entry with this value; without KEY=, any key matches
     #[arg(long, group = "search", value_name = "[KEY=]VALUE", value_parser = metadata_filter)]
     metadata: Option<api::MetadataEntry>,
+    /// List the transactions that count, or have a capture that counts, on or after this day (YYYY-MM-DD)
+    #[arg(long, group = "search", value_name = "DATE", value_parser = date)]
+    from: Option<String>,
+    /// Like --from, for the last day
+    #[arg(long, group = "search", value_name = "DATE", value_parser = date)]
+    through: Option<String>,
     /// List only transactions with a leg on an account at or below this name: customers includes customers:ann
     #[arg(long, value_name = "NAME")]
     prefix: Option<String>,
@@ -239,11 +254,12 @@ async fn dispatch(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let void = api::VoidTransaction { transaction_id: transaction.id()?, memo };
             execute(context, key, Body::VoidTransaction(void), Some(transaction.id()?)).await
         }
-        Verb::Reverse { transaction, amounts, annotations, key } => {
+        Verb::Reverse { transaction, amounts, force, annotations, key } => {
             let Annotations { memo, reference, metadata, date } = annotations;
             let (original_id, amounts) = (transaction.id()?, transaction.amounts(context, &amounts).await?);
             let effective_date = date.unwrap_or_default();
-            let reverse = api::ReverseTransaction { original_id, amounts, memo, reference, metadata, effective_date };
+            let reverse =
+                api::ReverseTransaction { original_id, amounts, memo, reference, metadata, effective_date, force };
             execute(context, key, Body::ReverseTransaction(Box::new(reverse)), None).await
         }
         Verb::Show { transaction, fresh } => show(context, transaction.id()?, fresh).await,
@@ -262,6 +278,8 @@ async fn create(context: &mut Context, args: Create) -> Result<(), CliError> {
         effective_date: date.unwrap_or_default(),
         pending: args.pending,
         expires_after_seconds: args.expires_after.unwrap_or(0),
+        conditions: args.conditions.read(context).await?,
+        force: args.force,
     };
     execute(context, args.key, Body::Transaction(transaction), None).await
 }
@@ -313,6 +331,8 @@ async fn list(context: &mut Context, args: List) -> Result<(), CliError> {
         reference: args.reference.unwrap_or_default(),
         metadata_value: metadata.value,
         metadata_key: metadata.key,
+        from_date: args.from.unwrap_or_default(),
+        through_date: args.through.unwrap_or_default(),
         name_prefix: args.prefix.unwrap_or_default(),
         page: None,
         consistency: args.list.consistency(),

@@ -39,6 +39,7 @@ pub async fn print_transaction(context: &mut Context, it: &api::TransactionDetai
     facts.add("transaction", id_to_hex(&it.transaction_id));
     facts.add("key", nonzero(one_line(&it.key)));
     facts.add("state", accounting::transaction_state(it.state));
+    facts.add("forced", it.forced.then_some("yes"));
     facts.add("rejection", nonzero(it.rejection).map(words::rejection));
     facts.add("date", nonzero(it.effective_date.as_str()));
     facts.add("recorded", format!("{}, sequence {}", time(it.time), it.sequence));

@@ -265,7 +265,13 @@ impl Context {
             .text("allowed", |(balance, _)| balance.allowed)
             .names_of("account", "account name")
             .amount_or_blank("blocked", |balance| balance.blocked)
-            .only_if(self.is_for_spreadsheet() || balances.iter().any(|balance| balance.blocked != 0));
+            .only_if(self.is_for_spreadsheet() || balances.iter().any(|balance| balance.blocked != 0))
+            .text("may issue", |(balance, _)| balance.may_issue.map(|may| if may { "yes" } else { "no" }))
+            .only_if(!self.is_for_spreadsheet() && balances.iter().any(|balance| balance.may_issue.is_some()))
+            .number("maximum", |(balance, asset)| {
+                balance.balance_max.map(|max| crate::cli::table::amount(max, asset.scale))
+            })
+            .only_if(!self.is_for_spreadsheet() && balances.iter().any(|balance| balance.balance_max.is_some()));
         self.print(table).await
     }
 }

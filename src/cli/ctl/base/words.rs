@@ -154,6 +154,8 @@ words! {
         Operator => Operator,
         /// Manage access control
         Administrator => Administrator,
+        /// Force transactions past the limits of accounts and, as an operator of a prefix, create money
+        Controller => Controller,
     }
 
     /// The kind of an action in the audit trail.
@@ -168,6 +170,8 @@ words! {
         ClusterOperation => ClusterOperation,
         /// Reads of the audit trail
         TrailRead => TrailRead,
+        /// Legs of forced transactions and reversals
+        ForcedPosting => ForcedPosting,
     }
 
     /// The kind of a backup.

@@ -85,7 +85,7 @@ impl Fold {
         assert!(old_name.is_none() || old_name == description.name, "a name is permanent");
         let is_taken = description.name.is_some() && descriptions.values().any(|other| other.name == description.name);
         assert!(!is_taken, "a name is unique");
-        assert!(self.accounts[account].issuer || !description.kind.is_some_and(|kind| kind.is_debit_normal()));
+        assert!(self.level >= 4 || self.accounts[account].issuer || !description.is_debit_normal());
         assert!(description.metadata.entries().iter().all(|entry| !entry.value.as_str().is_empty()));
         descriptions.insert(*account, description.clone());
     }
@@ -122,14 +122,20 @@ impl Fold {
     }
 
     /// Checks that the reversal's leg with the same number moved the newly reversed amount in the opposite direction.
+    /// A leg that undoes a reversal has the direction of the original.
     fn leg_reversed(&mut self, reversal: CommandId, event: &LegReversed) {
         let transactions = &mut self.accounting.transactions;
         let back = transactions[&reversal][&event.leg].latest;
         let leg = transactions.get_mut(&event.original).and_then(|legs| legs.get_mut(&event.leg)).expect("known");
         let route = (event.debit, event.credit, event.asset);
         assert_eq!((leg.latest.debit, leg.latest.credit, leg.latest.asset), route);
-        assert_eq!((back.credit, back.debit, back.asset), route);
-        leg.reversed += back.amount.0;
+        if self.level >= 4 && (back.debit, back.credit, back.asset) == route {
+            leg.reversed -= back.amount.0;
+            assert!(leg.reversed >= 0, "{event:?}");
+        } else {
+            assert_eq!((back.credit, back.debit, back.asset), route);
+            leg.reversed += back.amount.0;
+        }
         assert!(leg.reversed == event.reversed.0 && leg.reversed <= leg.latest.posted.0, "{event:?}");
     }
 }

@@ -330,7 +330,8 @@ impl Fold {
         let own = postings.iter().filter(|posting| (posting.account, posting.asset) == (account, asset));
         let change: i128 = own.map(|posting| i128::from(posting.amount.0) - i128::from(posting.hold.0)).sum();
         let available = self.balances.get(&(account, asset)).map_or(0, FoldBalance::available) - change;
-        !self.is_tracked(asset) && (terms.issuer || available + i128::from(credit) >= amount)
+        let issues = terms.may_issue.get(&asset).copied().flatten().unwrap_or(terms.issuer);
+        !self.is_tracked(asset) && (issues || available + i128::from(credit) >= amount)
     }
 
     fn close(&mut self, id: OrderId) {

@@ -312,9 +312,15 @@ impl Fold {
         Some((old.terms.buyer, market.quote, 0, hold))
     }
 
-    /// Notes the balances that a cancellation was allowed to overdraw.
+    /// Notes the balances that a cancellation or a forced transaction was allowed to overdraw.
     pub(super) fn note_overdrafts(&mut self, record: &Record, command: Option<&Command>) {
-        if matches!(command.map(|command| &command.body), Some(Body::CancelTrade(cancel)) if cancel.allow_overdraft) {
+        let may_overdraw = match command.map(|command| &command.body) {
+            Some(Body::CancelTrade(cancel)) => cancel.allow_overdraft,
+            Some(Body::Transaction(new)) => new.force,
+            Some(Body::ReverseTransaction(reverse)) => reverse.force,
+            _ => false,
+        };
+        if may_overdraw {
             let keys = record.postings.iter().map(|posting| (posting.account, posting.asset));
             self.venue.overdrafts.extend(keys.map(|key| (key, self.balances[&key].available())));
         }

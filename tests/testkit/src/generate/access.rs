@@ -38,9 +38,10 @@ fn set_role(principal: &str, role: Role, over: Over, granted: bool) -> Body {
     Body::SetRole(Box::new(SetRole { principal: name(principal), role, over, granted, prefix: None }))
 }
 
-fn grant_prefix(rng: &mut Rng) -> Body {
+fn grant_prefix(rng: &mut Rng, fold: &Fold) -> Body {
     let prefix = Some(account_name(rng.pick::<&str>(&["members", "members", "members:ann", "member", "outlet"])));
     let (principal, role) = (name(rng.pick::<&str>(&PRINCIPALS[1..])), *rng.pick(&SCOPED_ROLES));
+    let role = if fold.level >= 4 && rng.chance(10) { Role::Controller } else { role };
     Body::SetRole(Box::new(SetRole { principal, role, over: Over::Prefix(PrefixId(0)), granted: true, prefix }))
 }
 
@@ -52,8 +53,11 @@ fn name_account((account, name): (u64, &str)) -> Body {
 impl Generator {
     /// Returns the commands that create the principals and enable access control.
     pub fn access_preamble(&mut self, rng: &mut Rng, fold: &Fold) -> Vec<Command> {
-        let mut bodies: Vec<_> =
-            Role::ALL.iter().map(|role| set_role(PRINCIPALS[0], *role, Over::Everything, true)).collect();
+        let mut bodies: Vec<_> = Role::ALL
+            .iter()
+            .filter(|role| **role != Role::Controller || fold.level >= 4)
+            .map(|role| set_role(PRINCIPALS[0], *role, Over::Everything, true))
+            .collect();
         for principal in &PRINCIPALS[1..] {
             bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), true));
             bodies.push(set_role(principal, Role::Reader, Over::SameAs(ROOT), false));
@@ -68,7 +72,7 @@ impl Generator {
         }
         if self.uses_accounting(fold) {
             bodies.extend((FIRST_TRADER..).zip(NAMES).take(self.swarm.traders as usize).map(name_account));
-            bodies.extend((0..rng.below(12)).map(|_| grant_prefix(rng)));
+            bodies.extend((0..rng.below(12)).map(|_| grant_prefix(rng, fold)));
         }
         bodies.push(Body::SetAccess(SetAccess { enabled: true }));
         bodies.into_iter().map(|body| self.command(body)).collect()
@@ -99,7 +103,7 @@ impl Generator {
         let principal = if rng.chance(5) { PRINCIPALS[0] } else { *rng.pick(&PRINCIPALS[1..]) };
         let known_or_not = name(if rng.chance(10) { "stranger" } else { principal });
         match rng.below(21) {
-            0..3 if self.uses_accounting(fold) => grant_prefix(rng),
+            0..3 if self.uses_accounting(fold) => grant_prefix(rng, fold),
             0..7 => set_role(principal, *rng.pick(&SCOPED_ROLES), self.scope(rng, fold), true),
             7..12 => {
                 let roles = self.sent.iter().filter_map(|command| match &command.body {

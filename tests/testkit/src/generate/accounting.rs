@@ -4,11 +4,12 @@
 //! has only the annotations that its message has fields for.
 
 use counterfoil_core::command::{
-    AccountDescription, AccountRef, Annotations, Body, ClosePeriod, Command, CreateAccount, DescribeAccount,
-    IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, Transaction, TransferMode, VoidTransaction,
+    AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, Command, CreateAccount,
+    DescribeAccount, IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, SetAccountAsset, SetAccountState,
+    Transaction, TransferMode, VoidTransaction,
 };
 use counterfoil_core::types::{
-    AccountId, AccountName, AccountType, Amount, CommandId, Day, Line, Metadata, MetadataEntry, TextKey,
+    AccountId, AccountName, AccountState, AccountType, Amount, CommandId, Day, Line, Metadata, MetadataEntry, TextKey,
 };
 use counterfoil_rng::Rng;
 
@@ -18,6 +19,9 @@ use crate::swarm::{AccountingKind, BANK};
 
 /// The feature level of accounting commands and annotations.
 const ACCOUNTING_SINCE: u32 = 3;
+
+/// The feature level of conditions, forced postings and the controls of an account.
+const CONTROLS_SINCE: u32 = 4;
 
 /// Account names. Some are parents of others (`members` and `members:ann`), and some only start with the same letters
 /// (`members:ann` and `members:anna`).
@@ -50,9 +54,10 @@ impl Generator {
             return self.transfer(rng, TransferMode::Immediate);
         }
         match kind {
-            AccountingKind::Open => self.open_account(rng),
+            AccountingKind::Open => self.open_account(rng, fold),
+            AccountingKind::Control if fold.level >= CONTROLS_SINCE => self.control(rng, fold),
             AccountingKind::Describe => self.describe_account(rng, fold),
-            AccountingKind::Transaction => self.transaction(rng, fold, false),
+            AccountingKind::Transaction | AccountingKind::Control => self.transaction(rng, fold, false),
             AccountingKind::Hold => self.transaction(rng, fold, true),
             AccountingKind::Refund => self.refund(rng, fold),
             AccountingKind::Period => {
@@ -118,11 +123,38 @@ impl Generator {
         Day(Day::of(self.now).0 + 1 - rng.below(6) as i32)
     }
 
-    fn open_account(&self, rng: &mut Rng) -> Body {
+    fn control(&self, rng: &mut Rng, fold: &Fold) -> Body {
+        let account = self.party(rng, fold);
+        if rng.chance(40) {
+            let state = *rng.pick(&[AccountState::DebitsFrozen, AccountState::CreditsFrozen, AccountState::Active]);
+            return Body::SetAccountState(SetAccountState { account, state });
+        }
+        let asset = self.asset(rng);
+        let posted = fold.balances.get(&(account, asset)).map_or(0, |balance| balance.posted);
+        let may_issue = *rng.pick(&[None, Some(false), Some(true)]);
+        let credit_limit = Amount(if may_issue == Some(true) { 0 } else { *rng.pick(&[0, 20]) });
+        let balance_max = rng.chance(50).then(|| Amount(*rng.pick(&[0, posted.saturating_add(20)])));
+        Body::SetAccountAsset(SetAccountAsset { account, asset, allowed: true, credit_limit, may_issue, balance_max })
+    }
+
+    /// Returns a condition with a low version, or with a bound near the current balance.
+    fn condition(&self, rng: &mut Rng, fold: &Fold) -> BalanceCondition {
+        let account = self.party(rng, fold);
+        let asset = self.asset(rng);
+        let posted = fold.balances.get(&(account, asset)).map_or(0, |balance| balance.posted);
+        let bound = Amount(posted.saturating_add(*rng.pick(&[-10, 0, 0, 10])));
+        let kind = rng.below(5);
+        let [available_min, available_max, posted_min, posted_max] =
+            [1, 2, 3, 4].map(|it| (it == kind).then_some(bound));
+        let version = (kind == 0).then(|| rng.below(4));
+        BalanceCondition { account, asset, version, available_min, available_max, posted_min, posted_max }
+    }
+
+    fn open_account(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let description = AccountDescription { name: Some(any_name(rng)), ..description(rng) };
         Body::CreateAccount(CreateAccount {
             account: AccountId(if rng.chance(75) { 0 } else { rng.between(1, 12) }),
-            issuer: description.kind.is_some_and(AccountType::is_debit_normal) || rng.chance(self.swarm.typos),
+            issuer: description.is_debit_normal() && fold.level < CONTROLS_SINCE || rng.chance(self.swarm.typos),
             restricted: rng.chance(5),
             user_data: 0,
             description: Some(Box::new(description)),
@@ -177,7 +209,10 @@ impl Generator {
             }
         }
         let expires_after = if pending { *rng.pick(&[0, 1, 1, 2]) } else { 0 };
-        Body::Transaction(Transaction { legs, pending, expires_after })
+        let has_controls = fold.level >= CONTROLS_SINCE;
+        let conditions = (has_controls && rng.chance(15)).then(|| self.condition(rng, fold)).into_iter().collect();
+        let force = has_controls && !pending && rng.chance(10);
+        Body::Transaction(Transaction { legs, pending, expires_after, conditions, force })
     }
 
     fn change_hold(&self, rng: &mut Rng, fold: &Fold) -> Body {
@@ -196,7 +231,11 @@ impl Generator {
     fn refund(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let original = self.transaction_id(rng, fold.accounting.transactions.keys());
         let amounts = amounts(rng, fold, original, |leg| leg.latest.posted.0 - leg.reversed);
-        Body::ReverseTransaction(ReverseTransaction { original, amounts })
+        Body::ReverseTransaction(ReverseTransaction {
+            original,
+            amounts,
+            force: fold.level >= CONTROLS_SINCE && rng.chance(10),
+        })
     }
 
     /// Returns one of the candidates, or sometimes the id of a recent command, which may be in the same proposal.

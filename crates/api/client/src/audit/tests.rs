@@ -28,7 +28,8 @@ fn false_and_zero_values_change_the_sentence() {
     let principal = || "bob".to_owned();
     let role = |granted| api::RoleSet { principal: principal(), right: Some(trader(7)), granted, ..Default::default() };
     let suspension = |suspended| api::PrincipalSuspended { principal: principal(), suspended, ..Default::default() };
-    let terms = api::SetAccountAsset { account_id: 7, asset_id: 1, allowed: false, credit_limit: 0 };
+    let terms =
+        api::SetAccountAsset { account_id: 7, asset_id: 1, allowed: false, credit_limit: 0, ..Default::default() };
     let limits = api::SetTradingLimits { account_id: 7, asset_id: 1, limits: None };
     for (body, expected) in [
         (Body::RoleSet(role(true)), "granted the role trader on account 7 to bob"),

@@ -24,11 +24,17 @@ two_way! {
     MetadataEntry { key = non_empty_line, value };
 
     // The unmapped fields are the command's annotations.
-    Transaction { legs = legs(wire.pending), pending = pending(wire), expires_after_seconds: expires_after }
+    Transaction {
+        legs = legs(wire.pending),
+        pending = pending(wire),
+        expires_after_seconds: expires_after,
+        conditions = counted_list(Transaction::CONDITIONS_MAX),
+        force,
+    }
     unmapped { memo, reference, metadata, effective_date };
     PostTransaction { transaction_id: transaction, amounts = amounts, keep_pending }
     unmapped { memo, reference, metadata, effective_date };
-    ReverseTransaction { original_id: original, amounts = amounts }
+    ReverseTransaction { original_id: original, amounts = amounts, force }
     unmapped { memo, reference, metadata, effective_date };
     VoidTransaction { transaction_id: transaction } unmapped { memo };
     IncreaseTransaction { transaction_id: transaction, amounts = amounts, expires_after_seconds: expires_after }
@@ -43,6 +49,10 @@ two_way! {
         up_to,
     }
     outgoing { debit_account_id: it.debit.to_wire(), credit_account_id: it.credit.to_wire() };
+
+    BalanceCondition {
+        account_id: account, asset_id: asset, version, available_min, available_max, posted_min, posted_max,
+    } check is_satisfiable;
 
     ClosePeriod { through_date: through, reopen } check closing_has_date;
 }
@@ -67,6 +77,7 @@ one_way! {
         posted,
         held,
         expires_at,
+        forced,
     };
     LegReversed {
         original_id: original,
@@ -105,7 +116,7 @@ fn open_account(wire: &pb::OpenAccount) -> Validated<CreateAccount> {
     description.name.as_ref().ok_or_else(|| Invalid::missing("name"))?;
     Ok(CreateAccount {
         account: AccountId(wire.account_id),
-        issuer: wire.issuer || description.kind.is_some_and(AccountType::is_debit_normal),
+        issuer: wire.issuer,
         restricted: wire.restricted,
         user_data: user_data(&wire.user_data, "user_data")?,
         description: Some(Box::new(description)),
@@ -216,6 +227,7 @@ fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validate
     if is_pending {
         let message = "is not allowed for a pending transaction: give the date when you post it";
         forbid(!wire.effective_date.is_empty(), "effective_date", message)?;
+        forbid(wire.force, "force", "is not allowed for a pending transaction")?;
     } else {
         forbid(wire.expires_after_seconds != 0, "expires_after_seconds", "is allowed only for pending transactions")?;
     }
@@ -225,6 +237,15 @@ fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validate
 fn amounts(wire: &[u64], field: &str) -> Validated<Vec<Amount>> {
     check_count(wire.len(), field, Transaction::LEGS_MAX)?;
     wire.iter().map(|amount| or_zero(amount, field)).collect()
+}
+
+fn is_satisfiable(it: &BalanceCondition) -> Validated<()> {
+    let bounds = [("available_max", it.available_min, it.available_max), ("posted_max", it.posted_min, it.posted_max)];
+    for (field, min, max) in bounds {
+        ensure(max.is_none() || min <= max, field, Reason::OutOfRange, "must not be below the minimum")?;
+    }
+    let has_bound = bounds.iter().any(|(_, min, max)| min.is_some() || max.is_some());
+    ensure(has_bound || it.version.is_some(), "version", Reason::Missing, "is required unless a bound is set")
 }
 
 fn increases_something(it: &IncreaseTransaction) -> Validated<()> {

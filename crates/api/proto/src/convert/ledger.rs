@@ -14,7 +14,8 @@ two_way! {
         issuer, restricted, user_data,
     } incoming { description: None };
     SetAccountState { account_id: account, state };
-    SetAccountAsset { account_id: account, asset_id: asset, allowed, credit_limit = or_zero };
+    SetAccountAsset { account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max }
+    check issues_or_is_limited;
     SetKeyWindow { seconds = key_window };
 
     Transfer { debit_account_id: debit, credit_account_id: credit, asset_id: asset, amount, user_data, code }
@@ -71,6 +72,14 @@ const fn expiry(mode: TransferMode) -> Option<Timestamp> {
         TransferMode::Immediate => None,
         TransferMode::Pending { expires_at } => expires_at,
     }
+}
+
+fn issues_or_is_limited(it: &SetAccountAsset) -> Validated<()> {
+    forbid(
+        it.may_issue == Some(true) && it.credit_limit > Amount(0),
+        "credit_limit",
+        "cannot be combined with may_issue",
+    )
 }
 
 fn reversal_is_immediate(it: &ReverseTransfer) -> Validated<()> {

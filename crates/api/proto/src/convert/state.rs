@@ -7,6 +7,7 @@ use super::market::unless_default;
 use super::orders::with_terms;
 use super::prelude::*;
 use counterfoil_core::Ledger;
+use counterfoil_core::accounting::AssetTerms;
 use counterfoil_core::ledger::Hold;
 use counterfoil_core::ledger::records::{Account, Balance, Market, Order};
 
@@ -71,12 +72,13 @@ pub fn account(ledger: &Ledger, account: &Account) -> pb::Account {
 /// Converts a current balance of this ledger.
 #[must_use]
 pub fn balance(ledger: &Ledger, balance: &Balance) -> pb::Balance {
-    balance_with_blocked(balance, Some(ledger.blocked_stock(balance.account, balance.asset)))
+    let terms = ledger.asset_terms(balance.account, balance.asset);
+    balance_with_blocked(balance, terms, Some(ledger.blocked_stock(balance.account, balance.asset)))
 }
 
 /// Converts a balance with its quantity in expired or quarantined lots, if that is known.
 #[must_use]
-pub fn balance_with_blocked(balance: &Balance, blocked: Option<u64>) -> pb::Balance {
+pub fn balance_with_blocked(balance: &Balance, terms: AssetTerms, blocked: Option<u64>) -> pb::Balance {
     let quantity = i64::try_from(blocked.unwrap_or(0)).unwrap_or(i64::MAX);
     pb::Balance {
         account_id: balance.account.0,
@@ -88,6 +90,9 @@ pub fn balance_with_blocked(balance: &Balance, blocked: Option<u64>) -> pb::Bala
         allowed: balance.allowed,
         blocked: quantity,
         blocked_unknown: blocked.is_none(),
+        version: balance.postings,
+        may_issue: terms.may_issue,
+        balance_max: terms.balance_max.map(|max| max.0),
     }
 }
 

@@ -127,6 +127,7 @@ fn invalid_fields_are_reported_with_path_and_reason() {
                 asset_id: 1,
                 allowed: true,
                 credit_limit: TOO_LARGE,
+                ..Default::default()
             })),
             "set_account_asset.credit_limit",
             OutOfRange,

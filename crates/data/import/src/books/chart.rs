@@ -162,8 +162,7 @@ impl Chart {
         let name =
             new_account_name(text, "name").map_err(|invalid| format!("the name {text:?} {}", invalid.message))?;
         let kind = kind.or_else(|| self.types.of_name(text)).unwrap_or_default();
-        let issuer = matches!(kind, AccountType::Asset | AccountType::Expense)
-            || self.issuers.iter().any(|prefix| name.is_within(prefix));
+        let issuer = self.issuers.iter().any(|prefix| name.is_within(prefix));
         let open = api::OpenAccount { name: name.to_string(), r#type: kind.into(), issuer, ..Default::default() };
         Ok(Account { name, open, line: None })
     }

@@ -14,8 +14,10 @@ pub type BalanceKey = (AccountIndex, u32);
 /// The amounts that accounts can spend, as transactions are applied.
 #[derive(Debug)]
 pub struct Funds {
-    /// Whether each account is an issuer, which can spend any amount.
-    pub is_issuer: Vec<bool>,
+    /// Whether each account can spend any amount.
+    pub is_unlimited: Vec<bool>,
+    /// The same, for the balances that have their own terms.
+    pub exceptions: HashMap<BalanceKey, bool>,
     /// The available balances plus the credit limits.
     pub spendable: HashMap<BalanceKey, i128>,
 }
@@ -86,7 +88,7 @@ impl Funds {
     fn apply(&mut self, legs: &[Leg]) -> Result<(), (BalanceKey, i128)> {
         for (applied, leg) in legs.iter().enumerate() {
             let balance = (leg.debit, leg.asset);
-            let missing = if self.is_issuer[leg.debit] { 0 } else { i128::from(leg.amount) - self.of(balance) };
+            let missing = if self.has_no_limit(balance) { 0 } else { i128::from(leg.amount) - self.of(balance) };
             if missing > 0 {
                 legs[..applied].iter().for_each(|leg| self.transfer(leg, -i128::from(leg.amount)));
                 return Err((balance, self.of(balance) + missing));
@@ -98,10 +100,14 @@ impl Funds {
 
     fn transfer(&mut self, leg: &Leg, amount: i128) {
         for (account, change) in [(leg.debit, -amount), (leg.credit, amount)] {
-            if !self.is_issuer[account] {
+            if !self.has_no_limit((account, leg.asset)) {
                 *self.spendable.entry((account, leg.asset)).or_default() += change;
             }
         }
+    }
+
+    fn has_no_limit(&self, balance: BalanceKey) -> bool {
+        self.exceptions.get(&balance).copied().unwrap_or(self.is_unlimited[balance.0])
     }
 
     fn of(&self, balance: BalanceKey) -> i128 {
@@ -117,7 +123,11 @@ mod tests {
     fn schedule(legs: &[(AccountIndex, AccountIndex, u64)]) -> Result<Schedule, Vec<Shortfall>> {
         let legs: Vec<Leg> =
             legs.iter().map(|&(debit, credit, amount)| Leg { debit, credit, asset: 1, amount }).collect();
-        let funds = Funds { is_issuer: vec![true, false, false], spendable: HashMap::from([((1, 1), 5)]) };
+        let funds = Funds {
+            is_unlimited: vec![true, false, false],
+            exceptions: HashMap::new(),
+            spendable: HashMap::from([((1, 1), 5)]),
+        };
         funds.schedule(&legs.chunks(1).collect::<Vec<_>>())
     }
 

@@ -162,7 +162,7 @@ impl PreparedBooks {
     }
 
     fn note_new_accounts(&self, notes: &mut Vec<String>) {
-        use api::AccountType::{Asset, Expense, Unspecified};
+        use api::AccountType::Unspecified;
         let mut note = |remark: &str, applies: fn(&Account) -> bool| {
             let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
             notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
@@ -171,9 +171,7 @@ impl PreparedBooks {
             it.line.is_none() && it.open.r#type() != Unspecified
         });
         note("new accounts without a type (--type SEGMENT=TYPE sets one)", |it| it.open.r#type() == Unspecified);
-        note("new issuers, which may permanently go below zero (asset and expense accounts are not listed)", |it| {
-            it.open.issuer && !matches!(it.open.r#type(), Asset | Expense)
-        });
+        note("new issuers, which may permanently go below zero", |it| it.open.issuer);
     }
 }
 

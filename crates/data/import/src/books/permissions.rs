@@ -58,7 +58,7 @@ impl Permissions {
 
     /// Returns whether the caller may read an account, which every role over it allows.
     pub fn may_read(&self, name: &AccountName, number: u64) -> bool {
-        let roles = [Role::Reader, Role::Trader, Role::Planner, Role::Operator, Role::Administrator];
+        let roles = [Role::Reader, Role::Trader, Role::Planner, Role::Operator, Role::Administrator, Role::Controller];
         roles.into_iter().any(|role| self.has(role, name, number))
     }
 }

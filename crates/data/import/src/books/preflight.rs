@@ -71,6 +71,8 @@ impl PreparedBooks {
                 let is_allowed = || existing.balances.iter().any(|it| it.asset_id == leg.asset && it.allowed);
                 let rejection = match account.state() {
                     api::AccountState::Frozen => Rejection::AccountFrozen,
+                    api::AccountState::DebitsFrozen if index == leg.debit => Rejection::AccountFrozen,
+                    api::AccountState::CreditsFrozen if index == leg.credit => Rejection::AccountFrozen,
                     api::AccountState::Closed => Rejection::AccountClosed,
                     _ if account.restricted && index == leg.credit && !is_allowed() => Rejection::AssetNotAllowed,
                     _ => continue,
@@ -106,11 +108,18 @@ impl PreparedBooks {
 
     /// Returns the indexes of the transactions in an order in which every account can pay.
     pub(super) fn funded_order(&self, notes: &mut Vec<String>) -> Result<Vec<usize>, ImportError> {
-        let mut funds = Funds { is_issuer: Vec::new(), spendable: HashMap::new() };
+        let mut funds = Funds { is_unlimited: Vec::new(), exceptions: HashMap::new(), spendable: HashMap::new() };
         for (index, (wanted, existing)) in self.chart.accounts.iter().zip(&self.existing).enumerate() {
-            let is_issuer = existing.as_ref().map(|it| it.account.as_ref().is_some_and(|account| account.issuer));
-            funds.is_issuer.push(is_issuer.unwrap_or(wanted.open.issuer));
+            let (is_issuer, kind) = match existing {
+                Some(existing) => existing.account.as_ref().map(|it| (it.issuer, it.r#type())).unwrap_or_default(),
+                None => (wanted.open.issuer, wanted.open.r#type()),
+            };
+            funds.is_unlimited.push(is_issuer || matches!(kind, api::AccountType::Asset | api::AccountType::Expense));
             for balance in existing.iter().flat_map(|existing| &existing.balances) {
+                let is_limited = !is_issuer && balance.credit_limit > 0;
+                if let Some(may_issue) = balance.may_issue.or(is_limited.then_some(false)) {
+                    funds.exceptions.insert((index, balance.asset_id), may_issue);
+                }
                 let spendable = i128::from(balance.available) + i128::from(balance.credit_limit);
                 funds.spendable.insert((index, balance.asset_id), spendable);
             }
@@ -136,8 +145,9 @@ impl PreparedBooks {
             format!("{} ({state}) is {missing} {} short on line {line}", self.chart.name(account), asset.code)
         };
         let detail = format!(
-            "{}: only issuers may go below zero, but {}. Add the missing opening balances, or let a new account go \
-             below zero permanently with --issuer NAME, or give an existing account a credit limit",
+            "{}: only issuers and asset and expense accounts may go below zero, but {}. Add the missing opening \
+             balances, or let a new account go below zero permanently with --issuer NAME, \
+             or give an existing account a credit limit",
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")
         );

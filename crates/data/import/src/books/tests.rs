@@ -65,7 +65,7 @@ fn a_quickbooks_journal_has_titles_continuation_rows_and_totals() {
                    ,,,,,Widgets,Sales,,\"1,000.00\"\n,,,,,,Sales Tax,,80.00\n,,,,,,,\"$1,080.00\",\"$1,080.00\"\n\
                    ,01/02/2024,Deposit,,,,Checking,5.00,\n,,,,,,Sales,,5.00\nTOTAL,,,,,,,\"$1,085.00\",\"$1,085.00\"\n";
     let books = read_with(accounts, journal, options()).expect("valid books");
-    assert_eq!(books.accounts, ["Checking Asset true", "Sales Revenue false", "Sales Tax Liability false"]);
+    assert_eq!(books.accounts, ["Checking Asset false", "Sales Revenue false", "Sales Tax Liability false"]);
     assert_eq!(
         books.transactions,
         [
@@ -87,7 +87,7 @@ fn a_gnucash_export_has_the_currency_of_each_posting_in_its_symbol() {
     assert_contains(&read_with("", journal, options()).expect_err("an exchange"), &["line 2", "--conversion-account"]);
     let books = read_with("", journal, BooksOptions { conversion_account: Some("FX".to_owned()), ..options() });
     let books = books.expect("valid books");
-    assert_eq!(books.accounts, ["Assets:Euros Asset true", "Assets:Bank Asset true", "FX Equity true"]);
+    assert_eq!(books.accounts, ["Assets:Euros Asset false", "Assets:Bank Asset false", "FX Equity true"]);
     assert_contains(&books.transactions[0], &["Assets:Euros > FX 10000 EUR", "FX > Assets:Bank 11000 USD"]);
     assert_eq!(books.keys, ["import:books:id:aa01"]);
 }

@@ -84,7 +84,7 @@ impl Ledger {
         }
         // Check the legs of an ended transaction too. Otherwise any trader could resend the command that captured the
         // transaction, and read that command's original result.
-        match visible_totals(id, history, effects) {
+        match self.visible_totals(id, history, effects) {
             None => self.missing_over_owner(caller, Role::Trader, None),
             Some(totals) => totals.legs().iter().find_map(|leg| missing(leg.latest.debit, leg.latest.credit)),
         }
@@ -100,21 +100,22 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Option<Right> {
-        let Some(totals) = visible_totals(reverse.original, history, effects) else {
+        let Some(totals) = self.visible_totals(reverse.original, history, effects) else {
             return self.missing_over_owner(caller, Role::Trader, None);
         };
         let moves_nothing = totals.legs().iter().all(|leg| reverse.of(leg) == Amount(0));
         let mut legs = totals.legs().iter().filter(|leg| moves_nothing || reverse.of(leg) != Amount(0));
         legs.find_map(|leg| self.missing_as_payer(caller, leg.latest.credit, leg.latest.debit))
     }
-}
 
-/// Returns a transaction's totals, or `None` if it is unknown or archived. A new command on such a transaction is
-/// rejected, whatever permissions its caller has.
-pub(super) fn visible_totals(
-    id: CommandId,
-    history: &HistoryView<'_, impl History>,
-    effects: &Effects,
-) -> Option<TransactionTotals> {
-    history.totals(id, effects).ok().filter(|totals| !totals.legs().is_empty())
+    /// Returns a transaction's totals, or `None` if it is unknown or archived. A new command on such a transaction is
+    /// rejected, whatever permissions its caller has.
+    pub(super) fn visible_totals(
+        &self,
+        id: CommandId,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Option<TransactionTotals> {
+        self.transaction_totals(id, history, effects).ok().filter(|totals| !totals.legs().is_empty())
+    }
 }

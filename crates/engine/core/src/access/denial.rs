@@ -7,7 +7,6 @@
 //! command does.
 
 use super::PrincipalEntry;
-use super::accounting::visible_totals;
 use crate::codec::Encode as _;
 use crate::command::{
     AddToken, Body, CommandKey, IncreaseTransaction, PostTransaction, Scope, SetAuctionRules, VoidTransaction,
@@ -110,7 +109,7 @@ impl Ledger {
         if !self.header.access_enabled || self.horizons().records == Sequence(0) {
             return outcome;
         }
-        let is_hidden = |id| visible_totals(id, history, effects).is_none();
+        let is_hidden = |id| self.visible_totals(id, history, effects).is_none();
         let (role, is_unverified) = match body {
             Body::CancelTrade(it) => (Role::Operator, history.is_archived(it.trade)),
             Body::ReverseTransaction(it) => (Role::Trader, is_hidden(it.original)),

@@ -12,6 +12,7 @@
 
 mod accounting;
 mod capture;
+mod controls;
 mod denial;
 mod permissions;
 mod persist;
@@ -114,6 +115,11 @@ impl PrincipalEntry {
         self.has(right.role, has, directory)
     }
 
+    /// Like [`Self::may`], but roles over name prefixes do not count.
+    fn may_without_prefixes(&self, right: Right, directory: &impl Directory) -> bool {
+        self.has_role_within(right.role, right.over..=right.over, directory)
+    }
+
     /// Returns whether the principal has `role` over this name and all names below it, whether or not such accounts
     /// exist.
     pub fn may_by_name(&self, role: Role, name: &AccountName, directory: &impl Directory) -> bool {
@@ -186,6 +192,7 @@ impl Role {
             Self::Planner => &[Self::Planner],
             Self::Operator => &[Self::Operator],
             Self::Administrator => &[Self::Administrator],
+            Self::Controller => &[Self::Controller],
         }
     }
 }

@@ -22,6 +22,8 @@ enum Required {
     Planner(Option<PlantId>),
     /// Permissions that depend on account names or on a transaction's legs. See `accounting.rs`.
     Accounting,
+    /// Permissions to grant credit, to force a transaction, or to test a balance. See `controls.rs`.
+    Controls,
     /// Permissions that depend on a trade or a trade report. See `capture.rs`.
     Capture,
     /// The administrator role, unless the command is for a session of the caller. See `tokens.rs`.
@@ -61,6 +63,8 @@ impl Ledger {
         let caller = self.access.principal(by);
         self.required(body).into_iter().flatten().find_map(|required| match required {
             Required::Accounting => self.missing_for_accounting(caller, body, history, effects),
+            // The command's first permission has denied an anonymous caller.
+            Required::Controls => self.missing_for_controls(caller?, body, history, effects),
             Required::Capture => self.missing_for_capture(caller, body, history, effects),
             Required::TokenOwner => {
                 let right = Right { role: Role::Administrator, over: Over::Everything };
@@ -128,9 +132,11 @@ impl Ledger {
             | Body::PostTransaction(_)
             | Body::VoidTransaction(_)
             | Body::IncreaseTransaction(_)
-            | Body::ReverseTransaction(_) => one(Some(Required::Accounting)),
+            | Body::ReverseTransaction(_) => [Some(Required::Accounting), Some(Required::Controls), None],
             Body::SetAccountState(it) => operator(Over::Account(it.account)),
-            Body::SetAccountAsset(it) => operator(Over::Account(it.account)),
+            Body::SetAccountAsset(it) => {
+                [over(Role::Operator, Over::Account(it.account)), Some(Required::Controls), None]
+            }
             Body::SetMarketPhase(it) => operator(Over::Market(it.market)),
             Body::SetPriceBands(it) => operator(Over::Market(it.market)),
             Body::AmendMarket(it) => operator(Over::Market(it.market)),

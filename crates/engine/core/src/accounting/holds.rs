@@ -50,7 +50,7 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let mut legs = self.find_legs(post.transaction, history)?;
+        let mut legs = self.find_legs(post.transaction, history, effects)?;
         check_amounts(self, &post.amounts, legs.len())?;
         if let Some(leg) = self.shortchanged_leg(&legs, &post.amounts) {
             return Err(self.blame_leg(leg, Rejection::CaptureOutOfProportion));
@@ -110,7 +110,7 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let mut legs = self.find_legs(increase.transaction, history)?;
+        let mut legs = self.find_legs(increase.transaction, history, effects)?;
         check_amounts(self, &increase.amounts, legs.len())?;
         self.apply_legs(legs.len(), effects, |ledger, index, effects| {
             let leg = &mut legs[index].1;
@@ -135,7 +135,7 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        self.find_legs(void.transaction, history)?;
+        self.find_legs(void.transaction, history, effects)?;
         self.release_transaction(void.transaction, LegChange::Voided, effects);
         Ok(())
     }
@@ -156,12 +156,13 @@ impl Ledger {
         &self,
         id: CommandId,
         history: &HistoryView<'_, impl History>,
+        effects: &Effects,
     ) -> Result<Vec<(Slot, Pending)>, Rejection> {
         let slots = self.pendings.legs(id);
         if !slots.is_empty() {
             return Ok(slots.iter().map(|slot| (*slot, self.pendings.entries[*slot].pending)).collect());
         }
-        let is_used = history.find(&CommandKey::transfer(id)).is_some();
+        let is_used = history.find(&CommandKey::transfer(id)).is_some() || self.outlives_its_key(id, history, effects);
         Err(if is_used { Rejection::TransactionNotPending } else { Rejection::UnknownTransaction })
     }
 
@@ -176,7 +177,19 @@ impl Ledger {
     pub(super) fn emit_leg(&mut self, after: &Pending, change: LegChange, amount: Amount, effects: &mut Effects) {
         let Pending { id: transaction, leg, debit, credit, asset, posted, amount: held, .. } = *after;
         let expires_at = after.expires_at.filter(|_| change.leaves_pending());
-        let event = LegChanged { transaction, leg, change, debit, credit, asset, amount, posted, held, expires_at };
+        let event = LegChanged {
+            transaction,
+            leg,
+            change,
+            debit,
+            credit,
+            asset,
+            amount,
+            posted,
+            held,
+            expires_at,
+            forced: false,
+        };
         self.emit(EventBody::LegChanged(event), effects);
     }
 }

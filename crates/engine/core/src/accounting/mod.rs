@@ -1,16 +1,23 @@
 //! Accounting: named accounts, transactions with several legs, holds with several captures, and closed periods.
 //!
-//! The state holds only account descriptions, pending transactions and the closing date. Posted transactions, memos and
+//! The state holds only account descriptions and terms, holds and the closing date. Posted transactions, memos and
 //! effective dates are in the journal, so memory use does not grow with history. An effective date therefore affects
 //! only reports: funds are always checked against current balances.
 
+mod conditions;
+mod early_refunds;
+mod funds;
 mod holds;
 mod names;
 mod periods;
 mod reversals;
+mod tenants;
 mod totals;
 mod transactions;
 
+pub(crate) use early_refunds::EarlyRefunds;
+pub use funds::AssetTerms;
 pub(crate) use names::Names;
 pub use names::Profile;
+pub(crate) use tenants::LocalAccounts;
 pub use totals::{LegTotals, TransactionTotals};

@@ -13,6 +13,7 @@ use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::records::Account;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::table::{HashSeed, Index, Slot};
 use crate::types::{AccountId, AccountName, Sequence};
 
@@ -55,6 +56,9 @@ impl Ledger {
         if grouping != (&description.name, description.kind) {
             self.check_chart_is_open(slot)?;
         }
+        if entry.is_debit_normal && !description.is_debit_normal() {
+            self.check_debit_balances(slot)?;
+        }
         self.set_description(slot, description, effects);
         Ok(())
     }
@@ -77,7 +81,7 @@ impl Ledger {
             }
             _ => {}
         }
-        if !is_issuer && changes.kind.is_some_and(|kind| kind.is_debit_normal()) {
+        if !is_issuer && changes.is_debit_normal() && !self.has(Rule::SeparateIssuers) {
             return Err(Rejection::NotAnIssuer);
         }
         Ok(AccountDescription {
@@ -97,7 +101,7 @@ impl Ledger {
         }
         let profile = Profile { description: description.clone(), named_at, described_at };
         self.put_pieces(PieceKey::Profile(account), Some(&profile));
-        self.accounts[slot].profile = Some(Box::new(profile));
+        self.accounts[slot].set_profile(profile);
         self.emit(EventBody::AccountDescribed(Box::new(AccountDescribed { account, description })), effects);
     }
 
@@ -107,7 +111,7 @@ impl Ledger {
         if let Some(name) = &profile.description.name {
             self.index_name(name, slot);
         }
-        self.accounts[slot].profile = Some(Box::new(profile));
+        self.accounts[slot].set_profile(profile);
         Ok(())
     }
 

@@ -1,6 +1,6 @@
 //! Reversing transactions.
 
-use super::totals::LegTotals;
+use super::totals::{LegTotals, TransactionTotals};
 use super::transactions::{STEPS_MAX, check_amounts, immediate};
 use crate::command::ReverseTransaction;
 use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
@@ -23,9 +23,10 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let totals = history.totals(reverse.original, effects)?;
+        let totals = self.transaction_totals(reverse.original, history, effects)?;
         let legs: Vec<&LegTotals> = totals.legs().iter().rev().collect();
-        if legs.is_empty() {
+        // A reversal cannot take over the id of the old hold that it reverses.
+        if legs.is_empty() || id == reverse.original {
             return Err(Rejection::UnknownTransaction);
         }
         check_amounts(self, &reverse.amounts, legs.len())?;
@@ -36,6 +37,8 @@ impl Ledger {
         if self.has(Rule::WholeTransactions) && latest > Some(date.unwrap_or(Day::of(self.time()))) {
             return Err(Rejection::ReversalBeforeOriginal);
         }
+        let restored = self.restored_legs(id, reverse, &legs, history, effects)?;
+        let mut overdrawn = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
             if amount > legs[index].reversible() {
@@ -46,26 +49,106 @@ impl Ledger {
                 ];
                 return Err(ledger.explain_for(Rejection::ReversalAboveTransfer, credit, asset, figures));
             }
-            let event = immediate(id, leg, [credit, debit], asset, amount);
+            let event = immediate(id, leg, [credit, debit], asset, amount, reverse.force);
             // A leg that returns nothing must not block the others, even if one of its accounts has been closed.
             if amount == Amount(0) {
                 ledger.emit(EventBody::LegChanged(event), effects);
                 return Ok(());
             }
             let route = ledger.route(credit, debit, asset)?;
-            ledger.check_undo(route.debtor, route.asset, amount.0, &trails[index])?;
+            let funds = ledger.check_undo(route.debtor, route.asset, amount.0, &trails[index]);
+            match funds.and_then(|()| ledger.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0)) {
+                Err(failure) if reverse.force => {
+                    overdrawn.push(ledger.overdraw(failure, route.debtor, route.asset, amount.0)?)
+                }
+                checked => checked?,
+            }
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
             ledger.post_undo(balances, amount.0, &trails[index], effects);
             ledger.emit(EventBody::LegChanged(event), effects);
             Ok(())
         });
         reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
-        for totals in legs {
-            let LegChanged { transaction: original, leg, debit, credit, asset, .. } = totals.latest;
-            let reversed = Amount(totals.reversed.0 + reverse.of(totals).0);
+        overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
+        let raised = legs.iter().map(|leg| LegTotals { reversed: Amount(leg.reversed.0 + reverse.of(leg).0), ..**leg });
+        self.emit_reversed(&raised.collect::<Vec<_>>(), effects);
+        self.emit_reversed(&restored, effects);
+        Ok(())
+    }
+
+    /// Reports the new totals of a transaction's legs, which are given last leg first.
+    fn emit_reversed(&mut self, legs: &[LegTotals], effects: &mut Effects) {
+        let Some(last) = legs.first() else { return };
+        self.note_early_refund(last.latest.transaction, legs.iter().rev().map(|leg| leg.reversed));
+        for &LegTotals { latest, reversed } in legs {
+            let LegChanged { transaction: original, leg, debit, credit, asset, .. } = latest;
             self.emit(EventBody::LegReversed(LegReversed { original, leg, debit, credit, asset, reversed }), effects);
         }
-        Ok(())
+    }
+
+    /// If a command undoes a refund, returns the lowered totals of the refunded payment, last leg first. `legs` are the
+    /// refund's, in the payment's order.
+    fn restored_legs(
+        &self,
+        id: CommandId,
+        undo: &ReverseTransaction,
+        legs: &[&LegTotals],
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<Vec<LegTotals>, Rejection> {
+        if !self.has(Rule::UndoneReversals) || legs[0].latest.change != LegChange::Posted {
+            return Ok(Vec::new());
+        }
+        let Some([now, after_refund]) = self.refunded_payment(undo.original, history, effects)? else {
+            return Ok(Vec::new());
+        };
+        // The command takes over the id of an old hold, which is then forgotten.
+        if now.legs().first().is_some_and(|leg| leg.latest.transaction == id) {
+            return Ok(Vec::new());
+        }
+        let mut restored = Vec::new();
+        for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
+            let amount = undo.of(refund).min(refund.reversible());
+            // A payment's total identifies the refunded lots only if they are its last ones.
+            let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
+            if amount > Amount(0) && !is_last && self.moves_lots(refund) {
+                return Err(Rejection::LaterReversalStands);
+            }
+            assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
+            restored.push(LegTotals { reversed: Amount(now.reversed.0 - amount.0), ..*now });
+        }
+        Ok(restored)
+    }
+
+    /// Returns the totals of the payment that an immediate transaction refunded: now, and directly after that refund.
+    /// They are empty or `None` if it is not a refund, or if the payment has left the key window.
+    fn refunded_payment(
+        &self,
+        refund: CommandId,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<Option<[TransactionTotals; 2]>, Rejection> {
+        let entered = history.entered(Original::Transaction(refund), effects).expect("the transaction has legs");
+        history.read_indexed(entered, effects, |record| {
+            let mut reversed = record.reversed_transactions();
+            let Some(payment) = reversed.next() else { return Ok(None) };
+            // Otherwise one command could change the totals of any number of transactions.
+            if reversed.next().is_some() {
+                return Err(Rejection::UndoIsFinal);
+            }
+            let is_id_reused = history.entered(Original::Transaction(payment), effects) >= Some(entered);
+            if is_id_reused {
+                return Ok(None);
+            }
+            let now = self.transaction_totals(payment, history, effects)?;
+            let mut after_refund = now.clone();
+            record.bodies().for_each(|body| after_refund.apply(body));
+            Ok(Some([now, after_refund]))
+        })?
+    }
+
+    fn moves_lots(&self, leg: &LegTotals) -> bool {
+        self.assets.slot(leg.latest.asset).is_some_and(|asset| self.balances.tracks_lots(asset))
     }
 
     /// Returns the units that a reversal takes back from each leg, and the latest of their effective dates.
@@ -98,9 +181,7 @@ impl Ledger {
             trails.iter().all(UndoTrail::is_complete)
         });
         // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
-        let is_tracked =
-            |leg: &LegTotals| self.assets.slot(leg.latest.asset).is_some_and(|it| self.balances.tracks_lots(it));
-        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && is_tracked(leg)) {
+        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
             read?;
         }
         Ok((trails, latest))

@@ -58,6 +58,11 @@ impl TransactionTotals {
         }
     }
 
+    /// Sets the reversed totals of the legs, in order.
+    pub(crate) fn set_reversed(&mut self, totals: &[Amount]) {
+        self.legs.iter_mut().zip(totals).for_each(|(leg, total)| leg.reversed = *total);
+    }
+
     /// Finds a leg by its number, in constant time. The legs are stored with consecutive numbers, ascending or
     /// descending, so a leg's index is the difference between its number and that of the first stored leg.
     fn leg_mut(&mut self, number: u16) -> Option<&mut LegTotals> {

@@ -1,5 +1,6 @@
 //! Creating transactions, and the steps that every change of a leg shares.
 
+use crate::capture::BalanceKey;
 use crate::command::{Leg, Transaction};
 use crate::event::{Effects, EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
@@ -21,6 +22,14 @@ pub(super) struct Route {
     pub asset: Slot,
 }
 
+/// What a transaction stores only after all its checks have passed, so that a rollback need not remove it.
+#[derive(Debug, Default)]
+struct Deferred {
+    /// The pending legs, each with the slot of its debit account.
+    held: Vec<(Slot, Pending)>,
+    overdrawn: Vec<BalanceKey>,
+}
+
 impl Ledger {
     pub(crate) fn transaction(
         &mut self,
@@ -31,39 +40,69 @@ impl Ledger {
         if !(1..=Transaction::LEGS_MAX).contains(&new.legs.len()) {
             return Err(Rejection::Overflow);
         }
-        // The legs of a pending transaction are stored only after all of them have been reserved. A rollback therefore
-        // never has to remove a stored leg.
-        let mut held = Vec::new();
-        self.apply_legs(new.legs.len(), effects, |ledger, index, effects| {
-            let (leg, number) = (&new.legs[index], index as u16 + 1);
-            let (debit, credit) = ledger.resolve_leg(&new.legs, index)?;
-            let route = ledger.route(debit, credit, leg.asset)?;
-            let event = immediate(id, number, [debit, credit], leg.asset, ledger.amount_of(leg, debit));
-            if !new.pending {
-                ledger.check_funds(route, event.amount)?;
-                ledger.check_position(credit, leg.asset, event.amount.0.into())?;
-                ledger.post_leg(route, event, effects);
-                return Ok(());
+        new.conditions.iter().try_for_each(|condition| self.check_version(condition))?;
+        let mut deferred = Deferred::default();
+        let legs = new.legs.len();
+        let applied = self.atomically(legs + 1, STEPS_MAX, effects, |ledger, index, effects| {
+            if index < legs {
+                ledger.create_leg(id, new, index, &mut deferred, effects)
+            } else {
+                new.conditions.iter().try_for_each(|condition| ledger.check_resulting_balance(condition))
             }
-            let pending = Pending {
-                id,
-                debit,
-                credit,
-                asset: leg.asset,
-                amount: event.amount,
-                expires_at: ledger.time_after(new.expires_after),
-                user_data: 0,
-                code: 0,
-                sequence: ledger.next_sequence(),
-                leg: number,
-                posted: Amount(0),
-            };
-            ledger.reserve(route, pending.amount, effects)?;
-            ledger.emit_leg(&pending, LegChange::Held, pending.amount, effects);
-            held.push((route.debtor, pending));
-            Ok(())
-        })?;
-        held.into_iter().for_each(|(debtor, pending)| self.add_pending(debtor, pending));
+        });
+        if let Err(PartFailure { index, reason }) = applied {
+            return Err(if index < legs { self.blame_leg(index as u16 + 1, reason) } else { reason });
+        }
+        if new.pending {
+            // The id may have belonged to a hold that has left the key window.
+            self.forget_early_refund(id);
+        }
+        deferred.held.into_iter().for_each(|(debtor, pending)| self.add_pending(debtor, pending));
+        deferred.overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
+        Ok(())
+    }
+
+    #[inline]
+    fn create_leg(
+        &mut self,
+        id: CommandId,
+        new: &Transaction,
+        index: usize,
+        deferred: &mut Deferred,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        let leg = &new.legs[index];
+        let number = index as u16 + 1;
+        let (debit, credit) = self.resolve_leg(&new.legs, index)?;
+        let route = self.route(debit, credit, leg.asset)?;
+        let amount = self.amount_of(leg, debit);
+        if !new.pending {
+            let funds = self.check_funds(route, amount);
+            if !new.force {
+                funds?;
+                self.check_position(credit, leg.asset, amount.0.into())?;
+            } else if let Err(failure) = funds {
+                deferred.overdrawn.push(self.overdraw(failure, route.debtor, route.asset, amount.0)?);
+            }
+            self.post_leg(route, immediate(id, number, [debit, credit], leg.asset, amount, new.force), effects);
+            return Ok(());
+        }
+        let pending = Pending {
+            id,
+            debit,
+            credit,
+            asset: leg.asset,
+            amount,
+            expires_at: self.time_after(new.expires_after),
+            user_data: 0,
+            code: 0,
+            sequence: self.next_sequence(),
+            leg: number,
+            posted: Amount(0),
+        };
+        self.reserve(route, amount, effects)?;
+        self.emit_leg(&pending, LegChange::Held, amount, effects);
+        deferred.held.push((route.debtor, pending));
         Ok(())
     }
 
@@ -89,11 +128,8 @@ impl Ledger {
         if debit == credit {
             return Err(Rejection::SameAccount);
         }
-        let route = Route {
-            asset: self.known_asset(asset)?,
-            debtor: self.active_account(debit)?,
-            creditor: self.active_account(credit)?,
-        };
+        let route =
+            Route { asset: self.known_asset(asset)?, debtor: self.payer(debit)?, creditor: self.payee(credit)? };
         self.check_allowed(route.creditor, asset)?;
         Ok(route)
     }
@@ -103,9 +139,7 @@ impl Ledger {
         if !leg.up_to {
             return leg.amount;
         }
-        let available = self.balance(debit, leg.asset).map_or(0, |balance| balance.available().0);
-        let usable = available.saturating_sub_unsigned(self.blocked_stock(debit, leg.asset));
-        leg.amount.min(Amount(usable.max(0)))
+        leg.amount.min(Amount(self.own_funds(debit, leg.asset).max(0)))
     }
 
     /// Checks that the debit account can spend or reserve an amount. A zero amount is always allowed.
@@ -113,7 +147,10 @@ impl Ledger {
         match amount {
             ..0 => Err(Rejection::Overflow),
             0 => Ok(()),
-            _ => self.check_spend(route.debtor, route.asset, amount),
+            _ => {
+                self.check_payment(route.debtor, route.asset, amount)?;
+                self.check_outflow(route.debtor, Some(route.creditor), route.asset, amount)
+            }
         }
     }
 
@@ -164,7 +201,20 @@ pub(super) const fn immediate(
     accounts: [AccountId; 2],
     asset: AssetId,
     amount: Amount,
+    forced: bool,
 ) -> LegChanged {
     let ([debit, credit], change, held) = (accounts, LegChange::Posted, Amount(0));
-    LegChanged { transaction: id, leg, change, debit, credit, asset, amount, posted: amount, held, expires_at: None }
+    LegChanged {
+        transaction: id,
+        leg,
+        change,
+        debit,
+        credit,
+        asset,
+        amount,
+        posted: amount,
+        held,
+        expires_at: None,
+        forced,
+    }
 }

@@ -140,7 +140,7 @@ impl Ledger {
         Ok(overdrawn)
     }
 
-    fn note_overdraft(&mut self, key: BalanceKey) {
+    pub(crate) fn note_overdraft(&mut self, key: BalanceKey) {
         let available = self.balance(key.account, key.asset).expect("the balance was just debited").available();
         if self.lowest_overdraft(key.account, key.asset).is_none_or(|lowest| available < lowest) {
             self.capture.overdrafts.insert(key, available);

@@ -148,7 +148,8 @@ impl Ledger {
         let owner = self.known_account(part.account)?;
         self.check_allowed(owner, part.received)?;
         self.check_position(part.account, part.received, part.receives.into())?;
-        self.check_spend(owner, self.known_asset(part.given)?, part.gives)
+        self.check_spend(owner, self.known_asset(part.given)?, part.gives)?;
+        self.check_outflow(owner, None, self.known_asset(part.given)?, part.gives)
     }
 
     /// Reserves the amount that one side must pay or deliver if `sign` is 1, and releases that amount if `sign` is -1.

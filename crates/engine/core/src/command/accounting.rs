@@ -51,6 +51,14 @@ record! {
     }
 }
 
+impl AccountDescription {
+    /// Returns whether the type is asset or expense.
+    #[must_use]
+    pub fn is_debit_normal(&self) -> bool {
+        self.kind.is_some_and(AccountType::is_debit_normal)
+    }
+}
+
 record! {
     /// Sets an account's name, type or metadata.
     pub struct DescribeAccount {
@@ -88,7 +96,28 @@ record! {
 }
 
 record! {
+    /// A requirement of a transaction on one balance. The bounds are inclusive, and apply after the last leg.
+    pub struct BalanceCondition {
+        /// The account, which need not be in a leg.
+        pub account: AccountId,
+        /// The asset.
+        pub asset: AssetId,
+        /// The number of postings that the balance must have before the first leg.
+        pub version: Option<u64>,
+        /// The lowest available balance.
+        pub available_min: Option<Amount>,
+        /// The highest available balance.
+        pub available_max: Option<Amount>,
+        /// The lowest posted balance.
+        pub posted_min: Option<Amount>,
+        /// The highest posted balance.
+        pub posted_max: Option<Amount>,
+    }
+}
+
+record! {
     /// Applies several legs in order, atomically.
+    #[derive(Default)]
     pub struct Transaction {
         /// 1 to [`Transaction::LEGS_MAX`] legs.
         pub legs: Vec<Leg>,
@@ -98,9 +127,17 @@ record! {
         /// point in time, so that a later retry has the same content as the original command.
         pub expires_after: u32,
     }
+    optional {
+        /// Up to [`Transaction::CONDITIONS_MAX`] conditions, all of which must hold.
+        1 => pub conditions: Vec<BalanceCondition>,
+        /// Whether an immediate transaction may exceed the limits of its accounts.
+        2 => pub force: bool,
+    }
 }
 
 impl Transaction {
+    /// The maximum number of conditions.
+    pub const CONDITIONS_MAX: usize = 100;
     /// The maximum number of legs.
     pub const LEGS_MAX: usize = 1_000;
     /// The maximum number of legs that the API accepts for a pending transaction. It is lower than [`Self::LEGS_MAX`],
@@ -148,6 +185,10 @@ record! {
         pub original: CommandId,
         /// The amount to reverse for each leg. Empty reverses everything that has not been reversed.
         pub amounts: Vec<Amount>,
+    }
+    optional {
+        /// Whether the reversal may overdraw the accounts that pay back.
+        1 => pub force: bool,
     }
 }
 

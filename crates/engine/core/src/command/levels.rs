@@ -2,10 +2,11 @@
 
 use super::{
     AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
-    EnterOrder, NewOrder, OrderTerm, SetFeeTier, SetRole, SetTradingHours, TradingCalendar, UnitFees,
+    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetRole, SetTradingHours,
+    TradingCalendar, Transaction, UnitFees,
 };
 use crate::rules::{AUCTION_KINDS_SINCE, LEASES_SINCE, SESSIONS_SINCE};
-use crate::types::{Over, Phase, TimeInForce};
+use crate::types::{AccountState, Over, Phase, Role, TimeInForce};
 
 /// The level from which the ledger assigns any id that is zero, and not only that of a named account.
 const ASSIGNED_IDS_SINCE: u32 = 4;
@@ -51,6 +52,30 @@ impl CreateAccount {
             None if self.account.0 == 0 => ASSIGNED_IDS_SINCE,
             None => 1,
         }
+    }
+}
+
+impl AccountState {
+    pub(super) const fn since(self) -> u32 {
+        if matches!(self, Self::DebitsFrozen | Self::CreditsFrozen) { 4 } else { 1 }
+    }
+}
+
+impl SetAccountAsset {
+    pub(super) const fn since(&self) -> u32 {
+        if self.may_issue.is_some() || self.balance_max.is_some() { 4 } else { 1 }
+    }
+}
+
+impl Transaction {
+    pub(super) const fn since(&self) -> u32 {
+        if self.force || !self.conditions.is_empty() { 4 } else { 3 }
+    }
+}
+
+impl ReverseTransaction {
+    pub(super) const fn since(&self) -> u32 {
+        if self.force { 4 } else { 3 }
     }
 }
 
@@ -111,6 +136,9 @@ impl AddToken {
 
 impl SetRole {
     pub(super) const fn since(&self) -> u32 {
+        if matches!(self.role, Role::Controller) {
+            return 4;
+        }
         if matches!(self.over, Over::Prefix(_)) || self.prefix.is_some() { 3 } else { 2 }
     }
 }

@@ -74,9 +74,9 @@ commands! {
     /// Creates an account.
     2 => CreateAccount(CreateAccount), it.since(), ADMIN, create_account(it);
     /// Freezes, unfreezes or closes an account.
-    3 => SetAccountState(SetAccountState), 1, ADMIN, set_account_state(it);
+    3 => SetAccountState(SetAccountState), it.state.since(), ADMIN, set_account_state(it);
     /// Sets whether an account may receive an asset, and its credit limit in that asset.
-    4 => SetAccountAsset(SetAccountAsset), 1, ADMIN, set_account_asset(it);
+    4 => SetAccountAsset(SetAccountAsset), it.since(), ADMIN, set_account_asset(it);
     /// Creates a market.
     5 => CreateMarket(CreateMarket), it.since(), ADMIN, create_market(it);
     /// Moves a market to another trading phase.
@@ -196,7 +196,7 @@ commands! {
     /// Sets an account's name, type or metadata.
     90 => DescribeAccount(Box<DescribeAccount>), 3, ADMIN, describe_account(it);
     /// Applies several legs atomically, either immediately or as a hold.
-    91 => Transaction(Transaction), 3, TRANSFER, transaction(id, it);
+    91 => Transaction(Transaction), it.since(), TRANSFER, transaction(id, it);
     /// Posts a pending transaction, in full or in part.
     92 => PostTransaction(PostTransaction), 3, TRANSFER, post_transaction(it, history);
     /// Voids a pending transaction and releases what it holds.
@@ -204,7 +204,7 @@ commands! {
     /// Increases or extends a pending transaction.
     94 => IncreaseTransaction(IncreaseTransaction), 3, TRANSFER, increase_transaction(it, history);
     /// Reverses a transaction, in full or in part.
-    95 => ReverseTransaction(ReverseTransaction), 3, TRANSFER, reverse_transaction(id, it, date(), history);
+    95 => ReverseTransaction(ReverseTransaction), it.since(), TRANSFER, reverse_transaction(id, it, date(), history);
     /// Closes or reopens accounting periods.
     96 => ClosePeriod(ClosePeriod), 3, ADMIN, close_period(it);
     /// Changes a market's tick, lot, size limits or fees.

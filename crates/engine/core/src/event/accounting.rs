@@ -1,6 +1,6 @@
 //! Accounting events.
 
-use super::EventBody;
+use super::{EventBody, RecordView};
 use crate::codec::{numbered, record};
 use crate::command::AccountDescription;
 use crate::types::{AccountId, Amount, AssetId, CommandId, Day, Timestamp};
@@ -75,10 +75,15 @@ record! {
         /// The expiry time, if the transaction is still pending and has one.
         pub expires_at: Option<Timestamp>,
     }
+    optional {
+        /// Whether the command was allowed to exceed the limits of the accounts.
+        1 => pub forced: bool,
+    }
 }
 
 record! {
     /// A leg was reversed, in full, in part or by zero. A reversal emits this event for each leg of the original.
+    /// If the original is itself a reversal, the lowered totals of the transaction that it reversed follow.
     #[derive(Copy)]
     pub struct LegReversed {
         /// The id of the reversed transaction.
@@ -113,5 +118,15 @@ impl EventBody {
             Self::LegReversed(it) => Some(it.original),
             _ => None,
         }
+    }
+}
+
+impl<'a> RecordView<'a> {
+    /// Returns the transaction that this record reverses and then, if that undoes a reversal, the reversal's original.
+    pub fn reversed_transactions(self) -> impl Iterator<Item = CommandId> + 'a {
+        self.bodies().filter_map(|body| match body {
+            EventBody::LegReversed(it) if it.leg == 1 => Some(it.original),
+            _ => None,
+        })
     }
 }

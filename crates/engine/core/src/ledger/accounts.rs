@@ -6,9 +6,9 @@ use super::pendings::ACCOUNT_PENDINGS;
 use super::records::{Account, Asset, Balance};
 use super::slots::{Keyed, List};
 use crate::accounting::Profile;
+use crate::capture::BalanceKey;
 use crate::command::{CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
 use crate::event::{Effects, EventBody};
-use crate::figures::Figure;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -29,12 +29,32 @@ pub struct AccountEntry {
     pub pendings: List<ACCOUNT_PENDINGS>,
     /// The account's name, type and metadata, if any was ever set.
     pub profile: Option<Box<Profile>>,
+    /// Whether the type is asset or expense. It is a copy, so that a payment does not load the profile.
+    pub is_debit_normal: bool,
 }
 
 impl AccountEntry {
     /// Creates an entry with empty lists.
     pub fn new(account: Account) -> Self {
-        Self { account, balances: List::default(), orders: List::default(), pendings: List::default(), profile: None }
+        Self {
+            account,
+            balances: List::default(),
+            orders: List::default(),
+            pendings: List::default(),
+            profile: None,
+            is_debit_normal: false,
+        }
+    }
+
+    /// Replaces the profile.
+    pub fn set_profile(&mut self, profile: Profile) {
+        self.is_debit_normal = profile.description.is_debit_normal();
+        self.profile = Some(Box::new(profile));
+    }
+
+    /// Returns whether a balance with these terms may be any amount below zero. See `accounting/funds.rs`.
+    pub fn is_unlimited(&self, may_issue: Option<bool>, credit_limit: Amount) -> bool {
+        may_issue.unwrap_or(self.account.issuer || self.is_debit_normal && credit_limit == Amount(0))
     }
 }
 
@@ -98,6 +118,7 @@ impl Ledger {
         self.emit(EventBody::AccountCreated(CreateAccount { account: id, description: None, ..*new }), effects);
         if let Some(description) = description {
             self.set_description(slot, description, effects);
+            self.note_local_account(id, new);
         }
         Ok(())
     }
@@ -115,7 +136,7 @@ impl Ledger {
 
     /// Changes an account's state. Freezing cancels the account's open orders, because they could no longer trade. A
     /// resting order therefore never belongs to a frozen account. Pending transfers remain and can still be voided or
-    /// expire, but they can be posted only while both of their accounts are active.
+    /// expire, but they can be posted only while neither account is frozen on its side.
     pub(super) fn set_account_state(&mut self, set: &SetAccountState, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         if self.accounts[slot].account.state == AccountState::Closed {
@@ -126,7 +147,7 @@ impl Ledger {
         }
         match set.state {
             AccountState::Active => {}
-            AccountState::Frozen => {
+            AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen => {
                 self.cancel_all(slot, |_| true, CancelReason::AccountFrozen, effects);
             }
             AccountState::Closed => {
@@ -156,7 +177,7 @@ impl Ledger {
     pub(super) fn set_account_asset(&mut self, set: &SetAccountAsset, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
         let asset = self.known_asset(set.asset)?;
-        let Account { state, issuer, restricted, .. } = self.accounts[owner].account;
+        let Account { state, restricted, .. } = self.accounts[owner].account;
         if state == AccountState::Closed {
             return Err(Rejection::AccountClosed);
         }
@@ -166,16 +187,16 @@ impl Ledger {
         if restricted && !set.allowed && self.collects_fees(set.account, Some(set.asset)) {
             return Err(Rejection::AccountInUse);
         }
-        let available = self.balance(set.account, set.asset).map_or(0, |balance| balance.available().0);
-        if !issuer && available < -set.credit_limit.0 {
-            let figures = [Figure::Available(available.into()), Figure::CreditLimit(set.credit_limit.0.into())];
-            return Err(self.explain_for(Rejection::InsufficientAvailable, set.account, set.asset, figures));
+        let terms = self.requested_terms(set);
+        if !self.accounts[owner].is_unlimited(terms.may_issue, set.credit_limit) {
+            self.check_credit_in_use(set.account, set.asset, set.credit_limit)?;
         }
         let slot = self.balance_slot(owner, asset);
         self.touch(Table::Balance, slot);
         let balance = &mut self.balances.entries[slot].balance;
         balance.allowed = set.allowed;
         balance.credit_limit = set.credit_limit;
+        self.set_asset_terms(BalanceKey { account: set.account, asset: set.asset }, terms);
         self.emit(EventBody::AccountAssetSet(set.clone()), effects);
         Ok(())
     }
@@ -198,10 +219,28 @@ impl Ledger {
 
     /// Returns the slot of an active account.
     pub(crate) fn active_account(&self, id: AccountId) -> Result<Slot, Rejection> {
+        self.account_active_or(AccountState::Active, id)
+    }
+
+    /// Returns the slot of an account that a transfer or a transaction may debit.
+    pub(crate) fn payer(&self, id: AccountId) -> Result<Slot, Rejection> {
+        self.account_active_or(AccountState::CreditsFrozen, id)
+    }
+
+    /// Returns the slot of an account that a transfer or a transaction may credit.
+    pub(crate) fn payee(&self, id: AccountId) -> Result<Slot, Rejection> {
+        self.account_active_or(AccountState::DebitsFrozen, id)
+    }
+
+    #[inline]
+    fn account_active_or(&self, tolerated: AccountState, id: AccountId) -> Result<Slot, Rejection> {
         let slot = self.known_account(id)?;
         match self.accounts[slot].account.state {
             AccountState::Active => Ok(slot),
-            AccountState::Frozen => Err(Rejection::AccountFrozen),
+            state if state == tolerated => Ok(slot),
+            AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen => {
+                Err(Rejection::AccountFrozen)
+            }
             AccountState::Closed => Err(Rejection::AccountClosed),
         }
     }
@@ -286,7 +325,13 @@ mod tests {
     }
 
     fn set_terms(account: AccountId, asset: AssetId, allowed: bool, credit_limit: i64) -> Body {
-        Body::SetAccountAsset(SetAccountAsset { account, asset, allowed, credit_limit: Amount(credit_limit) })
+        Body::SetAccountAsset(SetAccountAsset {
+            account,
+            asset,
+            allowed,
+            credit_limit: Amount(credit_limit),
+            ..Default::default()
+        })
     }
 
     #[test]

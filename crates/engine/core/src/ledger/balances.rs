@@ -33,6 +33,8 @@ pub struct BalanceEntry {
     pub asset: Slot,
     /// Whether the asset is lot-tracked.
     pub tracks_lots: bool,
+    /// Whether the right to issue the asset was granted or withheld. It is stored with the balance's other terms.
+    pub may_issue: Option<bool>,
 }
 
 const _: () = assert!(size_of::<BalanceEntry>() == 64, "a balance must fill exactly one cache line");
@@ -100,7 +102,7 @@ impl Balances {
         self.debts[asset as usize] = debt;
         let (tracks_lots, balances) = &mut self.lots[asset as usize];
         *balances += 1;
-        Some(self.entries.push(BalanceEntry { balance, asset, tracks_lots: *tracks_lots }))
+        Some(self.entries.push(BalanceEntry { balance, asset, tracks_lots: *tracks_lots, may_issue: None }))
     }
 
     /// Removes the most recently added balance, which must be zero.
@@ -116,7 +118,7 @@ impl Balances {
     }
 
     /// Checks that an account may spend or reserve `amount` of an asset, in addition to its existing reservations.
-    /// `balance` is `None` if the account has never held the asset. An issuer has no credit limit.
+    /// `balance` is `None` if the account has never held the asset. The right to issue lifts the credit limit.
     ///
     /// # Errors
     /// Returns [`Rejection::InsufficientAvailable`] if the credit limit would be exceeded, or [`Rejection::Overflow`]
@@ -128,17 +130,24 @@ impl Balances {
         amount: i64,
         is_issuer: bool,
     ) -> Result<(), Rejection> {
-        let (posted, reserved, credit_limit) = balance.map_or((0, 0, 0), |slot| {
-            let balance = &self.entries[slot].balance;
-            (balance.posted.0, balance.reserved.0, balance.credit_limit.0)
+        let entry = balance.map(|slot| &self.entries[slot]);
+        let funds = entry.map_or(0, |BalanceEntry { balance, .. }| {
+            i128::from(balance.posted.0 - balance.reserved.0) + i128::from(balance.credit_limit.0)
         });
-        let before = posted - reserved;
-        let after = i128::from(before) - i128::from(amount);
-        // A balance that a trade cancellation overdrew may still release reservations.
-        if !is_issuer && amount > 0 && after < -i128::from(credit_limit) {
+        // An overdrawn balance may still release reservations.
+        if i128::from(amount) > funds && amount > 0 && !entry.and_then(|entry| entry.may_issue).unwrap_or(is_issuer) {
             return Err(Rejection::InsufficientAvailable);
         }
-        let after = i64::try_from(after).map_err(|_| Rejection::Overflow)?;
+        self.check_range(balance, asset, amount)
+    }
+
+    /// Like [`Self::check_spend`], without the credit limit.
+    #[inline]
+    pub fn check_range(&self, balance: Option<Slot>, asset: Slot, amount: i64) -> Result<(), Rejection> {
+        let balance = balance.map(|slot| &self.entries[slot].balance);
+        let reserved = balance.map_or(0, |balance| balance.reserved.0);
+        let before = balance.map_or(0, |balance| balance.posted.0) - reserved;
+        let after = before.checked_sub(amount).ok_or(Rejection::Overflow)?;
         let debt = self.debts[asset as usize] - debt_of(before) + debt_of(after);
         if debt > Self::DEBT_MAX || reserved.checked_add(amount).is_none() {
             return Err(Rejection::Overflow);

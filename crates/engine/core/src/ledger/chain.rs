@@ -345,7 +345,7 @@ mod tests {
         });
         let transaction = |legs| {
             let legs = there_and_back.iter().cycle().take(legs).cloned().collect();
-            vec![Body::Transaction(Transaction { legs, pending: false, expires_after: 0 })]
+            vec![Body::Transaction(Transaction { legs, pending: false, expires_after: 0, ..Default::default() })]
         };
         let before = shop.content();
         assert_eq!(reasons(&mut shop, transaction(5)), [Some(Rejection::LotsAboveMax)]);

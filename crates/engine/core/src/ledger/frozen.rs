@@ -176,7 +176,8 @@ mod tests {
         let (order, terms) = (limit(ANN, Side::Sell, 1, 125), vec![OrderTerm::Stop(Price(119))]);
         exchange.accept(Body::EnterOrder(Box::new(EnterOrder { order, terms })));
         exchange.accept(Body::Transfer(transfer(ISSUER, FEES, BOLT, 3)));
-        let terms = SetAccountAsset { account: BOB, asset: USD, allowed: true, credit_limit: Amount(5) };
+        let terms =
+            SetAccountAsset { account: BOB, asset: USD, allowed: true, credit_limit: Amount(5), ..Default::default() };
         exchange.accept(Body::SetAccountAsset(terms));
         let account = AccountId(100 + u64::from(exchange.ledger.accounts.len()));
         exchange.accept(Body::CreateAccount(CreateAccount {
@@ -219,7 +220,7 @@ mod tests {
             || {
                 let [debit, credit] = [BOB, ANN].map(AccountRef::Id);
                 let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(3), up_to: false }; 2];
-                Body::Transaction(Transaction { legs, pending: true, expires_after: 0 })
+                Body::Transaction(Transaction { legs, pending: true, expires_after: 0, ..Default::default() })
             },
             |leg| {
                 let (amounts, keep_pending) = (vec![Amount(1); 2], leg.posted == Amount(0));

@@ -46,7 +46,7 @@ impl Ledger {
     /// - Every asset sums to zero, and its debt matches its balances and is in range.
     /// - `reserved` is the sum of the reservations of open orders, pending transfers and transactions, work orders and
     ///   trade reports.
-    /// - No account except an issuer exceeds its credit limit, unless a trade cancellation overdrew it.
+    /// - No balance exceeds its limit, unless it is an issuer's, or a trade cancellation or a forced transaction overdrew it.
     /// - No book is crossed during continuous trading, every queue is in priority order, and every total matches the
     ///   orders.
     /// - Every order reserves exactly the required amount, and filled plus open does not exceed the ordered quantity.
@@ -200,11 +200,14 @@ impl Ledger {
             let balance = &entry.balance;
             let reserved = balance.reserved;
             ensure!(i128::from(reserved.0) == held, Balance, slot, "{reserved} is reserved, but holds total {held}");
-            let is_issuer = self.account(balance.account).is_some_and(|account| account.issuer);
+            let is_unlimited = self
+                .accounts
+                .find(balance.account)
+                .is_some_and(|owner| owner.account.issuer || owner.is_unlimited(entry.may_issue, balance.credit_limit));
             let available = i128::from(balance.posted.0) - i128::from(reserved.0);
             let in_credit = available >= -i128::from(balance.credit_limit.0)
                 || self.lowest_overdraft(balance.account, balance.asset).is_some_and(|it| available >= it.0.into());
-            ensure!(is_issuer || in_credit, Balance, slot, "available balance {available} exceeds the credit limit");
+            ensure!(is_unlimited || in_credit, Balance, slot, "available balance {available} exceeds the credit limit");
             ensure!(balance.last_posting <= self.header.sequence, Balance, slot, "last posting is in the future");
             let any = balance.last_posting > Sequence(0);
             ensure!((balance.postings > 0) == any, Balance, slot, "last posting and posting count disagree");

@@ -40,7 +40,7 @@ use slots::KeyedTable;
 use volumes::ArchiveState;
 
 use crate::access::Access;
-use crate::accounting::Names;
+use crate::accounting::{EarlyRefunds, LocalAccounts, Names};
 use crate::capture::Capture;
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal, dispatch};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
@@ -71,6 +71,8 @@ pub struct Ledger {
     asset_codes: Index,
     pub(crate) accounts: KeyedTable<AccountEntry>,
     pub(crate) names: Names,
+    pub(crate) local_accounts: LocalAccounts,
+    pub(crate) early_refunds: EarlyRefunds,
     pub(crate) balances: Balances,
     pub(crate) markets: KeyedTable<MarketEntry>,
     /// The index of markets by symbol.
@@ -139,6 +141,8 @@ impl Ledger {
             asset_codes: Index::new(seed),
             accounts: KeyedTable::new(seed),
             names: Names::new(seed),
+            local_accounts: LocalAccounts::new(),
+            early_refunds: EarlyRefunds::default(),
             balances: Balances::new(seed),
             markets: KeyedTable::new(seed),
             market_symbols: Index::new(seed),
@@ -298,6 +302,12 @@ impl Ledger {
         }
         if missing_permission.is_some() {
             return self.deny(stamp, &command.body, origin, missing_permission, history, effects);
+        }
+        // Only a hold can be the retry of a hold, so no other command pays for this lookup.
+        if matches!(&command.body, Body::Transaction(new) if new.pending)
+            && self.outlives_its_key(command.id, history, effects)
+        {
+            return effects.outcomes.push(Outcome::IdReused { sequence: Sequence(0) });
         }
         let record = self.begin_record(stamp, Some(origin), effects);
         self.caller = origin.by;

@@ -11,7 +11,7 @@ use super::Ledger;
 use super::persist::{in_order, restore_error};
 use super::slots::Slab;
 use super::volumes::RetentionKey;
-use crate::capture::CaptureKey;
+use crate::capture::{BalanceKey, CaptureKey};
 use crate::codec::{Decode, Encode, optional, record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
 use crate::production::{OriginKey, ValueKey};
@@ -78,6 +78,14 @@ tagged! {
         18 => GatewaySession(Sequence),
         /// The number of accounts when a period was last closed. The key's number is zero.
         19 => AccountsAtClose(u8),
+        /// The [`AssetTerms`](crate::accounting::AssetTerms) of a balance.
+        30 => AssetTerms(BalanceKey),
+        /// What was refunded of a hold while it was open.
+        31 => EarlyRefund(CommandId),
+        /// The event from which early refunds are kept. The key's number is zero.
+        32 => EarlyRefundsSince(u8),
+        /// The name prefix to which an account is local. See `accounting/tenants.rs`.
+        33 => LocalAccount(AccountId),
     }
 }
 
@@ -171,6 +179,10 @@ impl Ledger {
             PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
             PieceKey::GatewaySession(_) => self.gateway_sessions.insert(read(bytes)?),
             PieceKey::AccountsAtClose(_) => self.names.accounts_at_close = Some(read(bytes)?),
+            PieceKey::LocalAccount(id) => _ = self.local_accounts.entry(read(bytes)?).or_default().insert(id),
+            PieceKey::AssetTerms(key) => self.restore_asset_terms(key, read(bytes)?)?,
+            PieceKey::EarlyRefund(id) => _ = self.early_refunds.by_hold.insert(id, read(bytes)?),
+            PieceKey::EarlyRefundsSince(_) => self.early_refunds.kept_since = read(bytes)?,
             PieceKey::TokenSession(token) => _ = self.access.sessions.insert(token, read(bytes)?),
         }
         Ok(())

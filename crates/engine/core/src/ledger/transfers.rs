@@ -43,16 +43,17 @@ impl Ledger {
             return Err(Rejection::SameAccount);
         }
         let asset = self.known_asset(transfer.asset)?;
-        let debtor = self.active_account(transfer.debit)?;
-        let creditor = self.active_account(transfer.credit)?;
+        let debtor = self.payer(transfer.debit)?;
+        let creditor = self.payee(transfer.credit)?;
         self.check_allowed(creditor, transfer.asset)?;
         if let TransferMode::Pending { expires_at: Some(at) } = transfer.mode {
             self.check_future(at)?;
         }
         match undone {
             Some(trail) => self.check_undo(debtor, asset, amount, trail)?,
-            None => self.check_spend(debtor, asset, amount)?,
+            None => self.check_payment(debtor, asset, amount)?,
         }
+        self.check_outflow(debtor, Some(creditor), asset, amount)?;
         if transfer.mode == TransferMode::Immediate && undone.is_none() {
             self.check_position(transfer.credit, transfer.asset, amount.into())?;
         }
@@ -134,7 +135,7 @@ impl Ledger {
         if is_tracked { read.map(|()| trail) } else { Ok(trail) }
     }
 
-    /// Posts a pending transfer. Both accounts must be active, and the credit account must be allowed to hold the
+    /// Posts a pending transfer. Neither side may be frozen, and the credit account must be allowed to hold the
     /// asset. These conditions are checked at the time of posting, even though they held when the amount was reserved.
     pub(super) fn post_pending(
         &mut self,
@@ -156,8 +157,8 @@ impl Ledger {
         if amount < Amount(1) {
             return Err(Rejection::Overflow);
         }
-        let debtor = self.active_account(pending.debit)?;
-        let creditor = self.active_account(pending.credit)?;
+        let debtor = self.payer(pending.debit)?;
+        let creditor = self.payee(pending.credit)?;
         self.check_allowed(creditor, pending.asset)?;
         let asset = self.known_asset(pending.asset)?;
         self.check_position(pending.credit, pending.asset, amount.0.into())?;

@@ -79,7 +79,7 @@ impl Ledger {
     /// Checks that an account can give back `amount`, as the units of a trail.
     pub(crate) fn check_undo(&self, owner: Slot, asset: Slot, amount: i64, trail: &UndoTrail) -> Result<(), Rejection> {
         self.check_recorded_lots(self.accounts[owner].account.id, self.assets[asset].id, &trail.lots, false)?;
-        self.check_spend(owner, asset, amount)
+        self.check_payment(owner, asset, amount)
     }
 
     /// Posts a reversal that [`Self::check_undo`] has accepted: its quantity, its lots and its cost in positions.

@@ -102,6 +102,7 @@ impl Ledger {
             ArchiveStep::Advance(horizons) => {
                 if self.may_advance_to(*horizons) {
                     self.set_retention(Retention { horizons: *horizons, ..self.archive.retention });
+                    self.expire_early_refunds();
                 }
             }
             _ if !self.has(Rule::AcceptedLoss) => {}

@@ -300,8 +300,13 @@ mod tests {
     #[test]
     fn deficit_is_covered_before_lots_are_tracked() {
         let mut shop = Shop::new();
-        let terms =
-            crate::command::SetAccountAsset { account: ANN, asset: GLUE, allowed: true, credit_limit: Amount(9) };
+        let terms = crate::command::SetAccountAsset {
+            account: ANN,
+            asset: GLUE,
+            allowed: true,
+            credit_limit: Amount(9),
+            ..Default::default()
+        };
         shop.accept(Body::SetAccountAsset(terms));
         shop.accept(Body::Transfer(transfer(ANN, SHELF, GLUE, 4)));
         assert_eq!((shop.balance(ANN, GLUE), lots(&shop, ANN)), ((-4, 0), vec![]));

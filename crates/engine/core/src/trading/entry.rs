@@ -149,6 +149,7 @@ impl Ledger {
         }
         order.reserved = check_bounds(entry, &order, Quantity(0))?;
         self.check_spend(owner, entry.given(order.side), order.reserved.0)?;
+        self.check_outflow(owner, None, entry.given(order.side), order.reserved.0)?;
         self.check_limits(entry, &order, None, terms.waits())?;
         Ok((market, OrderEntry::new(order, owner, NO_SLOT)))
     }

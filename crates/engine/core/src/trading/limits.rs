@@ -33,6 +33,8 @@ pub struct Limits {
     /// The limit records.
     pub entries: Slab<SetTradingLimits>,
     by_key: BTreeMap<(AccountId, AssetId), Slot>,
+    /// The maximum balances in the accounts' terms. Each is checked like a position limit, but may be zero.
+    pub balance_maxima: BTreeMap<(AccountId, AssetId), Amount>,
 }
 
 impl Limits {
@@ -40,7 +42,16 @@ impl Limits {
     /// one asset.
     pub fn with_rows(rows: &[(Slot, SetTradingLimits)]) -> Option<Self> {
         let by_key: BTreeMap<_, _> = rows.iter().map(|(slot, row)| ((row.account, row.asset), *slot)).collect();
-        (by_key.len() == rows.len()).then(|| Self { entries: Slab::with_rows(rows.iter().cloned()), by_key })
+        (by_key.len() == rows.len()).then(|| Self {
+            entries: Slab::with_rows(rows.iter().cloned()),
+            by_key,
+            ..Self::default()
+        })
+    }
+
+    #[inline]
+    fn is_empty(&self) -> bool {
+        self.by_key.is_empty() && self.balance_maxima.is_empty()
     }
 
     /// Returns all limits of an account, in asset order.
@@ -94,7 +105,7 @@ impl Ledger {
         before: Option<&Order>,
         waits: bool,
     ) -> Result<(), Rejection> {
-        if self.limits.by_key.is_empty() { Ok(()) } else { self.check_account_limits(market, order, before, waits) }
+        if self.limits.is_empty() { Ok(()) } else { self.check_account_limits(market, order, before, waits) }
     }
 
     #[cold]
@@ -134,7 +145,7 @@ impl Ledger {
     /// Rejects an increase of an account's position in an asset beyond its position limit.
     #[inline]
     pub(crate) fn check_position(&self, account: AccountId, asset: AssetId, increase: i128) -> Result<(), Rejection> {
-        let is_checked = !self.limits.by_key.is_empty() && increase > 0 && self.has(Rule::LimitsFollowExposure);
+        let is_checked = !self.limits.is_empty() && increase > 0 && self.has(Rule::LimitsFollowExposure);
         if is_checked { self.check_exposure(account, asset, increase) } else { Ok(()) }
     }
 
@@ -145,6 +156,10 @@ impl Ledger {
             return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(LIMITED_ORDERS_MAX as u64)]));
         }
         let position = self.position(account, asset, self.orders(account)) + increase;
+        if let Some(max) = self.balance_max(account, asset).filter(|max| position > *max) {
+            let figures = [Figure::Requested(position), Figure::Maximum(max)];
+            return Err(self.explain_for(Rejection::BalanceAboveMax, account, asset, figures));
+        }
         if position > limit {
             let figures = [Figure::Requested(position), Figure::PositionLimit(limit)];
             return Err(self.explain_for(Rejection::AboveTradingLimit, account, asset, figures));
@@ -153,7 +168,13 @@ impl Ledger {
     }
 
     fn position_limit(&self, account: AccountId, asset: AssetId) -> Option<i128> {
-        self.limits.of(account, asset).map(|limits| limits.position_max.0.into()).filter(|limit| *limit > 0)
+        let limit =
+            self.limits.of(account, asset).map(|limits| limits.position_max.0.into()).filter(|limit| *limit > 0);
+        limit.into_iter().chain(self.balance_max(account, asset)).min()
+    }
+
+    fn balance_max(&self, account: AccountId, asset: AssetId) -> Option<i128> {
+        self.limits.balance_maxima.get(&(account, asset)).map(|max| max.0.into())
     }
 
     /// Returns an account's balance plus what it will receive from its reports and from these orders.
@@ -173,7 +194,7 @@ impl Ledger {
     /// Returns whether an open sell would exceed its account's position limit by trading a quantity at a price. The
     /// position already includes the proceeds at the order's own price.
     pub(super) fn proceeds_exceed_position(&self, seller: &Order, price: Price, quantity: Quantity) -> bool {
-        let market = (!self.limits.by_key.is_empty()).then(|| self.markets.find(seller.market)).flatten();
+        let market = (!self.limits.is_empty()).then(|| self.markets.find(seller.market)).flatten();
         market.is_some_and(|market| {
             let increase = market.receives(seller, Some(price), quantity) - market.receives(seller, None, quantity);
             let (account, asset) = (seller.account, market.market.quote);

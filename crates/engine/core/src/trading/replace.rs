@@ -157,6 +157,7 @@ impl Ledger {
                 self.check_allowed(owner, received)?;
             }
             self.check_spend(owner, entry.given(new.side), more)?;
+            self.check_outflow(owner, None, entry.given(new.side), more)?;
         }
         self.check_limits(entry, new, Some(old), waits)?;
         Ok(if waits { Change::Waiting } else { Change::Resubmit })

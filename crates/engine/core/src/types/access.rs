@@ -90,6 +90,8 @@ numbered! {
         Operator = 4,
         /// May manage access control.
         Administrator = 5,
+        /// May force a transaction past the limits of accounts and, as an operator, create money.
+        Controller = 6,
     }
 }
 

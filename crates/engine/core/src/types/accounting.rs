@@ -51,6 +51,11 @@ impl AccountName {
         &self.0
     }
 
+    /// Returns the prefixes that this name is within, shortest first.
+    pub fn prefixes(&self) -> impl Iterator<Item = Self> {
+        self.0.match_indices(Self::SEPARATOR).map(|(end, _)| Self(self.0[..end].into())).chain([self.clone()])
+    }
+
     /// Returns whether this name is `prefix` or is below it. `a:b` is within `a`, but `ab` is not.
     #[must_use]
     pub fn is_within(&self, prefix: &Self) -> bool {
@@ -149,7 +154,7 @@ numbered! {
 
 impl AccountType {
     /// Returns whether such an account normally has a debit balance. The ledger counts credits minus debits, so a debit
-    /// balance is negative, and the account must be an issuer.
+    /// balance is negative.
     #[must_use]
     pub const fn is_debit_normal(self) -> bool {
         matches!(self, Self::Asset | Self::Expense)

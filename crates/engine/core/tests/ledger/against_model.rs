@@ -65,6 +65,7 @@ impl Pair {
         let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
         let records: Vec<Record> = self.bench.records[first..].to_vec();
         records.iter().for_each(|record| self.model.preview(record));
+        records.iter().for_each(|record| self.model.count_postings(record));
         let mut records = records.into_iter();
         for events in self.model.pass_time(time) {
             let record = records.next().expect("the core must process the due deadline");
@@ -245,6 +246,11 @@ fn accounting_matches_reference_model() {
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
     total.demand(20, names.iter().map(String::as_str));
     total.demand(3, ["Rejected REVERSAL_BEFORE_ORIGINAL"]);
+    total.demand(
+        20,
+        ["Rejected BALANCE_ABOVE_MAX", "Rejected BALANCE_CONDITION_FAILED", "Rejected BALANCE_VERSION_DIFFERS"],
+    );
+    total.demand(3, ["Rejected UNDO_IS_FINAL"]);
 }
 
 #[test]
@@ -269,10 +275,10 @@ fn venue_matches_reference_model() {
         Rejection::HistoryArchived,
         Rejection::FinePrices,
     ];
-    // The accounting tests and `holds.rs` demand these.
-    let of_holds = [Rejection::CaptureOutOfProportion, Rejection::ReversalBeforeOriginal, Rejection::AccountHasHolds];
+    // The accounting tests, `holds.rs` and the transcripts demand these.
+    let of_accounting = Rejection::CaptureOutOfProportion..=Rejection::PrefixNotFunded;
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
-    let rejections = rejections.filter(|it| !of_holds.contains(it));
+    let rejections = rejections.filter(|it| !of_accounting.contains(*it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
     total.demand(
         3,

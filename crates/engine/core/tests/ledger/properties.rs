@@ -69,6 +69,9 @@ fn invariants_hold_after_every_command() {
         Rejection::CurrencyDiffers,
         Rejection::PlanTooLarge,
         Rejection::NotAllowed,
+        Rejection::PrefixNotFunded,
+        // It takes two partial refunds of lots, and the undoing of the first; see undone-refund-lots.txt.
+        Rejection::LaterReversalStands,
         Rejection::UnknownPrincipal,
         Rejection::RoleNotGranted,
         Rejection::RolesAboveMax,

@@ -4,12 +4,13 @@ mod blocked;
 
 use self::blocked::{Holdings, blocked_at};
 use super::Queries;
-use super::paging::PageQuery;
+use super::paging::{PageQuery, pin, unpin};
 use super::reference::no_account;
 use super::trail::PostingChain;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use counterfoil_core::Ledger;
+use counterfoil_core::accounting::AssetTerms;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{Sequence, Timestamp};
 use counterfoil_proto::convert::{Invalid, request, state};
@@ -19,11 +20,16 @@ use counterfoil_proto::v1 as pb;
 pub(super) struct CurrentBalance {
     pub balance: Balance,
     blocked: u64,
+    terms: AssetTerms,
     /// The balance's current lots. Set only if a past balance is requested and lots can be blocked in this account.
     lots: Option<Holdings>,
 }
 
 impl CurrentBalance {
+    fn to_wire(&self) -> pb::Balance {
+        state::balance_with_blocked(&self.balance, self.terms, Some(self.blocked))
+    }
+
     /// Copies a balance. `with_lots` adds what its past blocked quantity is derived from.
     pub(super) fn of(ledger: &Ledger, balance: &Balance, with_lots: bool) -> Self {
         let Balance { account, asset, .. } = *balance;
@@ -34,6 +40,7 @@ impl CurrentBalance {
         let lots = || ledger.lots(account, asset).map(|lot| (lot.number, lot.quantity.0)).collect();
         Self {
             balance: *balance,
+            terms: ledger.asset_terms(account, asset),
             blocked: ledger.blocked_stock(account, asset),
             lots: (with_lots && is_blockable()).then(lots),
         }
@@ -51,8 +58,13 @@ impl Queries {
             return Err(Invalid::not_allowed("at_time", "cannot be combined with at_sequence").into());
         }
         let filters = [requested.account_id, requested.at_sequence, requested.at_time];
+        // Later pages have the first page's sequence, or they could show one side of a currency exchange.
+        let (page, pinned) = unpin(requested.page.as_ref())?;
+        if let Some(pinned) = pinned {
+            self.reads.reach(pinned).await?;
+        }
         // Clients of earlier releases send no `page` field, and receive all balances.
-        let page = requested.page.as_ref().map(|page| PageQuery::of(Some(page), "balances", &filters)).transpose()?;
+        let page = requested.page.as_ref().map(|_| PageQuery::of(Some(&page), "balances", &filters)).transpose()?;
         let is_past = requested.at_time != 0 || requested.at_sequence != 0;
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;
@@ -61,7 +73,7 @@ impl Queries {
                 Some(page) => page.slice(all.into_iter()),
                 None => (all, String::new()),
             };
-            let current = |balance| CurrentBalance::of(ledger, balance, is_past);
+            let current = |balance| CurrentBalance::of(ledger, balance, is_past || pinned.is_some());
             Some((listed.into_iter().map(current).collect::<Vec<_>>(), token))
         };
         let state_read = self.reads.inspect(consistency, find).await?;
@@ -75,9 +87,14 @@ impl Queries {
             });
         }
         if !is_past {
-            let balances = balances.iter().map(|it| state::balance_with_blocked(&it.balance, Some(it.blocked)));
-            let balances = balances.collect();
-            return Ok(pb::ListBalancesResponse { balances, next_page_token, position: Some(state_read.position) });
+            let pinned = pinned.unwrap_or(state_read.sequence);
+            let balances = if balances.iter().any(|it| it.balance.last_posting > pinned) {
+                self.history.read(move |reading| pinned_balances(reading, balances, pinned)).await?
+            } else {
+                balances.iter().map(CurrentBalance::to_wire).collect()
+            };
+            let position = Some(pb::Position { sequence: pinned.0, ..state_read.position });
+            return Ok(pb::ListBalancesResponse { balances, next_page_token: pin(next_page_token, pinned), position });
         }
         let read = move |reading: &HistoryReader| {
             let at = match requested.at_time {
@@ -93,6 +110,23 @@ impl Queries {
     }
 }
 
+/// Returns the balances as of a list's first page. Unlike [`balances_at`], keeps those that never had a posting.
+fn pinned_balances(
+    reading: &HistoryReader,
+    today: Vec<CurrentBalance>,
+    pinned: Sequence,
+) -> Result<Vec<pb::Balance>, ReadFault> {
+    let mut balances = Vec::new();
+    for current in today {
+        if current.balance.last_posting > pinned {
+            balances.extend(balances_at(reading, vec![current], pinned)?);
+        } else {
+            balances.push(current.to_wire());
+        }
+    }
+    Ok(balances)
+}
+
 /// Returns the balances as of event `at`, without those that had no postings yet.
 pub(super) fn balances_at(
     reading: &HistoryReader,
@@ -101,14 +135,14 @@ pub(super) fn balances_at(
 ) -> Result<Vec<pb::Balance>, ReadFault> {
     let (mut events, mut lot_events) = (EventReader::new(reading), EventReader::new(reading));
     let mut past = Vec::new();
-    for CurrentBalance { balance, lots, .. } in today {
+    for CurrentBalance { balance, terms, lots, .. } in today {
         reading.check()?;
         let Some(then) = PostingChain::balance_at(&balance, at, &mut events)? else { continue };
         let blocked = match lots.filter(|_| then.posted.0 > 0) {
             Some(lots) => blocked_at(&mut lot_events, &balance, lots, at)?,
             None => Some(0),
         };
-        past.push(state::balance_with_blocked(&then, blocked));
+        past.push(state::balance_with_blocked(&then, terms, blocked));
     }
     Ok(past)
 }

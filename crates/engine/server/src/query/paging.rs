@@ -38,6 +38,23 @@ pub struct PageQuery {
 /// The size of a token in bytes, before hexadecimal encoding.
 const TOKEN_BYTES: usize = 16;
 
+/// Separates the pinned sequence from the rest of a page token.
+const PIN_SEPARATOR: char = '.';
+
+/// Adds the sequence of a list's first page to the token of its next page.
+pub(super) fn pin(token: String, pinned: Sequence) -> String {
+    if token.is_empty() { token } else { format!("{token}{PIN_SEPARATOR}{pinned}") }
+}
+
+/// Splits a page request into the one that it wraps, and the pinned sequence.
+pub(super) fn unpin(wire: Option<&pb::Page>) -> Result<(pb::Page, Option<Sequence>), Invalid> {
+    let page = wire.cloned().unwrap_or_default();
+    let Some((token, pinned)) = page.token.split_once(PIN_SEPARATOR) else { return Ok((page, None)) };
+    let pinned =
+        pinned.parse().map_err(|_| Invalid::new("page.token", Reason::Malformed, "is not a valid page token"))?;
+    Ok((pb::Page { token: token.to_owned(), ..page }, Some(Sequence(pinned))))
+}
+
 impl PageQuery {
     /// Validates a page request. `list` and `filters` identify the query that the token must belong to.
     ///

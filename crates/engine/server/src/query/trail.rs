@@ -110,7 +110,7 @@ impl PostingChain {
         let next = chain.next(events)?.ok_or(ApiError::Faulty)?;
         let first = chain.first_posting(next, events)?;
         let (posted, reserved) = (Amount(first.posted.0 - first.amount.0), Amount(first.reserved.0 - first.hold.0));
-        Ok((first.number > 1).then_some(Balance { posted, reserved, ..*today }))
+        Ok((first.number > 1).then_some(Balance { posted, reserved, postings: first.number - 1, ..*today }))
     }
 
     /// Returns whether a posting belongs to this balance.

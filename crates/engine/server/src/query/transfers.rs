@@ -152,6 +152,18 @@ impl TransferLookup {
             pending => Ok(pending),
         }
     }
+
+    /// Like [`Self::entered`], but also finds a hold whose last change is within the key window.
+    pub(super) fn transaction_entered(&self, reading: &HistoryReader) -> Result<Option<Sequence>, ReadFault> {
+        let entered = self.entered(reading)?;
+        if entered.is_some() || self.horizon == Sequence(0) || self.horizon >= self.last {
+            return Ok(entered);
+        }
+        match reading.last_in(HistoryKey::ChangesOfTransaction(self.id), self.horizon.plus(1)..=self.last)? {
+            Some(change) => reading.transfer_as_of(self.id, change),
+            None => Ok(None),
+        }
+    }
 }
 
 /// Returns the transfer that a posting belongs to, as of event `last`. Returns `None` for other postings, and for the

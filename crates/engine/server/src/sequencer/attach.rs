@@ -10,7 +10,10 @@ use bytes::Bytes;
 
 use crate::errors::ApiError;
 use crate::history::{EventReader, History, HistoryReader, ReadFault};
-use counterfoil_core::history::Original;
+use counterfoil_core::Record;
+use counterfoil_core::attachments::RecordSource;
+use counterfoil_core::command::CommandKey;
+use counterfoil_core::history::{Original, Topic};
 use counterfoil_core::types::Sequence;
 
 /// The maximum size of the records of one command or linked chain, which must fit in one proposal.
@@ -57,29 +60,69 @@ fn read_records(
     reversals: &[Reversal],
     archived: Sequence,
 ) -> Result<Vec<Attachment>, ReadFault> {
-    let (mut events, mut encoded) = (EventReader::new(reading), BTreeMap::<Sequence, (Sequence, Bytes)>::new());
-    let (mut attachments, mut batch_bytes) = (Vec::new(), 0);
+    let mut collector = Collector {
+        events: EventReader::new(reading),
+        archived,
+        encoded: BTreeMap::new(),
+        attachments: Vec::new(),
+        unit: 0,
+        unit_bytes: 0,
+        batch_bytes: 0,
+    };
     for of_unit in reversals.chunk_by(|one, next| one.unit == next.unit) {
-        let mut unit_bytes = 0;
-        for &Reversal { unit, original } in of_unit {
+        collector.unit = of_unit[0].unit;
+        collector.unit_bytes = 0;
+        for reversal in of_unit {
             reading.check()?;
-            for event in reading.index().events_to_reverse(original)? {
-                if !encoded.contains_key(&event) && batch_bytes < BATCH_BYTES_MAX {
-                    let record = events.record(event)?;
-                    let bytes = Bytes::from(record.view().to_bytes());
-                    if event <= archived || bytes.len() <= RECENT_BYTES_MAX {
-                        batch_bytes += bytes.len();
-                        encoded.insert(event, (record.sequence, bytes));
-                    }
-                }
-                if let Some((sequence, bytes)) = encoded.get(&event)
-                    && unit_bytes + bytes.len() <= UNIT_BYTES_MAX
-                {
-                    unit_bytes += bytes.len();
-                    attachments.push(Attachment { unit, sequence: *sequence, bytes: bytes.clone() });
-                }
-            }
+            reversal.original.attach(&mut collector)?;
         }
     }
-    Ok(attachments)
+    Ok(collector.attachments)
+}
+
+/// Collects the attachments of a batch.
+struct Collector<'a> {
+    events: EventReader<'a>,
+    archived: Sequence,
+    /// The records that the batch already has, by the event for which they were read.
+    encoded: BTreeMap<Sequence, Bytes>,
+    attachments: Vec<Attachment>,
+    /// The index of the current unit.
+    unit: usize,
+    unit_bytes: usize,
+    batch_bytes: usize,
+}
+
+impl RecordSource for Collector<'_> {
+    type Error = ReadFault;
+
+    fn entered(&self, key: &CommandKey) -> Result<Option<Sequence>, ReadFault> {
+        Ok(self.events.reading().index().find(key)?.map(|used| used.sequence))
+    }
+
+    fn last_event(&self, topic: Topic, after: Sequence, until: Sequence) -> Result<Option<Sequence>, ReadFault> {
+        Ok(self.events.reading().index().last_event(topic, after, until)?)
+    }
+
+    fn attach(&mut self, event: Sequence) -> Result<Option<&Record>, ReadFault> {
+        self.events.reading().check()?;
+        let known = self.encoded.get(&event).cloned();
+        if known.is_none() && self.batch_bytes >= BATCH_BYTES_MAX {
+            return Ok(None);
+        }
+        let record = self.events.record(event)?;
+        let bytes = known.unwrap_or_else(|| record.view().to_bytes().into());
+        if event > self.archived && bytes.len() > RECENT_BYTES_MAX {
+            return Ok(Some(record));
+        }
+        if self.encoded.insert(event, bytes.clone()).is_none() {
+            self.batch_bytes += bytes.len();
+        }
+        if self.unit_bytes + bytes.len() > UNIT_BYTES_MAX {
+            return Ok(None);
+        }
+        self.unit_bytes += bytes.len();
+        self.attachments.push(Attachment { unit: self.unit, sequence: record.sequence, bytes });
+        Ok(Some(record))
+    }
 }

@@ -20,6 +20,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::KeyWindowSet(_)
         | EventBody::RightMissing(_)
         | EventBody::AuditEntryAdded(_) => true,
+        EventBody::LegChanged(leg) => leg.forced,
         EventBody::AssetCreated(_)
         | EventBody::AccountCreated(_)
         | EventBody::AccountDescribed(_)

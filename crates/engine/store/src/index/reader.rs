@@ -110,6 +110,11 @@ impl IndexReader {
         Ok(scan.found)
     }
 
+    /// Returns the first event for which the local index covers a history.
+    pub(crate) fn first_local(&self, key: HistoryKey) -> Sequence {
+        self.shared.read().first_of(key)
+    }
+
     /// Adds the events before `first_local`, which can be in the middle of a volume.
     fn add_volumes(&self, scan: &mut HistoryScan, first_local: Sequence) -> Result<(), StoreError> {
         let until = scan.until.min(before(first_local));

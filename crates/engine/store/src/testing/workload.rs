@@ -148,7 +148,13 @@ fn transfer(debit: AccountId, credit: AccountId, asset: AssetId, amount: i64, mo
 fn halt(index: u64) -> Vec<Command> {
     let phase = |phase| Body::SetMarketPhase(SetMarketPhase { market: MARKET, phase });
     let state = |state| Body::SetAccountState(SetAccountState { account: AccountId(1), state });
-    let terms = SetAccountAsset { account: AccountId(2), asset: MONEY, allowed: true, credit_limit: Amount(10) };
+    let terms = SetAccountAsset {
+        account: AccountId(2),
+        asset: MONEY,
+        allowed: true,
+        credit_limit: Amount(10),
+        ..Default::default()
+    };
     let bodies = [
         phase(Phase::Halted),
         state(AccountState::Frozen),

@@ -15,6 +15,7 @@ const ROLES: &Choices<i32> = &[
     (pb::Role::Trader as i32, "trader", "trader"),
     (pb::Role::Planner as i32, "planner", "planner"),
     (pb::Role::Operator as i32, "operator", "operator"),
+    (pb::Role::Controller as i32, "controller", "controller"),
 ];
 
 pub const PREFIX_ROLE: Form = Form {

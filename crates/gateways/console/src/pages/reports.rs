@@ -1,6 +1,6 @@
-//! The trial balance by account, name prefix or account type, as a page and as CSV.
+//! The trial balance and the income statement by account, name prefix or account type, as a page and as CSV.
 
-use counterfoil_client::accounting::{TRIAL_BALANCE_COLUMNS, account_type, trial_balance_row};
+use counterfoil_client::accounting::{TRIAL_BALANCE_COLUMNS, account_type, net_income, trial_balance_row};
 use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use pb::Grouping;
@@ -26,6 +26,10 @@ const GROUPINGS: &Choices<Grouping> = &[
     (Grouping::Type, "type", "Type"),
 ];
 
+const INCOME_STATEMENT: &str = "income-statement";
+const REPORTS: &Choices<bool> =
+    &[(false, "trial-balance", "Trial balance"), (true, INCOME_STATEMENT, "Income statement")];
+
 async fn request(client: &ApiClient, query: &Query) -> Result<pb::GetTrialBalanceRequest, Status> {
     let grouping = filter::choice(query, "by", GROUPINGS)?;
     let depth = match query.get("depth") {
@@ -35,6 +39,8 @@ async fn request(client: &ApiClient, query: &Query) -> Result<pb::GetTrialBalanc
         })?,
     };
     Ok(pb::GetTrialBalanceRequest {
+        income_statement: filter::choice(query, "report", REPORTS)?,
+        from_date: filter::date(query, "from")?,
         through_date: filter::date(query, "through")?,
         basis: filter::basis(query)?.into(),
         grouping: grouping.into(),
@@ -50,7 +56,9 @@ async fn request(client: &ApiClient, query: &Query) -> Result<pb::GetTrialBalanc
 
 /// Renders the trial balance. The page has no live updates, because the report reads every account.
 pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
-    let page = Page::new(Section::Reports, "Trial balance").at(Refresh::Never).part("filter", filter_form(query));
+    let is_income = query.get("report") == INCOME_STATEMENT;
+    let title = if is_income { "Income statement" } else { "Trial balance" };
+    let page = Page::new(Section::Reports, title).at(Refresh::Never).part("filter", filter_form(query));
     let fetch = async {
         let request = request(client, query).await?;
         Ok::<_, Status>((request.grouping(), client.call(request).await?))
@@ -67,8 +75,15 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
         } @else {
             (table(&report, &assets, grouping))
         }
+        @for net in report.totals.iter().filter(|_| is_income).map(net_income) {
+            p {
+                @if net.debit > 0 { "Net loss " } @else { "Net income " }
+                strong { (assets.amount(net.asset_id, net.debit + net.credit)) " " (assets.code(net.asset_id)) }
+            }
+        }
         (next_page(query, "/reports", "page", &report.next_page_token, "Next page"))
         p { a href=(query.with("/reports.csv", "page", "")) download { "Download the whole report as CSV" } }
+        p { a href=(query.with("/transactions", "page", "")) { "Transactions by effective date" } }
         p.quiet {
             "As of event " (sequence) ". "
             @match report.closed_through_date.as_str() {
@@ -89,7 +104,9 @@ async fn assets(client: &ApiClient, report: &pb::GetTrialBalanceResponse) -> Res
 fn filter_form(query: &Query) -> Markup {
     html! {
         form.line {
+            (choice_input(query, "report", "Report", REPORTS))
             (choice_input(query, "by", "Group by", GROUPINGS))
+            (date_input(query, "from", "From"))
             (date_input(query, "through", "Through"))
             (basis_input(query))
             (asset_input(query))
@@ -156,7 +173,8 @@ fn row(row: &pb::TrialBalanceRow, assets: &Assets, grouping: Grouping) -> Markup
 /// Exports every row of the report.
 pub async fn export(client: &ApiClient, query: &Query) -> Result<CsvFile, Status> {
     let request = request(client, query).await?;
-    let mut file = CsvFile::new(&["trial-balance", &request.through_date], TRIAL_BALANCE_COLUMNS)?;
+    let name = if request.income_statement { INCOME_STATEMENT } else { "trial-balance" };
+    let mut file = CsvFile::new(&[name, &request.through_date], TRIAL_BALANCE_COLUMNS)?;
     let page = Some(pb::Page { size: ROWS_EXPORTED, ..pb::Page::default() });
     let mut pages = client.node.pages(pb::GetTrialBalanceRequest { page, ..request });
     while let Some(report) = pages.next().await? {

@@ -1,4 +1,4 @@
-//! The transaction page.
+//! The transaction page, and the list of a period's transactions.
 
 use counterfoil_client::accounting::{transaction_change, transaction_state};
 use counterfoil_proto::v1 as pb;
@@ -9,12 +9,45 @@ use crate::api::client::ApiClient;
 use crate::format::{describe, hex, parse_hex, time};
 use crate::http::query::Query;
 use crate::view::accounts::named_link;
-use crate::view::page::{Page, PageError, Section};
+use crate::view::filter::{self, date_input};
+use crate::view::page::{Page, PageError, Refresh, Section};
 use crate::view::table::{head, next_page};
 use crate::view::transactions::{id_label, metadata, text_entry, transaction_link, transaction_path};
 
 /// Changes per page.
 const CHANGES_SHOWN: u32 = 50;
+
+/// Transactions per page.
+const TRANSACTIONS_SHOWN: u32 = 50;
+
+/// Renders the transactions that count in a period.
+pub async fn list(client: &ApiClient, query: &Query) -> Result<Page, PageError> {
+    let form = html! {
+        form.line { (date_input(query, "from", "From")) (date_input(query, "through", "Through")) button { "Show" } }
+    };
+    let body = if query.get("from").is_empty() && query.get("through").is_empty() {
+        html! { p.quiet { "Enter the first or the last effective date." } }
+    } else {
+        of_period(client, query).await.or_else(filter::problem)?
+    };
+    Ok(Page::new(Section::Reports, "Transactions").at(Refresh::Never).part("filter", form).part("list", body))
+}
+
+async fn of_period(client: &ApiClient, query: &Query) -> Result<Markup, tonic::Status> {
+    let request = pb::ListTransactionsRequest {
+        from_date: filter::date(query, "from")?,
+        through_date: filter::date(query, "through")?,
+        page: query.page("page", TRANSACTIONS_SHOWN),
+        consistency: client.read_consistency(),
+        ..Default::default()
+    };
+    let list = client.call(request).await?;
+    Ok(html! {
+        @if list.transactions.is_empty() { p.quiet { "No transactions on this page." } }
+        @for transaction in &list.transactions { p { (super::search::summary(transaction)) } }
+        (next_page(query, "/transactions", "page", &list.next_page_token, "Next page"))
+    })
+}
 
 /// Renders the page of the transaction with this hexadecimal id.
 pub async fn page(client: &ApiClient, query: &Query, id: &str) -> Result<Page, PageError> {
@@ -56,6 +89,7 @@ fn summary(transaction: &pb::TransactionDetails) -> Markup {
             p.answer { "Rejected: " (describe!(pb::Rejection, "REJECTION", transaction.rejection)) "." }
         }
         dl {
+            @if transaction.forced { (text_entry("Forced", "Allowed to exceed the limits of its accounts")) }
             (text_entry("Key", &transaction.key))
             (text_entry("Reference", &transaction.reference))
             @if !transaction.original_id.is_empty() {

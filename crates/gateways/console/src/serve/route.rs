@@ -36,6 +36,7 @@ pub async fn page(
         ["accounts"] => accounts::list(client, query, viewer, subtotals).await,
         ["accounts", account] => accounts::page(client, query, viewer, account).await,
         ["accounts", account, "statement"] => accounts::statement::page(client, query, account).await,
+        ["transactions"] => transactions::list(client, query).await,
         ["transactions", id] => transactions::page(client, query, id).await,
         ["reports"] => reports::page(client, query).await,
         ["orders", id] => orders::order(client, viewer, number(id)?).await,

@@ -76,7 +76,7 @@ fn transaction_command(first: &api::LegChanged, record: &api::Record) -> Option<
     for event in bodies(record) {
         match event {
             Event::LegChanged(leg) => legs.push(leg),
-            Event::LegReversed(reversed) => original = Some(reversed.original_id.clone()),
+            Event::LegReversed(reversed) if original.is_none() => original = Some(reversed.original_id.clone()),
             _ => {}
         }
     }
@@ -88,6 +88,7 @@ fn transaction_command(first: &api::LegChanged, record: &api::Record) -> Option<
     Some(match (first.change(), original) {
         (_, Some(original_id)) => Body::ReverseTransaction(Box::new(api::ReverseTransaction {
             original_id,
+            force: first.forced,
             amounts,
             memo,
             reference,
@@ -102,6 +103,8 @@ fn transaction_command(first: &api::LegChanged, record: &api::Record) -> Option<
             effective_date,
             pending: first.change() == Change::Held,
             expires_after_seconds,
+            conditions: Vec::new(),
+            force: first.forced,
         }),
         (Change::Captured | Change::Settled, _) => Body::PostTransaction(Box::new(api::PostTransaction {
             transaction_id,

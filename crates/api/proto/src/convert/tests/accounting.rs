@@ -51,7 +51,15 @@ fn post() -> pb::PostTransaction {
 
 fn reverse() -> pb::ReverseTransaction {
     let pb::PostTransaction { transaction_id, amounts, memo, reference, metadata, effective_date, .. } = post();
-    pb::ReverseTransaction { original_id: transaction_id, amounts, memo, reference, metadata, effective_date }
+    pb::ReverseTransaction {
+        original_id: transaction_id,
+        amounts,
+        memo,
+        reference,
+        metadata,
+        effective_date,
+        force: false,
+    }
 }
 
 fn increase() -> pb::IncreaseTransaction {
@@ -209,5 +217,10 @@ fn equivalent_requests_become_the_same_command() {
     let voiding = |transaction_id| convert(Wire::VoidTransaction(pb::VoidTransaction { transaction_id, ..void() }));
     assert_eq!(voiding("hold-1".into()), voiding(crate::convert::id_bytes(keys::id_of(b"hold-1"))));
     let implied_issuer = pb::OpenAccount { issuer: false, ..open() };
-    assert_eq!(convert(Wire::OpenAccount(implied_issuer)), convert(Wire::OpenAccount(open())));
+    let mut opening = convert(Wire::OpenAccount(implied_issuer));
+    let released = convert(Wire::OpenAccount(open()));
+    assert_ne!(opening, released);
+    assert_eq!(opening.fingerprint(), released.fingerprint(), "a retry after an upgrade is recognised");
+    opening.body.imply_issuer();
+    assert_eq!(opening, released);
 }

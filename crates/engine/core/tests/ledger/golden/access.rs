@@ -70,6 +70,7 @@ impl Parser<'_, '_> {
             "planner" => Role::Planner,
             "operator" => Role::Operator,
             "administrator" => Role::Administrator,
+            "controller" => Role::Controller,
             other => return Err(format!("{other:?} is not a role")),
         };
         let mut prefix = None;

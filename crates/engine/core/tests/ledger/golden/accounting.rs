@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
-    AccountDescription, AccountRef, Annotations, Body, ClosePeriod, CreateAccount, DescribeAccount,
+    AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, CreateAccount, DescribeAccount,
     IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
 };
 use counterfoil_core::decimal;
@@ -95,13 +95,13 @@ impl Parser<'_, '_> {
         Ok(AccountDescription { name, kind, metadata: self.metadata()? })
     }
 
-    /// Like the API, makes an asset or expense account an issuer.
     fn open_account(&mut self) -> Result<Body> {
         let name = self.account_name()?;
         let description = self.description(Some(name))?;
-        let issuer = self.eat("issuer") || description.kind.is_some_and(AccountType::is_debit_normal);
+        let issuer = self.eat("issuer");
+        let restricted = self.eat("restricted");
         let (account, description) = (AccountId(0), Some(Box::new(description)));
-        Ok(Body::CreateAccount(CreateAccount { account, issuer, restricted: false, user_data: 0, description }))
+        Ok(Body::CreateAccount(CreateAccount { account, issuer, restricted, user_data: 0, description }))
     }
 
     fn describe_account(&mut self) -> Result<Body> {
@@ -135,7 +135,31 @@ impl Parser<'_, '_> {
             let (amount, asset) = self.money()?;
             legs.push(Leg { debit, credit, asset, amount, up_to });
         }
-        Ok(Body::Transaction(Transaction { legs, pending, expires_after: self.lifetime()? }))
+        let expires_after = self.lifetime()?;
+        let mut conditions = Vec::new();
+        while self.eat("if") {
+            conditions.push(self.condition()?);
+        }
+        Ok(Body::Transaction(Transaction { legs, pending, expires_after, conditions, force: self.eat("force") }))
+    }
+
+    fn condition(&mut self) -> Result<BalanceCondition> {
+        let account = self.known_account()?;
+        let asset = self.known_asset()?;
+        Ok(BalanceCondition {
+            account,
+            asset: asset.id,
+            version: if self.eat("version") { Some(self.decimal("a version", 0)?) } else { None },
+            available_min: self.bound("available-min", asset.scale)?,
+            available_max: self.bound("available-max", asset.scale)?,
+            posted_min: self.bound("posted-min", asset.scale)?,
+            posted_max: self.bound("posted-max", asset.scale)?,
+        })
+    }
+
+    /// Parses an amount, if its keyword follows.
+    pub fn bound(&mut self, keyword: &str, scale: u8) -> Result<Option<Amount>> {
+        Ok(if self.eat(keyword) { Some(Amount(self.decimal("an amount", scale)? as i64)) } else { None })
     }
 
     fn change_transaction(&mut self, verb: &str) -> Result<Body> {
@@ -147,7 +171,11 @@ impl Parser<'_, '_> {
             "capture" => {
                 Body::PostTransaction(PostTransaction { transaction, amounts, keep_pending: self.eat("keep") })
             }
-            "refund" => Body::ReverseTransaction(ReverseTransaction { original: transaction, amounts }),
+            "refund" => Body::ReverseTransaction(ReverseTransaction {
+                original: transaction,
+                amounts,
+                force: self.eat("force"),
+            }),
             _ => {
                 Body::IncreaseTransaction(IncreaseTransaction { transaction, amounts, expires_after: self.lifetime()? })
             }
@@ -179,6 +207,7 @@ fn leg_changed(leg: &LegChanged, names: &Names) -> String {
     if matches!(leg.change, LegChange::Increased | LegChange::Captured) {
         let _ = write!(line, ", {held} held");
     }
+    line.extend(leg.forced.then_some(", forced"));
     line.extend(leg.expires_at.map(|at| format!(" until {}s", (at.0 - START.0) / SECOND)));
     line
 }

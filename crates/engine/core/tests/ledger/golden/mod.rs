@@ -110,6 +110,12 @@ impl Transcript {
             self.fork();
             return Ok(());
         }
+        if line == "upgrade" {
+            let first = self.bench.records.len();
+            self.bench.raise(LEVEL_NEWEST);
+            self.show(first, None);
+            return Ok(());
+        }
         if line == "elect" {
             self.bench.elections += 1;
             return Ok(());

@@ -118,6 +118,8 @@ impl<'a, 'n> Parser<'a, 'n> {
             "gateway" => self.gateway_session(),
             "asset" => self.asset(),
             "account" => self.account(),
+            "freeze-debits" => self.account_state(AccountState::DebitsFrozen),
+            "freeze-credits" => self.account_state(AccountState::CreditsFrozen),
             "freeze" => self.account_state(AccountState::Frozen),
             "unfreeze" => self.account_state(AccountState::Active),
             "close" => self.account_state(AccountState::Closed),
@@ -199,7 +201,16 @@ impl<'a, 'n> Parser<'a, 'n> {
     fn account_asset(&mut self, allowed: bool) -> Result<Body> {
         let (account, asset) = (self.known_account()?, self.known_asset()?);
         let credit_limit = if self.eat("credit") { self.amount("credit", asset.scale)? } else { Amount(0) };
-        Ok(Body::SetAccountAsset(SetAccountAsset { account, asset: asset.id, allowed, credit_limit }))
+        let may_issue = if self.eat("issue") { Some(true) } else { self.eat("no-issue").then_some(false) };
+        let balance_max = self.bound("max", asset.scale)?;
+        Ok(Body::SetAccountAsset(SetAccountAsset {
+            account,
+            asset: asset.id,
+            allowed,
+            credit_limit,
+            may_issue,
+            balance_max,
+        }))
     }
 
     fn market(&mut self) -> Result<Body> {

@@ -89,7 +89,12 @@ impl Printer<'_> {
                 let (code, scale) = self.names.asset_code(set.asset);
                 let may = if set.allowed { "may" } else { "may not" };
                 let credit = decimal(i128::from(set.credit_limit.0), scale);
-                format!("{} {may} hold {code}, credit {credit}", name(set.account))
+                let issue = set.may_issue.map_or("", |may| if may { ", may issue" } else { ", may not issue" });
+                let max = set
+                    .balance_max
+                    .map(|max| format!(", at most {}", decimal(i128::from(max.0), scale)))
+                    .unwrap_or_default();
+                format!("{} {may} hold {code}, credit {credit}{issue}{max}", name(set.account))
             }
             EventBody::MarketCreated(market) => format!("market {}", market.symbol),
             EventBody::FeatureLevelRaised(raised) => format!("feature level {}", raised.to),

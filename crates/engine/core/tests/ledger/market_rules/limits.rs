@@ -67,6 +67,7 @@ fn exempt(record: &Record, key: Key) -> i128 {
             body,
             EventBody::TransferReversed(_)
                 | EventBody::LegReversed(_)
+                | EventBody::LegChanged(counterfoil_core::event::LegChanged { forced: true, .. })
                 | EventBody::TradeCancelled(_)
                 | EventBody::WorkOrderReleased(_)
                 | EventBody::WorkOrderReplanned(_)

@@ -136,7 +136,9 @@ impl Model {
         if !self.access.enabled {
             return None;
         }
-        let missing = |(index, command): (usize, &Command)| Some((index, self.missing_permission(&command.body)?));
+        let missing = |(index, command): (usize, &Command)| {
+            Some((index, self.missing_permission(&command.body).or_else(|| self.missing_control(&command.body))?))
+        };
         let (denied, right) = commands.iter().enumerate().find_map(missing)?;
         let deny = |(index, command)| self.deny_one(command, (index == denied).then_some(right));
         Some(commands.iter().enumerate().map(deny).collect())
@@ -302,6 +304,50 @@ impl Model {
             }
             Body::AddAuditEntry(_) | Body::CarryOverValue(_) => None,
         }
+    }
+
+    /// Returns the permission that is missing to grant credit, to force a transaction or to test a balance.
+    fn missing_control(&self, body: &Body) -> Option<Right> {
+        let controller = |account| self.missing_right(Role::Controller, Over::Account(account));
+        let concealed = |right| Right { over: Over::Everything, ..right };
+        let credited = match body {
+            _ if self.level < 4 => None,
+            Body::DescribeAccount(it) => (it.description.is_debit_normal()
+                && !self.accounts.get(&it.account)?.is_debit_normal())
+            .then_some(it.account),
+            Body::SetAccountAsset(it) => {
+                let [old, new] =
+                    [self.balance(it.account, it.asset), self.with_terms(it)].map(|it| (it.credit, it.may_issue));
+                (old != new).then_some(it.account)
+            }
+            Body::Transaction(it) => {
+                let mut forced = it.legs.iter().filter(|_| it.force).flat_map(|leg| [&leg.debit, &leg.credit]);
+                let missing = forced.find_map(|account| match (account, self.account_of(account)) {
+                    (AccountRef::Name(name), None) => self.missing_for_name(Role::Controller, name),
+                    (_, id) => controller(id?).map(concealed),
+                });
+                return missing.or(it
+                    .conditions
+                    .iter()
+                    .find_map(|it| self.missing_right(Role::Reader, Over::Account(it.account))));
+            }
+            Body::ReverseTransaction(it) if it.force => {
+                let legs = &self.transactions.get(&it.original)?.legs;
+                return legs.iter().flat_map(|leg| [leg.debit, leg.credit]).find_map(controller).map(concealed);
+            }
+            _ => None,
+        }?;
+        let scopes = self.access.scopes(self.caller, Role::Operator);
+        controller(credited)
+            .filter(|_| !scopes.contains(&Over::Everything) && !scopes.contains(&Over::Account(credited)))
+    }
+
+    /// Returns the prefix to which an account that the caller opens is local.
+    pub(super) fn confining_prefix(&self, name: &AccountName) -> Option<AccountName> {
+        self.missing_right(Role::Operator, Over::Everything).filter(|_| self.access.enabled && self.level >= 4)?;
+        self.missing_for_name(Role::Controller, name)?;
+        let covering = self.access.prefixes.iter().filter(|prefix| name.is_within(prefix));
+        covering.filter(|prefix| self.access.may_by_name(self.caller, Role::Operator, prefix)).min().cloned()
     }
 
     pub(super) fn may_trade(&self, account: AccountId) -> bool {

@@ -43,7 +43,8 @@ impl Model {
                 _ => {}
             }
         }
-        if matches!(changes.kind, Some(AccountType::Asset | AccountType::Expense)) && !account.issuer {
+        if matches!(changes.kind, Some(AccountType::Asset | AccountType::Expense)) && !account.issuer && self.level < 4
+        {
             rejections.push(Rejection::NotAnIssuer);
         }
         if let Some(id) = id.filter(|_| self.level >= 4 && self.closed_through.is_some()) {
@@ -51,6 +52,11 @@ impl Model {
             let is_regrouped = is_named || changes.kind.is_some_and(|kind| Some(kind) != account.kind);
             let is_newer = self.opened_since_close.as_ref().is_some_and(|opened| opened.contains(&id));
             rejections.extend((is_regrouped && !is_newer).then_some(Rejection::PeriodClosed));
+        }
+        if account.is_debit_normal() && changes.kind.is_some_and(|kind| !kind.is_debit_normal()) {
+            let mut own = self.balances.iter().filter(|(key, _)| Some(key.0) == id);
+            let is_overdrawn = own.any(|(_, it)| !it.may_issue.unwrap_or(account.issuer) && it.funds() < 0);
+            rejections.extend(is_overdrawn.then_some(Rejection::InsufficientAvailable));
         }
         if merged(&account.metadata, &changes.metadata).len() > 64 {
             rejections.push(Rejection::MetadataAboveMax);
@@ -60,7 +66,10 @@ impl Model {
     pub(super) fn create_account(&mut self, new: &CreateAccount) -> Vec<EventBody> {
         let account =
             if new.account == AccountId(0) { AccountId(ASSIGNED_FROM + self.sequence + 1) } else { new.account };
-        self.accounts.insert(account, Account::new(new));
+        let name =
+            new.description.as_ref().and_then(|it| it.name.as_ref()).filter(|_| new.issuer || new.is_debit_normal());
+        let local_to = name.and_then(|name| self.confining_prefix(name));
+        self.accounts.insert(account, Account { local_to, ..Account::new(new) });
         self.opened_since_close.iter_mut().for_each(|opened| _ = opened.insert(account));
         let mut events = vec![EventBody::AccountCreated(CreateAccount { account, description: None, ..*new })];
         events.extend(new.description.as_ref().map(|description| self.describe_account(account, description)));
@@ -105,7 +114,14 @@ impl Model {
 
 impl Account {
     fn new(CreateAccount { issuer, restricted, .. }: &CreateAccount) -> Self {
-        Self { state: AccountState::Active, issuer: *issuer, restricted: *restricted, kind: None, metadata: Vec::new() }
+        Self {
+            state: AccountState::Active,
+            issuer: *issuer,
+            restricted: *restricted,
+            local_to: None,
+            kind: None,
+            metadata: Vec::new(),
+        }
     }
 }
 

@@ -5,8 +5,8 @@ use counterfoil_core::command::{Body, Command, CreateAsset, CreateMarket, FeeRat
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{AccountState, CancelReason};
 
-use super::Model;
 use super::markets::check_rates;
+use super::{Balance, Model};
 
 /// Replaces an id of 0, given the number of existing entities. The generator chooses no ids in the assigned range.
 pub(super) fn assign_id(id: &mut u32, existing: usize) {
@@ -50,6 +50,18 @@ impl Model {
         }
     }
 
+    pub(super) fn with_terms(&self, set: &SetAccountAsset) -> Balance {
+        let is_issuer = self.accounts.get(&set.account).is_some_and(|account| account.issuer);
+        let is_limited = self.level >= 4 && is_issuer && set.credit_limit.0 > 0;
+        Balance {
+            credit: set.credit_limit.0.into(),
+            allowed: set.allowed,
+            may_issue: set.may_issue.or(is_limited.then_some(false)),
+            max: set.balance_max.map(|max| max.0.into()),
+            ..self.balance(set.account, set.asset)
+        }
+    }
+
     pub(super) fn check_account_asset(&self, set: &SetAccountAsset, rejections: &mut Vec<Rejection>) {
         if !self.assets.iter().any(|asset| asset.asset == set.asset) {
             rejections.push(Rejection::UnknownAsset);
@@ -63,8 +75,8 @@ impl Model {
         if account.restricted && !set.allowed && self.collects_fees(set) {
             rejections.push(Rejection::AccountInUse);
         }
-        let balance = self.balance(set.account, set.asset);
-        if !account.issuer && balance.posted - balance.reserved < -i128::from(set.credit_limit.0) {
+        let balance = self.with_terms(set);
+        if !account.is_unlimited(balance) && balance.funds() < 0 {
             rejections.push(Rejection::InsufficientAvailable);
         }
     }
@@ -110,7 +122,7 @@ impl Model {
             Body::ClosePeriod(close) => vec![self.close_period(close)],
             Body::SetAccountState(set) => {
                 let mut events = Vec::new();
-                if set.state == AccountState::Frozen {
+                if ![AccountState::Active, AccountState::Closed].contains(&set.state) {
                     self.cancel_all(|order| order.new.account == set.account, CancelReason::AccountFrozen, &mut events);
                 }
                 self.accounts.get_mut(&set.account).expect("checked").state = set.state;
@@ -118,9 +130,7 @@ impl Model {
                 events
             }
             Body::SetAccountAsset(set) => {
-                let balance = self.balances.entry((set.account, set.asset)).or_default();
-                balance.credit = set.credit_limit.0.into();
-                balance.allowed = set.allowed;
+                self.balances.insert((set.account, set.asset), self.with_terms(set));
                 vec![EventBody::AccountAssetSet(set.clone())]
             }
             Body::CreateMarket(new) => {

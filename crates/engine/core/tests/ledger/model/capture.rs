@@ -173,7 +173,7 @@ impl Model {
         self.check_active(terms.buyer, rejections);
         self.check_active(terms.seller, rejections);
         let [(account, given, cost), (_, received, gain)] = self.part(terms, side);
-        self.check_spend(account, given, cost, rejections);
+        self.check_trading_funds(account, given, cost, rejections);
         self.check_allowed(account, received, rejections);
         self.check_position(account, received, gain, rejections);
     }

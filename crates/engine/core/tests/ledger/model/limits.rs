@@ -32,14 +32,19 @@ impl Model {
         }
     }
 
-    /// Returns whether the balance, the open orders, the open reports and `increase` exceed the position limit.
-    fn exceeds_position(&self, account: AccountId, asset: AssetId, increase: i128) -> bool {
+    /// Returns the reason if the balance, the open orders, the open reports and `increase` exceed a limit.
+    fn exceeds_position(&self, account: AccountId, asset: AssetId, increase: i128) -> Option<Rejection> {
         let orders = self.orders.iter().filter(|it| it.new.account == account && self.asset_received(it) == asset);
         let ordered = orders.map(|order| self.proceeds(order, None, order.open));
         let reported = self.reports.values().map(|report| self.committed(report, account, asset)[1]);
         let limit = self.limits_of(account, asset).position_max;
-        limit.0 > 0
-            && exceeds(limit, self.balance(account, asset).posted + ordered.chain(reported).sum::<i128>() + increase)
+        let balance = self.balance(account, asset);
+        if limit.0 == 0 && balance.max.is_none() {
+            return None;
+        }
+        let position = balance.posted + ordered.chain(reported).sum::<i128>() + increase;
+        let above_max = balance.max.filter(|max| position > *max).map(|_| Rejection::BalanceAboveMax);
+        above_max.or(exceeds(limit, position).then_some(Rejection::AboveTradingLimit))
     }
 
     /// Rejects an increase of a balance that would exceed the position limit. Orders are checked separately.
@@ -50,8 +55,9 @@ impl Model {
         increase: i128,
         rejections: &mut Vec<Rejection>,
     ) {
-        let is_exceeded = self.level >= VENUE_RULES && increase > 0 && self.exceeds_position(account, asset, increase);
-        rejections.extend(is_exceeded.then_some(Rejection::AboveTradingLimit));
+        if self.level >= VENUE_RULES && increase > 0 {
+            rejections.extend(self.exceeds_position(account, asset, increase));
+        }
     }
 
     /// Returns whether an open sell would exceed its account's position limit by trading at `price`, because that price
@@ -60,7 +66,7 @@ impl Model {
         let increase = self.proceeds(order, price, quantity) - self.proceeds(order, None, quantity);
         let is_listed = self.orders.iter().any(|other| other.id == order.id);
         let own = if is_listed { 0 } else { self.proceeds(order, None, order.open) };
-        increase > 0 && self.exceeds_position(order.new.account, self.asset_received(order), own + increase)
+        increase > 0 && self.exceeds_position(order.new.account, self.asset_received(order), own + increase).is_some()
     }
 
     /// Rejects a new or replaced order that exceeds a limit.
@@ -74,8 +80,9 @@ impl Model {
         let bid = self.best_bid(order.new.market).filter(|_| !order.terms.waits() && self.trades(order.new.market));
         let before = self.orders.iter().find(|it| it.id == order.id).map_or(0, |it| self.proceeds(it, None, it.open));
         let increase = self.proceeds(order, bid, order.open) - before;
-        let receives_too_much = (increase > 0 || (is_old_rule && order.new.side == Side::Buy))
-            && self.exceeds_position(account, self.asset_received(order), increase);
-        rejections.extend((reserves_too_much || receives_too_much).then_some(Rejection::AboveTradingLimit));
+        if increase > 0 || (is_old_rule && order.new.side == Side::Buy) {
+            rejections.extend(self.exceeds_position(account, self.asset_received(order), increase));
+        }
+        rejections.extend(reserves_too_much.then_some(Rejection::AboveTradingLimit));
     }
 }

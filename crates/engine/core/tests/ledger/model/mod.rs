@@ -11,6 +11,7 @@ mod auctions;
 mod calendars;
 mod capture;
 mod changes;
+mod controls;
 mod disassembly;
 mod dispatch;
 mod gateways;
@@ -51,9 +52,9 @@ use counterfoil_core::command::{
 use counterfoil_core::event::{EventBody, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
 use counterfoil_core::types::{
-    AccountId, AccountState, AccountType, Amount, AssetId, CancelReason, Code, CommandId, Day, LeaseId, MarketId,
-    MetadataEntry, OrderId, Phase, PlantId, Price, PrincipalId, PurchaseId, Quantity, Sequence, SessionId, TimeInForce,
-    Timestamp,
+    AccountId, AccountName, AccountState, AccountType, Amount, AssetId, CancelReason, Code, CommandId, Day, LeaseId,
+    MarketId, MetadataEntry, OrderId, Phase, PlantId, Price, PrincipalId, PurchaseId, Quantity, Sequence, SessionId,
+    TimeInForce, Timestamp,
 };
 
 use lots::{Lot, Movement};
@@ -76,6 +77,8 @@ pub struct Balance {
     pub reserved: i128,
     pub credit: i128,
     pub allowed: bool,
+    pub may_issue: Option<bool>,
+    pub max: Option<i128>,
 }
 
 #[derive(Debug, Clone)]
@@ -83,6 +86,8 @@ pub struct Account {
     pub state: AccountState,
     pub issuer: bool,
     pub restricted: bool,
+    /// The prefix outside which the account cannot create money.
+    pub local_to: Option<AccountName>,
     pub kind: Option<AccountType>,
     pub metadata: Vec<MetadataEntry>,
 }
@@ -147,6 +152,10 @@ pub struct Model {
     /// The effective date of the current command.
     pub date: Day,
     pub undo: undo::Undo,
+    /// Whether the current command is forced.
+    pub is_forced: bool,
+    /// The events of the core's postings to each balance. The model does not predict how a trade is split into postings.
+    pub postings: BTreeMap<(AccountId, AssetId), Vec<u64>>,
     pub plants: Vec<DefinePlant>,
     /// Items, in the order in which they were first defined.
     pub items: Vec<DefineItem>,
@@ -420,7 +429,9 @@ impl Model {
     fn check_active(&self, account: AccountId, rejections: &mut Vec<Rejection>) {
         rejections.extend(match self.accounts.get(&account).map(|account| account.state) {
             None => Some(Rejection::UnknownAccount),
-            Some(AccountState::Frozen) => Some(Rejection::AccountFrozen),
+            Some(AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen) => {
+                Some(Rejection::AccountFrozen)
+            }
             Some(AccountState::Closed) => Some(Rejection::AccountClosed),
             Some(AccountState::Active) => None,
         });
@@ -437,7 +448,10 @@ impl Model {
     fn check_spend(&self, account: AccountId, asset: AssetId, amount: i128, rejections: &mut Vec<Rejection>) {
         let issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
         let balance = self.balance(account, asset);
-        if !issuer && amount > 0 && balance.posted - balance.reserved + balance.credit < amount {
+        if !balance.may_issue.unwrap_or(issuer)
+            && amount > 0
+            && balance.posted - balance.reserved + balance.credit < amount
+        {
             rejections.push(Rejection::InsufficientAvailable);
         }
         // An account cannot use its credit limit while it holds blocked (expired or quarantined) stock.

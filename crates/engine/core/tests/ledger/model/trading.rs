@@ -270,7 +270,7 @@ impl Model {
     pub(super) fn check_entry(&self, order: &Order, rejections: &mut Vec<Rejection>) {
         let (asset, more) = (self.asset_held(order), self.worst_case(order) - order.held);
         if more > 0 {
-            self.check_spend(order.new.account, asset, more, rejections);
+            self.check_trading_funds(order.new.account, asset, more, rejections);
         }
         self.check_limits(order, rejections);
         if order.new.post_only && self.best_maker(order).is_some() {

@@ -21,6 +21,10 @@ pub struct Transaction {
     pub since: u64,
     /// Each amount that a leg has posted: the leg's number, its posted total before and after, and the effective date.
     postings: Vec<(u16, i64, i64, Day)>,
+    /// For a refund: the payment, and its legs directly after the refund.
+    refunded: Option<(CommandId, Vec<Leg>)>,
+    /// Whether the transaction undid a refund at feature level 4.
+    is_undo: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -101,11 +105,14 @@ impl Model {
 
     fn attempt(mut self, apply: impl FnOnce(&mut Self) -> Events) -> (Self, Events) {
         let events = apply(&mut self);
+        self.is_forced = false;
         (self, events)
     }
 
     fn transaction(&mut self, id: CommandId, new: &command::Transaction) -> Events {
         let expires_at = self.expiry(new.expires_after).filter(|_| new.pending);
+        self.is_forced = new.force;
+        check(new.conditions.iter().flat_map(|it| self.version_failures(it)).collect(), None)?;
         self.add_transaction(id, new.pending, expires_at);
         let mut events = Vec::new();
         for (number, given) in (1..).zip(&new.legs) {
@@ -116,11 +123,12 @@ impl Model {
             let amount = if given.up_to { given.amount.0.min(available) } else { given.amount.0 };
             let leg = Leg::new(number, debit, credit, given.asset);
             self.check_leg(&leg, amount)?;
-            self.check_leg_receiver(&leg, if new.pending { 0 } else { amount })?;
+            self.check_leg_receiver(&leg, if new.pending || new.force { 0 } else { amount })?;
             self.transactions.get_mut(&id).expect("added").legs.push(leg);
             let change = if new.pending { LegChange::Held } else { LegChange::Posted };
             self.change_leg(id, number, change, amount, &mut events);
         }
+        require(new.conditions.iter().all(|it| self.is_within_bounds(it)), Rejection::BalanceConditionFailed, None)?;
         Ok(events)
     }
 
@@ -188,6 +196,19 @@ impl Model {
         let is_early =
             self.level >= UNDO_RULES && original.postings.iter().filter(is_undone).any(|it| it.3 > self.date);
         require(!is_early, Rejection::ReversalBeforeOriginal, None)?;
+        require(!original.is_undo, Rejection::UndoIsFinal, None)?;
+        let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
+        if let Some((payment, then)) = &refunded {
+            for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
+                let moves_lots = self.is_tracked(leg.asset) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
+                require(
+                    !moves_lots || now.reversed + leg.reversed == then.reversed,
+                    Rejection::LaterReversalStands,
+                    None,
+                )?;
+            }
+        }
+        self.is_forced = reverse.force;
         self.add_transaction(id, false, None);
         let mut events = Vec::new();
         for leg in &legs {
@@ -203,19 +224,40 @@ impl Model {
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
         }
-        for leg in self.transactions.get_mut(&reverse.original).expect("found").legs.iter_mut().rev() {
-            leg.reversed += leg.refund(reverse);
-            let (Leg { number, debit, credit, asset, .. }, original) = (*leg, reverse.original);
-            let reversed = Amount(leg.reversed);
-            events.push(EventBody::LegReversed(LegReversed { original, leg: number, debit, credit, asset, reversed }));
+        events.extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse))));
+        if let Some((payment, _)) = refunded {
+            for leg in legs.iter().rev() {
+                self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
+                events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse)));
+            }
         }
+        let after = self.transactions[&reverse.original].legs.clone();
+        let own = self.transactions.get_mut(&id).expect("added");
+        own.refunded = Some((reverse.original, after));
+        own.is_undo = refunded.is_some();
         Ok(events)
+    }
+
+    fn add_reversed(&mut self, original: CommandId, number: u16, amount: i64) -> EventBody {
+        let legs = &mut self.transactions.get_mut(&original).expect("known").legs;
+        let leg = legs.iter_mut().find(|leg| leg.number == number).expect("known");
+        leg.reversed += amount;
+        let Leg { debit, credit, asset, reversed, .. } = *leg;
+        EventBody::LegReversed(LegReversed { original, leg: number, debit, credit, asset, reversed: Amount(reversed) })
     }
 
     fn add_transaction(&mut self, id: CommandId, is_pending: bool, expires_at: Option<Timestamp>) {
         self.transactions.insert(
             id,
-            Transaction { legs: Vec::new(), is_pending, expires_at, since: self.sequence + 1, postings: Vec::new() },
+            Transaction {
+                legs: Vec::new(),
+                is_pending,
+                expires_at,
+                since: self.sequence + 1,
+                postings: Vec::new(),
+                refunded: None,
+                is_undo: false,
+            },
         );
     }
 
@@ -241,11 +283,10 @@ impl Model {
         let mut rejections = Vec::new();
         rejections.extend((leg.debit == leg.credit).then_some(Rejection::SameAccount));
         rejections.extend(self.assets.iter().all(|it| it.asset != leg.asset).then_some(Rejection::UnknownAsset));
-        self.check_active(leg.debit, &mut rejections);
-        self.check_active(leg.credit, &mut rejections);
+        self.check_sides(leg.debit, leg.credit, &mut rejections);
         self.check_allowed(leg.credit, leg.asset, &mut rejections);
         if amount > 0 {
-            self.check_spend(leg.debit, leg.asset, amount.into(), &mut rejections);
+            self.check_debit([leg.debit, leg.credit], leg.asset, amount.into(), &mut rejections);
         }
         check(rejections, Some(leg.number))
     }
@@ -292,6 +333,7 @@ impl Model {
             posted,
             held,
             expires_at,
+            forced: self.is_forced,
         })
     }
 }

@@ -23,10 +23,9 @@ impl Model {
         if !self.assets.iter().any(|asset| asset.asset == transfer.asset) {
             rejections.push(Rejection::UnknownAsset);
         }
-        self.check_active(transfer.debit, rejections);
-        self.check_active(transfer.credit, rejections);
+        self.check_sides(transfer.debit, transfer.credit, rejections);
         self.check_allowed(transfer.credit, transfer.asset, rejections);
-        self.check_spend(transfer.debit, transfer.asset, transfer.amount.0.into(), rejections);
+        self.check_debit([transfer.debit, transfer.credit], transfer.asset, transfer.amount.0.into(), rejections);
         if let TransferMode::Pending { expires_at: Some(at) } = transfer.mode {
             rejections.extend((at <= self.time).then_some(Rejection::AlreadyExpired));
         }
@@ -67,8 +66,7 @@ impl Model {
         if post.amount.is_some_and(|amount| amount > transfer.amount) {
             rejections.push(Rejection::AmountExceedsPending);
         }
-        self.check_active(transfer.debit, rejections);
-        self.check_active(transfer.credit, rejections);
+        self.check_sides(transfer.debit, transfer.credit, rejections);
         self.check_allowed(transfer.credit, transfer.asset, rejections);
         self.check_position(
             transfer.credit,

@@ -33,6 +33,8 @@ pub struct Received {
 pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
     stacks: BTreeMap<Original, Vec<Received>>,
+    /// The units that were taken from each stack, last taken last.
+    undone: BTreeMap<Original, Vec<Received>>,
     /// The units that the next event gives back.
     pub next: Vec<Received>,
 }
@@ -86,7 +88,21 @@ impl Model {
     pub(super) fn undo_last(&mut self, original: Original, quantity: i128) {
         let [kept, taken] = self.split_stack(original, quantity);
         self.undo.stacks.insert(original, kept);
+        self.undo.undone.entry(original).or_default().extend(&taken);
         self.give_back(taken);
+    }
+
+    /// Puts the units that were last taken from an original's stack back.
+    pub(super) fn restore_last(&mut self, original: Original, mut quantity: i128) {
+        let undone = self.undo.undone.entry(original).or_default();
+        while let Some(last) = undone.pop_if(|_| quantity > 0) {
+            let part = last.quantity.min(quantity);
+            quantity -= part;
+            undone.extend((part < last.quantity).then_some(Received { quantity: last.quantity - part, ..last }));
+            let stack = self.undo.stacks.entry(original).or_default();
+            let rest = stack.pop_if(|it| (it.event, it.number) == (last.event, last.number));
+            stack.push(Received { quantity: part + rest.map_or(0, |it| it.quantity), ..last });
+        }
     }
 
     pub(super) fn give_back(&mut self, units: Vec<Received>) {

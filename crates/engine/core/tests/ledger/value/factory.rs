@@ -120,7 +120,13 @@ pub fn setup() -> Vec<Body> {
         let describe = DescribeItem { asset, suppliers: Some(vec![supplier]), ..DescribeItem::default() };
         bodies.push(Body::from(describe));
         let credit_limit = Amount(20);
-        bodies.push(Body::SetAccountAsset(SetAccountAsset { account: YARD, asset, allowed: true, credit_limit }));
+        bodies.push(Body::SetAccountAsset(SetAccountAsset {
+            account: YARD,
+            asset,
+            allowed: true,
+            credit_limit,
+            ..Default::default()
+        }));
     }
     let operation = |setup_seconds, run_seconds, rate| Operation {
         work_centre: code("BENCH"),
@@ -291,7 +297,7 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
         3 => Body::PostPending(PostPending { transfer: some(rng, fold.pending.keys().copied())?, amount: None }),
         4 | 5 => {
             let legs = (0..=rng.below(3)).map(|_| leg(any_transfer(rng))).collect();
-            Body::Transaction(Transaction { legs, pending: false, expires_after: 0 })
+            Body::Transaction(Transaction { legs, pending: false, expires_after: 0, ..Default::default() })
         }
         _ => match some(rng, &oracle.transfers)? {
             (original, Some(it)) => {
@@ -299,7 +305,7 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
                 Body::ReverseTransfer(Box::new(ReverseTransfer { original: *original, transfer }))
             }
             (original, None) => {
-                Body::ReverseTransaction(ReverseTransaction { original: *original, amounts: Vec::new() })
+                Body::ReverseTransaction(ReverseTransaction { original: *original, amounts: Vec::new(), force: false })
             }
         },
     })

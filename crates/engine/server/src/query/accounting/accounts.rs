@@ -17,7 +17,7 @@ use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{LISTED_BALANCES_MAX, PAGE_SIZE_MAX, SCAN_ITEMS_MAX, SEARCH_ACCOUNTS_MAX};
 use crate::query::Queries;
 use crate::query::balances::{CurrentBalance, balances_at};
-use crate::query::paging::{Cursor, PageQuery};
+use crate::query::paging::{Cursor, PageQuery, pin, unpin};
 use crate::query::readable::ReadableAccounts;
 use crate::query::walk::walk;
 use counterfoil_core::Ledger;
@@ -27,7 +27,7 @@ use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, AccountName, AccountType, Sequence};
 use counterfoil_proto::convert::accounting::name_prefix;
 use counterfoil_proto::convert::request::{self, Consistency};
-use counterfoil_proto::convert::{Invalid, Reason, state};
+use counterfoil_proto::convert::{Invalid, state};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -53,9 +53,6 @@ struct AccountPage {
     /// The balances that have changed since the first page, with the index of their account.
     changed: Vec<(usize, Vec<CurrentBalance>)>,
 }
-
-/// Separates the pinned sequence from the rest of a page token.
-const PIN_SEPARATOR: char = '.';
 
 impl Queries {
     pub(in crate::query) async fn list_named_accounts(
@@ -91,7 +88,7 @@ impl Queries {
             page = self.history.read(move |reading| page.roll_back(reading, pinned)).await?;
         }
         let AccountPage { accounts, token, .. } = page;
-        let next_page_token = if token.is_empty() { token } else { format!("{token}{PIN_SEPARATOR}{pinned}") };
+        let next_page_token = pin(token, pinned);
         let position = Some(pb::Position { sequence: pinned.0, ..state_read.position });
         Ok(pb::ListNamedAccountsResponse { accounts, next_page_token, position })
     }
@@ -148,15 +145,6 @@ impl AccountPage {
         }
         Ok(self)
     }
-}
-
-/// Splits a page request into the one that it wraps, and the pinned sequence.
-fn unpin(wire: Option<&pb::Page>) -> Result<(pb::Page, Option<Sequence>), Invalid> {
-    let page = wire.cloned().unwrap_or_default();
-    let Some((token, pinned)) = page.token.split_once(PIN_SEPARATOR) else { return Ok((page, None)) };
-    let pinned =
-        pinned.parse().map_err(|_| Invalid::new("page.token", Reason::Malformed, "is not a valid page token"))?;
-    Ok((pb::Page { token: token.to_owned(), ..page }, Some(Sequence(pinned))))
 }
 
 impl AccountQuery {

@@ -83,7 +83,9 @@ fn add_details(events: &mut EventReader<'_>, hold: &mut pb::HeldLeg, last: Seque
     if let Some(leg) = hold.leg.as_mut().filter(|leg| leg.posted > 0) {
         let reversal = latest_record(events, HistoryKey::ReversalsOfTransaction, id, entered..=last)?;
         let total = reversal.iter().flat_map(|record| &record.events).find_map(|event| match &event.body {
-            EventBody::LegReversed(it) if u32::from(it.leg) == leg.leg => Some(unsigned(it.reversed)),
+            EventBody::LegReversed(it) if it.original == id && u32::from(it.leg) == leg.leg => {
+                Some(unsigned(it.reversed))
+            }
             _ => None,
         });
         leg.reversed = total.unwrap_or_default();

@@ -4,6 +4,7 @@ mod accounts;
 mod holds;
 mod metadata;
 mod names;
+mod period;
 mod reports;
 mod search;
 mod statement;

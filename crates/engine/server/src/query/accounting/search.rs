@@ -1,4 +1,4 @@
-//! Searches for transactions by reference and metadata.
+//! Searches for transactions by reference, metadata and effective date.
 //!
 //! The index lists the records whose commands carried a reference or a metadata value. A transaction is listed at the
 //! first of its records that matches. The search alternates between the journal, which has the transactions, and the
@@ -9,6 +9,7 @@ use std::sync::Arc;
 use prost::Message as _;
 
 use super::metadata::MetadataFilter;
+use super::period::Period;
 use super::transactions::{details, leg_changes, reads_leg};
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
@@ -20,6 +21,7 @@ use crate::query::paging::{Cursor, PageQuery};
 use crate::query::walk::walk;
 use counterfoil_core::Record;
 use counterfoil_core::digest::hash64;
+use counterfoil_core::event::LegChange;
 use counterfoil_core::types::{AccountName, CommandId, Sequence};
 use counterfoil_proto::convert::accounting::name_prefix;
 use counterfoil_proto::convert::{Invalid, Reason, request};
@@ -29,8 +31,9 @@ use counterfoil_store::index::HistoryKey;
 /// A search in progress.
 #[derive(Debug)]
 struct Search {
-    /// The index key under which the candidate records are listed.
-    key: HistoryKey,
+    /// The index key under which the candidate records are listed. Without one, the period determines them.
+    key: Option<HistoryKey>,
+    period: Period,
     /// Empty for any reference.
     reference: String,
     metadata: Option<MetadataFilter>,
@@ -61,18 +64,28 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let prefix = name_prefix(&req.name_prefix, "name_prefix")?;
         let metadata = MetadataFilter::of(&req.metadata_key, &req.metadata_value)?;
+        let period = Period::of(&req.from_date, &req.through_date)?;
         let key = match (req.reference.as_str(), &metadata) {
+            ("", None) if period.is_bounded() => None,
             ("", None) => {
-                return Err(Invalid::new("reference", Reason::Missing, "or metadata_value is required").into());
+                return Err(Invalid::new(
+                    "reference",
+                    Reason::Missing,
+                    "or metadata_value is required, unless a date is set",
+                )
+                .into());
             }
-            ("", Some(metadata)) => HistoryKey::CommandMetadata(metadata.value.as_str().into()),
-            (reference, _) => HistoryKey::Reference(reference.into()),
+            ("", Some(metadata)) => Some(HistoryKey::CommandMetadata(metadata.value.as_str().into())),
+            (reference, _) => Some(HistoryKey::Reference(reference.into())),
         };
         let filters = [&req.reference, &req.metadata_key, &req.metadata_value, &req.name_prefix];
-        let page = PageQuery::of(req.page.as_ref(), "transactions", &filters.map(|text| hash64(text.as_bytes())))?;
+        // Unset dates are not part of a token's digest, so that the token is also valid on older nodes.
+        let dates = [&req.from_date, &req.through_date].into_iter().filter(|_| period.is_bounded());
+        let filters: Vec<_> = filters.into_iter().chain(dates).map(|text| hash64(text.as_bytes())).collect();
+        let page = PageQuery::of(req.page.as_ref(), "transactions", &filters)?;
         let state_read = self.reads.inspect(consistency, |_| ()).await?;
         let (viewer, last) = (Viewer::of(&caller)?, state_read.sequence);
-        let search = Arc::new(Search { key, reference: req.reference, metadata, viewer, last });
+        let search = Arc::new(Search { key, period, reference: req.reference, metadata, viewer, last });
         let (transactions, next_page_token) = self.search_page(search, prefix.as_ref(), page).await?;
         Ok(pb::ListTransactionsResponse { transactions, next_page_token, position: Some(state_read.position) })
     }
@@ -116,7 +129,7 @@ impl Search {
     /// Reads the candidates after `page.after`, until it has `wanted` transactions or reaches a limit.
     fn step(&self, reading: &HistoryReader, page: &PageQuery, wanted: usize) -> Result<Step, ReadFault> {
         let (mut events, mut step, mut bytes, mut scanned) = (EventReader::new(reading), Step::default(), 0, 0);
-        let end = walk(reading, self.key, page, Sequence(1)..=self.last, |sequence| {
+        let visit = |sequence| {
             if let Some((id, entered)) = self.listed_at(&mut events, sequence)? {
                 let transaction =
                     details(&mut events, id, &self.viewer, entered..=self.last)?.ok_or(ApiError::Faulty)?;
@@ -127,8 +140,13 @@ impl Search {
             scanned += 1;
             let has_room = step.transactions.len() < wanted && bytes < ITEM_PAGE_BYTES;
             Ok(has_room && scanned < PAGE_SIZE_MAX && events.events_read() < LIST_EVENTS_MAX)
-        })?;
-        Ok(Step { end, events_read: events.events_read(), is_partial: reading.is_partial(), ..step })
+        };
+        let mut journal_events = 0;
+        let end = match self.key {
+            Some(key) => walk(reading, key, page, Sequence(1)..=self.last, visit)?,
+            None => self.period.walk(reading, page, self.last, &mut journal_events, visit)?,
+        };
+        Ok(Step { end, events_read: events.events_read() + journal_events, is_partial: reading.is_partial(), ..step })
     }
 
     /// Returns the id of the transaction that the record at `sequence` belongs to, and the event that created that
@@ -170,6 +188,15 @@ impl Search {
     }
 
     fn matches(&self, record: &Record) -> bool {
+        let counts = leg_changes(record)
+            .next()
+            .is_some_and(|leg| !matches!(leg.change, LegChange::Increased | LegChange::Voided | LegChange::Expired));
+        counts
+            && self.period.contains(record.view().effective_date())
+            && (self.key.is_none() || self.matches_text(record))
+    }
+
+    fn matches_text(&self, record: &Record) -> bool {
         record.view().annotations().is_some_and(|annotations| {
             (self.reference.is_empty() || annotations.reference.as_str() == self.reference)
                 && self.metadata.as_ref().is_none_or(|filter| filter.matches(&annotations.metadata))

@@ -39,7 +39,7 @@ impl Queries {
         let (lookup, viewer, last) = (state_read.value, Viewer::of(&caller)?, state_read.sequence);
         let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
-            let Some(entered) = lookup.entered(reading)? else { return Ok(None) };
+            let Some(entered) = lookup.transaction_entered(reading)? else { return Ok(None) };
             let Some(details) = details(&mut events, id, &viewer, entered..=last)? else { return Ok(None) };
             let changes = changes(reading, id, &details.legs, &viewer, (&page, entered..=last))?;
             Ok(Some((details, changes)))
@@ -112,10 +112,7 @@ pub(super) fn details(
         _ => return Ok(None),
     };
     let (mut details, mut totals) = (heading(id, record), TransactionTotals::new(id));
-    let original = record.events.iter().find_map(|event| match &event.body {
-        EventBody::LegReversed(it) => Some(it.original),
-        _ => None,
-    });
+    let original = record.view().reversed_transactions().next();
     record.events.iter().for_each(|event| totals.apply(&event.body));
     let later = [HistoryKey::ChangesOfTransaction, HistoryKey::ReversalsOfTransaction];
     for key in later.into_iter().skip(usize::from(!was_pending)) {
@@ -130,6 +127,7 @@ pub(super) fn details(
     }
     if let Some(LegTotals { latest, .. }) = totals.legs().first() {
         details.state = state_after(latest.change).into();
+        details.forced = latest.forced;
         details.expires_at = latest.expires_at.map_or(0, |at| at.0);
     }
     details.legs = totals.legs().iter().filter(|leg| reads_leg(viewer, &leg.latest)).map(leg_state).collect();
@@ -215,8 +213,10 @@ fn change(
     viewer: &Viewer,
 ) -> Option<pb::TransactionChange> {
     let view = record.view();
+    let body = view.event(sequence)?.0;
+    let reversal_undone = view.reversed_transactions().nth(1).is_some_and(|id| body.transaction() == Some(id));
     // The amounts of a reversal are in the legs of the reversing transaction.
-    let (transaction, kind, sequence) = match view.event(sequence)?.0 {
+    let (transaction, kind, sequence) = match body {
         EventBody::LegChanged(leg) => (leg.transaction, Some(leg.change), sequence),
         EventBody::LegReversed(_) => (record.origin?.key.id, None, record.sequence),
         _ => return None,
@@ -234,7 +234,8 @@ fn change(
         origin.and(view.annotations()).map(|it| it.to_wire()).unwrap_or_default();
     Some(pb::TransactionChange {
         change: kind.map_or(0, |kind| kind.number().into()),
-        reversal: kind.is_none(),
+        reversal: kind.is_none() && !reversal_undone,
+        reversal_undone,
         command_id: origin.map(|origin| id_bytes(origin.key.id)).unwrap_or_default(),
         key: origin.map(|_| keys::key_of(view)).unwrap_or_default(),
         sequence: sequence.0,

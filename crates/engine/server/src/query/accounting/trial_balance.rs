@@ -1,9 +1,9 @@
-//! Trial balances.
+//! Trial balances and income statements.
 //!
 //! The balances are copied from the live state in chunks while writes continue, and then rolled back to the report's
 //! sequence by using the journal. A report by effective date starts from the report by recorded date. It adds the
 //! records that were recorded after the report's last day but are dated on or before it, and subtracts the records that
-//! were recorded by that day but are dated after it.
+//! were recorded by that day but are dated after it. A report for a period is the difference of two such reports.
 
 mod rows;
 mod scope;
@@ -13,6 +13,7 @@ use std::sync::Arc;
 
 use prost::Message as _;
 
+use super::period::Period;
 use super::reports::{
     Bookmark, ReportPage, backdated, for_each_record, is_effective_basis, postdated, posted_at, unknown_value,
 };
@@ -24,8 +25,7 @@ use crate::query::Queries;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AccountName, Day, Sequence};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::accounting::date_text;
-use counterfoil_proto::convert::accounting::{date, name_prefix};
+use counterfoil_proto::convert::accounting::{date_text, name_prefix};
 use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
 use rows::{Layout, Report, Row};
@@ -43,7 +43,7 @@ struct ReportKey {
     selection: Selection,
     /// The last event that counts.
     last: Sequence,
-    through: Option<Day>,
+    period: Period,
     is_effective: bool,
     layout: Layout,
 }
@@ -55,7 +55,8 @@ impl Queries {
         caller: Caller,
     ) -> Result<pb::GetTrialBalanceResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let (through, is_effective) = (date(&req.through_date, "through_date")?, is_effective_basis(req.basis)?);
+        let period = Period::of(&req.from_date, &req.through_date)?;
+        let is_effective = is_effective_basis(req.basis)?;
         let (prefix, layout) = (name_prefix(&req.name_prefix, "name_prefix")?, layout(&req)?);
         let filters = pb::GetTrialBalanceRequest { page: None, consistency: None, ..req.clone() };
         let sizes = (TRIAL_BALANCE_PAGE_DEFAULT, TRIAL_BALANCE_PAGE_MAX);
@@ -73,8 +74,9 @@ impl Queries {
             }
             requested => self.history.read(move |reading| reading.end_of_transaction(requested)).await?,
         };
-        let selection = Selection { asset: request::asset_id_or_all(req.asset_id), pinned };
-        let key = ReportKey { scope: scope?, selection, last, through, is_effective, layout };
+        let selection =
+            Selection { asset: request::asset_id_or_all(req.asset_id), pinned, is_income: req.income_statement };
+        let key = ReportKey { scope: scope?, selection, last, period, is_effective, layout };
         let report = self.report(&key).await?;
         let response = page_of(&report, &page, pinned, closed_through)?;
         if !response.next_page_token.is_empty() {
@@ -112,7 +114,25 @@ fn layout(req: &pb::GetTrialBalanceRequest) -> Result<Layout, Invalid> {
 /// Returns each balance's amount from the events that the report includes. The amount is `None` if the balance had no
 /// posting by then.
 fn amounts(reading: &HistoryReader, balances: &[Balance], key: &ReportKey) -> Result<Vec<Option<i128>>, ReadFault> {
-    let ReportKey { last, through, is_effective, .. } = *key;
+    let mut amounts = amounts_through(reading, balances, key, key.period.through)?;
+    if let Some(day) = key.period.day_before() {
+        for (amount, opening) in amounts.iter_mut().zip(amounts_through(reading, balances, key, Some(day))?) {
+            if let Some(opening) = opening {
+                *amount.get_or_insert(0) -= opening;
+            }
+        }
+    }
+    Ok(amounts)
+}
+
+/// Like [`amounts`], for all entries through a day.
+fn amounts_through(
+    reading: &HistoryReader,
+    balances: &[Balance],
+    key: &ReportKey,
+    through: Option<Day>,
+) -> Result<Vec<Option<i128>>, ReadFault> {
+    let ReportKey { last, is_effective, .. } = *key;
     let recorded = through.map_or(Ok(last), |day| reading.last_before(day.end(), last))?;
     let mut amounts: Vec<_> =
         posted_at(reading, balances, recorded)?.into_iter().map(|it| it.map(i128::from)).collect();
@@ -210,6 +230,8 @@ mod tests {
         for _ in 0..100 {
             let last = if rng.chance(50) { books.last } else { Sequence(rng.between(1, books.last.0)) };
             let (through, is_effective) = (rng.chance(80).then(|| random_day(&mut rng)), rng.chance(70));
+            let from =
+                rng.chance(40).then(|| random_day(&mut rng)).filter(|from| through.is_none_or(|day| *from <= day));
             let mut balances = books.balances.clone();
             let mut scope = Scope::Everything;
             if rng.chance(50) {
@@ -220,15 +242,15 @@ mod tests {
                 let own = books.entries.iter().filter(|it| (it.account, it.asset) == (balance.account, balance.asset));
                 let counted =
                     own.filter(|it| it.sequence <= last && through.is_none_or(|day| it.day(is_effective) <= day));
-                counted.map(|it| i128::from(it.amount)).sum()
+                counted.filter(|it| from <= Some(it.day(is_effective))).map(|it| i128::from(it.amount)).sum()
             };
             let expected: Vec<i128> = balances.iter().map(sum).collect();
             let layout = Layout { grouping: pb::Grouping::Account, depth: 1, include_zero: false };
             let key = ReportKey {
                 scope,
-                selection: Selection { asset: None, pinned: last },
+                selection: Selection { asset: None, pinned: last, is_income: false },
                 last,
-                through,
+                period: Period { from, through },
                 is_effective,
                 layout,
             };

@@ -32,22 +32,28 @@ pub(super) fn command(index: u64) -> Command {
     };
     let fund = leg(&AccountRef::Id(ISSUER), &wallet, MONEY, 500);
     let pay = |asset, amount| leg(&wallet, &AccountRef::Id(merchant), asset, amount);
-    let immediate = |legs| Body::Transaction(Transaction { legs, pending: false, expires_after: 0 });
+    let immediate =
+        |legs| Body::Transaction(Transaction { legs, pending: false, expires_after: 0, ..Default::default() });
     let (payment, hold, amounts) = (id_of(2), id_of(3), vec![Amount(7), Amount(1)]);
     let body = match step {
         0 => open(customer, cycle),
         1 => describe(merchant, cycle),
         2 => immediate(vec![fund, pay(MONEY, 100)]),
-        3 => Body::Transaction(Transaction { legs: vec![pay(MONEY, 50); 2], pending: true, expires_after: 1 }),
+        3 => Body::Transaction(Transaction {
+            legs: vec![pay(MONEY, 50); 2],
+            pending: true,
+            expires_after: 1,
+            ..Default::default()
+        }),
         4 => Body::PostTransaction(PostTransaction { transaction: hold, amounts, keep_pending: true }),
         5 => Body::IncreaseTransaction(IncreaseTransaction { transaction: hold, amounts, expires_after: 0 }),
-        6 => Body::ReverseTransaction(ReverseTransaction { original: payment, amounts }),
+        6 => Body::ReverseTransaction(ReverseTransaction { original: payment, amounts, force: false }),
         // The second leg is rejected, so the first is rolled back.
         7 => immediate(vec![fund, pay(SHARE, 1)]),
         8 if cycle % 3 == 0 => Body::VoidTransaction(VoidTransaction { transaction: hold }),
         // Every third hold stays pending until it expires.
         8 => Body::PostTransaction(PostTransaction { transaction: hold, amounts, keep_pending: cycle % 3 == 1 }),
-        9 => Body::ReverseTransaction(ReverseTransaction { original: hold, amounts: Vec::new() }),
+        9 => Body::ReverseTransaction(ReverseTransaction { original: hold, amounts: Vec::new(), force: false }),
         10 => Body::ClosePeriod(ClosePeriod { through: Some(Day(-2 - (cycle % 3) as i32)), reopen: true }),
         _ => grant(customer),
     };

@@ -80,7 +80,7 @@ fn description(account: &pb::Account, may_trade: bool) -> Markup {
             @if account.r#type != 0 {
                 " " (account_type(account.r#type)) ", " (entry_side(account.normal_side)) " balances are positive ·"
             }
-            @if account.issuer && account.normal_side() != pb::EntrySide::Debit { " Issuer (may go below zero) ·" }
+            @if account.issuer { " Issuer (may go below zero) ·" }
             @if account.restricted { " Restricted (allowed assets only) ·" }
             @if !account.self_trade_group.is_empty() { " Self-trade group " (account.self_trade_group) " ·" }
             " "
@@ -181,6 +181,10 @@ fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) ->
                             tr {
                                 td.name {
                                     a href=(postings) { (assets.code(balance.asset_id)) }
+                                    @if balance.may_issue == Some(true) { " " span.tag { "may issue" } }
+                                    @if let Some(max) = balance.balance_max {
+                                        " " span.tag { "credit balance up to " (assets.amount(balance.asset_id, max)) }
+                                    }
                                 }
                                 td.number {
                                     strong { (assets.amount(balance.asset_id, on_normal_side(balance.available, side))) }

@@ -9,6 +9,7 @@ use counterfoil_proto::v1 as pb;
 use maud::{Markup, html};
 use tonic::{Code, Status};
 
+pub use self::accounting::summary;
 use self::look_up::look_up;
 use self::names::Results;
 use crate::api::client::ApiClient;

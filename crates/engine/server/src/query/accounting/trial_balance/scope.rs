@@ -75,6 +75,8 @@ pub struct StateCopy {
 pub struct Selection {
     pub asset: Option<AssetId>,
     pub pinned: Sequence,
+    /// Whether only revenue and expense accounts are included.
+    pub is_income: bool,
 }
 
 impl StateCopy {
@@ -182,6 +184,9 @@ impl StateCopy {
 
     fn add(&mut self, ledger: &Ledger, balance: &Balance, selection: Selection) {
         let kind = ledger.profile(balance.account).and_then(|profile| profile.description.kind);
+        if selection.is_income && !matches!(kind, Some(AccountType::Revenue | AccountType::Expense)) {
+            return;
+        }
         self.labels.push((name_at(ledger, balance.account, selection.pinned).cloned(), kind));
         self.balances.push(*balance);
     }

@@ -1,0 +1,107 @@
+//! The refunds of holds that were still open.
+//!
+//! A hold can be refunded until the key horizon passes its last change. The horizon passes an earlier refund first, and
+//! the hold could then be refunded twice. The state therefore keeps the totals of such refunds while the hold is known.
+
+use std::collections::BTreeMap;
+
+use super::TransactionTotals;
+use crate::codec::record;
+use crate::event::Effects;
+use crate::history::{HistoryView, RecordArchived};
+use crate::ledger::Ledger;
+use crate::ledger::pieces::PieceKey;
+use crate::rules::Rule;
+use crate::state::History;
+use crate::types::{Amount, CommandId, Sequence};
+
+record! {
+    /// What was refunded of a hold while it was open.
+    pub struct EarlyRefund {
+        /// The total of each leg. `None` if it is unknown, because the hold had captures below feature level 4.
+        pub reversed: Option<Vec<Amount>>,
+        /// An event by which the hold had ended.
+        pub ended_by: Option<Sequence>,
+    }
+}
+
+/// The early refunds of all holds.
+#[derive(Debug, Default)]
+pub(crate) struct EarlyRefunds {
+    pub by_hold: BTreeMap<CommandId, EarlyRefund>,
+    /// The event that raised the feature level to 4. The refunds of holds that ended earlier were not kept.
+    pub kept_since: Sequence,
+}
+
+impl Ledger {
+    /// Returns the totals of a transaction's legs. They are empty if there is no such transaction.
+    pub(crate) fn transaction_totals(
+        &self,
+        id: CommandId,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<TransactionTotals, RecordArchived> {
+        let totals = history.totals(id, effects)?;
+        if !totals.legs().is_empty() || !self.outlives_its_key(id, history, effects) {
+            return Ok(totals);
+        }
+        match self.early_refunds.by_hold.get(&id).map(|it| it.reversed.as_deref()) {
+            None => history.totals_of_old_hold(id, &[], effects),
+            Some(Some(reversed)) => history.totals_of_old_hold(id, reversed, effects),
+            Some(None) => Ok(totals),
+        }
+    }
+
+    /// Returns whether the key horizon has passed a hold's creation, but not its last change.
+    pub(crate) fn outlives_its_key(
+        &self,
+        id: CommandId,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> bool {
+        self.has(Rule::HoldsAgeFromChange)
+            && history.last_change_of_old_hold(id, effects).is_some_and(|change| change > self.early_refunds.kept_since)
+    }
+
+    /// Keeps the totals of a transaction's reversals, in the order of its legs, if it is an open hold.
+    pub(super) fn note_early_refund(&mut self, id: CommandId, reversed: impl Iterator<Item = Amount>) {
+        if self.has(Rule::HoldsAgeFromChange) && !self.pendings.legs(id).is_empty() {
+            self.put_early_refund(id, EarlyRefund { reversed: Some(reversed.collect()), ended_by: None });
+        }
+    }
+
+    pub(super) fn forget_early_refund(&mut self, id: CommandId) {
+        if self.early_refunds.by_hold.remove(&id).is_some() {
+            self.put_pieces(PieceKey::EarlyRefund(id), None::<&EarlyRefund>);
+        }
+    }
+
+    /// Forgets the refunds of the holds whose end the key horizon has passed.
+    pub(crate) fn expire_early_refunds(&mut self) {
+        let horizon = self.horizons().keys;
+        let ended = self.early_refunds.by_hold.iter().filter(|(id, _)| self.pendings.legs(**id).is_empty());
+        let due = ended.filter(|(_, refund)| refund.ended_by.is_none_or(|end| end <= horizon));
+        for (id, refund) in due.map(|(id, refund)| (*id, refund.clone())).collect::<Vec<_>>() {
+            match refund.ended_by {
+                Some(_) => self.forget_early_refund(id),
+                None => self.put_early_refund(id, EarlyRefund { ended_by: Some(self.sequence()), ..refund }),
+            }
+        }
+    }
+
+    /// Starts to keep early refunds, when the feature level is raised.
+    pub(crate) fn begin_early_refunds(&mut self) {
+        let sequence = self.sequence();
+        self.early_refunds.kept_since = sequence;
+        self.put_pieces(PieceKey::EarlyRefundsSince(0), Some(&sequence));
+        let captured = self.pendings.entries.iter().filter(|(_, entry)| entry.pending.posted > Amount(0));
+        for id in captured.map(|(_, entry)| entry.pending.id).collect::<Vec<_>>() {
+            self.put_early_refund(id, EarlyRefund { reversed: None, ended_by: None });
+        }
+    }
+
+    fn put_early_refund(&mut self, id: CommandId, refund: EarlyRefund) {
+        self.put_pieces(PieceKey::EarlyRefund(id), Some(&refund));
+        self.early_refunds.by_hold.insert(id, refund);
+    }
+}

@@ -1,0 +1,144 @@
+//! How far a balance may go below zero. The first row that applies decides:
+//!
+//! | Balance | Transfers and transactions | Orders and stock commands |
+//! | --- | --- | --- |
+//! | Has the right to issue its asset | No limit | No limit |
+//! | Has a credit limit, or that right was withheld | The credit limit | The credit limit |
+//! | Belongs to an issuer | No limit | No limit |
+//! | Belongs to an asset or expense account, and is not of an item | No limit | Zero |
+//! | Any other | Zero | Zero |
+//!
+//! An issuer's credit limit that was set below feature level 4 has no effect.
+
+use crate::capture::BalanceKey;
+use crate::codec::record;
+use crate::command::SetAccountAsset;
+use crate::figures::Figure;
+use crate::ledger::Ledger;
+use crate::ledger::pieces::PieceKey;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::table::Slot;
+use crate::types::{AccountId, Amount, AssetId};
+
+record! {
+    /// The terms that few balances have, and that the balance's record has no room for.
+    #[derive(Copy, Default)]
+    pub struct AssetTerms {
+        /// Whether the right to issue the asset was granted or withheld.
+        pub may_issue: Option<bool>,
+        /// The highest balance that the account may reach.
+        pub balance_max: Option<Amount>,
+    }
+}
+
+impl Ledger {
+    /// Returns the additional terms of a balance.
+    #[must_use]
+    pub fn asset_terms(&self, account: AccountId, asset: AssetId) -> AssetTerms {
+        AssetTerms {
+            may_issue: self.balances.entries.find((account, asset)).and_then(|entry| entry.may_issue),
+            balance_max: self.limits.balance_maxima.get(&(account, asset)).copied(),
+        }
+    }
+
+    /// Returns the terms that a command sets. A credit limit withholds an issuer's right to issue the asset.
+    pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
+        let is_issuer = self.account(set.account).is_some_and(|account| account.issuer);
+        let is_limited = is_issuer && set.credit_limit > Amount(0) && self.has(Rule::SeparateIssuers);
+        AssetTerms { may_issue: set.may_issue.or(is_limited.then_some(false)), balance_max: set.balance_max }
+    }
+
+    /// Stores the terms of an existing balance.
+    pub(crate) fn set_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) {
+        self.put_pieces(PieceKey::AssetTerms(key), (terms != AssetTerms::default()).then_some(&terms));
+        self.restore_asset_terms(key, terms).expect("the balance exists");
+    }
+
+    pub(crate) fn restore_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) -> Result<(), &'static str> {
+        let key = (key.account, key.asset);
+        let slot = self.balances.entries.slot(key).ok_or("unknown balance")?;
+        self.balances.entries[slot].may_issue = terms.may_issue;
+        match terms.balance_max {
+            Some(max) => self.limits.balance_maxima.insert(key, max),
+            None => self.limits.balance_maxima.remove(&key),
+        };
+        Ok(())
+    }
+
+    /// Returns the amount that is neither reserved nor blocked, without credit.
+    pub(super) fn own_funds(&self, account: AccountId, asset: AssetId) -> i64 {
+        let available = self.balance(account, asset).map_or(0, |balance| balance.available().0);
+        available.saturating_sub_unsigned(self.blocked_stock(account, asset))
+    }
+
+    /// Like [`Self::check_spend`], for a transfer or a transaction.
+    #[inline]
+    pub(crate) fn check_payment(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+        if self.accounts[owner].is_debit_normal && self.has(Rule::SeparateIssuers) {
+            self.check_debit_entry(owner, asset, amount)
+        } else {
+            self.check_spend(owner, asset, amount)
+        }
+    }
+
+    /// Checks a debit of an asset or expense account. A debit balance is how such an account holds an asset, so a
+    /// restriction applies to it.
+    fn check_debit_entry(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+        let entry = &self.accounts[owner];
+        let id = self.assets[asset].id;
+        if entry.account.restricted && amount > self.own_funds(entry.account.id, id) {
+            self.check_allowed(owner, id)?;
+        }
+        let slot = self.balances.entries.slot((entry.account.id, id));
+        let balance = slot.map(|slot| &self.balances.entries[slot]);
+        if balance.is_none_or(|it| entry.is_unlimited(it.may_issue, it.balance.credit_limit)) && self.item(id).is_none()
+        {
+            self.balances.check_range(slot, asset, amount)
+        } else {
+            self.check_spend(owner, asset, amount)
+        }
+    }
+
+    /// Lets a forced leg pass a check that failed for lack of funds, and returns the balance that it overdraws. Goods
+    /// that do not exist cannot be forced to move.
+    #[cold]
+    pub(super) fn overdraw(
+        &self,
+        failure: Rejection,
+        owner: Slot,
+        asset: Slot,
+        amount: i64,
+    ) -> Result<BalanceKey, Rejection> {
+        let key = BalanceKey { account: self.accounts[owner].account.id, asset: self.assets[asset].id };
+        if !matches!(failure, Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
+            || self.item(key.asset).is_some()
+        {
+            return Err(failure);
+        }
+        self.balances.check_range(self.balances.entries.slot((key.account, key.asset)), asset, amount).map(|()| key)
+    }
+
+    /// Rejects a credit limit that is below the credit in use.
+    pub(crate) fn check_credit_in_use(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        limit: Amount,
+    ) -> Result<(), Rejection> {
+        let available = self.balance(account, asset).map_or(0, |balance| balance.available().0);
+        if available < -limit.0 {
+            let figures = [Figure::Available(available.into()), Figure::CreditLimit(limit.0.into())];
+            return Err(self.explain_for(Rejection::InsufficientAvailable, account, asset, figures));
+        }
+        Ok(())
+    }
+
+    /// Rejects changing an account's normal side to credit while it has a debit balance that only its type allows.
+    pub(super) fn check_debit_balances(&self, owner: Slot) -> Result<(), Rejection> {
+        let account = &self.accounts[owner].account;
+        self.balances(account.id)
+            .filter(|it| !self.asset_terms(account.id, it.asset).may_issue.unwrap_or(account.issuer))
+            .try_for_each(|it| self.check_credit_in_use(account.id, it.asset, it.credit_limit))
+    }
+}

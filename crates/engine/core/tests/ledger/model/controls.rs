@@ -1,0 +1,125 @@
+//! Models who may pay how much: frozen sides, debit balances, forced postings, conditions and the books of a prefix.
+
+use counterfoil_core::command::BalanceCondition;
+use counterfoil_core::types::{AccountId, AccountName, AccountState, AccountType, AssetId};
+use counterfoil_core::{Record, Rejection};
+
+use super::{Account, Balance, Model};
+
+impl Account {
+    pub fn is_debit_normal(&self) -> bool {
+        matches!(self.kind, Some(AccountType::Asset | AccountType::Expense))
+    }
+
+    pub fn is_unlimited(&self, balance: Balance) -> bool {
+        balance.may_issue.unwrap_or(self.issuer || self.is_debit_normal() && balance.credit == 0)
+    }
+}
+
+impl Balance {
+    pub fn funds(self) -> i128 {
+        self.posted - self.reserved + self.credit
+    }
+}
+
+impl Model {
+    pub fn count_postings(&mut self, record: &Record) {
+        for (sequence, _, postings) in record.view().events() {
+            postings.iter().for_each(|it| self.postings.entry((it.account, it.asset)).or_default().push(sequence.0));
+        }
+    }
+
+    pub(super) fn check_sides(&self, debit: AccountId, credit: AccountId, rejections: &mut Vec<Rejection>) {
+        for (id, harmless) in [(debit, AccountState::CreditsFrozen), (credit, AccountState::DebitsFrozen)] {
+            if self.accounts.get(&id).is_none_or(|account| account.state != harmless) {
+                self.check_active(id, rejections);
+            }
+        }
+    }
+
+    /// Checks the funds for a transfer or a leg.
+    pub(super) fn check_debit(
+        &self,
+        [debit, credit]: [AccountId; 2],
+        asset: AssetId,
+        amount: i128,
+        rejections: &mut Vec<Rejection>,
+    ) {
+        let bookkeeping = self.accounts.get(&debit).filter(|account| account.is_debit_normal() && self.level >= 4);
+        if bookkeeping.is_some() && amount > self.unheld(debit, asset) {
+            self.check_allowed(debit, asset, rejections);
+        }
+        let is_item = self.items.iter().any(|item| item.asset == asset);
+        if self.is_forced && !is_item {
+            return;
+        }
+        if is_item || !bookkeeping.is_some_and(|account| account.is_unlimited(self.balance(debit, asset))) {
+            self.check_spend(debit, asset, amount, rejections);
+        }
+        self.check_outflow(debit, Some(credit), asset, amount, rejections);
+    }
+
+    /// Checks the funds for an order or a reported trade.
+    pub(super) fn check_trading_funds(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        amount: i128,
+        rejections: &mut Vec<Rejection>,
+    ) {
+        self.check_spend(account, asset, amount, rejections);
+        self.check_outflow(account, None, asset, amount, rejections);
+    }
+
+    fn check_outflow(
+        &self,
+        payer: AccountId,
+        payee: Option<AccountId>,
+        asset: AssetId,
+        amount: i128,
+        rejections: &mut Vec<Rejection>,
+    ) {
+        for prefix in self.accounts.values().filter_map(|account| account.local_to.as_ref()) {
+            let leaves =
+                amount > 0 && self.is_within(payer, prefix) && !payee.is_some_and(|id| self.is_within(id, prefix));
+            let is_short = leaves && self.funds_within(prefix, asset).is_some_and(|funds| funds < amount);
+            rejections.extend(is_short.then_some(Rejection::PrefixNotFunded));
+        }
+    }
+
+    fn is_within(&self, account: AccountId, prefix: &AccountName) -> bool {
+        self.access.account_names.get(&account).is_some_and(|name| name.is_within(prefix))
+    }
+
+    /// Returns `None` if the funds are unlimited.
+    fn funds_within(&self, prefix: &AccountName, asset: AssetId) -> Option<i128> {
+        let funds = |(id, account): (&AccountId, &Account)| {
+            let balance = self.balance(*id, asset);
+            if account.local_to.as_ref().is_some_and(|own| own.is_within(prefix)) {
+                (balance.may_issue != Some(true)).then_some(balance.funds())
+            } else {
+                (!account.is_unlimited(balance)).then_some(balance.funds().max(0))
+            }
+        };
+        self.accounts.iter().filter(|(id, _)| self.is_within(**id, prefix)).map(funds).sum()
+    }
+
+    pub(super) fn version_failures(&self, condition: &BalanceCondition) -> Vec<Rejection> {
+        let mut rejections = Vec::new();
+        self.check_known(condition.account, &mut rejections);
+        rejections.extend(self.assets.iter().all(|it| it.asset != condition.asset).then_some(Rejection::UnknownAsset));
+        let events = self.postings.get(&(condition.account, condition.asset)).into_iter().flatten();
+        let version = events.filter(|event| **event <= self.sequence).count() as u64;
+        rejections.extend(condition.version.filter(|it| *it != version).map(|_| Rejection::BalanceVersionDiffers));
+        rejections
+    }
+
+    pub(super) fn is_within_bounds(&self, condition: &BalanceCondition) -> bool {
+        let available = self.unheld(condition.account, condition.asset);
+        let posted = self.balance(condition.account, condition.asset).posted;
+        condition.available_min.is_none_or(|min| available >= min.0.into())
+            && condition.available_max.is_none_or(|max| available <= max.0.into())
+            && condition.posted_min.is_none_or(|min| posted >= min.0.into())
+            && condition.posted_max.is_none_or(|max| posted <= max.0.into())
+    }
+}
