@@ -80,7 +80,7 @@ impl Ledger {
     pub(crate) fn check_undo(&self, owner: Slot, asset: Slot, amount: i64, trail: &UndoTrail) -> Result<(), Rejection> {
         self.check_not_returned(&trail.lots)?;
         self.check_recorded_lots(self.accounts[owner].account.id, self.assets[asset].id, &trail.lots, false)?;
-        self.check_spend(owner, asset, amount)
+        self.check_payment(owner, asset, amount)
     }
 
     /// Posts a reversal that [`Self::check_undo`] has accepted: its quantity, its lots and its cost in positions.

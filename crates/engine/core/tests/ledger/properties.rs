@@ -70,6 +70,9 @@ fn invariants_hold_after_every_command() {
         Rejection::PlanTooLarge,
         Rejection::NotAllowed,
         Rejection::CaptureOutOfProportion,
+        Rejection::PrefixNotFunded,
+        // It takes two partial refunds of lots, and the undoing of the first; see undone-refund-lots.txt.
+        Rejection::LaterReversalStands,
         Rejection::UnknownPrincipal,
         Rejection::RoleNotGranted,
         Rejection::RolesAboveMax,
