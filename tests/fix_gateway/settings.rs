@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use counterfoil_fix::codec::Timestamp;
-use nix::sys::signal::Signal;
+use nix::sys::signal::{Signal, kill};
 
 use super::support::{LOGON, Trader, Venue, connect};
 use crate::support::dev::TIMEOUT;
@@ -84,7 +84,7 @@ fn a_session_ends_with_its_lease_and_keeps_its_orders_once_the_setting_is_off() 
     let sessions = |seconds: u32| {
         format!("session = [{{ comp_id = 'ANN', accounts = [1001], cancel_on_disconnect_seconds = {seconds} }}]")
     };
-    let gateway = venue.gateway(&sessions(4));
+    let gateway = venue.gateway(&sessions(3));
     let mut ann = Trader::log_on(&gateway.address, "ANN");
     let timers = || venue.ctl("order timers --account 1001")["sessions"].as_array().cloned().unwrap_or_default();
     let lease = timers()[0]["lease_id"].to_string();
@@ -93,6 +93,12 @@ fn a_session_ends_with_its_lease_and_keeps_its_orders_once_the_setting_is_off() 
     ann.expect("5|58=the lease for cancel on disconnect has ended; log on again");
     ann.reconnect(&gateway).expect("A");
     ann.send(&format!("D|11=kept|{TERMS}")).expect("8|150=0");
+
+    // A stall of the whole cluster does not end the lease.
+    kill(venue.dev.pid_of(1), Signal::SIGSTOP).unwrap();
+    std::thread::sleep(std::time::Duration::from_secs(4));
+    kill(venue.dev.pid_of(1), Signal::SIGCONT).unwrap();
+    ann.send(&format!("D|11=after-stall|{TERMS}")).expect("8|150=0");
 
     venue.configure(&sessions(0));
     gateway.signal(Signal::SIGHUP);

@@ -36,6 +36,8 @@ pub struct Bench {
     pub resolution: Option<LotResolution>,
     /// The number of changes of leader so far.
     pub elections: u64,
+    /// Whether the next [`Self::propose_by`] follows a stall of the leader.
+    pub follows_stall: bool,
     effects: Effects,
     changes: Vec<RecordKey>,
 }
@@ -75,7 +77,9 @@ impl Bench {
         let attached = if attaches { self.records_to_attach(&commands) } else { Vec::new() };
         let resolve = |resolution| Box::new(ResolvedCommand { fingerprint: commands[0].fingerprint(), resolution });
         let resolved = self.resolution.take().map(resolve);
-        self.apply(self.next_stamp(time), Proposal { callers, attached, resolved, ..Proposal::new(time, commands) })
+        let follows_stall = std::mem::take(&mut self.follows_stall);
+        let proposal = Proposal { callers, attached, resolved, follows_stall, ..Proposal::new(time, commands) };
+        self.apply(self.next_stamp(time), proposal)
     }
 
     pub(crate) fn next_stamp(&self, time: Timestamp) -> Stamp {

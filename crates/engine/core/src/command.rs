@@ -49,7 +49,9 @@ pub use orders::*;
 pub use plan::*;
 pub use production::*;
 pub(crate) use proposal::Callers;
-pub use proposal::{Proposal, Ticket, append_attached, append_callers, append_coarse, append_resolved};
+pub use proposal::{
+    Proposal, Ticket, append_attached, append_callers, append_coarse, append_follows_stall, append_resolved,
+};
 pub use receipts::*;
 pub use resolution::*;
 pub use rework::*;

@@ -13,7 +13,7 @@ use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, Res
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
-use counterfoil_core::types::{LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
+use counterfoil_core::types::{AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{History as _, Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
 
@@ -118,6 +118,7 @@ impl Replay {
             level,
             callers,
             resolved,
+            follows_stall: group.iter().any(|record| self.shows_stall(record, stamp.term)),
             attached: attached.into_values().collect(),
             ..Proposal::new(time, commands)
         };
@@ -148,6 +149,15 @@ impl Replay {
             report.count(replayed);
         }
         Ok(())
+    }
+
+    /// Returns whether a record extends a lease without a change of leader.
+    fn shows_stall(&self, record: &api::Record, term: Term) -> bool {
+        let Some(api::event::Body::SessionTimerSet(set)) = record.events.first().and_then(|it| it.body.as_ref()) else {
+            return false;
+        };
+        let is_extension = record.command_id.is_empty() && set.cancel_at != 0;
+        is_extension && self.ledger.lease_term(AccountId(set.account_id), LeaseId(set.lease_id)) == Some(term)
     }
 
     /// Replays the changes of the archive up to and including a log entry. Only the last event of each archive volume

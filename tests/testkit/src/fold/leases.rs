@@ -17,6 +17,8 @@ pub struct Lease {
     pub term: Term,
     /// Whether the lease cancels nothing at its end.
     pub is_disabled: bool,
+    /// Whether the lease was extended since its last renewal.
+    pub is_extended: bool,
 }
 
 impl Fold {
@@ -44,9 +46,11 @@ impl Fold {
             |command: &Command| matches!(&command.body, Body::CancelSessionAfter(it) if it.lease.is_some());
         match (set.at, command) {
             (Some(ends_at), _) => {
-                let is_extension = before.is_some_and(|before| before.term != record.stamp.term);
-                assert!(command.is_some() || is_extension, "only a new leader extends a lease: {record:?}");
-                let lease = Lease { session: set.session, ends_at, term: record.stamp.term, is_disabled: false };
+                let is_extended = command.is_none();
+                let may_extend = before.is_some_and(|before| before.term != record.stamp.term || !before.is_extended);
+                assert!(!is_extended || may_extend, "one leader extended a lease twice: {record:?}");
+                let lease =
+                    Lease { session: set.session, ends_at, term: record.stamp.term, is_disabled: false, is_extended };
                 self.venue.leases.insert(key, lease);
             }
             (None, Some(command)) if names_lease(command) => {}

@@ -31,6 +31,9 @@ pub struct Proposal {
     pub resolved: Option<Box<ResolvedCommand>>,
     /// The indexes of the commands whose senders do not know fine prices, in ascending order. Requires feature level 4.
     pub coarse: Vec<u32>,
+    /// Whether the leader may recently have been unable to commit renewals. A lease that is due is then extended once.
+    /// Requires feature level 4.
+    pub follows_stall: bool,
 }
 
 /// The bits of the flags byte. The flags indicate which optional fields are encoded between a proposal's time and its
@@ -44,8 +47,12 @@ const HAS_ARCHIVE: u8 = 8;
 const HAS_ATTACHED: u8 = 16;
 /// The flag that indicates that a resolved command follows the attached records.
 const HAS_RESOLVED: u8 = 32;
-/// The flag that indicates that [`Proposal::coarse`] ends the proposal.
+/// The flag that indicates that [`Proposal::coarse`] follows the resolved command.
 const HAS_COARSE: u8 = 64;
+/// The flag that indicates that a second flags byte ends the proposal.
+const HAS_MORE_FLAGS: u8 = 128;
+/// The only bit of the second flags byte.
+const FOLLOWS_STALL: u8 = 1;
 
 impl Encode for Proposal {
     fn encode<O: Output>(&self, out: &mut O) {
@@ -57,7 +64,8 @@ impl Encode for Proposal {
             | bit(self.archive.is_some(), HAS_ARCHIVE)
             | bit(!self.attached.is_empty(), HAS_ATTACHED)
             | bit(self.resolved.is_some(), HAS_RESOLVED)
-            | bit(!self.coarse.is_empty(), HAS_COARSE)]);
+            | bit(!self.coarse.is_empty(), HAS_COARSE)
+            | bit(self.follows_stall, HAS_MORE_FLAGS)]);
         self.ticket.iter().for_each(|ticket| ticket.encode(out));
         self.level.iter().for_each(|level| level.encode(out));
         self.archive.iter().for_each(|step| step.encode(out));
@@ -71,6 +79,9 @@ impl Encode for Proposal {
         self.resolved.iter().for_each(|resolved| resolved.encode(out));
         if !self.coarse.is_empty() {
             self.coarse.encode(out);
+        }
+        if self.follows_stall {
+            out.put(&[FOLLOWS_STALL]);
         }
     }
 }
@@ -99,6 +110,7 @@ impl Proposal {
             attached: Vec::new(),
             resolved: None,
             coarse: Vec::new(),
+            follows_stall: false,
         }
     }
 
@@ -106,9 +118,6 @@ impl Proposal {
     fn decode_head<I: Input>(input: &mut I) -> Result<(Self, u8), DecodeError> {
         let time = Timestamp::decode(input)?;
         let has = u8::decode(input)?;
-        if has & !(HAS_TICKET | HAS_LEVEL | HAS_CALLERS | HAS_ARCHIVE | HAS_ATTACHED | HAS_RESOLVED | HAS_COARSE) != 0 {
-            return Err(DecodeError::UnknownTag("Proposal", has));
-        }
         let ticket = (has & HAS_TICKET != 0).then(|| Ticket::decode(input)).transpose()?;
         let level = (has & HAS_LEVEL != 0).then(|| u32::decode(input)).transpose()?;
         let archive = (has & HAS_ARCHIVE != 0).then(|| ArchiveStep::decode(input)).transpose()?;
@@ -130,6 +139,12 @@ impl Proposal {
         }
         if has & HAS_COARSE != 0 {
             self.coarse = Vec::decode(input)?;
+        }
+        if has & HAS_MORE_FLAGS != 0 {
+            match u8::decode(input)? {
+                FOLLOWS_STALL => self.follows_stall = true,
+                unknown => return Err(DecodeError::UnknownTag("Proposal", unknown)),
+            }
         }
         Ok(self)
     }
@@ -209,6 +224,15 @@ pub fn append_coarse(proposal: &mut Vec<u8>, indexes: &[u32]) {
     proposal[Timestamp::BYTES_MIN] |= HAS_COARSE;
     (indexes.len() as u32).encode(proposal);
     indexes.iter().for_each(|index| index.encode(proposal));
+}
+
+/// Sets [`Proposal::follows_stall`] in an encoded proposal. Call it after [`append_coarse`].
+///
+/// # Panics
+/// Panics if `proposal` is too short to be an encoded proposal.
+pub fn append_follows_stall(proposal: &mut Vec<u8>) {
+    proposal[Timestamp::BYTES_MIN] |= HAS_MORE_FLAGS;
+    proposal.push(FOLLOWS_STALL);
 }
 
 /// A cursor that yields the caller of each command in a proposal.
@@ -299,8 +323,13 @@ mod tests {
         Some(ticket).encode(&mut expected);
         Vec::<Command>::new().encode(&mut expected);
         assert_eq!(Proposal { ticket: Some(ticket), ..Proposal::new(Timestamp(4), Vec::new()) }.to_bytes(), expected);
-        let mut unknown = expected;
-        unknown[size_of::<u64>()] = 128;
+        let stalled = Proposal { follows_stall: true, ..Proposal::from_bytes(&expected).expect("a proposal") };
+        let mut bytes = expected.to_vec();
+        append_follows_stall(&mut bytes);
+        assert_eq!(bytes, stalled.to_bytes());
+        assert_eq!(Proposal::from_bytes(&bytes), Ok(stalled));
+        let mut unknown = bytes;
+        *unknown.last_mut().expect("the second flags byte") = 128;
         assert_eq!(Proposal::from_bytes(&unknown), Err(DecodeError::UnknownTag("Proposal", 128)));
     }
 

@@ -91,6 +91,8 @@ pub struct Ledger {
     pub(crate) is_coarse: bool,
     /// The Raft term of the proposal that is being applied.
     pub(crate) term: Term,
+    /// Whether that proposal [follows a stall](Proposal::follows_stall).
+    pub(crate) follows_stall: bool,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
@@ -153,6 +155,7 @@ impl Ledger {
             explanation: Explanation::default(),
             is_coarse: false,
             term: Term(0),
+            follows_stall: false,
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
@@ -216,6 +219,7 @@ impl Ledger {
         let stamp = Stamp { time: stamp.time.max(self.header.time), ..stamp };
         self.header.time = stamp.time;
         self.term = stamp.term;
+        self.follows_stall = proposal.follows_stall;
         self.touch(Table::Header, 0);
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
             self.raise_level(level, stamp, effects);

@@ -2,7 +2,7 @@
 //!
 //! A connection holds a lease and renews it. Its orders belong to the lease, and are cancelled when the lease ends. An
 //! order under a lease that has ended is rejected. No client can renew a lease while there is no leader, so a new leader
-//! extends each lease once.
+//! extends each lease once. So does a leader that has stalled without losing its term.
 //!
 //! A client that chooses its lease's id resumes the lease on a new connection. Any other client gets a new *anonymous*
 //! lease on each connection, and the ledger must tell its reconnection from another client's arrival. A new lease
@@ -25,7 +25,7 @@ use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Term, Ti
 /// The maximum number of leases per account.
 const LEASES_MAX: usize = 1 << 10;
 
-/// The longest extension after a change of leader, in seconds. Any client notices a lost leader within this time.
+/// The longest extension after a change of leader or a stall, in seconds. Any client reconnects within this time.
 const GRACE_SECONDS_MAX: u32 = 10;
 
 /// The time for which a node may still renew the lease of a client that has fallen silent, in nanoseconds.
@@ -49,6 +49,8 @@ record! {
         pub successor: Option<Successor>,
         /// Whether the session's timer was disabled since the last renewal. The lease then cancels nothing.
         pub is_disabled: bool,
+        /// Whether the lease was extended since the last renewal. Repeated stalls must not keep a dead client's orders.
+        pub is_extended: bool,
     }
 }
 
@@ -111,6 +113,12 @@ impl Ledger {
         enabled.map(|(id, lease)| (id, lease.session, lease.ends_at))
     }
 
+    /// Returns the Raft term in which a lease was last renewed or extended.
+    #[must_use]
+    pub fn lease_term(&self, account: AccountId, lease: LeaseId) -> Option<Term> {
+        self.terms.leases.by_key.get(&LeaseKey { account, lease }).map(|lease| lease.term)
+    }
+
     pub(crate) fn lease_deadlines(&self) -> impl Iterator<Item = Deadline> {
         self.terms.leases.by_key.iter().map(|(key, lease)| key.deadline(lease))
     }
@@ -135,8 +143,16 @@ impl Ledger {
         let evicted = if before.is_none() { self.lease_to_evict(account)? } else { None };
         let is_recent = |it: &Successor| self.time().0 - it.at.0 <= SILENT_RENEWALS;
         let successor = before.and_then(|before| before.successor).filter(is_recent);
-        let lease =
-            Lease { session, holder: self.caller, seconds, ends_at, term: self.term, successor, is_disabled: false };
+        let lease = Lease {
+            session,
+            holder: self.caller,
+            seconds,
+            ends_at,
+            term: self.term,
+            successor,
+            is_disabled: false,
+            is_extended: false,
+        };
         self.publish_lease(key, lease, effects);
         if let Some((id, evicted)) = evicted {
             self.hand_over(account, id, evicted);
@@ -195,16 +211,16 @@ impl Ledger {
         }
     }
 
-    /// Ends a lease whose time has come, or extends it if the leader has changed since its last renewal.
+    /// Ends a lease whose time has come, or extends it if the cluster may have prevented its renewal.
     pub(crate) fn lease_due(&mut self, account: AccountId, id: LeaseId, effects: &mut Effects) {
         let key = LeaseKey { account, lease: id };
         let lease = self.terms.leases.by_key[&key];
         if lease.is_disabled {
             return self.remove_lease(key, lease.session, effects);
         }
-        if lease.term != self.term {
+        if lease.term != self.term || (self.follows_stall && !lease.is_extended) {
             let ends_at = self.time_after(lease.seconds.min(GRACE_SECONDS_MAX)).expect("a lease has a timeout");
-            return self.publish_lease(key, Lease { ends_at, term: self.term, ..lease }, effects);
+            return self.publish_lease(key, Lease { ends_at, term: self.term, is_extended: true, ..lease }, effects);
         }
         if !self.hand_over(account, id, lease) {
             let is_last =

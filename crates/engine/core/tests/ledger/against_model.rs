@@ -41,6 +41,8 @@ struct Features {
 
 /// The number of proposals after which the leader changes.
 const PROPOSALS_PER_TERM: u64 = 30;
+/// The number of proposals after which the leader stalls.
+const PROPOSALS_PER_STALL: usize = 4;
 
 /// A core and a model that receive the same commands.
 pub struct Pair {
@@ -62,6 +64,8 @@ impl Pair {
         self.model.resolution.clone_from(&self.bench.resolution);
         self.bench.elections = self.bench.proposals.len() as u64 / PROPOSALS_PER_TERM;
         self.model.elections = self.bench.elections;
+        self.bench.follows_stall = self.bench.proposals.len().is_multiple_of(PROPOSALS_PER_STALL);
+        self.model.follows_stall = self.bench.follows_stall;
         let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
         let records: Vec<Record> = self.bench.records[first..].to_vec();
         records.iter().for_each(|record| self.model.preview(record));

@@ -306,9 +306,11 @@ impl CancelTimers {
     }
 
     /// Returns whether a lease has gone without a renewal for its whole timeout. The client must learn that its orders
-    /// may have been cancelled.
-    pub fn has_lost_lease(&self) -> bool {
-        self.first_lease_end.is_some_and(|end| end <= Instant::now())
+    /// may have been cancelled. The time `since_stall` does not count for a client that responds, because the ledger
+    /// extends the lease.
+    pub fn has_lost_lease(&self, since_stall: Option<Duration>) -> bool {
+        let excused = since_stall.filter(|_| !self.detector.is_silent()).unwrap_or(Duration::ZERO);
+        self.first_lease_end.is_some_and(|end| end + excused <= Instant::now())
     }
 
     /// Stops all renewals.

@@ -22,7 +22,7 @@ impl Renewal<'_> {
     /// is no longer the leader cannot renew the timers. It ends the session, so that even an idle client learns that it
     /// must reconnect. The loss of a lease ends the session for the same reason.
     pub fn renew(&mut self, timers: &mut CancelTimers) {
-        if timers.has_lost_lease() {
+        if timers.has_lost_lease(self.commands.sequencer.since_stall()) {
             timers.clear();
             self.ended.get_or_insert(Err(ApiError::SessionClosed.into()));
             return;

@@ -128,7 +128,7 @@ async fn an_upgrade_gives_a_registration_a_lease_which_a_silent_client_loses() {
     send(&mut timers, switch(3, true), 3);
     assert_eq!(lease_of_order(&mut timers, 7, 0), None);
     run(&mut timers, 9, 4, true).await;
-    assert!(lease_of_order(&mut timers, 7, 0).is_some() && !timers.has_lost_lease());
+    assert!(lease_of_order(&mut timers, 7, 0).is_some() && !timers.has_lost_lease(None));
     run(&mut timers, 6, 4, false).await;
-    assert!(timers.has_lost_lease());
+    assert!(timers.has_lost_lease(None) && timers.has_lost_lease(Some(Duration::from_secs(6))));
 }

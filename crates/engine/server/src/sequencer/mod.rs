@@ -6,7 +6,7 @@
 //!
 //! The node runs the single [`SequencerTask`], and [`Sequencer`] is its handle. `batch` holds a request's encoded
 //! commands, `delayed` queues the requests that wait for a read of the history, `batching` builds proposals, and `lane`
-//! keeps a session's requests in order.
+//! keeps a session's requests in order. `stalls` detects the times in which no lease could be renewed.
 
 mod attach;
 mod batch;
@@ -14,6 +14,7 @@ mod batching;
 mod delayed;
 mod exclusive;
 mod lane;
+mod stalls;
 
 pub use batch::Batch;
 pub use batching::{Part, RequestOutcome};
@@ -32,20 +33,22 @@ use tokio::time::{Sleep, sleep};
 
 use self::batching::{Batcher, Request, Shares};
 use self::delayed::Intake;
+use self::stalls::StallDetector;
 use crate::endings::EndedOrders;
 use crate::errors::{ApiError, not_serving};
 use crate::limits::SequencerConfig;
 use crate::load::{Load, Pool};
 use crate::lots::LotResolver;
 use crate::metrics::counters::RequestCounters;
-use counterfoil_core::command::Ticket;
-use counterfoil_core::rules::CALLERS_SINCE;
+use counterfoil_core::command::{Ticket, append_follows_stall};
+use counterfoil_core::rules::{CALLERS_SINCE, LEASES_SINCE};
 use counterfoil_core::types::{Term, Timestamp};
 use counterfoil_machine::Instant;
 use counterfoil_replication::{Applied, AppliedPosition, Clock, Leadership, NodeId, Pending, Principals, Replica};
 
-/// The longest interval between an idle leader's checks of the ledger's next deadline.
-const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// The longest interval between an idle leader's checks of the ledger's next deadline. The checks also show that
+/// the leader is running, so the interval must be well below the shortest stall.
+const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The minimum delay before a refused tick is proposed again.
 const TICK_RETRY: Duration = Duration::from_millis(5);
@@ -105,6 +108,7 @@ pub struct Sequencer {
     leadership: watch::Receiver<Leadership>,
     endings: EndedOrders,
     clock: Clock,
+    stalls: StallDetector,
 }
 
 /// The number of command bytes that one queue permit covers. Most commands are smaller.
@@ -123,6 +127,12 @@ impl Sequencer {
     /// Returns cluster time, if it is known.
     pub(crate) fn now(&self) -> Option<Timestamp> {
         self.clock.now()
+    }
+
+    /// Returns the time since the start of this leader's recent stall, if it had one.
+    pub(crate) fn since_stall(&self) -> Option<Duration> {
+        let term = self.leadership.borrow().term;
+        self.stalls.since_stall(term, self.clock.best_effort())
     }
 
     /// Returns the resolver of commands' lots.
@@ -224,6 +234,7 @@ pub struct SequencerTask {
     time: Timestamp,
     endings: EndedOrders,
     principals: Principals,
+    stalls: StallDetector,
 }
 
 /// Creates a sequencer for this replica, with the queue capacity and counters of `load`. It reads the history
@@ -249,6 +260,7 @@ pub(crate) fn sequencer(
         leadership: leadership.clone(),
         endings: endings.clone(),
         clock: replica.clock().clone(),
+        stalls: StallDetector::default(),
     };
     let task = SequencerTask {
         me,
@@ -265,6 +277,7 @@ pub(crate) fn sequencer(
         time: Timestamp(0),
         endings,
         principals: replica.principals(),
+        stalls: handle.stalls.clone(),
     };
     (handle, task)
 }
@@ -287,6 +300,7 @@ impl SequencerTask {
                         self.broken |= outcome.is_err() && flight.ticket.run == self.ticket.run;
                         if let Ok(applied) = &outcome {
                             self.endings.note(&applied.effects);
+                            self.note_progress();
                         }
                         self.batcher.settle(flight.shares, &outcome);
                     }
@@ -296,6 +310,9 @@ impl SequencerTask {
                 Wake::Request(None) => break,
                 Wake::Deadline => {
                     timer.as_mut().reset(Instant::now() + DEADLINE_CHECK_INTERVAL);
+                    if self.in_flight.is_empty() {
+                        self.note_progress();
+                    }
                     self.tick_if_due();
                 }
             }
@@ -366,7 +383,10 @@ impl SequencerTask {
         }
         let ticket = self.ticket;
         self.ticket.number += 1;
-        let (bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.records_callers());
+        let (mut bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.records_callers());
+        if self.stalls.since_stall(term, now).is_some() && self.principals.access_policy().level >= LEASES_SINCE {
+            append_follows_stall(&mut bytes);
+        }
         match self.replica.propose(bytes.into()) {
             Ok(pending) => self.in_flight.push_back(InFlightProposal { pending, shares, ticket }),
             Err(error) => {
@@ -380,6 +400,13 @@ impl SequencerTask {
     /// decode such proposals.
     fn records_callers(&self) -> bool {
         self.principals.access_policy().level >= CALLERS_SINCE
+    }
+
+    fn note_progress(&self) {
+        let Leadership { serving, term, .. } = *self.leadership.borrow();
+        if serving && let Some(now) = self.replica.clock().now() {
+            self.stalls.note_progress(term, now);
+        }
     }
 
     fn check_leadership(&mut self) {

@@ -123,7 +123,8 @@ impl Transcript {
         }
         let commands = match line.split_once(' ') {
             _ if line == "again" => self.last.clone(),
-            Some(("wait", time)) => {
+            Some((verb @ ("wait" | "stall"), time)) => {
+                self.bench.follows_stall = verb == "stall";
                 self.now.0 += parse::seconds(time)?;
                 Vec::new()
             }

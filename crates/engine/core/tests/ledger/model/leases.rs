@@ -22,6 +22,7 @@ pub struct Lease {
     seconds: u64,
     elections: u64,
     is_disabled: bool,
+    is_extended: bool,
 }
 
 impl Lease {
@@ -77,6 +78,7 @@ impl Model {
             superseded_at: before.and_then(|it| it.superseded_at).filter(|at| now.0 <= at.0 + 3 * SECOND),
             elections: self.elections,
             is_disabled: false,
+            is_extended: false,
         };
         if seconds == 0 {
             return vec![lease.event(None)];
@@ -106,9 +108,10 @@ impl Model {
 
     pub(super) fn lease_due(&mut self, account: AccountId, id: LeaseId) -> Vec<EventBody> {
         let lease = self.leases.remove(self.lease(account, id).expect("the lease is due"));
-        if !lease.is_disabled && lease.elections < self.elections {
+        let is_excused = lease.elections < self.elections || (self.follows_stall && !lease.is_extended);
+        if !lease.is_disabled && is_excused {
             let ends_at = Timestamp(self.time.0 + lease.seconds.min(10) * SECOND);
-            return vec![self.add_lease(Lease { ends_at, elections: self.elections, ..lease })];
+            return vec![self.add_lease(Lease { ends_at, elections: self.elections, is_extended: true, ..lease })];
         }
         let mut events = Vec::new();
         let is_last = !self.leases.iter().any(|it| it.stands_for(account, lease.session));

@@ -126,6 +126,8 @@ pub struct Model {
     pub gateway_sessions: BTreeMap<(PrincipalId, String), gateways::Session>,
     /// The number of changes of leader so far.
     pub elections: u64,
+    /// Whether the current proposal follows a stall of the leader.
+    pub follows_stall: bool,
     /// The open trade reports.
     pub reports: BTreeMap<Sequence, TradeReport>,
     /// Every trade, including the cancelled ones.
