@@ -167,9 +167,10 @@ async fn idle_sessions_and_streams_follow_the_successor_of_a_hung_leader() {
     let connection = ConnectionOptions { keepalive_interval: never, ..ConnectionOptions::default() };
     let client = || Client::over_with(dial_tcp(), &endpoints, options, connection).expect("a client");
     let mut sessions = Vec::new();
-    for id in [1, 2] {
+    // The client id resumes the anonymous leases, and keeps a later session from inheriting their orders.
+    for (lease_id, tag) in [(0, 1), (1, 4), (2, 2), (0, 5)] {
         let mut session = client().session(SessionOptions { stall: never, ..Default::default() });
-        session.sender.send(vec![register(id, 3), place(id)]).await.expect("an open session");
+        session.sender.send(vec![register(lease_id, 3), place(tag)]).await.expect("an open session");
         session.receiver.next().await.expect("a response");
         sessions.push(session);
     }
@@ -188,9 +189,13 @@ async fn idle_sessions_and_streams_follow_the_successor_of_a_hung_leader() {
     timeout(TIMEOUT, followed).await.expect("both streams reach the new leader");
     // A lease that was not resumed would have ended by now, even with its extension.
     sleep(Duration::from_secs(7)).await;
-    assert_eq!(open_orders(follower, BOB).await, [1, 2, 3]);
-    sessions.remove(0);
-    wait_for_orders(follower, BOB, &[2, 3]).await;
+    assert_eq!(open_orders(follower, BOB).await, [1, 4, 2, 5, 3]);
+    sessions.drain(..2);
+    let mut later = direct.session(SessionOptions::default());
+    later.sender.send(vec![register(0, 600)]).await.expect("an open session");
+    later.receiver.next().await.expect("a response");
+    sessions.push(later);
+    wait_for_orders(follower, BOB, &[2, 5, 3]).await;
     drop((sessions, records, book));
     cluster.stop().await;
 }

@@ -89,6 +89,8 @@ def test_stops_are_amended_and_trail_from_an_activation_price(client: Client, ma
     assert order is not None
     assert (order.trail_rate, order.activation_price, order.session_id) == (20_000, Decimal("12.30"), 7)
     assert [timer.session_id for timer in client.get_cancel_timers(account_id=SELLER).sessions] == [7]
+    # The top two bits mark a lease that is derived from the session's client id.
+    assert order.lease_id >> 62 == 3
 
 
 def test_a_market_is_administered(client: Client, market: int) -> None:

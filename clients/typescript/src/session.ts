@@ -5,7 +5,7 @@
 
 import type { Cluster } from "./cluster.js";
 import { decode, encode } from "./codec.js";
-import { accepted, withId } from "./commands.js";
+import { accepted, newId, withId } from "./commands.js";
 import {
   CommandRejectedError,
   cancelled,
@@ -38,6 +38,8 @@ export class Session {
   readonly closed: Promise<unknown>;
   readonly #cluster: Cluster;
   readonly #retry: Retry;
+  /** Makes each new connection resume this session's leases, and no others. */
+  readonly #clientId = newId();
   /** The accepted timer commands with `whileConnected`, without ids. */
   readonly #timers = new Map<string, CommandInput>();
   /** The requests without a response, oldest first. The first `#sent` of them are in flight. */
@@ -117,7 +119,7 @@ export class Session {
     if (this.#pending.length === 0) return;
     try {
       const attempt = this.#retry.begin();
-      this.#socket = new Socket(this.#cluster, attempt.endpoint, this.#socket?.nextTimeoutFactor);
+      this.#socket = new Socket(this.#cluster, attempt.endpoint, this.#socket?.nextTimeoutFactor, this.#clientId);
       this.#call = this.#socket.start(METHODS.Session.path, undefined, attempt.token, {
         onMessage: ({ data }) =>
           data && this.#receive(decode(METHODS.Session.output, data) as SessionResponse, attempt),

@@ -68,13 +68,13 @@ export class Socket implements Waiter {
   #silentChecks = 0;
 
   /** While the connection is new, it tolerates a silence of `timeoutFactor` times `failoverMs`. */
-  constructor(cluster: Cluster, endpoint: string, timeoutFactor = 1) {
+  constructor(cluster: Cluster, endpoint: string, timeoutFactor = 1, clientId?: string) {
     this.#timeoutFactor = timeoutFactor;
     this.#cluster = cluster;
     this.#monitor = cluster.monitor(endpoint);
     this.endpoint = endpoint;
     this.#socket = (cluster.options.createWebSocket ?? createWebSocket)(
-      `${endpoint.replace("http", "ws")}/v1/websocket`,
+      `${endpoint.replace("http", "ws")}/v1/websocket${clientId ? `?clientId=${clientId}` : ""}`,
     );
     this.#socket.onopen = (): void => {
       for (const text of this.#unsent ?? []) this.#socket.send(text);

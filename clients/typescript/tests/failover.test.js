@@ -86,9 +86,13 @@ test("an idle session registers its timer on the new leader", async (t) => {
   const { client, other, pauseLeader } = await connect(t);
   const timer = { accountId: 1001n, seconds: 3_600, whileConnected: true };
   const { position } = await client.session().execute({ cancelSessionAfter: timer });
+  const leases = async () =>
+    (await other.call("GetCancelTimers", { accountId: 1001n })).sessions.map((it) => it.leaseId);
+  const before = await leases();
   pauseLeader();
   // Only the session's timer command can add an event.
   await until(async () => (await other.call("GetStatus")).sequence > position.sequence);
+  assert.deepEqual(await leases(), before);
 });
 
 test("a silent node keeps its stream until another node becomes the leader", async (t) => {

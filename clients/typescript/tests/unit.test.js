@@ -171,7 +171,8 @@ test("a session registers its timer again with a new id, before it retries", asy
   const [{ id, ...timer }] = params.commands;
   assert.ok(id);
   assert.deepEqual(timer, { cancelSessionAfter: old.sent[2].params.commands[0].cancelSessionAfter });
-  assert.deepEqual([socket.url, retried], ["wss://b.invalid/v1/websocket", old.sent[3]]);
+  const [query] = old.url.match(/\?clientId=[0-9a-f]{32}$/);
+  assert.deepEqual([socket.url, retried], [`wss://b.invalid/v1/websocket${query}`, old.sent[3]]);
   socket.reply({ data: { requestNumber: params.requestNumber, results: [{ rejection: "REJECTION_NOT_ALLOWED" }] } });
   // The pending command itself was not rejected: its outcome is unknown.
   await assert.rejects(pending, { name: "RequestError", reason: "SESSION_CLOSED", isRetryable: true });
@@ -201,7 +202,7 @@ test("a session moves on from a node that sends only heartbeats", async (t) => {
   // The second node gets twice the time.
   for (const host of ["a", "b"]) {
     socket = await accept();
-    assert.equal(socket.url, `wss://${host}.invalid/v1/websocket`);
+    assert.equal(socket.url.split("?")[0], `wss://${host}.invalid/v1/websocket`);
     now += 600_001;
     socket.reply({ ping: 1 });
   }

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import secrets
 import time
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
@@ -106,6 +107,8 @@ class Session:
         self._waiting: deque[Submission] = deque()
         self._in_flight: deque[Request] = deque()
         self._count = 0
+        # Makes each new stream resume this session's leases, and no others.
+        self._client_id = ("counterfoil-client-id", secrets.token_hex(16))
         # The active timer commands with `while_connected`. They are renewed on each new stream.
         self._cancel_timers: dict[TimerKey, Any] = {}
         # Set when there may be more to send, and when no work is outstanding, respectively.
@@ -238,7 +241,7 @@ class Session:
     async def _stream(self, node: Node) -> Refusal:
         """Runs one stream until it ends, and returns the error that ended it."""
         stub: Any = commands_pb2_grpc.CommandServiceStub(node.channel)
-        call = stub.Session(metadata=self._core.ledger.metadata())
+        call = stub.Session(metadata=(*self._core.ledger.metadata(), self._client_id))
         self._stream_progress = time.monotonic()
         reading, watching = asyncio.ensure_future(self._read(call)), asyncio.ensure_future(self._detect_stall())
         writing = asyncio.ensure_future(self._write(node, call))

@@ -8,6 +8,7 @@
 use std::sync::{Arc, OnceLock};
 
 use counterfoil_proto::fine_prices;
+use counterfoil_proto::gateway::CLIENT_ID_METADATA;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response, Status};
 
@@ -33,6 +34,7 @@ pub(crate) struct RequestMetadata {
     ledger: Arc<OnceLock<MetadataValue<Ascii>>>,
     node: Option<MetadataValue<Ascii>>,
     token: Option<MetadataValue<Ascii>>,
+    client: Option<MetadataValue<Ascii>>,
     reads_fine_prices: bool,
 }
 
@@ -53,6 +55,10 @@ impl RequestMetadata {
         Self { ledger: Arc::new(hexadecimal(id).into()), ..self }
     }
 
+    pub fn with_client_id(self, id: u128) -> Self {
+        Self { client: Some(hexadecimal(id)), ..self }
+    }
+
     pub fn with_node_id(self, id: u64) -> Self {
         Self { node: Some(id.into()), ..self }
     }
@@ -69,6 +75,9 @@ impl RequestMetadata {
             [(CLUSTER_METADATA, cluster), (LEDGER_METADATA, ledger), (NODE_METADATA, node), (TOKEN_METADATA, token)]
         {
             value.map(|value| request.metadata_mut().insert(name, value));
+        }
+        if let Some(client) = &self.client {
+            request.metadata_mut().insert(CLIENT_ID_METADATA, client.clone());
         }
         if self.reads_fine_prices {
             request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));

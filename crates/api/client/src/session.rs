@@ -3,7 +3,8 @@
 //! If the stream breaks or stalls, or the node loses leadership, the session opens a new stream and retries all pending
 //! requests in order. Commands keep their ids, so applied commands return their original results and the rest are
 //! executed. Cancel on disconnect (`CancelAllAfter` or `CancelSessionAfter` with `while_connected`) lasts only as long
-//! as a stream, so the session registers it again on each new stream.
+//! as a stream, so the session registers it again on each new stream. A random client id makes the node resume the
+//! same leases.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
@@ -25,7 +26,7 @@ use crate::connect::{Backoff, ClientOptions, MESSAGE_BYTES_MAX};
 use crate::error::{ClientError, Refusal};
 use crate::failover::{Concern, NewLeader, OVERDUE_MIN};
 use crate::id::{id_to_bytes, random_id};
-use counterfoil_machine::Instant;
+use counterfoil_machine::{Instant, random};
 use counterfoil_proto::PassThroughCodec;
 use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
 use counterfoil_proto::v1 as api;
@@ -463,11 +464,14 @@ impl Client {
     /// Opens a pipelined session.
     #[must_use]
     pub fn session(&self, options: SessionOptions) -> Session {
-        Session::open(self, options, api::SessionRequest::default())
+        let client_id = (u128::from(random()) << u64::BITS) | u128::from(random());
+        let metadata = self.metadata.clone().with_client_id(client_id);
+        Session::open(&Self { metadata, ..self.clone() }, options, api::SessionRequest::default())
     }
 
     /// Like [`Self::session`], but new commands are rejected with `FENCED` unless `gateway_owner` owns one of the
-    /// caller's gateway sessions. Zero sets no condition.
+    /// caller's gateway sessions. Zero sets no condition. The session has no client id, because the next owner must be
+    /// able to take over its leases.
     #[cfg(feature = "api-4")]
     #[must_use]
     pub fn fenced_session(&self, options: SessionOptions, gateway_owner: u64) -> Session {

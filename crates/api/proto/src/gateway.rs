@@ -9,6 +9,9 @@ pub const FROM_SEQUENCE_METADATA: &str = "counterfoil-from-sequence";
 /// callers that every other call denies.
 pub const HAS_ACCESS_METADATA: &str = "counterfoil-has-access";
 
+/// The request metadata key with which a session shows that it continues an earlier one, and resumes its leases.
+pub const CLIENT_ID_METADATA: &str = "counterfoil-client-id";
+
 /// The request metadata key for a stream ticket.
 pub const TICKET_METADATA: &str = "counterfoil-stream-ticket";
 

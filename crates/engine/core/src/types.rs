@@ -92,14 +92,28 @@ newtype! {
 impl LeaseId {
     /// The lowest id that a node assigns. Clients choose lower ids.
     const ANONYMOUS_MIN: u64 = 1 << 63;
+    /// The bit that marks an assigned id as derived from a client id.
+    const OF_CLIENT: u64 = 1 << 62;
 
     /// Returns the id that a node assigns to a connection whose client has not chosen one.
     #[must_use]
     pub const fn anonymous(random: u64) -> Self {
-        Self(random | Self::ANONYMOUS_MIN)
+        Self((random & !Self::OF_CLIENT) | Self::ANONYMOUS_MIN)
     }
 
-    /// Returns whether a node assigned this id. The client cannot resume such a lease on a new connection.
+    /// Returns the id that a node assigns to every connection of one client.
+    #[must_use]
+    pub const fn of_client(hash: u64) -> Self {
+        Self(hash | Self::OF_CLIENT | Self::ANONYMOUS_MIN)
+    }
+
+    /// Returns whether this id is from [`Self::of_client`].
+    #[must_use]
+    pub const fn is_of_client(self) -> bool {
+        self.is_anonymous() && self.0 & Self::OF_CLIENT != 0
+    }
+
+    /// Returns whether a node assigned this id. A client cannot name such a lease.
     #[must_use]
     pub const fn is_anonymous(self) -> bool {
         self.0 >= Self::ANONYMOUS_MIN

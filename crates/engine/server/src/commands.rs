@@ -11,7 +11,7 @@ use crate::admission::{Deadline, StreamPermit};
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::batch::{RequestMeta, batch, level_error, single};
-use crate::cancel_on_disconnect::{SilenceDetector, requesting_field};
+use crate::cancel_on_disconnect::{ClientId, SilenceDetector, requesting_field};
 use crate::connection::{Activity, Link};
 use crate::errors::ApiError;
 use crate::field_check::{SessionFieldCheck, check_fields, known};
@@ -218,15 +218,16 @@ impl pb::command_service_server::CommandService for Commands {
         request: Request<Streaming<Incoming<pb::SessionRequest>>>,
     ) -> Result<Response<Self::SessionStream>, Status> {
         let caller = Caller::of(&request)?;
+        let client = ClientId::of(&request).map_err(ApiError::from)?;
         let permit = StreamPermit::of(&request);
         let activity = request.extensions().get::<Link>().map(|link| link.activity.clone()).unwrap_or_default();
         if self.forwards(&request) {
-            return self.pass_on(request.into_inner(), &caller, permit, activity).await;
+            return self.pass_on(request.into_inner(), &caller, permit, activity, client).await;
         }
         // Catching up once, here, is enough for all of the session's requests, because a session is valid for only one
         // term.
         self.freshness.admit_commands(&caller).await?;
-        let session = Session::new(request.into_inner(), self.clone(), caller, activity);
+        let session = Session::new(request.into_inner(), self.clone(), caller, activity, client);
         Ok(Response::new(ResponseStream::new(session.responses(), permit)))
     }
 }
@@ -240,6 +241,7 @@ impl Commands {
         caller: &Caller,
         permit: Option<StreamPermit>,
         activity: Activity,
+        client: Option<ClientId>,
     ) -> Result<Response<ResponseStream<Encoded<pb::SessionResponse>>>, Status> {
         let registered = Arc::new(Notify::new());
         let silence = registered.clone().notified_owned().then(|()| SilenceDetector::new(activity).silence()).shared();
@@ -253,7 +255,7 @@ impl Commands {
         });
         let check = SessionFieldCheck::default();
         let requests = check.clone().requests(requests, caller.clone(), self.freshness.clone());
-        let responses = self.forwarder.session(requests, caller).await?.enumerate().map({
+        let responses = self.forwarder.session(requests, caller, client).await?.enumerate().map({
             let check = check.clone();
             move |(index, response)| response.map(|response| Encoded::from(check.explain(index, response)))
         });

@@ -19,6 +19,7 @@ use tonic_types::StatusExt as _;
 use crate::admission::{CLUSTER_METADATA, Deadline, LEDGER_METADATA};
 use crate::auth::audit::AuditedByLeader;
 use crate::auth::authenticate::Caller;
+use crate::cancel_on_disconnect::ClientId;
 use crate::connection::Link;
 use crate::errors::{ApiError, is_deadline, not_leader};
 use crate::ledger_id::LedgerId;
@@ -257,12 +258,16 @@ impl Forwarder {
         &self,
         requests: impl Stream<Item = pb::SessionRequest> + Send + 'static,
         caller: &Caller,
+        client_id: Option<ClientId>,
     ) -> Result<impl Stream<Item = Result<pb::SessionResponse, Status>> + Send + 'static, Status> {
         let mut leadership = self.leadership.clone();
         let leader = leadership.borrow_and_update().leader.clone();
         let (leader, channel) = self.channel(leader)?;
         let mut client = self.client(channel);
-        let onward = self.request(requests, caller);
+        let mut onward = self.request(requests, caller);
+        if let Some(client_id) = client_id {
+            client_id.pass_on(&mut onward);
+        }
         let responses = tokio::select! {
             biased;
             responses = client.session(onward) => responses.map_err(explain)?.into_inner(),

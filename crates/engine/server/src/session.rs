@@ -20,7 +20,7 @@ use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
 use crate::batch::{RequestMeta, session_batch};
-use crate::cancel_on_disconnect::{CancelTimers, Changes, NodeCommands, Renewal, TimerCommand, submit_own};
+use crate::cancel_on_disconnect::{CancelTimers, Changes, ClientId, NodeCommands, Renewal, TimerCommand, submit_own};
 use crate::commands::Commands;
 use crate::connection::Activity;
 use crate::errors::{ApiError, of_transport};
@@ -114,6 +114,7 @@ impl Session {
         commands: Commands,
         caller: Caller,
         activity: Activity,
+        client: Option<ClientId>,
     ) -> Self {
         let lane = commands.sequencer.lane();
         Self {
@@ -124,7 +125,7 @@ impl Session {
             entries: VecDeque::new(),
             in_flight: 0,
             coalesced: CoalescedRequests::default(),
-            timers: CancelTimers::new(activity),
+            timers: CancelTimers::new(activity, client),
             queued: VecDeque::new(),
             held: None,
             refused: 0,

@@ -25,8 +25,9 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use counterfoil_http::{ApiClient, Body, HttpError};
-use counterfoil_proto::gateway::WebSocketCounters;
+use counterfoil_proto::gateway::{CLIENT_ID_METADATA, WebSocketCounters};
 use hyper::body::Incoming;
+use hyper::header::HeaderValue;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
 use tokio_tungstenite::tungstenite::handshake::server::create_response_with_body;
@@ -66,10 +67,13 @@ impl Gateway {
     ///
     /// # Errors
     /// Returns an error if the handshake is invalid or the connection limit is reached.
-    pub fn accept(&self, request: Request<Incoming>, client: ApiClient) -> Result<Response<Body>, HttpError> {
+    pub fn accept(&self, request: Request<Incoming>, mut client: ApiClient) -> Result<Response<Body>, HttpError> {
         let response = create_response_with_body(&request, Body::default).map_err(|error| {
             HttpError::malformed("", &format!("this path requires a WebSocket handshake over HTTP/1.1: {error}"))
         })?;
+        if let Some(id) = client_id(&request) {
+            client.metadata_mut().insert(CLIENT_ID_METADATA, id);
+        }
         let Some(slot) = self.slots.acquire(self.config.connections_max) else {
             self.config.counters.over_limit.fetch_add(1, Ordering::Relaxed);
             return Err(HttpError::overloaded("WebSocket connections"));
@@ -95,6 +99,13 @@ impl Gateway {
         self.connections.close();
         self.connections.wait().await;
     }
+}
+
+/// Returns the client id of a connection's sessions. It is in the URL, because a browser cannot set headers, and older
+/// nodes refuse a message with an unknown member.
+fn client_id(handshake: &Request<Incoming>) -> Option<HeaderValue> {
+    let id = handshake.uri().query()?.split('&').find_map(|parameter| parameter.strip_prefix("clientId="))?;
+    id.try_into().ok()
 }
 
 impl Drop for Gateway {

@@ -76,7 +76,7 @@ impl Fold {
         let is_successor = |(key, other): (&(AccountId, LeaseId), &Lease)| {
             key.0 == account && other.session == lease.session && !other.is_disabled
         };
-        if !(id.is_anonymous() && self.venue.leases.iter().any(is_successor)) {
+        if !(id.is_anonymous() && !id.is_of_client() && self.venue.leases.iter().any(is_successor)) {
             let mut open = self.open.iter().map(|order| &self.orders[order]);
             let outlives = open.any(|order| (order.account, order.terms.lease) == (account, Some(id)));
             assert!(!outlives, "an order outlived its lease: {record:?}");

@@ -156,7 +156,8 @@ impl Generator {
 
     fn lease(&self, rng: &mut Rng) -> LeaseId {
         let id = rng.between(1, 3);
-        if self.acts_as_leader && rng.chance(60) { LeaseId::anonymous(id) } else { LeaseId(id) }
+        let assigned = if id == 3 { LeaseId::of_client(id) } else { LeaseId::anonymous(id) };
+        if self.acts_as_leader && rng.chance(60) { assigned } else { LeaseId(id) }
     }
 
     /// Returns an amendment that may halve or double the tick and lot size. Halving can make price × quantity

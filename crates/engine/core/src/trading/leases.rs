@@ -4,10 +4,11 @@
 //! order under a lease that has ended is rejected. No client can renew a lease while there is no leader, so a new leader
 //! extends each lease once. So does a leader that has stalled without losing its term.
 //!
-//! A client that chooses its lease's id resumes the lease on a new connection. Any other client gets a new *anonymous*
-//! lease on each connection, and the ledger must tell its reconnection from another client's arrival. A new lease
-//! therefore *supersedes* its principal's anonymous leases of the session, until they show that their clients are alive. A
-//! lease that is still superseded at its end passes its orders to the lease that superseded it.
+//! A client that chooses its lease's id resumes the lease on a new connection. Any other lease is *anonymous*: a node
+//! assigns its id, which is the same on each connection if the client sends a client id. Without either id, the ledger
+//! must tell a reconnection from another client's arrival. A new lease therefore *supersedes* such leases of its principal
+//! and session, until they show that their clients are alive. A lease that is still superseded at its end passes its
+//! orders to the lease that superseded it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -179,7 +180,8 @@ impl Ledger {
     fn take_over_session(&mut self, key: LeaseKey, session: SessionId, effects: &mut Effects) {
         self.stop_running_timer(key.account, session, effects);
         for (id, older) in self.terms.leases.anonymous(key.account, session) {
-            if id != key.lease && older.holder == self.caller {
+            let may_be_same_client = older.holder == self.caller && !id.is_of_client() && !key.lease.is_of_client();
+            if id != key.lease && may_be_same_client {
                 let superseded = Lease { successor: Some(Successor { lease: key.lease, at: self.time() }), ..older };
                 self.store_lease(LeaseKey { lease: id, ..key }, Some(superseded));
             }

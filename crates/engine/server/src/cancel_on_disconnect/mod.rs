@@ -6,6 +6,7 @@
 //!
 //! At feature level 3 a registration is a session timer instead, and at level 2 the account's dead man's switch.
 
+mod client_id;
 mod renewal;
 mod silence;
 #[cfg(test)]
@@ -16,6 +17,7 @@ use std::time::Duration;
 
 use tokio::time::sleep_until;
 
+pub use self::client_id::ClientId;
 pub(crate) use self::renewal::{Renewal, submit_own};
 pub use self::silence::SilenceDetector;
 use crate::connection::Activity;
@@ -143,11 +145,12 @@ pub struct CancelTimers {
     /// The time at which the first lease ends unless it is renewed, or `None` if there are no leases.
     first_lease_end: Option<Instant>,
     detector: SilenceDetector,
+    client: Option<ClientId>,
 }
 
 impl CancelTimers {
     /// Creates the timers of a session on the connection that has this activity.
-    pub fn new(activity: Activity) -> Self {
+    pub fn new(activity: Activity, client: Option<ClientId>) -> Self {
         Self {
             registered: BTreeMap::new(),
             requests: 0,
@@ -155,6 +158,7 @@ impl CancelTimers {
             next_renewal: None,
             first_lease_end: None,
             detector: SilenceDetector::new(activity),
+            client,
         }
     }
 
@@ -223,7 +227,8 @@ impl CancelTimers {
             }
             let is_disabling = timer.seconds == 0 && timer.key.1.is_some();
             if timer.lease.is_none() && (timer.is_registration() || is_disabling) {
-                timer.lease = before.or_else(|| timer.is_registration().then(|| LeaseId::anonymous(machine::random())));
+                timer.lease =
+                    before.or_else(|| timer.is_registration().then(|| anonymous_lease(self.client, timer.key)));
                 changes.leases[timer.index] = timer.lease;
             }
             timer.is_new_lease = timer.lease != before;
@@ -341,7 +346,7 @@ impl CancelTimers {
             }
             if level >= LEASES_SINCE && timer.seconds > 0 {
                 // After an upgrade, a lease replaces the session timer.
-                timer.lease.get_or_insert_with(|| LeaseId::anonymous(machine::random()));
+                timer.lease.get_or_insert_with(|| anonymous_lease(self.client, (account_id, session)));
             }
             if session.is_some() || !keeps_switches {
                 renewals.push(timer.renewal(), timer.lease);
@@ -376,6 +381,11 @@ fn rewrite_registration(command: &mut pb::Command) {
     {
         command.body = Some(session_timer(it.account_id, 0, it.seconds));
     }
+}
+
+/// Returns the lease of a registration that names none.
+fn anonymous_lease(client: Option<ClientId>, key: TimerKey) -> LeaseId {
+    client.map_or_else(|| LeaseId::anonymous(machine::random()), |client| client.lease(key.1))
 }
 
 fn renewal_time(seconds: u32) -> Instant {

@@ -32,7 +32,7 @@ async fn run(timers: &mut CancelTimers, seconds: u64, level: u32, responds: bool
 
 #[tokio::test(start_paused = true)]
 async fn renewals_pause_while_the_client_is_silent() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     assert_eq!(send(&mut timers, switch(3, true), 3), session_timer(7, 0, 3));
     assert_eq!(run(&mut timers, 5, 3, true).await, vec![session_timer(7, 0, 3); 5]);
     assert!(run(&mut timers, 2, 3, false).await.len() <= 2);
@@ -42,7 +42,7 @@ async fn renewals_pause_while_the_client_is_silent() {
 
 #[tokio::test(start_paused = true)]
 async fn an_upgrade_moves_a_registration_from_the_switch_to_the_session_timer() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     assert_eq!(send(&mut timers, switch(3, true), 2), switch(3, true));
     assert_eq!(run(&mut timers, 1, 2, true).await, [switch(3, true)]);
     let expected = [switch(0, true), session_timer(7, 0, 3), session_timer(7, 0, 3)];
@@ -51,7 +51,7 @@ async fn an_upgrade_moves_a_registration_from_the_switch_to_the_session_timer() 
 
 #[tokio::test(start_paused = true)]
 async fn a_switch_replaces_only_a_registration_by_the_same_command() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     send(&mut timers, switch(3, true), 3);
     send(&mut timers, session_timer(7, 5, 3), 3);
     assert_eq!(send(&mut timers, switch(60, false), 3), switch(60, false));
@@ -65,7 +65,7 @@ async fn a_switch_replaces_only_a_registration_by_the_same_command() {
 async fn a_disabling_command_is_repeated_until_it_is_submitted() {
     let cases = [(2, None, switch(0, true)), (3, Some(switch(60, false)), session_timer(7, 0, 0))];
     for (level, replacement, disabling) in cases {
-        let mut timers = CancelTimers::new(Activity::default());
+        let mut timers = CancelTimers::new(Activity::default(), None);
         for body in [switch(3, true)].into_iter().chain(replacement) {
             send(&mut timers, body, level);
         }
@@ -79,7 +79,7 @@ async fn a_disabling_command_is_repeated_until_it_is_submitted() {
 
 #[tokio::test(start_paused = true)]
 async fn a_rejection_ends_only_its_own_registration() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     let mut commands = [1, 2, 3].map(|session| with_random_id(session_timer(7, session, 3)));
     let prepared = timers.prepare(&mut commands, || 3).expect("within the limit");
     timers.note(&prepared.timers);
@@ -90,7 +90,7 @@ async fn a_rejection_ends_only_its_own_registration() {
 
 #[tokio::test]
 async fn a_session_has_a_limited_number_of_timers() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     let timer = |session| with_random_id(session_timer(7, session, 3));
     let mut commands: Vec<_> = (0..SESSION_TIMERS_MAX as u64).map(timer).collect();
     let prepared = timers.prepare(&mut commands, || 3).expect("within the limit");
@@ -108,7 +108,7 @@ fn lease_of_order(timers: &mut CancelTimers, account_id: u64, session_id: u64) -
 
 #[tokio::test(start_paused = true)]
 async fn an_order_belongs_to_the_lease_that_covers_it() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     send(&mut timers, session_timer(7, 5, 3), 4);
     let of_session = lease_of_order(&mut timers, 7, 5).expect("a lease");
     assert_eq!([(7, 0), (7, 6), (8, 5)].map(|(account, it)| lease_of_order(&mut timers, account, it)), [None; 3]);
@@ -124,11 +124,21 @@ async fn an_order_belongs_to_the_lease_that_covers_it() {
 
 #[tokio::test(start_paused = true)]
 async fn an_upgrade_gives_a_registration_a_lease_which_a_silent_client_loses() {
-    let mut timers = CancelTimers::new(Activity::default());
+    let mut timers = CancelTimers::new(Activity::default(), None);
     send(&mut timers, switch(3, true), 3);
     assert_eq!(lease_of_order(&mut timers, 7, 0), None);
     run(&mut timers, 9, 4, true).await;
     assert!(lease_of_order(&mut timers, 7, 0).is_some() && !timers.has_lost_lease(None));
     run(&mut timers, 6, 4, false).await;
     assert!(timers.has_lost_lease(None) && timers.has_lost_lease(Some(Duration::from_secs(6))));
+}
+
+#[tokio::test]
+async fn only_the_same_client_and_session_resume_a_lease() {
+    let [first, again, other_client, other_session] = [(1, 5), (1, 5), (2, 5), (1, 6)].map(|(client, session)| {
+        let mut timers = CancelTimers::new(Activity::default(), Some(ClientId(client)));
+        send(&mut timers, session_timer(7, session, 3), 4);
+        lease_of_order(&mut timers, 7, session).expect("a lease")
+    });
+    assert_eq!([again, other_client, other_session].map(|lease| lease == first), [true, false, false]);
 }

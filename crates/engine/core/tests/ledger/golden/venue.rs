@@ -203,8 +203,11 @@ impl Parser<'_, '_> {
         Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only }))
     }
 
-    /// Parses a lease's id: `7` if a client chose it, or `anonymous 7`.
+    /// Parses a lease's id: `7` if a client chose it, `client 7` or `anonymous 7`.
     pub(super) fn lease(&mut self) -> Result<LeaseId> {
+        if self.eat("client") {
+            return Ok(LeaseId::of_client(self.decimal("a lease", 0)?));
+        }
         let is_anonymous = self.eat("anonymous");
         let id = self.decimal("a lease", 0)?;
         Ok(if is_anonymous { LeaseId::anonymous(id) } else { LeaseId(id) })
@@ -313,6 +316,9 @@ pub fn open_orders(ledger: &Ledger, symbol: &str, names: &Names, out: &mut Strin
 }
 
 pub fn lease_name(lease: LeaseId) -> String {
+    if lease.is_of_client() {
+        return format!("lease client {}", lease.0 - LeaseId::of_client(0).0);
+    }
     let kind = if lease.is_anonymous() { "anonymous " } else { "" };
     format!("lease {kind}{}", lease.0 & (u64::MAX >> 1))
 }
