@@ -134,17 +134,23 @@ fn an_account_that_returns_to_a_session_has_the_orders_of_the_ledger() {
 }
 
 #[test]
-fn a_resent_order_is_not_executed_again_in_a_new_default_account() {
+fn a_cl_ord_id_is_not_executed_again_in_another_account() {
     let venue = Venue::start(&[]);
     let sessions = |accounts: &str| format!("session = [{{ comp_id = 'ANN', accounts = [{accounts}] }}]");
     let gateways = ["1001", "1002, 1001", "1002"].map(|accounts| venue.diskless_gateway(&sessions(accounts)));
     let mut ann = Trader::log_on(&gateways[0].address, "ANN");
-    ann.send("D|11=x|38=1|40=2|44=10|59=3").expect("8|150=0|1=1001");
-    ann.expect("8|150=4");
+    // The key of the second order has 16 bytes, and is therefore its own id.
+    for cl_ord_id in ["x", "16-bytes"] {
+        ann.send(&format!("D|11={cl_ord_id}|38=1|40=2|44=10|59=3")).expect("8|150=0|1=1001");
+        ann.expect("8|150=4");
+    }
     for (gateway, response) in gateways[1..].iter().zip(["8|150=I|1=1001|39=4", "8|150=8|103=6"]) {
         ann.send("5").expect("5");
         ann.reconnect(gateway).expect("A");
         ann.send("D|97=Y|11=x|38=1|40=2|44=10|59=3").expect(response);
+        for cl_ord_id in ["x", "16-bytes"] {
+            ann.send(&format!("D|11={cl_ord_id}|1=1002|{TERMS}")).expect("8|150=8|103=6");
+        }
     }
 }
 

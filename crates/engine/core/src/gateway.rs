@@ -7,12 +7,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::codec::record;
-use crate::command::{GatewayAction, UpdateGatewaySession};
-use crate::event::{Effects, EventBody, GatewaySessionUpdated};
+use crate::command::{Annotations, Body, Command, CommandKey, GatewayAction, Scope, UpdateGatewaySession};
+use crate::event::{Effects, EventBody, GatewaySessionUpdated, Origin, Outcome};
 use crate::figures::Figure;
+use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
+use crate::state::History;
 use crate::types::{OwnerId, PrincipalId, Sequence, Text, Timestamp};
 
 /// The maximum number of sessions of one principal.
@@ -71,6 +73,27 @@ impl GatewaySessions {
     }
 }
 
+impl Origin {
+    /// Returns the [gateway key](CommandKey::gateway) of a command or a record with these annotations, if it has one.
+    #[must_use]
+    #[inline]
+    pub fn gateway_key(&self, annotations: Option<&Annotations>) -> Option<CommandKey> {
+        let has_key = annotations.is_some_and(|it| it.owner.is_some() && it.key.is_some());
+        (has_key && self.key.scope == Scope::Trading).then(|| CommandKey::gateway(self.by, self.key.id))
+    }
+}
+
+/// Returns the outcome of a command whose gateway key was used in another account. A mass cancel is exempt, because one
+/// request becomes a command for each account.
+pub(crate) fn reused_key(
+    key: &CommandKey,
+    command: &Command,
+    history: &HistoryView<'_, impl History>,
+) -> Option<Outcome> {
+    let used = history.find(key).filter(|_| !matches!(command.body, Body::MassCancel(_)))?;
+    Some(Outcome::IdReused { sequence: used.sequence })
+}
+
 impl Ledger {
     /// Returns a principal's gateway session.
     #[must_use]
@@ -125,7 +148,6 @@ impl Ledger {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::Body;
     use crate::fixture::Exchange;
 
     fn claim(number: usize) -> Body {

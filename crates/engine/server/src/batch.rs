@@ -13,10 +13,10 @@ use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
-use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, Timestamp};
+use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, TextKey, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
-use counterfoil_proto::keys::is_session_id;
+use counterfoil_proto::keys::{as_text, is_session_id};
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
 
@@ -167,6 +167,11 @@ pub fn session_batch(
         }
         if let Some(owner) = owner {
             command.fence(owner);
+            // A gateway key requires a stored text key, even if the text is its own id.
+            let key = &mut command.annotations.get_or_insert_default().key;
+            if key.is_none() {
+                *key = as_text(&item.id).and_then(TextKey::new);
+            }
         }
         check(&command, level, caller)?;
         if let Some(&Some(lease)) = leases.get(command_index) {

@@ -13,7 +13,9 @@ use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, Res
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
-use counterfoil_core::types::{AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
+use counterfoil_core::types::{
+    AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, TextKey, Timestamp,
+};
 use counterfoil_core::{History as _, Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
 
@@ -258,6 +260,12 @@ fn command(
     let mut command = checked.map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))?;
     if let Some(lease) = lease {
         command.join_lease(lease);
+    }
+    // A gateway's command records even a text key that is its own id.
+    if let Some(api::event::Body::Annotated(recorded)) = record.events.last().and_then(|event| event.body.as_ref())
+        && recorded.key.as_bytes() == &record.command_id[..]
+    {
+        command.annotations.get_or_insert_default().key = TextKey::new(&recorded.key);
     }
     Ok(Some(command))
 }

@@ -24,16 +24,18 @@ record! {
         /// The hash of the request from which the leader built the command. It replaces the command's fingerprint, so
         /// a retry is recognised even if the leader builds another command from a later state.
         6 => pub request_hash: Option<u64>,
-        /// The connection that must own one of the caller's gateway sessions. It is set only with `request_hash`.
+        /// The connection that must own one of the caller's gateway sessions. A command also has `request_hash`.
         7 => pub owner: Option<OwnerId>,
     }
 }
 
 impl Annotations {
     /// Returns the annotations for the event of an accepted command. The record's origin already has the request hash.
+    /// The owner stays with a text key, because such a command also uses a [gateway key](super::CommandKey::gateway).
     #[must_use]
     pub fn recorded(&self) -> Option<Box<Self>> {
-        let recorded = Self { request_hash: None, owner: None, ..self.clone() };
+        let owner = self.owner.filter(|_| self.key.is_some());
+        let recorded = Self { request_hash: None, owner, ..self.clone() };
         recorded.has_optional().then(|| Box::new(recorded))
     }
 }

@@ -2,7 +2,7 @@
 
 use super::capture::{ReportTrade, WithdrawTrade};
 use crate::codec::{numbered, record};
-use crate::types::{AccountId, CommandId, Side};
+use crate::types::{AccountId, CommandId, PrincipalId, Side};
 
 numbered! {
     /// A namespace of command ids.
@@ -32,6 +32,14 @@ record! {
 }
 
 impl CommandKey {
+    /// Returns the second key of an accepted trading command that has a text key and a gateway session's owner. It makes
+    /// the id unique across accounts, as FIX requires of ClOrdID(11). Other keys of this scope have account zero, or
+    /// the top bit set.
+    #[must_use]
+    pub const fn gateway(by: PrincipalId, id: CommandId) -> Self {
+        Self { scope: Scope::Admin, account: AccountId((1 << 62) | by.0 as u64), id }
+    }
+
     /// Returns the key of the transfer or transaction with this id.
     #[must_use]
     pub const fn transfer(id: CommandId) -> Self {

@@ -44,7 +44,7 @@ use crate::accounting::Names;
 use crate::capture::Capture;
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal, dispatch};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
-use crate::gateway::GatewaySessions;
+use crate::gateway::{GatewaySessions, reused_key};
 use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
 use crate::production::Production;
@@ -303,6 +303,11 @@ impl Ledger {
         if missing_permission.is_some() {
             return self.deny(stamp, &command.body, origin, missing_permission, history, effects);
         }
+        let gateway_key = origin.gateway_key(command.annotations.as_deref());
+        if let Some(outcome) = gateway_key.and_then(|key| reused_key(&key, command, history)) {
+            effects.outcomes.push(outcome);
+            return;
+        }
         let record = self.begin_record(stamp, Some(origin), effects);
         self.caller = origin.by;
         self.explanation.clear();
@@ -315,6 +320,10 @@ impl Ledger {
                     self.trigger_reached_stops(effects);
                 }
                 self.finish_command(command, effects);
+                if let Some(key) = gateway_key {
+                    let sequence = effects.sequence_of(record);
+                    history.remember(key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
+                }
             }
             Err(reason) => {
                 self.reject(reason, effects);

@@ -86,7 +86,10 @@ impl Queries {
         caller: Caller,
     ) -> Result<pb::GetCommandResultResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
-        let key = request::command_key(&req)?;
+        let key = match (req.scope(), req.account_id) {
+            (pb::CommandScope::Trading, 0) => CommandKey::gateway(caller.id(), keys::command_id(&req.id, "id")?),
+            _ => request::command_key(&req)?,
+        };
         let inspect = move |ledger: &Ledger| {
             let mut viewer = Viewer::of(&caller)?;
             viewer.find_locations(ledger);
@@ -97,7 +100,11 @@ impl Queries {
         let record = self.history.read(move |reading| command_record(reading, &key, horizon, last)).await?;
         // Another principal's command is reported as not found, so that knowing its id reveals nothing.
         let record = record.filter(|record| viewer.reads_result(record));
-        let record = record.ok_or_else(|| not_found("command", &req.id))?;
+        let Some(record) = record else {
+            // A caller that forgot the account must not conclude that its command was never executed.
+            request::command_key(&req)?;
+            return Err(not_found("command", &req.id));
+        };
         let mut result = result::result(&req.id, &Summary::of(record.view()), false);
         result.key = key_or_given(keys::key_of(record.view()), &req.id);
         redact_result(&mut result, |account| viewer.reads_account(account), |plant| viewer.reads_plant(plant));

@@ -105,6 +105,9 @@ impl Memtable {
             if let Some(origin) = record.origin {
                 let used = HistoryEntry { fingerprint: origin.fingerprint, sequence: record.sequence };
                 self.note_command(origin.key, used);
+                if let Some(key) = origin.gateway_key(record.annotations()) {
+                    self.note_command(key, used);
+                }
             }
         }
         self.note_histories(records);
@@ -115,6 +118,7 @@ impl Memtable {
         if let Some(origin) = record.origin {
             let used = HistoryEntry { fingerprint: origin.fingerprint, sequence: record.sequence };
             self.commands.push(Command { key: origin.key, used });
+            self.commands.extend(origin.gateway_key(record.annotations()).map(|key| Command { key, used }));
         }
         self.note_histories(std::iter::once(record));
     }
@@ -307,5 +311,29 @@ mod tests {
             Ok(())
         });
         assert_eq!((taken, sorted), (Ok(()), noted));
+    }
+
+    #[test]
+    fn a_gateway_key_is_rebuilt_from_its_record() {
+        use counterfoil_core::command::Annotations;
+        use counterfoil_core::event::{Event, EventBody, Origin, Record};
+        use counterfoil_core::types::{LogIndex, OwnerId, PrincipalId, Stamp, Term, TextKey, Timestamp};
+
+        let key = CommandKey { scope: Scope::Trading, account: AccountId(7), id: CommandId(9) };
+        let annotations = Annotations { key: TextKey::new("a"), owner: Some(OwnerId(1)), ..Annotations::default() };
+        let record = Record {
+            sequence: Sequence(1),
+            stamp: Stamp { term: Term(1), index: LogIndex(1), time: Timestamp(1) },
+            origin: Some(Origin { key, fingerprint: 3, by: PrincipalId(2) }),
+            events: vec![Event { body: EventBody::Annotated(Box::new(annotations)), postings_end: 0 }],
+            postings: Vec::new(),
+        };
+        let mut memtable = Memtable::new(Sequence(0));
+        memtable.note(std::iter::once(record.view()));
+        let is_used = |by| memtable.find(&CommandKey::gateway(PrincipalId(by), key.id), Sequence(1)).is_some();
+        assert_eq!([2, 3].map(is_used), [true, false]);
+        let mut written = Memtable::new(Sequence(0));
+        written.note_for_writing(record.view());
+        assert_eq!(written.command_count(), 2);
     }
 }

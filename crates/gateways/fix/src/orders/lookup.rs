@@ -16,6 +16,9 @@ const PAGE_SIZE: u32 = 1_000;
 /// The number of concurrent queries in a search of several accounts or markets.
 const QUERIES_MAX: usize = 16;
 
+/// Stands for the account of a request that the ledger accepted from feature level 4 on.
+pub const ANY_ACCOUNT: u64 = 0;
+
 /// The ledger, as one session sees it.
 #[derive(Debug, Clone)]
 pub struct Lookup {
@@ -56,7 +59,15 @@ impl Lookup {
 
     /// Returns the id of the order that once had this ClOrdID, in the given account or else in any of the session's.
     pub async fn order_id(&self, account_id: Option<u64>, cl_ord_id: &str) -> Result<Option<u64>, ClientError> {
-        let accounts = account_id.map_or_else(|| self.config.accounts.clone(), |id| vec![id]);
+        let mut accounts = account_id.map_or_else(|| self.config.accounts.clone(), |id| vec![id]);
+        if accounts.is_empty() {
+            accounts.push(ANY_ACCOUNT);
+        }
+        self.order_id_in(accounts, cl_ord_id).await
+    }
+
+    /// Like [`Self::order_id`], in the first of these accounts that has such an order.
+    pub async fn order_id_in(&self, accounts: Vec<u64>, cl_ord_id: &str) -> Result<Option<u64>, ClientError> {
         let mut results = stream::iter(accounts).map(|id| self.result(id, cl_ord_id)).buffered(QUERIES_MAX);
         while let Some(result) = results.try_next().await? {
             if let Some(order) = result.and_then(|result| result.order) {

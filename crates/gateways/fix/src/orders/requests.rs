@@ -36,7 +36,7 @@ impl Orders {
             "q" => self.mass_cancel(request).await?,
             _ => vec![self.cancel_or_replace(request).await?],
         };
-        // The ledger detects duplicates only within an account.
+        // For mass cancels, and below feature level 4, the ledger detects duplicates only within an account.
         if self.recent_order(request.cl_ord_id()).is_some_and(|other| other.terms.account_id != request.account_id) {
             return Err(Rejection::IdReused.into());
         }
@@ -83,7 +83,7 @@ impl Orders {
         }
     }
 
-    /// Returns the account of an order without Account(1). The ledger detects duplicates only within an account, so a
+    /// Returns the account of an order without Account(1). The ledger recognises a retry only within an account, so a
     /// resent order goes to the account that was the default when it was executed.
     async fn default_account(&self, request: &Request) -> Result<u64, RequestError> {
         let current = self.config.accounts.first().copied();

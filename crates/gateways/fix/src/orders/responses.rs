@@ -6,6 +6,7 @@ use super::failure::{
     Failure, RequestError, STATUS_EXEC_ID, invalid, mass_cancel_report, rejection_id, report_without_order,
 };
 use super::keys::CL_ORD_ID_BYTES_MAX;
+use super::lookup::ANY_ACCOUNT;
 use super::order::Order;
 use super::queue::{Outcome, Progress, Request, is_retry};
 use super::{Orders, terms};
@@ -36,6 +37,7 @@ impl Orders {
         let differs = results.iter().flatten().any(|it| it.rejection() == Rejection::IdReused);
         if (results.is_err() || differs)
             && is_retry(&request.message)
+            && request.account_id != ANY_ACCOUNT
             && let Some(original) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
             && (results.is_err() || can_have_caused(&request.message, &original))
         {
@@ -114,10 +116,13 @@ impl Orders {
                 let mut existing = self.todays_order(request.cl_ord_id()).cloned();
                 if existing.is_none()
                     && *failure == Failure::from(Rejection::IdReused)
-                    && let Some(first) = self.reporter.lookup.result(request.account_id, request.cl_ord_id()).await?
-                    && let Some(order) = first.order
+                    && let Some(id) = self
+                        .reporter
+                        .lookup
+                        .order_id_in(vec![request.account_id, ANY_ACCOUNT], request.cl_ord_id())
+                        .await?
                 {
-                    existing = self.order_by_id(order.order_id).await?;
+                    existing = self.order_by_id(id).await?;
                 }
                 if let Some(order) = existing {
                     let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;

@@ -1,7 +1,7 @@
 //! Gateway sessions.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{Command, GatewayAction, UpdateGatewaySession};
+use counterfoil_core::command::{Body, Command, GatewayAction, Scope, UpdateGatewaySession};
 use counterfoil_core::event::{EventBody, GatewaySessionUpdated};
 use counterfoil_core::types::{OwnerId, PrincipalId, Timestamp};
 
@@ -14,7 +14,23 @@ pub struct Session {
     free_at: Option<Timestamp>,
 }
 
+fn has_gateway_key(command: &Command) -> bool {
+    command.key().scope == Scope::Trading
+        && command.annotations.as_ref().is_some_and(|it| it.owner.is_some() && it.key.is_some())
+}
+
 impl Model {
+    pub(super) fn use_gateway_key(&mut self, command: &Command) {
+        if has_gateway_key(command) {
+            self.gateway_keys.insert((self.caller, command.id), self.sequence + 1);
+        }
+    }
+
+    pub(super) fn use_in_other_account(&self, command: &Command) -> Option<u64> {
+        let is_checked = has_gateway_key(command) && !matches!(command.body, Body::MassCancel(_));
+        self.gateway_keys.get(&(self.caller, command.id)).copied().filter(|_| is_checked)
+    }
+
     pub(super) fn is_fenced(&self, command: &Command) -> bool {
         let Some(owner) = command.annotations.as_ref().and_then(|it| it.owner) else { return false };
         !self.gateway_sessions.iter().any(|((principal, _), it)| (*principal, it.owner) == (self.caller, Some(owner)))

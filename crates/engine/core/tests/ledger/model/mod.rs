@@ -124,6 +124,8 @@ pub struct Model {
     pub session_timers: BTreeMap<(AccountId, SessionId), Timestamp>,
     pub leases: Vec<leases::Lease>,
     pub gateway_sessions: BTreeMap<(PrincipalId, String), gateways::Session>,
+    /// The sequence of the last accepted command with each gateway key.
+    pub gateway_keys: BTreeMap<(PrincipalId, CommandId), u64>,
     /// The number of changes of leader so far.
     pub elections: u64,
     /// Whether the current proposal follows a stall of the leader.
@@ -325,7 +327,9 @@ impl Model {
         if let Some(sequence) = self.earlier_denial(command) {
             return Some(Expected::Duplicate(sequence));
         }
-        let (first, sequence, _) = self.results_by_key.get(&command.key())?;
+        let Some((first, sequence, _)) = self.results_by_key.get(&command.key()) else {
+            return self.use_in_other_account(command).map(Expected::IdReused);
+        };
         Some(if is_same_request(first, command) {
             Expected::Duplicate(*sequence)
         } else {
@@ -360,6 +364,7 @@ impl Model {
                 self.trigger_reached_stops(&mut events);
                 self.finish_record(&mut events);
                 events.extend(command.annotations.as_ref().and_then(|it| it.recorded()).map(EventBody::Annotated));
+                self.use_gateway_key(command);
                 self.store_result(command, events.len());
                 Expected::Applied(events)
             }
