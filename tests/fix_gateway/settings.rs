@@ -27,6 +27,11 @@ fn a_new_trading_day_restarts_sequence_numbers_and_cl_ord_ids() {
     let first = ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=0");
     let first_sent = first.get(52).unwrap();
     ann.send(&format!("D|11=overnight|{TERMS}")).expect("8|150=0");
+    ann.send("D|11=filled|38=1|40=2|44=100|59=1").expect("8|150=0");
+    venue.sell(1, 100);
+    ann.expect("8|150=F");
+    ann.send("D|11=immediate|38=1|40=2|44=10|59=3").expect("8|150=0");
+    ann.expect("8|150=4");
     let mut late = Trader::new(connect(&gateway.address), "LATE");
     late.send(&format!("{LOGON}|141=Y")).expect("5|58=the Logon is outside the session's hours");
     ann.expect("5|58=the trading day has ended");
@@ -44,7 +49,13 @@ fn a_new_trading_day_restarts_sequence_numbers_and_cl_ord_ids() {
     let [first, second] = [&first, &second].map(|report| report.get(37).unwrap());
     ann.send(&format!("F|11=2|41=1|37={first}")).expect(&format!("8|150=4|37={first}"));
     ann.send("F|11=3|41=1").expect(&format!("8|150=4|37={second}"));
+    // A resent cancel's own ClOrdID does not identify an order of an earlier day.
+    ann.send("F|43=Y|11=overnight|41=unknown").expect("9|102=1");
     ann.send("F|11=4|41=overnight").expect("8|150=4|41=overnight");
+    ann.send("H|11=filled").expect("8|150=I|39=2|14=1");
+    ann.send("F|11=5|41=filled").expect("9|102=0|39=2");
+    // This could be about an order of today that never arrived.
+    ann.send("H|11=immediate").expect("8|39=8|103=5");
 }
 
 #[test]

@@ -9,6 +9,8 @@ const OTHER_LEDGER: &str = "the session's state belongs to another ledger; the o
 
 /// The number of default accounts that a session remembers.
 const DEFAULT_ACCOUNTS_MAX: usize = 16;
+/// The number of trading days that a session remembers, including the current one.
+const DAYS_MAX: usize = 32;
 
 /// Positions in the ledger's event stream.
 #[derive(Clone, PartialEq, prost::Message)]
@@ -46,6 +48,9 @@ pub struct Cursor {
     /// The accounts that orders without Account(1) have gone to, the current one last.
     #[prost(uint64, repeated, tag = "11")]
     pub default_accounts: Vec<u64>,
+    /// The trading days on which the session has logged on, the current one last.
+    #[prost(uint32, repeated, tag = "12")]
+    pub days: Vec<u32>,
 }
 
 /// The stored state. Version 0.2.0 also stored orders in it.
@@ -104,6 +109,13 @@ impl Cursor {
         self.default_accounts.retain(|id| *id != account_id);
         self.default_accounts.push(account_id);
         self.default_accounts.drain(..self.default_accounts.len().saturating_sub(DEFAULT_ACCOUNTS_MAX));
+    }
+
+    /// Records the trading day of a logon.
+    pub fn use_day(&mut self, day: u32) {
+        self.days.retain(|other| *other != day);
+        self.days.push(day);
+        self.days.drain(..self.days.len().saturating_sub(DAYS_MAX));
     }
 
     /// Records that a message to the client depends on an event.

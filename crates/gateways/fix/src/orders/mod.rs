@@ -125,6 +125,7 @@ impl Orders {
     ) -> Result<Self, Error> {
         let (mut cursor, head) = Box::pin(recover(&client, &recovery)).await?;
         config.accounts.iter().take(1).for_each(|id| cursor.use_default_account(*id));
+        cursor.use_day(day);
         let in_transit = (Instant::now(), *cursor.delivered.get_or_insert(cursor.reported));
         let events = Box::pin(Events::after(&client, &cursor, config.accounts.clone())).await?;
         let has_tags = config.cancel_on_disconnect_seconds > 0 || client.has_feature_level(TAGS_SINCE).await?;

@@ -99,6 +99,10 @@ impl Order {
         self.terms.trail != 0 || self.terms.trail_rate != 0
     }
 
+    pub fn is_multi_day(&self) -> bool {
+        matches!(self.terms.time_in_force(), TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate)
+    }
+
     const fn has_stop(&self) -> bool {
         self.terms.stop_price != 0 || self.trails()
     }

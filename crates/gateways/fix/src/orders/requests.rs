@@ -11,7 +11,7 @@ use counterfoil_proto::convert;
 
 use super::failure::{Failure, RequestError, invalid};
 use super::keys::CL_ORD_ID_BYTES_MAX;
-use super::lookup::Lookup;
+use super::lookup::{ANY_ACCOUNT, Lookup};
 use super::order::Order;
 use super::queue::is_retry;
 use super::{Orders, Request, terms};
@@ -129,7 +129,13 @@ impl Orders {
         }
         let order = match self.find_order(message, tags::ORIG_CL_ORD_ID).await {
             // The first execution gave the order the request's own ClOrdID.
-            Err(RequestError::Failure(_)) if is_retry(message) => self.find_order(message, tags::CL_ORD_ID).await?,
+            Err(RequestError::Failure(_)) if is_retry(message) => {
+                let order = self.find_order(message, tags::CL_ORD_ID).await?;
+                if order.id != 0 && order.day != self.reporter.lookup.day {
+                    return Err(Rejection::UnknownOrder.into());
+                }
+                order
+            }
             order => order?,
         };
         let account_id = order.terms.account_id;
@@ -208,13 +214,40 @@ impl Orders {
                     // The order may be in an account that the request omits, or have the key of an earlier day.
                     None => {
                         Box::pin(self.reporter.read_open_orders()).await?;
-                        self.reporter.cache.of_any_day(cl_ord_id).cloned()
+                        match self.reporter.cache.of_any_day(cl_ord_id) {
+                            Some(order) => Some(order.clone()),
+                            None => Box::pin(self.ended_order_of_earlier_day(account_id, cl_ord_id)).await?,
+                        }
                     }
                 }
             }
             (None, None, None) => None,
         };
         Ok(order.filter(matches).ok_or(Rejection::UnknownOrder)?)
+    }
+
+    /// Returns the order that last had this ClOrdID on an earlier trading day, if it is a multi-day order and has ended.
+    /// FIX lets a client reuse the ClOrdID(11) of any other order, whose fills must not be reported for an order that
+    /// was lost today.
+    async fn ended_order_of_earlier_day(
+        &self,
+        account_id: Option<u64>,
+        cl_ord_id: &str,
+    ) -> Result<Option<Order>, ClientError> {
+        let likely_account = account_id.or_else(|| self.config.accounts.first().copied());
+        let accounts: Vec<_> = likely_account.into_iter().chain([ANY_ACCOUNT]).collect();
+        let (_, earlier_days) = self.reporter.cursor.days.split_last().expect("a logon records its day");
+        // A ClOrdID that was rejected today does not mean an earlier order.
+        if earlier_days.is_empty() || self.reporter.lookup.result(accounts[0], cl_ord_id).await?.is_some() {
+            return Ok(None);
+        }
+        for &day in earlier_days.iter().rev() {
+            let lookup = Lookup { day, ..self.reporter.lookup.clone() };
+            if let Some(id) = lookup.order_id_in(accounts.clone(), cl_ord_id).await? {
+                return Ok(self.order_by_id(id).await?.filter(|order| order.open == 0 && order.is_multi_day()));
+            }
+        }
+        Ok(None)
     }
 
     /// Returns one of the session's orders, even if it was entered after the last event that has been reported.
