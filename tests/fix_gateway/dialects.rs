@@ -33,6 +33,12 @@ fn descriptive_tags_are_ignored_and_tags_with_an_effect_are_rejected() {
     latin.is_latin1 = true;
     latin.send(&format!("D|11=é|{TERMS}")).expect("8|150=0|11=é");
     latin.send("F|11=ü|41=é").expect("8|150=4|11=ü|41=é");
+    let longest = "é".repeat(64);
+    latin.send(&format!("D|11={longest}e|{TERMS}")).expect("8|150=8|103=11");
+    latin.send(&format!("D|11={longest}|{TERMS}")).expect(&format!("8|150=0|11={longest}"));
+    latin.send("5").expect("5");
+    latin.reconnect(&gateway).expect("A");
+    latin.send(&format!("F|11=last|41={longest}")).expect(&format!("8|150=4|41={longest}"));
 }
 
 #[test]

@@ -15,6 +15,9 @@ use counterfoil_core::types::{CommandId, TextKey};
 /// The length of a binary id. A text key of this length is its own id.
 const ID_BYTES: usize = size_of::<CommandId>();
 
+/// The maximum length of a text key.
+pub const TEXT_KEY_BYTES_MAX: usize = TextKey::LEN_MAX;
+
 /// The offsets of the dashes in a UUID (RFC 9562, section 4).
 const UUID_DASHES: [usize; 4] = [8, 13, 18, 23];
 

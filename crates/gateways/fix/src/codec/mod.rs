@@ -25,6 +25,16 @@ pub enum Encoding {
     Latin1,
 }
 
+impl Encoding {
+    /// Returns the number of bytes that a text has in a message.
+    pub(crate) fn len_of(self, text: &str) -> usize {
+        match self {
+            Self::Utf8 => text.len(),
+            Self::Latin1 => text.chars().count(),
+        }
+    }
+}
+
 /// The maximum difference between SendingTime(52) and the gateway's clock.
 pub(crate) const CLOCK_SKEW_MAX: std::time::Duration = std::time::Duration::from_secs(120);
 

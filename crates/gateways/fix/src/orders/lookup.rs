@@ -1,5 +1,6 @@
 //! Queries the ledger for orders and commands that are not in a session's memory. The normal order flow needs none.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use counterfoil_client::{Client, ClientError, api, id_to_hex};
@@ -34,19 +35,19 @@ impl Lookup {
     }
 
     /// Returns the ClOrdID in a key, if the key is from this session or, in a drop copy, from any FIX session.
-    pub fn cl_ord_id<'a>(&self, key: &'a str) -> Option<&'a str> {
+    pub fn cl_ord_id<'a>(&self, key: &'a str) -> Option<Cow<'a, str>> {
         Key::parse(key).filter(|key| self.is_drop_copy() || key.comp_id == self.config.comp_id).map(|key| key.cl_ord_id)
     }
 
     /// Returns the key of the session's request with this ClOrdID, on the current trading day.
     pub fn key(&self, cl_ord_id: &str) -> bytes::Bytes {
-        Key { comp_id: &self.config.comp_id, day: self.day, cl_ord_id }.to_bytes()
+        Key { comp_id: &self.config.comp_id, day: self.day, cl_ord_id: cl_ord_id.into() }.into_bytes()
     }
 
     /// Returns the first ClOrdID of an order, or `None` if the session does not report on the order.
     pub fn first_cl_ord_id(&self, account_id: u64, key: &str, command_id: &[u8]) -> Option<String> {
         let foreign = || if key.is_empty() { id_to_hex(command_id) } else { key.to_owned() };
-        let cl_ord_id = self.cl_ord_id(key).map(str::to_owned).or_else(|| self.is_drop_copy().then(foreign));
+        let cl_ord_id = self.cl_ord_id(key).map(Cow::into_owned).or_else(|| self.is_drop_copy().then(foreign));
         cl_ord_id.filter(|_| self.config.covers(account_id))
     }
 
@@ -133,7 +134,7 @@ impl Lookup {
         let order = state.order.as_ref()?;
         let first = self.first_cl_ord_id(order.account_id, &order.client_order_key, &order.client_order_id)?;
         let (cl_ord_id, key) = match self.cl_ord_id(&state.latest_key) {
-            Some(latest) => (latest.to_owned(), &state.latest_key),
+            Some(latest) => (latest.into_owned(), &state.latest_key),
             None => (first, &order.client_order_key),
         };
         Some(Order { day: keys::day_of(key), ..Order::from_ledger(order, state, cl_ord_id) })

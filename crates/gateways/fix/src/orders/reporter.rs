@@ -289,7 +289,7 @@ impl Reporter {
         (order.open, order.terms.quantity) = (event.open, order.filled + event.open);
         order.set_price(event.limit_price);
         match self.lookup.cl_ord_id(cause.key) {
-            Some(cl_ord_id) => self.confirm(order, '5', cl_ord_id, cause).await,
+            Some(cl_ord_id) => self.confirm(order, '5', &cl_ord_id, cause).await,
             None => self.restate(order, MARKET_OPTION, "REPLACED", cause).await,
         }
     }
@@ -301,7 +301,7 @@ impl Reporter {
         (order.open, order.is_expired) = (0, event.reason() == CancelReason::Expired);
         let text = event.reason().as_str_name().trim_start_matches("CANCEL_REASON_");
         match (event.reason(), self.lookup.cl_ord_id(cause.key)) {
-            (CancelReason::Requested, Some(cl_ord_id)) => self.confirm(order, '4', cl_ord_id, cause).await,
+            (CancelReason::Requested, Some(cl_ord_id)) => self.confirm(order, '4', &cl_ord_id, cause).await,
             // The quantity was only an upper limit, so the order counts as filled.
             (CancelReason::BudgetSpent, _) => {
                 order.terms.quantity = order.filled;

@@ -25,9 +25,9 @@ const SHORT_SALES_SINCE: u32 = 4;
 impl Orders {
     /// Returns the commands for a request, and sets the request's `account_id` and `order`.
     pub(super) async fn translate(&mut self, request: &mut Request) -> Result<Vec<api::Command>, RequestError> {
-        if request.cl_ord_id().len() > CL_ORD_ID_BYTES_MAX || request.cl_ord_id().contains(char::is_control) {
-            let rule =
-                format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes in UTF-8 and no control characters");
+        let length = self.config.encoding.len_of(request.cl_ord_id());
+        if length > CL_ORD_ID_BYTES_MAX || request.cl_ord_id().contains(char::is_control) {
+            let rule = format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
             return Err(invalid(rule).into());
         }
         let id = self.reporter.lookup.key(request.cl_ord_id());

@@ -167,7 +167,7 @@ impl Orders {
         let market_id = self.market_scope(request, tags::MASS_STATUS_REQ_TYPE).await?;
         let request_id = request.get(tags::MASS_STATUS_REQ_ID).unwrap_or_default();
         // The length is limited because every report repeats the id.
-        if request_id.len() > CL_ORD_ID_BYTES_MAX {
+        if self.config.encoding.len_of(request_id) > CL_ORD_ID_BYTES_MAX {
             return Err(invalid(format!("MassStatusReqID(584) must have at most {CL_ORD_ID_BYTES_MAX} bytes")).into());
         }
         let mut reports = Vec::new();
