@@ -2,6 +2,8 @@
 
 use std::time::Instant;
 
+use nix::sys::signal::Signal;
+
 use super::failover::saving;
 use super::support::{LOGON, Trader, Venue, connect};
 use crate::released::{LEVEL_3, start_dev};
@@ -71,10 +73,19 @@ fn a_connected_session_moves_into_the_cluster_when_the_level_is_raised() {
         .send(&format!("{LOGON}|141=Y"))
         .expect("5|58=the session is already logged on, on this gateway or another");
     saving(&venue, || ann.send("D|11=new|38=1|40=2|44=10|59=1").expect("8|34=8|150=0"));
-    drop(first);
-    ann.reconnect(&second).expect("A");
+    first.signal(Signal::SIGSTOP);
+    let mut stale = ann;
+    let mut ann = Trader::new(connect(&second.address), "ANN");
+    ann.next_seq_num = stale.next_seq_num;
+    ann.send(LOGON).expect("A");
     ann.send("2|7=7|16=8").expect("8|34=7|43=Y|150=F|11=b");
     ann.expect("8|34=8|43=Y|150=0|11=new");
+
+    // The connection from before the upgrade is fenced.
+    stale.send("F|11=late|41=new").flush();
+    first.signal(Signal::SIGCONT);
+    while stale.receive().is_some() {}
+    ann.send("F|11=cancel|41=new").expect("8|150=4|11=cancel");
 }
 
 #[test]

@@ -302,7 +302,8 @@ impl Reporter {
         let text = event.reason().as_str_name().trim_start_matches("CANCEL_REASON_");
         match (event.reason(), self.lookup.cl_ord_id(cause.key)) {
             (CancelReason::Requested, Some(cl_ord_id)) => self.confirm(order, '4', &cl_ord_id, cause).await,
-            // The quantity was only an upper limit, so the order counts as filled.
+            // The quantity was only an upper limit, so the order counts as filled. FIX 4.4 (volume 4, Execution
+            // Reports) requires OrderQty = CumQty + LeavesQty of a filled order.
             (CancelReason::BudgetSpent, _) => {
                 order.terms.quantity = order.filled;
                 self.restate(order, PARTIAL_DECLINE, text, cause).await
