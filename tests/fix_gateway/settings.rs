@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use counterfoil_fix::codec::Timestamp;
-use nix::sys::signal::Signal;
+use nix::sys::signal::{Signal, kill};
 
 use super::support::{LOGON, Trader, Venue, connect};
 use crate::support::dev::TIMEOUT;
@@ -27,6 +27,11 @@ fn a_new_trading_day_restarts_sequence_numbers_and_cl_ord_ids() {
     let first = ann.send(&format!("D|11=1|{TERMS}")).expect("8|150=0");
     let first_sent = first.get(52).unwrap();
     ann.send(&format!("D|11=overnight|{TERMS}")).expect("8|150=0");
+    ann.send("D|11=filled|38=1|40=2|44=100|59=1").expect("8|150=0");
+    venue.sell(1, 100);
+    ann.expect("8|150=F");
+    ann.send("D|11=immediate|38=1|40=2|44=10|59=3").expect("8|150=0");
+    ann.expect("8|150=4");
     let mut late = Trader::new(connect(&gateway.address), "LATE");
     late.send(&format!("{LOGON}|141=Y")).expect("5|58=the Logon is outside the session's hours");
     ann.expect("5|58=the trading day has ended");
@@ -44,7 +49,13 @@ fn a_new_trading_day_restarts_sequence_numbers_and_cl_ord_ids() {
     let [first, second] = [&first, &second].map(|report| report.get(37).unwrap());
     ann.send(&format!("F|11=2|41=1|37={first}")).expect(&format!("8|150=4|37={first}"));
     ann.send("F|11=3|41=1").expect(&format!("8|150=4|37={second}"));
+    // A resent cancel's own ClOrdID does not identify an order of an earlier day.
+    ann.send("F|43=Y|11=overnight|41=unknown").expect("9|102=1");
     ann.send("F|11=4|41=overnight").expect("8|150=4|41=overnight");
+    ann.send("H|11=filled").expect("8|150=I|39=2|14=1");
+    ann.send("F|11=5|41=filled").expect("9|102=0|39=2");
+    // This could be about an order of today that never arrived.
+    ann.send("H|11=immediate").expect("8|39=8|103=5");
 }
 
 #[test]
@@ -84,7 +95,7 @@ fn a_session_ends_with_its_lease_and_keeps_its_orders_once_the_setting_is_off() 
     let sessions = |seconds: u32| {
         format!("session = [{{ comp_id = 'ANN', accounts = [1001], cancel_on_disconnect_seconds = {seconds} }}]")
     };
-    let gateway = venue.gateway(&sessions(4));
+    let gateway = venue.gateway(&sessions(3));
     let mut ann = Trader::log_on(&gateway.address, "ANN");
     let timers = || venue.ctl("order timers --account 1001")["sessions"].as_array().cloned().unwrap_or_default();
     let lease = timers()[0]["lease_id"].to_string();
@@ -93,6 +104,12 @@ fn a_session_ends_with_its_lease_and_keeps_its_orders_once_the_setting_is_off() 
     ann.expect("5|58=the lease for cancel on disconnect has ended; log on again");
     ann.reconnect(&gateway).expect("A");
     ann.send(&format!("D|11=kept|{TERMS}")).expect("8|150=0");
+
+    // A stall of the whole cluster does not end the lease.
+    kill(venue.dev.pid_of(1), Signal::SIGSTOP).unwrap();
+    std::thread::sleep(std::time::Duration::from_secs(4));
+    kill(venue.dev.pid_of(1), Signal::SIGCONT).unwrap();
+    ann.send(&format!("D|11=after-stall|{TERMS}")).expect("8|150=0");
 
     venue.configure(&sessions(0));
     gateway.signal(Signal::SIGHUP);
@@ -128,17 +145,23 @@ fn an_account_that_returns_to_a_session_has_the_orders_of_the_ledger() {
 }
 
 #[test]
-fn a_resent_order_is_not_executed_again_in_a_new_default_account() {
+fn a_cl_ord_id_is_not_executed_again_in_another_account() {
     let venue = Venue::start(&[]);
     let sessions = |accounts: &str| format!("session = [{{ comp_id = 'ANN', accounts = [{accounts}] }}]");
     let gateways = ["1001", "1002, 1001", "1002"].map(|accounts| venue.diskless_gateway(&sessions(accounts)));
     let mut ann = Trader::log_on(&gateways[0].address, "ANN");
-    ann.send("D|11=x|38=1|40=2|44=10|59=3").expect("8|150=0|1=1001");
-    ann.expect("8|150=4");
+    // The key of the second order has 16 bytes, and is therefore its own id.
+    for cl_ord_id in ["x", "16-bytes"] {
+        ann.send(&format!("D|11={cl_ord_id}|38=1|40=2|44=10|59=3")).expect("8|150=0|1=1001");
+        ann.expect("8|150=4");
+    }
     for (gateway, response) in gateways[1..].iter().zip(["8|150=I|1=1001|39=4", "8|150=8|103=6"]) {
         ann.send("5").expect("5");
         ann.reconnect(gateway).expect("A");
         ann.send("D|97=Y|11=x|38=1|40=2|44=10|59=3").expect(response);
+        for cl_ord_id in ["x", "16-bytes"] {
+            ann.send(&format!("D|11={cl_ord_id}|1=1002|{TERMS}")).expect("8|150=8|103=6");
+        }
     }
 }
 

@@ -38,6 +38,8 @@ pub struct Bench {
     pub coarse: Vec<u32>,
     /// The number of changes of leader so far.
     pub elections: u64,
+    /// Whether the next [`Self::propose_by`] follows a stall of the leader.
+    pub follows_stall: bool,
     effects: Effects,
     changes: Vec<RecordKey>,
 }
@@ -78,7 +80,8 @@ impl Bench {
         let resolve = |resolution| Box::new(ResolvedCommand { fingerprint: commands[0].fingerprint(), resolution });
         let resolved = self.resolution.take().map(resolve);
         let coarse = std::mem::take(&mut self.coarse);
-        let proposal = Proposal { callers, attached, resolved, coarse, ..Proposal::new(time, commands) };
+        let follows_stall = std::mem::take(&mut self.follows_stall);
+        let proposal = Proposal { callers, attached, resolved, coarse, follows_stall, ..Proposal::new(time, commands) };
         self.apply(self.next_stamp(time), proposal)
     }
 

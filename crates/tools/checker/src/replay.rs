@@ -14,7 +14,9 @@ use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
 use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
-use counterfoil_core::types::{LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
+use counterfoil_core::types::{
+    AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, TextKey, Timestamp,
+};
 use counterfoil_core::{History as _, Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
 
@@ -119,6 +121,7 @@ impl Replay {
             level,
             callers,
             resolved,
+            follows_stall: group.iter().any(|record| self.shows_stall(record, stamp.term)),
             attached: attached.into_values().collect(),
             ..Proposal::new(time, commands)
         };
@@ -149,6 +152,15 @@ impl Replay {
             report.count(replayed);
         }
         Ok(())
+    }
+
+    /// Returns whether a record extends a lease without a change of leader.
+    fn shows_stall(&self, record: &api::Record, term: Term) -> bool {
+        let Some(api::event::Body::SessionTimerSet(set)) = record.events.first().and_then(|it| it.body.as_ref()) else {
+            return false;
+        };
+        let is_extension = record.command_id.is_empty() && set.cancel_at != 0;
+        is_extension && self.ledger.lease_term(AccountId(set.account_id), LeaseId(set.lease_id)) == Some(term)
     }
 
     /// Replays the changes of the archive up to and including a log entry. Only the last event of each archive volume
@@ -250,6 +262,12 @@ fn command(
     }
     if let Some(lease) = lease {
         command.join_lease(lease);
+    }
+    // A gateway's command records even a text key that is its own id.
+    if let Some(api::event::Body::Annotated(recorded)) = record.events.last().and_then(|event| event.body.as_ref())
+        && recorded.key.as_bytes() == &record.command_id[..]
+    {
+        command.annotations.get_or_insert_default().key = TextKey::new(&recorded.key);
     }
     Ok(Some(command))
 }

@@ -44,7 +44,7 @@ use crate::accounting::{EarlyRefunds, LocalAccounts, Names};
 use crate::capture::Capture;
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal, dispatch};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
-use crate::gateway::GatewaySessions;
+use crate::gateway::{GatewaySessions, reused_key};
 use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
 use crate::production::{Production, ValueHistory};
@@ -93,6 +93,8 @@ pub struct Ledger {
     pub(crate) is_coarse: bool,
     /// The Raft term of the proposal that is being applied.
     pub(crate) term: Term,
+    /// Whether that proposal [follows a stall](Proposal::follows_stall).
+    pub(crate) follows_stall: bool,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
@@ -157,6 +159,7 @@ impl Ledger {
             explanation: Explanation::default(),
             is_coarse: false,
             term: Term(0),
+            follows_stall: false,
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
@@ -220,6 +223,7 @@ impl Ledger {
         let stamp = Stamp { time: stamp.time.max(self.header.time), ..stamp };
         self.header.time = stamp.time;
         self.term = stamp.term;
+        self.follows_stall = proposal.follows_stall;
         self.touch(Table::Header, 0);
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
             self.raise_level(level, stamp, effects);
@@ -309,6 +313,11 @@ impl Ledger {
         {
             return effects.outcomes.push(Outcome::IdReused { sequence: Sequence(0) });
         }
+        let gateway_key = origin.gateway_key(command.annotations.as_deref());
+        if let Some(outcome) = gateway_key.and_then(|key| reused_key(&key, command, history)) {
+            effects.outcomes.push(outcome);
+            return;
+        }
         let record = self.begin_record(stamp, Some(origin), effects);
         self.caller = origin.by;
         self.explanation.clear();
@@ -321,6 +330,10 @@ impl Ledger {
                     self.trigger_reached_stops(effects);
                 }
                 self.finish_command(command, history, effects);
+                if let Some(key) = gateway_key {
+                    let sequence = effects.sequence_of(record);
+                    history.remember(key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
+                }
             }
             Err(reason) => {
                 self.reject(reason, effects);
