@@ -104,8 +104,15 @@ task_export() {
   tests/export/check "$binary"
 }
 
-## Tests the FIX gateway with QuickFIX.
+## Follows units and their value through random commands, and checks the exported books with hledger.
 ## after: export
+task_units() {
+  build_debug
+  tests/units/check "$binary"
+}
+
+## Tests the FIX gateway with QuickFIX.
+## after: units
 task_fix-gateway() {
   build_debug
   tests/fix/check "$binary"

@@ -106,6 +106,14 @@ task_exports() {
   tests/export/check "$binary" --rounds 40 --seed "$seed" -k test_survives_crashes
 }
 
+## Follows units through 20 long runs, and finds the faults of feature level 3.
+task_units-long() {
+  local old
+  build_debug
+  old=$(.ci/released-binary 86b1b5a debug)
+  tests/units/check "$binary" --seed "${UNITS_SEED:-1}" --seeds 20 --steps 1000 --level-3-binary="$old"
+}
+
 ## Kills FIX gateways and leaders for five minutes with shared files, and for five without.
 task_fix() {
   build_debug

@@ -98,7 +98,8 @@ def trial_balance(run: Run, grouping: str) -> list[tuple[str | None, str, str, D
     rows = []
     page = {"size": 7}
     while True:
-        response = run.cluster.call(1, "AccountingService/GetTrialBalance", {"grouping": grouping, "page": page})
+        request = {"grouping": grouping, "includeStockValue": True, "page": page}
+        response = run.cluster.call(1, "AccountingService/GetTrialBalance", request)
         assert all(total.get("debit") == total.get("credit") for total in response.get("totals", []))
         for row in response.get("rows", []):
             section = SECTIONS.get(row.get("type", "").removeprefix("ACCOUNT_TYPE_").lower())

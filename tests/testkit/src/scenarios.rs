@@ -61,7 +61,13 @@ impl Session {
         self.send(Body::CreateAccount(payee));
         let [debit, credit] = [BANK, PAYEE].map(AccountRef::Id);
         let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(1), up_to: false }];
-        self.send(Body::Transaction(Transaction { legs, pending: true, expires_after: 0 }));
+        self.send(Body::Transaction(Transaction {
+            legs,
+            pending: true,
+            expires_after: 0,
+            conditions: Vec::new(),
+            force: false,
+        }));
         self.send(Body::SetAccountState(SetAccountState { account: PAYEE, state: AccountState::Closed }));
     }
 

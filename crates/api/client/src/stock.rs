@@ -129,6 +129,14 @@ pub async fn complete_recall(client: &Client, recall: &mut api::GetRecallRespons
     Ok(())
 }
 
+/// Returns whether the cluster's trial balance can include the value of stock.
+///
+/// # Errors
+/// Returns an error if the request fails.
+pub async fn has_value_in_books(client: &Client) -> Result<bool, ClientError> {
+    client.has_feature_level(counterfoil_core::rules::VALUE_IN_BOOKS_SINCE).await
+}
+
 /// Returns the account that a change in value debits and, unless the value only moved within its plant, the account
 /// that it credits. Each comes with its type.
 pub fn value_accounts(change: &api::ValueChange) -> impl Iterator<Item = (api::ValueAccount, api::AccountType)> {

@@ -179,7 +179,7 @@ const ACCOUNTS: Definition = table! {
     its state (`account_state_set`). A column that the event does not set is null."
     account_id: AccountId = "The account's number.",
     account: Text null = "The account's name.",
-    state: Text null = "`active`, `frozen` or `closed`.",
+    state: Text null = "`active`, `frozen`, `debits_frozen`, `credits_frozen` or `closed`.",
     issuer: Boolean null = "Whether the account may go below zero in every asset.",
     restricted: Boolean null = "Whether the account may receive only allowed assets.",
     user_data: Text null = "Application-defined data, in hexadecimal.",

@@ -327,7 +327,7 @@ numbered! {
         BalanceVersionDiffers = 191,
         /// The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
         UndoIsFinal = 192,
-        /// The reversal moved lots, and its original has a later reversal. Undo that one first.
+        /// The reversal moved lots, and its original has a later reversal or change. Undo a later reversal first.
         LaterReversalStands = 193,
         /// The amount would leave a name prefix whose accounts do not have it in total.
         PrefixNotFunded = 194,

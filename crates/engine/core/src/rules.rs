@@ -36,6 +36,9 @@ pub const LOT_RESOLUTION_SINCE: u32 = Rule::LotsResolved.since();
 /// The first level at which a balance keeps any number of lots apart.
 pub const UNMERGED_LOTS_SINCE: u32 = Rule::LotsNeverMerge.since();
 
+/// The first level whose reports can include the value of stock.
+pub const VALUE_IN_BOOKS_SINCE: u32 = Rule::ValueInBooks.since();
+
 /// The first level whose programs can read timelines, and backups that have command ids.
 pub const TIMELINES_SINCE: u32 = 4;
 

@@ -10,6 +10,7 @@ use crate::cli::ctl::base::words::{DateBasis, Grouping};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Output, PageArgs, print, warn};
 use crate::client::accounting::{self, STATEMENT_COLUMNS, TRIAL_BALANCE_COLUMNS};
 use crate::client::api;
+use crate::client::stock::has_value_in_books;
 
 /// The number of rows per page of a trial balance, for which the API allows more than for other lists.
 const TRIAL_BALANCE_PAGE_SIZE: u32 = 10_000;
@@ -44,6 +45,9 @@ pub struct TrialBalance {
     /// Include rows whose balance is zero
     #[arg(long)]
     include_zero: bool,
+    /// Leave out the value of stock and the cost of goods sold
+    #[arg(long)]
+    no_stock_value: bool,
     #[command(flatten)]
     fresh: ConsistencyArgs,
 }
@@ -110,6 +114,7 @@ async fn trial_balance(context: &mut Context, args: TrialBalance, income_stateme
         grouping: grouping.into(),
         from_date: args.selection.from.clone().unwrap_or_default(),
         income_statement,
+        include_stock_value: !args.no_stock_value && has_value_in_books(&context.client).await?,
         name_prefix: args.prefix.clone().unwrap_or_default(),
         depth: args.depth.unwrap_or(0),
         asset_id: context.asset_id(args.selection.asset.as_deref()).await?,

@@ -29,7 +29,8 @@ impl<'a> Command<'a> {
                     command.metadata = (!it.metadata.is_empty()).then(|| json(&it.metadata));
                 }
                 Body::TransferReversed(it) => command.reverses = &it.original_id,
-                Body::LegReversed(it) => command.reverses = &it.original_id,
+                // The undoing of a refund also reports the new totals of the refunded payment.
+                Body::LegReversed(it) if command.reverses.is_empty() => command.reverses = &it.original_id,
                 _ => {}
             }
         }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::TransactionTotals;
 use crate::codec::record;
-use crate::event::Effects;
+use crate::event::{Effects, LegChanged};
 use crate::history::{HistoryView, RecordArchived};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -68,6 +68,18 @@ impl Ledger {
         if self.has(Rule::HoldsAgeFromChange) && !self.pendings.legs(id).is_empty() {
             self.put_early_refund(id, EarlyRefund { reversed: Some(reversed.collect()), ended_by: None });
         }
+    }
+
+    /// Returns what was refunded of a hold's leg while the hold was open.
+    pub(super) fn early_refund(&self, hold: CommandId, leg: u16) -> Amount {
+        let totals = self.early_refunds.by_hold.get(&hold).and_then(|refund| refund.reversed.as_ref());
+        totals.map_or(Amount(0), |totals| totals[usize::from(leg) - 1])
+    }
+
+    /// Returns the `refunded` total of a leg's last change. `known` may precede the void or expiry that ended a hold.
+    pub(super) fn refunded_at_last_change(&self, known: &LegChanged) -> Amount {
+        let has_ended = known.change.leaves_pending() && self.pendings.legs(known.transaction).is_empty();
+        if has_ended { self.early_refund(known.transaction, known.leg) } else { known.refunded }
     }
 
     pub(super) fn forget_early_refund(&mut self, id: CommandId) {

@@ -189,6 +189,11 @@ impl Ledger {
             held,
             expires_at,
             forced: false,
+            refunded: if posted > Amount(0) && self.is_tracked(asset) {
+                self.early_refund(transaction, leg)
+            } else {
+                Amount(0)
+            },
         };
         self.emit(EventBody::LegChanged(event), effects);
     }

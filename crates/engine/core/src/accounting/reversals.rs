@@ -111,7 +111,8 @@ impl Ledger {
             let amount = undo.of(refund).min(refund.reversible());
             // A payment's total identifies the refunded lots only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
-            if amount > Amount(0) && !is_last && self.moves_lots(refund) {
+            let precedes_change = now.reversed.0 - amount.0 < self.refunded_at_last_change(&now.latest).0;
+            if amount > Amount(0) && (!is_last || precedes_change) && self.moves_lots(refund) {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
@@ -148,7 +149,7 @@ impl Ledger {
     }
 
     fn moves_lots(&self, leg: &LegTotals) -> bool {
-        self.assets.slot(leg.latest.asset).is_some_and(|asset| self.balances.tracks_lots(asset))
+        self.is_tracked(leg.latest.asset)
     }
 
     /// Returns the units that a reversal takes back from each leg, and the latest of their effective dates.
@@ -173,7 +174,8 @@ impl Ledger {
                     && matches!(it.change, LegChange::Posted | LegChange::Captured | LegChange::Settled)
                 {
                     let trail = &mut trails[usize::from(legs[0].latest.leg.abs_diff(it.leg))];
-                    if trail.add(record, sequence, units(it.posted) - units(it.amount)..units(it.posted), |_| true) {
+                    let standing = units(it.posted) - units(it.refunded);
+                    if trail.add(record, sequence, standing - units(it.amount)..standing, |_| true) {
                         latest = latest.max(Some(date));
                     }
                 }

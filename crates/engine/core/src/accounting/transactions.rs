@@ -216,5 +216,6 @@ pub(super) const fn immediate(
         held,
         expires_at: None,
         forced,
+        refunded: Amount(0),
     }
 }

@@ -193,9 +193,7 @@ impl Ledger {
         }
         let slot = self.balance_slot(owner, asset);
         self.touch(Table::Balance, slot);
-        let balance = &mut self.balances.entries[slot].balance;
-        balance.allowed = set.allowed;
-        balance.credit_limit = set.credit_limit;
+        self.balances.set_terms(slot, set.allowed, set.credit_limit);
         self.set_asset_terms(BalanceKey { account: set.account, asset: set.asset }, terms);
         self.emit(EventBody::AccountAssetSet(set.clone()), effects);
         Ok(())
@@ -287,26 +285,6 @@ impl Ledger {
         self.touch_new(Table::Balance, slot);
         self.undo.balance_added(owner);
         slot
-    }
-
-    /// Changes a balance, and adds the posting to the next emitted event.
-    #[inline]
-    pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
-        if amount != 0 && self.positions.is_valued(self.balances.entries[balance].asset) {
-            self.transfer_position(balance, amount.into());
-        }
-        self.post_without_position(balance, amount, hold, effects);
-    }
-
-    /// Like [`Self::post`], for the base asset of a trade that the account's position already includes.
-    #[inline]
-    pub(crate) fn post_without_position(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
-        self.touch(Table::Balance, balance);
-        let posting = self.balances.post(balance, amount, hold, self.next_sequence());
-        effects.push_posting(posting);
-        if amount != 0 && self.balances.entries[balance].tracks_lots {
-            self.move_lots(balance, &posting);
-        }
     }
 }
 

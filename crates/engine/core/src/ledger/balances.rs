@@ -1,5 +1,8 @@
 //! Balances, and the single function that changes them.
 //!
+//! No other module can change an amount. [`Ledger::post`] records the posting and moves its lots, and the valuation reads
+//! the postings of every record, so a command cannot move a quantity without its lots and its value.
+//!
 //! # Why settlement cannot overflow
 //!
 //! The *debt* of an asset is the total by which its accounts' `available` balances (`posted - reserved`) are below
@@ -12,9 +15,11 @@
 //!   most the debt. Hence `posted <= i64::MAX`, provided that debits are posted before their credits.
 //! - `reserved` grows only on request, and its new value is checked for overflow at that point.
 
+use super::Ledger;
 use super::slots::{Keyed, KeyedTable, Links};
-use crate::event::Posting;
+use crate::event::{Effects, Posting};
 use crate::rejection::Rejection;
+use crate::state::Table;
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, Amount, AssetId, Sequence};
 
@@ -47,11 +52,24 @@ impl Keyed for BalanceEntry {
     }
 }
 
+/// The table of balances. Other modules can only read it.
+#[derive(Debug)]
+pub struct BalanceTable(KeyedTable<BalanceEntry>);
+
+impl std::ops::Deref for BalanceTable {
+    type Target = KeyedTable<BalanceEntry>;
+
+    #[inline]
+    fn deref(&self) -> &Self::Target {
+        &self.0
+    }
+}
+
 /// All balances, and the debt of each asset.
 #[derive(Debug)]
 pub struct Balances {
     /// The balances, in the order in which accounts first used assets.
-    pub entries: KeyedTable<BalanceEntry>,
+    pub entries: BalanceTable,
     /// The links of the per-account balance lists.
     pub of_account: Links<ACCOUNT_BALANCES>,
     /// The debt of each asset: the total by which its available balances are below zero. See the module documentation.
@@ -71,7 +89,12 @@ impl Balances {
 
     /// Creates an empty table.
     pub fn new(seed: HashSeed) -> Self {
-        Self { entries: KeyedTable::new(seed), of_account: Links::default(), debts: Vec::new(), lots: Vec::new() }
+        Self {
+            entries: BalanceTable(KeyedTable::new(seed)),
+            of_account: Links::default(),
+            debts: Vec::new(),
+            lots: Vec::new(),
+        }
     }
 
     /// Adds the per-asset entries for a new asset.
@@ -93,7 +116,7 @@ impl Balances {
     }
 
     /// Adds a new balance. Returns `None` if its amounts are out of range.
-    pub fn add(&mut self, balance: Balance, asset: Slot) -> Option<Slot> {
+    pub(super) fn add(&mut self, balance: Balance, asset: Slot) -> Option<Slot> {
         let available = balance.posted.0.checked_sub(balance.reserved.0)?;
         let debt = self.debts[asset as usize].checked_add(debt_of(available))?;
         if debt > Self::DEBT_MAX || balance.reserved < Amount(0) || balance.credit_limit < Amount(0) {
@@ -102,14 +125,26 @@ impl Balances {
         self.debts[asset as usize] = debt;
         let (tracks_lots, balances) = &mut self.lots[asset as usize];
         *balances += 1;
-        Some(self.entries.push(BalanceEntry { balance, asset, tracks_lots: *tracks_lots, may_issue: None }))
+        Some(self.entries.0.push(BalanceEntry { balance, asset, tracks_lots: *tracks_lots, may_issue: None }))
     }
 
     /// Removes the most recently added balance, which must be zero.
-    pub fn pop(&mut self) {
-        if let Some(last) = self.entries.pop() {
+    pub(super) fn pop(&mut self) {
+        if let Some(last) = self.entries.0.pop() {
             self.lots[last.asset as usize].1 -= 1;
         }
+    }
+
+    /// Sets whether an account may receive an asset, and its credit limit.
+    pub fn set_terms(&mut self, slot: Slot, allowed: bool, credit_limit: Amount) {
+        let balance = &mut self.entries.0[slot].balance;
+        balance.allowed = allowed;
+        balance.credit_limit = credit_limit;
+    }
+
+    #[cfg(test)]
+    pub fn corrupt(&mut self, slot: Slot) -> &mut Balance {
+        &mut self.entries.0[slot].balance
     }
 
     /// Returns the debt of an asset.
@@ -162,9 +197,9 @@ impl Balances {
     /// Panics if the balance would overflow. The checks on every command rule this out, so an overflow means that the
     /// state is corrupt and the node must stop.
     #[inline]
-    pub fn post(&mut self, slot: Slot, amount: i64, hold: i64, event: Sequence) -> Posting {
+    fn post(&mut self, slot: Slot, amount: i64, hold: i64, event: Sequence) -> Posting {
         self.change(slot, amount, hold);
-        let balance = &mut self.entries[slot].balance;
+        let balance = &mut self.entries.0[slot].balance;
         let before = std::mem::replace(&mut balance.last_posting, event);
         balance.postings += 1;
         Posting {
@@ -180,16 +215,16 @@ impl Balances {
     }
 
     /// Undoes the balance's last posting.
-    pub fn roll_back(&mut self, slot: Slot, last: &Posting) {
+    pub(super) fn roll_back(&mut self, slot: Slot, last: &Posting) {
         self.change(slot, -last.amount.0, -last.hold.0);
-        let balance = &mut self.entries[slot].balance;
+        let balance = &mut self.entries.0[slot].balance;
         balance.postings -= 1;
         balance.last_posting.0 -= last.back;
     }
 
     #[inline]
     fn change(&mut self, slot: Slot, amount: i64, hold: i64) {
-        let entry = &mut self.entries[slot];
+        let entry = &mut self.entries.0[slot];
         let balance = &mut entry.balance;
         let before = balance.posted.0 - balance.reserved.0;
         let posted = balance.posted.0.checked_add(amount).expect("the asset's debt bounds the posted balance");
@@ -202,6 +237,28 @@ impl Balances {
         if before < 0 || after < 0 {
             let debt = &mut self.debts[entry.asset as usize];
             *debt = *debt - debt_of(before) + debt_of(after);
+        }
+    }
+}
+
+impl Ledger {
+    /// Changes a balance, and adds the posting to the next emitted event.
+    #[inline]
+    pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
+        if amount != 0 && self.positions.is_valued(self.balances.entries[balance].asset) {
+            self.transfer_position(balance, amount.into());
+        }
+        self.post_without_position(balance, amount, hold, effects);
+    }
+
+    /// Like [`Self::post`], for the base asset of a trade that the account's position already includes.
+    #[inline]
+    pub(crate) fn post_without_position(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
+        self.touch(Table::Balance, balance);
+        let posting = self.balances.post(balance, amount, hold, self.next_sequence());
+        effects.push_posting(posting);
+        if amount != 0 && self.balances.entries[balance].tracks_lots {
+            self.move_lots(balance, &posting);
         }
     }
 }

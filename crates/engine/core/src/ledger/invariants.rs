@@ -353,17 +353,17 @@ mod tests {
         let ann_usd = |ledger: &Ledger| ledger.balances.entries.slot((ANN, USD)).expect("Ann has a USD balance");
         let found = check_after(|ledger| {
             let slot = ann_usd(ledger);
-            ledger.balances.entries[slot].balance.posted.0 += 1;
+            ledger.balances.corrupt(slot).posted.0 += 1;
         });
         assert!(found.contains("sums to 1"), "{found}");
         let found = check_after(|ledger| {
             let slot = ann_usd(ledger);
-            ledger.balances.post(slot, 0, 1, ledger.header.sequence);
+            ledger.balances.corrupt(slot).reserved.0 += 1;
         });
         assert!(found.contains("holds total"), "{found}");
         let found = check_after(|ledger| {
             let slot = ann_usd(ledger);
-            ledger.balances.entries[slot].balance.last_posting = ledger.header.sequence.plus(1);
+            ledger.balances.corrupt(slot).last_posting = ledger.header.sequence.plus(1);
         });
         assert!(found.contains("last posting is in the future"), "{found}");
         let found = check_after(|ledger| first_order(ledger).order.open.0 -= 1);

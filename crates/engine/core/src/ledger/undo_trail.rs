@@ -1,7 +1,7 @@
 //! What an undo takes back, read from the records of the movements that it undoes.
 //!
 //! A transfer, a leg or a trade may have moved its units in several events: the captures of a hold, or a trade and its
-//! corrections. The units are numbered in the order in which they moved, and an undo takes the last ones that are left.
+//! corrections. The units that stand are numbered in the order in which they moved, and an undo takes the last ones that are left.
 //! The running totals in the events therefore identify the units, and the state keeps nothing.
 
 use std::ops::Range;

@@ -396,7 +396,7 @@ impl Ledger {
         if number.is_none() || self.is_tracked(asset) { Ok(()) } else { Err(Rejection::NotLotTracked) }
     }
 
-    pub(super) fn is_tracked(&self, asset: AssetId) -> bool {
+    pub(crate) fn is_tracked(&self, asset: AssetId) -> bool {
         self.production.items.find(asset).is_some_and(|entry| entry.item.lot_tracked)
     }
 }

@@ -48,6 +48,7 @@ async fn request(client: &ApiClient, query: &Query) -> Result<pb::GetTrialBalanc
         depth,
         asset_id: filter::asset(client, query).await?,
         include_zero: !query.get("zero").is_empty(),
+        include_stock_value: true,
         at_sequence: 0,
         page: query.page("page", ROWS_SHOWN),
         consistency: client.read_consistency(),
@@ -158,6 +159,7 @@ fn row(row: &pb::TrialBalanceRow, assets: &Assets, grouping: Grouping) -> Markup
                 Grouping::Type => {}
                 Grouping::Prefix if row.name.is_empty() => { td.text { "Accounts without a name" } }
                 Grouping::Prefix => { td.text { (prefix_link(&row.name, &row.name)) } }
+                _ if row.account_id == 0 => { td.text { (row.name) } }
                 _ => { td.text { (named_link(row.account_id, &row.name)) } }
             }
             td {

@@ -36,11 +36,13 @@ pub struct Leg {
     pub held: i64,
     pub posted: i64,
     pub reversed: i64,
+    /// For lots: the reversed total as of the last reversal at feature level 4, and as of the leg's last change.
+    refunded: [i64; 2],
 }
 
 impl Leg {
     fn new(number: u16, debit: AccountId, credit: AccountId, asset: AssetId) -> Self {
-        Self { number, debit, credit, asset, held: 0, posted: 0, reversed: 0 }
+        Self { number, debit, credit, asset, held: 0, posted: 0, reversed: 0, refunded: [0; 2] }
     }
 
     /// Returns the leg's entry in a command's list of amounts.
@@ -202,7 +204,9 @@ impl Model {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
                 let moves_lots = self.is_tracked(leg.asset) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
                 require(
-                    !moves_lots || now.reversed + leg.reversed == then.reversed,
+                    !moves_lots
+                        || now.reversed + leg.reversed == then.reversed
+                            && now.reversed - leg.refund(reverse).min(leg.posted - leg.reversed) >= now.refunded[1],
                     Rejection::LaterReversalStands,
                     None,
                 )?;
@@ -239,9 +243,12 @@ impl Model {
     }
 
     fn add_reversed(&mut self, original: CommandId, number: u16, amount: i64) -> EventBody {
+        let is_kept = |leg: &Leg| leg.number == number && self.level >= UNDO_RULES && self.is_tracked(leg.asset);
+        let is_kept = self.transactions[&original].legs.iter().any(is_kept);
         let legs = &mut self.transactions.get_mut(&original).expect("known").legs;
         let leg = legs.iter_mut().find(|leg| leg.number == number).expect("known");
         leg.reversed += amount;
+        leg.refunded[0] = if is_kept { leg.reversed } else { 0 };
         let Leg { debit, credit, asset, reversed, .. } = *leg;
         EventBody::LegReversed(LegReversed { original, leg: number, debit, credit, asset, reversed: Amount(reversed) })
     }
@@ -310,6 +317,8 @@ impl Model {
         let expires_at = transaction.expires_at.filter(|_| transaction.is_pending);
         let leg = transaction.legs.iter_mut().find(|leg| leg.number == number).expect("known");
         let before = *leg;
+        let refunded = leg.refunded[0];
+        leg.refunded[1] = refunded;
         match change {
             LegChange::Posted => leg.posted = amount,
             LegChange::Held | LegChange::Increased => leg.held += amount,
@@ -318,7 +327,10 @@ impl Model {
             LegChange::Voided | LegChange::Expired => leg.held = 0,
         }
         let Leg { debit, credit, asset, posted, held, .. } = *leg;
-        transaction.postings.push((number, before.posted, posted, self.date));
+        for earlier in transaction.postings.iter_mut().filter(|it| it.0 == number) {
+            earlier.2 = earlier.2.min(before.posted - refunded);
+        }
+        transaction.postings.push((number, before.posted - refunded, posted - refunded, self.date));
         self.change(debit, asset, (before.posted - posted).into(), (held - before.held).into());
         self.change(credit, asset, (posted - before.posted).into(), 0);
         let (transaction, leg, [amount, posted, held]) = (id, number, [amount, posted, held].map(Amount));
@@ -334,6 +346,7 @@ impl Model {
             held,
             expires_at,
             forced: self.is_forced,
+            refunded: Amount(refunded),
         })
     }
 }

@@ -7,6 +7,7 @@
 
 mod rows;
 mod scope;
+mod stock_value;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -18,6 +19,7 @@ use super::reports::{
     Bookmark, ReportPage, backdated, for_each_record, is_effective_basis, postdated, posted_at, unknown_value,
 };
 use crate::auth::authenticate::Caller;
+use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, ReadFault};
 use crate::limits::{REPORT_PAGE_BYTES, TRIAL_BALANCE_PAGE_DEFAULT, TRIAL_BALANCE_PAGE_MAX};
@@ -30,6 +32,7 @@ use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
 use rows::{Layout, Report, Row};
 use scope::{Scope, Selection, StateCopy};
+use stock_value::ValueTotals;
 
 /// The maximum number of accounts for which backdated and postdated records are looked up per account. With more
 /// accounts, the index of the whole ledger is scanned.
@@ -46,6 +49,7 @@ struct ReportKey {
     period: Period,
     is_effective: bool,
     layout: Layout,
+    has_stock_value: bool,
 }
 
 impl Queries {
@@ -63,10 +67,13 @@ impl Queries {
         let page = ReportPage::of(req.page.as_ref(), "trial balance", &filters, sizes)?;
         let find = move |ledger: &Ledger| {
             let pinned = page.after.map_or(ledger.sequence(), |after| after.pinned);
-            (Scope::of(ledger, &caller, prefix.as_ref(), pinned), ledger.closed_through())
+            let reads_everything = Viewer::of(&caller).is_ok_and(|viewer| viewer.reads_everything());
+            (Scope::of(ledger, &caller, prefix.as_ref(), pinned), reads_everything, ledger.closed_through())
         };
         let state_read = self.inspect_pinned(&page, consistency, find).await?;
-        let ((scope, closed_through), pinned) = (state_read.value, state_read.sequence);
+        let (scope, reads_everything, closed_through) = state_read.value;
+        let pinned = state_read.sequence;
+        let has_stock_value = req.include_stock_value && reads_everything;
         let last = match Sequence(req.at_sequence) {
             Sequence(0) => pinned,
             requested if requested > pinned => {
@@ -76,7 +83,7 @@ impl Queries {
         };
         let selection =
             Selection { asset: request::asset_id_or_all(req.asset_id), pinned, is_income: req.income_statement };
-        let key = ReportKey { scope: scope?, selection, last, period, is_effective, layout };
+        let key = ReportKey { scope: scope?, selection, last, period, is_effective, layout, has_stock_value };
         let report = self.report(&key).await?;
         let response = page_of(&report, &page, pinned, closed_through)?;
         if !response.next_page_token.is_empty() {
@@ -94,11 +101,14 @@ impl Queries {
         // Acquire the permit before copying the state, so that a waiting request does not hold a copy in memory.
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let StateCopy { balances, labels } = StateCopy::read(&self.reads, &key.scope, key.selection).await?;
+        let values = if key.has_stock_value { ValueTotals::read(&self.reads).await? } else { ValueTotals::default() };
         let key = key.clone();
         let calculate = move |reading: &HistoryReader| {
             let amounts = amounts(reading, &balances, &key)?;
             let rows = balances.into_iter().zip(labels).zip(amounts);
             let rows = rows.filter_map(|((it, label), amount)| Some(Row::new(it.account, label, it.asset, amount?)));
+            let stock = values.amounts(reading, key.last, key.period, key.is_effective)?;
+            let rows = rows.chain(stock_value::rows(stock, &key.scope, key.selection));
             Ok(Arc::new(Report::of(rows.collect(), key.layout)?))
         };
         self.history.calculate(Some(permit), calculate).await
@@ -253,6 +263,7 @@ mod tests {
                 period: Period { from, through },
                 is_effective,
                 layout,
+                has_stock_value: false,
             };
             let context = format!("{key:?}");
             let found = books.history.read(move |reading| amounts(reading, &balances, &key)).await.expect("amounts");

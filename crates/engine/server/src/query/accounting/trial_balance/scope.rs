@@ -29,6 +29,14 @@ pub enum Scope {
 }
 
 impl Scope {
+    /// Returns whether a name is at or below one of the scope's prefixes.
+    pub fn has_name(&self, name: &AccountName) -> bool {
+        match self {
+            Self::Everything => true,
+            Self::Part { prefixes, .. } => prefixes.iter().any(|prefix| name.is_within(prefix)),
+        }
+    }
+
     /// Returns the accounts at or below `filter` that the caller may read now, based on their names at `pinned`.
     pub fn of(
         ledger: &Ledger,
@@ -77,6 +85,13 @@ pub struct Selection {
     pub pinned: Sequence,
     /// Whether only revenue and expense accounts are included.
     pub is_income: bool,
+}
+
+impl Selection {
+    /// Returns whether accounts of this type are included.
+    pub fn has_type(self, kind: Option<AccountType>) -> bool {
+        !self.is_income || matches!(kind, Some(AccountType::Revenue | AccountType::Expense))
+    }
 }
 
 impl StateCopy {
@@ -184,7 +199,7 @@ impl StateCopy {
 
     fn add(&mut self, ledger: &Ledger, balance: &Balance, selection: Selection) {
         let kind = ledger.profile(balance.account).and_then(|profile| profile.description.kind);
-        if selection.is_income && !matches!(kind, Some(AccountType::Revenue | AccountType::Expense)) {
+        if !selection.has_type(kind) {
             return;
         }
         self.labels.push((name_at(ledger, balance.account, selection.pinned).cloned(), kind));
