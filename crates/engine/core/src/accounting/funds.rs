@@ -58,7 +58,7 @@ impl Ledger {
     pub(crate) fn restore_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) -> Result<(), &'static str> {
         let key = (key.account, key.asset);
         let slot = self.balances.entries.slot(key).ok_or("unknown balance")?;
-        self.balances.entries[slot].may_issue = terms.may_issue;
+        self.balances.set_may_issue(slot, terms.may_issue);
         match terms.balance_max {
             Some(max) => self.limits.balance_maxima.insert(key, max),
             None => self.limits.balance_maxima.remove(&key),

@@ -142,6 +142,11 @@ impl Balances {
         balance.credit_limit = credit_limit;
     }
 
+    /// Grants or withholds the right to issue a balance's asset.
+    pub fn set_may_issue(&mut self, slot: Slot, may_issue: Option<bool>) {
+        self.entries.0[slot].may_issue = may_issue;
+    }
+
     #[cfg(test)]
     pub fn corrupt(&mut self, slot: Slot) -> &mut Balance {
         &mut self.entries.0[slot].balance
