@@ -22,6 +22,23 @@ pub struct ReturnedLots {
 }
 
 impl Ledger {
+    /// Returns the lots that a trade has delivered after all its corrections, in order. Returns `None` if it has none.
+    pub(crate) fn lots_of_corrected_trade(
+        &self,
+        original: Sequence,
+        (account, asset): (AccountId, AssetId),
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Option<Vec<LotPortion>> {
+        let versions = std::iter::successors(Some(original), |id| self.trade_cancellation(*id)?.1);
+        let trade = history.trade(versions.skip(1).last()?, effects).ok()??;
+        let is_own = |lot: &LotMove| (lot.to, lot.asset) == (account, asset);
+        self.market(trade.terms.market).filter(|market| market.base == asset)?;
+        let mut lots = goods_of(&trade, trade.terms.quantity.0, is_own, history, effects).ok()?;
+        lots.reverse();
+        Some(lots)
+    }
+
     /// Returns the lots of each lot-tracked balance that a trade's reversal debits.
     pub(super) fn lots_of_reversal(
         &self,

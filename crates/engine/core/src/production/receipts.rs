@@ -23,11 +23,15 @@ struct Delivery {
 
 impl Delivery {
     fn read(
+        ledger: &Ledger,
         receipt: &ReceiveStock,
         event: Sequence,
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Self {
+        if let Some(lots) = ledger.lots_of_corrected_trade(event, (receipt.from, receipt.asset), history, effects) {
+            return Self { event, lots: Some(lots), is_issue: false };
+        }
         let read = |record: RecordView<'_>| {
             let own = record.lot_moves(event).iter().filter(|it| (it.to, it.asset) == (receipt.from, receipt.asset));
             let lots = own.map(|it| LotPortion {
@@ -74,13 +78,14 @@ impl Ledger {
             (Receipt::Stock(stock), Some(delivery)) => {
                 self.check_delivery(stock, delivery)?;
                 let has_lots = self.has(Rule::UndoReplaysRecord) && self.is_tracked(asset);
-                let delivered = has_lots.then(|| Delivery::read(stock, delivery, history, effects));
+                let delivered = has_lots.then(|| Delivery::read(self, stock, delivery, history, effects));
                 let lots = delivered.as_ref().map_or(Ok(Vec::new()), |it| self.lots_of_return(stock, it))?;
                 self.receive_returned(stock, &lots, effects)?;
                 if let Some(delivered) = delivered {
                     self.production.values.note_return(stock, delivery);
                     if !delivered.is_issue {
-                        self.production.values.forbid_undo(delivery);
+                        let events = delivered.lots.iter().flatten().map(|part| part.since).chain([delivery]);
+                        events.for_each(|event| self.production.values.forbid_undo(event));
                     }
                 }
             }

@@ -144,7 +144,7 @@ impl Ledger {
                 | EventBody::CompletionUndone(_)
                 | EventBody::WorkOrderReplanned(_)
                 | EventBody::WorkOrderChanged(_) => self.value_work(body),
-                EventBody::StockMoved(moved) => self.value_stock_move(record, sequence, moved),
+                EventBody::StockMoved(moved) => self.value_stock_move(record, sequence, moved, journal),
                 // A record starts with this event only if the command moved no goods, because they were already in
                 // stock.
                 EventBody::PurchaseReceived(received) if sequence == record.sequence => {

@@ -19,6 +19,8 @@ use crate::ledger::Ledger;
 use crate::production::records::WorkOrder;
 use crate::types::{Sequence, StockCause, ValueStage, WorkOrderState};
 
+use trace::Returns;
+
 pub use journal::{Journal, ValueHistory};
 
 /// A change to the cost of goods that were received earlier.
@@ -47,25 +49,41 @@ impl Ledger {
             self.production.values.stocks.edit(cost.key).include_cost(cost.new);
         }
         let Some(receipt) = journal.record(cost.receipt) else {
-            return self.production.values.estimate_late_cost(cost);
+            // The receipt is archived or unknown, so its goods count as the last to leave the stock.
+            self.production.values.reprice(cost.key, cost.cause, cost.old, cost.new.value);
+            return self.production.values.bound_average(cost.key);
         };
-        let (shares, orders) = trace::follow(self, cost, &receipt, journal);
-        self.production.values.add_shares(&shares, sign);
-        for order in orders {
+        let mut shares = trace::follow(self, cost, &receipt, journal, Returns::ToSamePlant);
+        if self.production.values.has_other_returns(&shares.values) && journal.allows_second_pass() {
+            shares = trace::follow(self, cost, &receipt, journal, Returns::ToAnyPlant);
+        }
+        self.production.values.add_shares(&shares.values, sign);
+        for order in &shares.orders {
             let state = self.work_order_head(order.id).map(|open| open.state);
-            self.production.values.add_shares_of_order(&order, state, &shares, sign);
+            self.production.values.add_shares_of_order(order, state, &shares.values, sign);
+        }
+        if shares.is_estimate {
+            self.production.values.bound_average(cost.key);
         }
     }
 }
 
 impl Values {
-    /// Books a late cost whose receipt is archived or unknown, as if its goods were the last to leave the stock. The
-    /// average stays within the costs of the stock's receipts.
-    fn estimate_late_cost(&mut self, cost: LateCost) {
-        self.reprice(cost.key, cost.cause, cost.old, cost.new.value);
-        if let Some(&Stock { held, costs: Some(costs), .. }) = self.stocks.get(&cost.key) {
-            self.correct_to(cost.key, costs.bound(held));
+    /// Keeps a stock's average within the costs of its receipts.
+    fn bound_average(&mut self, key: StockKey) {
+        if let Some(&Stock { held, costs: Some(costs), .. }) = self.stocks.get(&key) {
+            self.correct_to(key, costs.bound(held));
         }
+    }
+
+    /// Returns whether more has come back of a delivery than the trace of these shares has seen.
+    fn has_other_returns(&self, shares: &Self) -> bool {
+        shares.deliveries.iter().any(|(key, list)| {
+            list.layers.iter().filter(|share| share.goods.value > 0).any(|share| {
+                let may_contain = |own: &Layer| own.is_merged() || own.reference == share.reference;
+                self.deliveries.get(key).map_or(0, |own| own.sum(may_contain).quantity) < share.goods.quantity
+            })
+        })
     }
 
     /// Books the changes of the shares, and adds the shares to the costs at which goods can come back.

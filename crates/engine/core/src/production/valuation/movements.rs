@@ -30,13 +30,22 @@ pub struct Movement {
     pub undoes: Option<Reference>,
 }
 
-/// Returns the transfer or transaction that a record reverses.
-pub fn reversed_in(record: RecordView<'_>) -> Option<CommandId> {
-    record.bodies().find_map(|body| match body {
+/// What a record reverses.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct Reversed {
+    /// The transfer or transaction.
+    pub original: Option<CommandId>,
+    /// If that is a refund which the record undoes: the payment, whose goods move again.
+    pub payment: Option<CommandId>,
+}
+
+pub fn reversed_in(record: RecordView<'_>) -> Reversed {
+    let mut ids = record.bodies().filter_map(|body| match body {
         EventBody::TransferReversed(it) => Some(it.original),
-        EventBody::LegReversed(it) => Some(it.original),
+        EventBody::LegReversed(it) if it.leg == 1 => Some(it.original),
         _ => None,
-    })
+    });
+    Reversed { original: ids.next(), payment: ids.next() }
 }
 
 /// Returns the terms of the receipt in a record.
@@ -89,7 +98,7 @@ impl Ledger {
         event: Sequence,
         body: &EventBody,
         postings: &[Posting],
-        reversed: Option<CommandId>,
+        reversed: Reversed,
     ) {
         if !self.moves_stock(postings) {
             return;
@@ -110,10 +119,10 @@ impl Ledger {
             cause,
             reference: Reference {
                 event,
-                transfer: body.settled_transfer().or(body.transaction()).map(leg_of),
+                transfer: reversed.payment.or(body.settled_transfer()).or(body.transaction()).map(leg_of),
                 lot: None,
             },
-            undoes: reversed.map(|id| Reference { transfer: Some(leg_of(id)), ..Reference::default() }),
+            undoes: reversed.original.map(|id| Reference { transfer: Some(leg_of(id)), ..Reference::default() }),
         });
     }
 
@@ -134,7 +143,13 @@ impl Ledger {
         changes.into_iter().for_each(|(key, change)| self.change_at_average(key, cause, change));
     }
 
-    pub(super) fn value_stock_move(&mut self, record: RecordView<'_>, event: Sequence, moved: &StockMoved) {
+    pub(super) fn value_stock_move(
+        &mut self,
+        record: RecordView<'_>,
+        event: Sequence,
+        moved: &StockMoved,
+        journal: Option<&Journal<'_>>,
+    ) {
         let StockMoved { kind, from, to, asset: item, .. } = *moved;
         let quantity = i128::from(moved.quantity.0);
         // A disassembly has an event for each part, and keeps no layers.
@@ -149,7 +164,7 @@ impl Ledger {
         match kind {
             StockMoveKind::Issue | StockMoveKind::Move => self.value_movement(movement),
             StockMoveKind::Receipt => self.value_receipt(record, key, movement, moved.lot),
-            StockMoveKind::Return => self.value_supplier_return(record, key, quantity, lot),
+            StockMoveKind::Return => self.value_supplier_return(record, key, quantity, lot, journal),
             StockMoveKind::Adjustment => self.change_at_average(key, StockCause::Adjusted, change),
             StockMoveKind::Count => self.change_at_average(key, StockCause::Counted, change),
             StockMoveKind::Scrap => self.change_at_average(key, StockCause::Scrapped, change),
@@ -210,7 +225,7 @@ impl Ledger {
             quantity -= goods.quantity;
             quantity -= self.deliver_again(key, Movement { quantity, ..movement }, receipt);
         }
-        let cause = self.delivery_cause(cause);
+        let cause = if movement.undoes.is_some() { cause } else { self.delivery_cause(cause) };
         let in_stock = self.production.values.held(key).quantity.max(0);
         let mut goods = self.withdraw(key, cause, quantity);
         self.production.values.deliveries.update(DeliveryKey { item, account }, |list| {
@@ -253,7 +268,8 @@ impl Ledger {
             _ => part.goods,
         };
         let goods = parts.iter().map(cost).sum();
-        let cause = self.delivery_cause(cause);
+        let precedes_level_4 = |part: &Layer| !part.is_merged() && part.reference.event <= self.level_4_after();
+        let cause = if parts.iter().all(precedes_level_4) { cause } else { self.delivery_cause(cause) };
         self.production.values.receive(key, cause, goods);
         goods
     }
@@ -340,19 +356,33 @@ impl Ledger {
         }
         for part in parts.iter().rev() {
             let goods = if is_repriced(part) { new.split_off(part.goods.quantity) } else { part.goods };
-            if let Some(journal) = journal {
-                let receipt = part.reference.event;
+            let mut reference = part.reference;
+            if let Some(journal) = journal.filter(|_| is_repriced(part)) {
+                // The goods now have the price of this command.
+                let receipt = std::mem::replace(&mut reference.event, record.sequence);
+                self.production.values.detach_from_trade(part, journal);
                 self.book_late_cost(LateCost { key, cause, receipt, old: part.goods, new: goods }, journal);
             }
-            self.add_to_purchase(purchase, part.reference, goods);
+            self.add_to_purchase(purchase, reference, goods);
         }
     }
 
     /// Removes goods at the cost of the purchase's receipts: those of `lot` first, and otherwise the newest.
-    fn value_supplier_return(&mut self, record: RecordView<'_>, key: StockKey, quantity: i128, lot: Option<Code>) {
+    fn value_supplier_return(
+        &mut self,
+        record: RecordView<'_>,
+        key: StockKey,
+        quantity: i128,
+        lot: Option<Code>,
+        journal: Option<&Journal<'_>>,
+    ) {
         let (cause, purchase) = (StockCause::Supplied, purchase_of(record).map(|purchase| purchase.id));
         let (purchases, rank) = (&mut self.production.values.purchases, |layer: &Layer| Some(layer.rank_for(lot)));
-        let mut goods = purchase.map(|id| purchases.update(id, |list| list.take(quantity, rank))).unwrap_or_default();
+        let parts = purchase.map(|id| purchases.update(id, |list| list.take_parts(quantity, rank))).unwrap_or_default();
+        let mut goods: Valuation = parts.iter().map(|part| part.goods).sum();
+        if let Some(journal) = journal {
+            parts.iter().for_each(|part| self.production.values.detach_from_trade(part, journal));
+        }
         // The other units were received before the valuation began, or their receipt is unknown.
         if let Some(price) = purchase.and_then(|id| self.purchase_price(id)) {
             goods += Valuation::at_price(quantity - goods.quantity, price);

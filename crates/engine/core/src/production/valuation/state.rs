@@ -75,6 +75,8 @@ tagged! {
         10 => Returns(DeliveryKey),
         /// A transfer or a trade whose lots a return has brought back. The stored value is only a placeholder.
         11 => Returned(Sequence),
+        /// The units of a trade whose cost no longer follows its price.
+        12 => Detached(Sequence),
     }
 }
 
@@ -144,6 +146,7 @@ pub struct Values {
     pub(super) deliveries: UndoMap<DeliveryKey, Layers>,
     pub(super) returns: UndoMap<DeliveryKey, Vec<ReturnedLot>>,
     pub(super) returned: UndoMap<Sequence, bool>,
+    pub(super) detached: UndoMap<Sequence, i128>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
@@ -206,6 +209,7 @@ impl Values {
         self.deliveries.roll_back();
         self.returns.roll_back();
         self.returned.roll_back();
+        self.detached.roll_back();
         self.purchases.roll_back();
         self.inputs.roll_back();
         self.outputs.roll_back();
@@ -222,6 +226,7 @@ impl Ledger {
         self.store_map(|values| &mut values.deliveries, ValueKey::Deliveries);
         self.store_map(|values| &mut values.returns, ValueKey::Returns);
         self.store_map(|values| &mut values.returned, ValueKey::Returned);
+        self.store_map(|values| &mut values.detached, ValueKey::Detached);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
         self.store_map(|values| &mut values.outputs, ValueKey::Output);
@@ -256,6 +261,7 @@ impl Ledger {
             ValueKey::Deliveries(key) => read(&mut values.deliveries, key, bytes)?,
             ValueKey::Returns(key) => read(&mut values.returns, key, bytes)?,
             ValueKey::Returned(key) => read(&mut values.returned, key, bytes)?,
+            ValueKey::Detached(key) => read(&mut values.detached, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,

@@ -5,10 +5,11 @@
 //! usable price, and enters at the buyer's own average. The buying plant never takes over the selling plant's cost,
 //! because its stock value would then reveal that cost.
 
+use super::arithmetic::share;
 use super::late_cost::{Journal, LateCost};
-use super::layers::{Layers, Reference};
+use super::layers::{Layer, Layers, Reference};
 use super::movements::Movement;
-use super::state::StockKey;
+use super::state::{StockKey, Values};
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, SettledTrade, TradeTerms, Valuation};
 use crate::ledger::Ledger;
 use crate::types::{AssetId, Sequence, StockCause};
@@ -18,6 +19,16 @@ const TRADED: StockCause = StockCause::Traded;
 /// Returns the quantity and the notional of a trade.
 fn bought(terms: &TradeTerms) -> Valuation {
     Valuation { quantity: terms.quantity.0.into(), value: terms.notional.0.into() }
+}
+
+impl Values {
+    /// Notes that goods have got another price or have gone back to the supplier, if they came from a trade.
+    pub(super) fn detach_from_trade(&mut self, goods: &Layer, journal: &Journal<'_>) {
+        let event = goods.reference.event;
+        if journal.record(event).is_some_and(|record| record.view().settled_trade(event).is_some()) {
+            *self.detached.edit(event) += goods.goods.quantity;
+        }
+    }
 }
 
 impl Ledger {
@@ -104,7 +115,13 @@ impl Ledger {
             return old;
         }
         let new = new.scaled_to(old.quantity);
-        self.book_late_cost(LateCost { key, cause: TRADED, receipt: trade.event, old, new }, journal);
+        let values = &mut self.production.values;
+        // The purchase that repriced or returned some goods takes their part of the difference.
+        let detached = values.detached.get(&trade.event).map_or(0, |units| old.quantity.min(*units));
+        let offset = Valuation::of_value(share(new.value - old.value, detached, old.quantity));
+        values.book(key, TRADED, offset);
+        values.book(key, StockCause::Supplied, -offset);
+        self.book_late_cost(LateCost { key, cause: TRADED, receipt: trade.event, old: old + offset, new }, journal);
         let reprice = |list: &mut Layers| {
             let own = list.layers.iter_mut().filter(|layer| trade.matches(layer.reference));
             own.for_each(|layer| layer.goods = new.scaled_to(layer.goods.quantity));

@@ -34,6 +34,7 @@ pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
     /// The deliveries that a return has named.
     returned: Vec<u64>,
+    unreturned: BTreeMap<Sequence, Vec<Received>>,
     stacks: BTreeMap<Original, Vec<Received>>,
     /// The units that were taken from each stack, last taken last.
     undone: BTreeMap<Original, Vec<Received>>,
@@ -133,12 +134,19 @@ impl Model {
         received.filter(|it| it.asset == quote).rev().copied().collect()
     }
 
+    /// Returns the units of a delivery that no return has named. Those of a trade include its corrections.
+    fn delivered_by(&self, delivery: Sequence) -> Vec<Received> {
+        let of_trade = self.undo.stacks.get(&Original::Trade(delivery));
+        let units = self.undo.unreturned.get(&delivery).or(of_trade).or(self.undo.by_event.get(&delivery.0));
+        units.cloned().unwrap_or_default()
+    }
+
     /// Returns the lots in which a customer returns a delivery, unless the receipt names one.
     pub(super) fn returned_lots(&self, receipt: &ReceiveStock, delivery: Sequence) -> Result<Vec<Received>, Rejection> {
         if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
             return Ok(Vec::new());
         }
-        let mut delivered = self.undo.by_event.get(&delivery.0).cloned().unwrap_or_default();
+        let mut delivered = self.delivered_by(delivery);
         delivered.retain(|it| (it.account, it.asset) == (receipt.from, receipt.asset));
         delivered.retain(|it| receipt.lot.is_none_or(|lot| lot == it.number));
         let (quantity, total) = (i128::from(receipt.quantity.0), delivered.iter().map(|it| it.quantity).sum::<i128>());
@@ -160,8 +168,11 @@ impl Model {
 
     /// Removes the units of the lot that a return specifies from its delivery.
     pub(super) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
-        let Some(units) = self.undo.by_event.get_mut(&delivery.0).filter(|_| self.level >= UNDO_RULES) else { return };
-        self.undo.returned.push(delivery.0);
+        if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
+            return;
+        }
+        let mut units = self.delivered_by(delivery);
+        self.undo.returned.extend(units.iter().map(|it| it.event));
         let mut left = i128::from(receipt.quantity.0);
         let returned = (receipt.from, receipt.asset, receipt.lot);
         for it in units.iter_mut().filter(|it| (it.account, it.asset, Some(it.number)) == returned) {
@@ -170,6 +181,7 @@ impl Model {
             left -= back;
         }
         units.retain(|it| it.quantity > 0);
+        self.undo.unreturned.insert(delivery, units);
     }
 
     /// Returns the lots of a by-product that the leader has resolved.

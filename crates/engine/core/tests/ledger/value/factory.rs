@@ -30,7 +30,7 @@ const EUR: AssetId = AssetId(2);
 /// Has one decimal place.
 const TUBE: AssetId = AssetId(3);
 /// Has no standard cost.
-const BOLT: AssetId = AssetId(4);
+pub const BOLT: AssetId = AssetId(4);
 /// Is lot-tracked.
 pub const GLUE: AssetId = AssetId(5);
 const FRAME: AssetId = AssetId(6);
@@ -293,7 +293,7 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
     };
     Some(match rng.below(9) {
         1 if let Some((item, holder, _, quantity)) = some(rng, oracle.deliveries()) => {
-            Body::Transfer(transfer(holder, STORE, item, 1 + rng.below(quantity)))
+            Body::Transfer(transfer(holder, STORE, item, 1 + rng.below(quantity.max(1))))
         }
         0 | 1 => Body::Transfer(any_transfer(rng)),
         2 => Body::Transfer(Transfer { mode: TransferMode::Pending { expires_at: None }, ..any_transfer(rng) }),

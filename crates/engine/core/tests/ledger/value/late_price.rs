@@ -1,21 +1,21 @@
 //! A corrected purchase leaves the values that the right price would have given from the start.
 //!
 //! Two ledgers apply the same commands. One buys at a mistyped price, and corrects it later. They are compared as long as
-//! the history is linear in that price: a value that is held at a bound is not, and neither is a disassembly, which
-//! weights its parts by their cost.
+//! the history is linear in that price: a value that is held at a bound is not, and neither is a disassembly or an
+//! undone completion, which weight parts by their cost. Goods that go back at their own cost are compared in transcripts.
 
 use std::cell::RefCell;
 
 use counterfoil_core::command::{Body, CancelTrade, Correction, ReportTrade};
 use counterfoil_core::event::{EventBody, Record};
 use counterfoil_core::rules::LEVEL_NEWEST;
-use counterfoil_core::types::{MarketId, Price, Quantity, StockCause};
+use counterfoil_core::types::{MarketId, Price, Quantity, StockCause, ValueAccount};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::scale::scaled;
 
 use super::History;
-use super::factory::{self, DEALER, Factory, STORE};
+use super::factory::{self, BOLT, DEALER, Factory, STORE};
 use crate::properties::for_sequences;
 
 const STEPS_MAX: usize = 50;
@@ -46,7 +46,10 @@ fn is_linear(record: &Record) -> bool {
         record.view().value_changes().filter(|it| it.cause == StockCause::Disassembled && it.change.quantity > 0);
     parts.count() <= 1
         && record.view().value_changes().all(|it| it.cause != StockCause::Corrected)
-        && !matches!(record.events[0].body, EventBody::TradeCancelled(ref it) if it.trade.terms.quantity.0 == 30)
+        && !record.view().bodies().any(|body| matches!(body, EventBody::CompletionUndone(it) if it.order.done() > 0))
+        && !record.view().value_changes().any(|it| {
+            it.item == BOLT && it.change.quantity < 0 && it.cause.offset_account() == Some(ValueAccount::GoodsReceived)
+        })
 }
 
 /// Applies the same proposals to both ledgers. Returns whether they can still be compared.
@@ -66,7 +69,15 @@ fn compare([right, corrected]: &[History; 2]) {
     let totals = [right, corrected].map(|history| &history.fold.values.totals);
     for key in totals.iter().flat_map(|totals| totals.keys()) {
         let [expected, actual] = totals.map(|totals| totals.get(key).map_or(0, |total| total.value));
-        assert!((expected - actual).abs() <= TOLERANCE, "{key:?} is {actual}, not {expected}");
+        assert!(
+            (expected - actual).abs() <= TOLERANCE,
+            "{key:?} is {actual}, not {expected}: {:#?}",
+            right.bench.proposals[3..]
+                .iter()
+                .flat_map(|it| &it.1.commands)
+                .map(|it| format!("{:?}", it.body))
+                .collect::<Vec<_>>()
+        );
     }
 }
 

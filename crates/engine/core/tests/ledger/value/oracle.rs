@@ -316,7 +316,10 @@ impl Oracle {
                     Body::ReverseTransaction(it) => Some((None, Some((it.original, leg)))),
                     _ => None,
                 };
-                let name = (Some(sequence), body.settled_transfer().or(body.transaction()).map(|id| (id, leg)));
+                // The undoing of a refund moves the payment's goods again.
+                let id =
+                    record.view().reversed_transactions().nth(1).or(body.settled_transfer()).or(body.transaction());
+                let name = (Some(sequence), id.map(|id| (id, leg)));
                 let goods = (debit.asset, credit.amount.0.into());
                 self.transfer(fold, [debit.account, credit.account], goods, Transferred, name, undone);
             }

@@ -57,11 +57,15 @@ impl<'a> Journal<'a> {
         events.get(events.partition_point(|event| *event <= after)).copied()
     }
 
-    pub(super) fn record(&self, event: Sequence) -> Option<Record> {
+    pub fn record(&self, event: Sequence) -> Option<Record> {
         let record = self.history.record_of(event, self.effects)?;
         let entries = record.view().event_count() + record.view().value_changes().count() as u64;
         self.records_read.set(self.records_read.get() + 1 + entries / ENTRIES_PER_RECORD);
         Some(record)
+    }
+
+    pub(super) fn allows_second_pass(&self) -> bool {
+        self.records_read.get() < RECORDS_MAX / 4
     }
 
     pub(super) fn is_exhausted(&self) -> bool {

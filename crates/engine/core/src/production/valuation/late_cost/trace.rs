@@ -15,29 +15,50 @@ use crate::production::valuation::layers::{Layer, LayerKind, Reference};
 use crate::production::valuation::movements::{has_own_price, reversed_in};
 use crate::production::valuation::orders::Input;
 use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
-use crate::types::{AssetId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
+use crate::types::{AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
 
-/// Returns the shares of a late cost, and the work orders that it reached. `receipt` is the record of its receipt.
+/// The returns of delivered goods that a trace looks for. Reading the other plants' deliveries is rarely required.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Returns {
+    ToSamePlant,
+    ToAnyPlant,
+}
+
+/// The shares of a late cost.
+pub struct Shares {
+    pub values: Values,
+    /// The work orders that the cost has reached.
+    pub orders: Vec<WorkOrder>,
+    /// Whether the trace ended early, or the receiving stock was corrected, so that its value is not linear in the cost.
+    pub is_estimate: bool,
+}
+
+/// Returns the shares of a late cost. `receipt` is the record of its receipt.
 pub fn follow(
     ledger: &mut Ledger,
     cost: LateCost,
     receipt: &Record,
     journal: &Journal<'_>,
-) -> (Values, Vec<WorkOrder>) {
+    returns: Returns,
+) -> Shares {
     let actual = std::mem::replace(&mut ledger.production.values, Values::shares());
     let mut trace = Trace {
         ledger,
         actual: &actual,
         journal,
         cost,
-        unreceived: Valuation { value: (cost.new.value - cost.old.value).abs(), ..cost.old },
+        returns,
+        received: Valuation::default(),
+        transfers: BTreeSet::new(),
+        was_corrected: false,
         queue: BTreeSet::new(),
         stocks: BTreeMap::new(),
         orders: BTreeMap::new(),
     };
     trace.run(receipt.view());
+    let is_estimate = trace.was_corrected || !trace.queue.is_empty();
     let orders = trace.orders.into_values().map(|it| it.order).collect();
-    (std::mem::replace(&mut ledger.production.values, actual), orders)
+    Shares { values: std::mem::replace(&mut ledger.production.values, actual), orders, is_estimate }
 }
 
 struct Trace<'a> {
@@ -46,8 +67,12 @@ struct Trace<'a> {
     actual: &'a Values,
     journal: &'a Journal<'a>,
     cost: LateCost,
-    /// The part of the cost whose goods have not arrived yet. A correction of a trade's quantity delivers some later.
-    unreceived: Valuation,
+    returns: Returns,
+    /// The goods that have arrived, with their part of the cost. Corrections of a trade's quantity change them.
+    received: Valuation,
+    /// The transfers and transactions that were replayed.
+    transfers: BTreeSet<CommandId>,
+    was_corrected: bool,
     /// The next event of each topic that is followed.
     queue: BTreeSet<(Sequence, ValueTopic)>,
     /// The stocks that are followed, each with its running quantities by cause.
@@ -73,7 +98,7 @@ impl Trace<'_> {
             let Some(record) = self.journal.record(event) else { break };
             self.replay(record.view());
         }
-        self.add_cost(self.unreceived.quantity);
+        self.set_received(self.cost.old.quantity);
         self.estimate_rest();
     }
 
@@ -84,7 +109,14 @@ impl Trace<'_> {
                 self.replay_order(record, order, body, postings);
                 continue;
             }
-            let senders = self.cover_arrivals(event, postings);
+            let is_undo_of_replayed = match body {
+                EventBody::TradeCancelled(it) => it.trade.original > self.cost.receipt,
+                _ => reversed.original.is_some_and(|id| self.transfers.contains(&id)),
+            };
+            if !postings.is_empty() {
+                self.transfers.extend(body.settled_transfer().or(body.transaction()));
+            }
+            let senders = self.cover_arrivals(event, postings, is_undo_of_replayed);
             match body {
                 EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_) => {
                     self.ledger.value_trade(record, event, body, postings, None);
@@ -107,7 +139,9 @@ impl Trace<'_> {
 
     /// Goods that arrive without a price take a share of the average only while their cost is still an estimate. All
     /// others are treated as returns of a delivery from before the trace, which this adds. Returns their senders.
-    fn cover_arrivals(&mut self, event: Sequence, postings: &[Posting]) -> Vec<DeliveryKey> {
+    fn cover_arrivals(&mut self, event: Sequence, postings: &[Posting], is_undo_of_replayed: bool) -> Vec<DeliveryKey> {
+        // An undo prefers a merged delivery to the others, because that one may contain its original.
+        let reference = if is_undo_of_replayed { Reference::to_event(event) } else { Reference::default() };
         let mut senders = Vec::new();
         for credit in postings.iter().filter(|it| it.amount.0 > 0) {
             let Some(key) = self.followed_stock(credit) else { continue };
@@ -117,7 +151,7 @@ impl Trace<'_> {
             let goods = Valuation { quantity: i128::from(credit.amount.0) - estimated, value: 0 };
             if goods.quantity > 0 {
                 let sender = DeliveryKey { item: key.item, account: debit.account };
-                let earlier = Layer { kind: LayerKind::Priced, reference: Reference::default(), goods };
+                let earlier = Layer { kind: LayerKind::Priced, reference, goods };
                 self.shares().deliveries.edit(sender).layers.insert(0, earlier);
                 senders.push(sender);
             }
@@ -134,18 +168,28 @@ impl Trace<'_> {
             [Some(product), None] if moved.kind == StockMoveKind::Disassembly => {
                 self.replay_disassembly(record, product, moved.quantity.0.into());
             }
+            // The receiver has become a location since.
+            [Some(key), Some(_)]
+                if record.value_changes().any(|it| it.cause == StockCause::Issued && it.change.quantity < 0) =>
+            {
+                self.ledger.withdraw(key, StockCause::Issued, moved.quantity.0.into());
+            }
             [None, _] | [_, None] if has_own_price(record, moved) => {}
-            _ => self.ledger.value_stock_move(record, event, moved),
+            _ => self.ledger.value_stock_move(record, event, moved, None),
         }
     }
 
     /// Spreads a product's share over its parts as its value was spread.
     fn replay_disassembly(&mut self, record: RecordView<'_>, product: StockKey, quantity: i128) {
-        let is_part = |cause, change: Valuation| cause == StockCause::Disassembled && change.value > 0;
-        let parts: Vec<_> = record.value_changes().filter(|it| is_part(it.cause, it.change)).collect();
+        let currency = |item| self.ledger.item(item).map(|item| item.currency);
+        let recovered =
+            record.value_changes().filter(|it| it.cause == StockCause::Disassembled && it.change.quantity > 0);
+        let parts: Vec<_> = recovered.filter(|it| currency(it.item) == currency(product.item)).collect();
         let cause = if parts.is_empty() { StockCause::Scrapped } else { StockCause::Disassembled };
         let value = self.ledger.withdraw(product, cause, quantity).value;
-        let weights: Vec<_> = parts.iter().map(|part| part.change.value).collect();
+        let had_value = parts.iter().any(|part| part.change.value > 0);
+        let weights: Vec<_> =
+            parts.iter().map(|it| if had_value { it.change.value } else { it.change.quantity }).collect();
         for (part, value) in parts.into_iter().zip(apportion(value, &weights)) {
             self.shares().receive(StockKey { item: part.item, ..product }, cause, Valuation { value, ..part.change });
         }
@@ -231,7 +275,9 @@ impl Trace<'_> {
             self.queue.extend(self.journal.next_event(topic, end).map(|next| (next, topic)));
         }
         for it in record.value_changes().filter(|it| it.stage == ValueStage::Stock) {
-            if let Some(quantities) = self.stocks.get_mut(&StockKey { plant: it.plant, item: it.item }) {
+            let key = StockKey { plant: it.plant, item: it.item };
+            self.was_corrected |= (key, it.cause) == (self.cost.key, StockCause::Corrected);
+            if let Some(quantities) = self.stocks.get_mut(&key) {
                 quantities.insert(it.cause, it.total.quantity);
             }
         }
@@ -257,6 +303,11 @@ impl Trace<'_> {
             let change = record.as_ref().and_then(|it| it.view().value_changes().find(|it| it.topic() == Some(topic)));
             quantities.insert(cause, change.map_or(current, |it| it.total - it.change).quantity);
         }
+        for plant in self.ledger.plants().filter(|_| self.returns == Returns::ToAnyPlant) {
+            let topics =
+                [StockCause::Issued, StockCause::Sent].map(|cause| ValueTopic::Stock(plant.id, key.item, cause));
+            self.queue.extend(topics.into_iter().filter_map(|it| Some((self.journal.next_event(it, after)?, it))));
+        }
         // The goods that covered negative stock had already left.
         let in_stock = self.shares().held(key).split_off(quantities.values().sum::<i128>().max(0));
         self.shares().correct_to(key, in_stock.value);
@@ -276,21 +327,26 @@ impl Trace<'_> {
     /// Adds the cost of those goods that a record has received.
     fn receive_cost(&mut self, record: RecordView<'_>) {
         for (event, body, _) in record.events() {
-            let received = self.cost.old.quantity - self.unreceived.quantity;
             match SettledTrade::of(event, record.stamp.time, body) {
-                Some(trade) if trade.original == self.cost.receipt => {
-                    self.add_cost((i128::from(trade.terms.quantity.0) - received).max(0));
+                Some(trade) if trade.original == self.cost.receipt && self.cost.cause == StockCause::Traded => {
+                    self.set_received(trade.terms.quantity.0.into());
                 }
-                None if event == self.cost.receipt => self.add_cost(self.cost.old.quantity),
+                _ if event == self.cost.receipt => self.set_received(self.cost.old.quantity),
                 _ => {}
             }
         }
     }
 
-    fn add_cost(&mut self, quantity: i128) {
-        let LateCost { key, cause, .. } = self.cost;
-        let goods = self.unreceived.split_off(quantity);
-        self.shares().reprice(key, cause, Valuation { value: 0, ..goods }, goods.value);
+    fn set_received(&mut self, quantity: i128) {
+        let LateCost { key, cause, old, new, .. } = self.cost;
+        let received = Valuation { value: (new.value - old.value).abs(), ..old }.scaled_to(quantity);
+        let more = received - std::mem::replace(&mut self.received, received);
+        if more.quantity > 0 {
+            self.shares().reprice(key, cause, Valuation { value: 0, ..more }, more.value);
+        } else {
+            self.shares().book(key, cause, Valuation::of_value(more.value));
+            self.shares().clear_wrong_sign(key);
+        }
     }
 
     /// Values the movements that were not read as one period, in which all receipts come first (a periodic average).
