@@ -297,9 +297,11 @@ impl Fold {
             }
             EventBody::AccountAssetSet(set) => {
                 let account = self.accounts.get_mut(&set.account).expect("known");
-                account.terms.insert(set.asset, (set.credit_limit.0, set.allowed));
-                let is_limited = self.level >= 4 && set.credit_limit.0 > 0;
-                account.may_issue.insert(set.asset, set.may_issue.or(is_limited.then_some(false)));
+                let old = account.terms.insert(set.asset, (set.credit_limit.0, set.allowed));
+                let is_reset = set.reset_omitted || account.issuer && old.is_some_and(|(limit, _)| limit > 0);
+                let kept = account.may_issue.get(&set.asset).copied().flatten().filter(|_| !is_reset);
+                let is_limited = self.level >= 4 && set.credit_limit.0 > 0 && kept.unwrap_or(account.issuer);
+                account.may_issue.insert(set.asset, set.may_issue.or(is_limited.then_some(false)).or(kept));
                 self.touched.insert((set.account, set.asset));
                 self.balances.entry((set.account, set.asset)).or_default();
                 expect(postings, &[]);
@@ -519,7 +521,8 @@ impl Fold {
             let credit = terms.terms.get(asset).map_or(0, |terms| terms.0);
             let overdraft = self.venue.overdrafts.get(key).copied().unwrap_or(0);
             let is_debit_normal = self.accounting.descriptions.get(account).is_some_and(|it| it.is_debit_normal());
-            let is_unlimited = terms.may_issue.get(asset).copied().flatten().unwrap_or(terms.issuer || is_debit_normal);
+            let is_unlimited =
+                terms.may_issue.get(asset).copied().flatten().unwrap_or(terms.issuer || is_debit_normal && credit == 0);
             let legal = is_unlimited || held.available() >= overdraft.min(-i128::from(credit));
             assert!(legal, "account {account} asset {asset}: {held:?} is below -{credit}");
         }

@@ -179,6 +179,8 @@ record! {
         1 => pub may_issue: Option<bool>,
         /// The highest balance that the account may reach.
         2 => pub balance_max: Option<Amount>,
+        /// Whether an omitted `may_issue` or `balance_max` is removed. Otherwise it is kept.
+        3 => pub reset_omitted: bool,
     }
 }
 

@@ -319,7 +319,7 @@ numbered! {
         ReversalBeforeOriginal = 187,
         /// The account is a party to a pending transfer or transaction.
         AccountHasHolds = 188,
-        /// The balance, with what open orders would add to it, would exceed the account's maximum balance.
+        /// The balance, with what open orders and holds would add to it, would exceed the account's maximum balance.
         BalanceAboveMax = 189,
         /// A resulting balance is outside the bounds that the transaction's conditions set.
         BalanceConditionFailed = 190,

@@ -51,7 +51,7 @@ pub enum Verb {
     Freeze {
         #[command(flatten)]
         change: StateChange,
-        /// Block only this side; transfers and transactions can still use the other [default: both sides]
+        /// Block this side for transfers and transactions, and leave the other as it is [default: both sides]
         #[arg(long, ignore_case = true, value_enum)]
         side: Option<words::EntrySide>,
     },
@@ -94,7 +94,7 @@ pub enum Verb {
         key: Key,
     },
     /// Set an account's limits for an asset, and whether it may receive the asset. An omitted option resets its
-    /// setting to the default
+    /// setting to the default, except for --may-issue and --balance-max
     SetAsset {
         /// Account name or number
         account: Account,
@@ -110,12 +110,15 @@ pub enum Verb {
         #[arg(long, default_value = "0")]
         credit_limit: String,
         /// With true, the account may go below zero in this asset without a limit; with false, even a credit limit of 0
-        /// applies [default: true for an issuer]
+        /// applies [default: unchanged; initially true for an issuer]
         #[arg(long, value_name = "BOOLEAN")]
         may_issue: Option<bool>,
-        /// Highest balance, as credits minus debits; 0 keeps an asset account from being overdrawn [default: no limit]
+        /// Highest balance, as credits minus debits; 0 keeps an asset account from being overdrawn [default: unchanged]
         #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true)]
         balance_max: Option<String>,
+        /// Also reset --may-issue and --balance-max if they are omitted
+        #[arg(long)]
+        reset_omitted: bool,
         #[command(flatten)]
         key: Key,
     },
@@ -180,7 +183,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let assign = api::AssignSelfTradeGroup { account_id, group: group.unwrap_or_default() };
             context.execute(key, api::command::Body::AssignSelfTradeGroup(assign)).await
         }
-        Verb::SetAsset { account, asset, forbid, credit_limit, may_issue, balance_max, key } => {
+        Verb::SetAsset { account, asset, forbid, credit_limit, may_issue, balance_max, reset_omitted, key } => {
             let asset = context.names.asset(&asset).await?;
             let terms = api::SetAccountAsset {
                 account_id: context.account(&account).await?,
@@ -188,6 +191,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 allowed: !forbid,
                 credit_limit: parse("--credit-limit", &credit_limit, asset.scale)?,
                 may_issue,
+                reset_omitted,
                 balance_max: balance_max.map(|text| bound("--balance-max", &text, asset.scale)).transpose()?,
             };
             context.execute(key, api::command::Body::SetAccountAsset(terms)).await

@@ -134,7 +134,15 @@ impl Generator {
         let may_issue = *rng.pick(&[None, Some(false), Some(true)]);
         let credit_limit = Amount(if may_issue == Some(true) { 0 } else { *rng.pick(&[0, 20]) });
         let balance_max = rng.chance(50).then(|| Amount(*rng.pick(&[0, posted.saturating_add(20)])));
-        Body::SetAccountAsset(SetAccountAsset { account, asset, allowed: true, credit_limit, may_issue, balance_max })
+        Body::SetAccountAsset(SetAccountAsset {
+            account,
+            asset,
+            allowed: true,
+            credit_limit,
+            may_issue,
+            balance_max,
+            reset_omitted: credit_limit == Amount(0),
+        })
     }
 
     /// Returns a condition with a low version, or with a bound near the current balance.

@@ -14,8 +14,9 @@ two_way! {
         issuer, restricted, user_data,
     } incoming { description: None };
     SetAccountState { account_id: account, state };
-    SetAccountAsset { account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max }
-    check issues_or_is_limited;
+    SetAccountAsset {
+        account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max, reset_omitted,
+    } check issues_or_is_limited;
     SetKeyWindow { seconds = key_window };
 
     Transfer { debit_account_id: debit, credit_account_id: credit, asset_id: asset, amount, user_data, code }

@@ -101,7 +101,7 @@ impl PreparedBooks {
     /// command, or if a query fails.
     pub async fn new(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
         keys::check_label(&options.label)?;
-        preflight::check_feature_level(client).await?;
+        let level = preflight::check_feature_level(client).await?;
         let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
         let (chart, mut transactions) = read(options, &assets, dates::today(), notes)?;
 
@@ -121,7 +121,9 @@ impl PreparedBooks {
         books.check_permissions(&permissions)?;
         books.check_account_states()?;
         books.check_periods(client).await?;
-        books.order = books.funded_order(notes)?;
+        let items = books.stock_items(client, &permissions).await?;
+        books.order = books.funded_order(level, &items, notes)?;
+        books.check_maxima()?;
         Ok(books)
     }
 

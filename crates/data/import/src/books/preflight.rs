@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 use counterfoil_client::api::{self, Rejection, Role};
 use counterfoil_client::{Client, dates, rejections};
 use counterfoil_core::decimal;
+use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 
 use super::PreparedBooks;
 use super::chart::AccountIndex;
@@ -16,10 +17,11 @@ use crate::error::ImportError;
 /// The feature level that introduced named accounts and transactions.
 const FEATURE_LEVEL: u32 = 3;
 
-pub async fn check_feature_level(client: &Client) -> Result<(), ImportError> {
+/// Returns the cluster's feature level, if it suffices.
+pub async fn check_feature_level(client: &Client) -> Result<u32, ImportError> {
     let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
     if level >= FEATURE_LEVEL {
-        return Ok(());
+        return Ok(level);
     }
     Err(ImportError::Invalid(format!(
         "importing books requires feature level {FEATURE_LEVEL}, but the cluster runs at level {level}: upgrade all \
@@ -106,8 +108,80 @@ impl PreparedBooks {
         Err(rejected(Rejection::PeriodClosed, &detail))
     }
 
+    /// Returns the assets that are stock items, if the journal may use any and the caller may list them.
+    pub(super) async fn stock_items(
+        &self,
+        client: &Client,
+        permissions: &Permissions,
+    ) -> Result<BTreeSet<u32>, ImportError> {
+        let is_money = self
+            .transactions
+            .iter()
+            .flat_map(|it| &it.legs)
+            .all(|leg| self.assets.get(leg.asset).kind() == api::AssetKind::Currency);
+        let may_list =
+            [Role::Reader, Role::Trader, Role::Operator].into_iter().any(|role| permissions.has_everywhere(role));
+        if is_money || !may_list {
+            return Ok(BTreeSet::new());
+        }
+        let items = client.list(api::ListItemsRequest::default()).await?;
+        Ok(items.iter().map(|item| item.asset_id).collect())
+    }
+
+    /// Fails if a transaction takes a posted balance above its maximum.
+    pub(super) fn check_maxima(&self) -> Result<(), ImportError> {
+        let mut room: HashMap<(AccountIndex, u32), i128> = HashMap::new();
+        for (index, existing) in self.existing.iter().enumerate() {
+            for balance in existing.iter().flat_map(|existing| &existing.balances) {
+                if let Some(max) = balance.balance_max {
+                    room.insert((index, balance.asset_id), i128::from(max) - i128::from(balance.posted));
+                }
+            }
+        }
+        let ordered = self.order.iter().map(|index| &self.transactions[*index]);
+        for (line, leg) in ordered.flat_map(|it| it.legs.iter().map(|leg| (it.line, leg))) {
+            room.entry((leg.debit, leg.asset)).and_modify(|left| *left += i128::from(leg.amount));
+            let Some(left) = room.get_mut(&(leg.credit, leg.asset)) else { continue };
+            *left -= i128::from(leg.amount);
+            if *left < 0 {
+                let detail = format!("{}: line {line} credits {}", self.path.display(), self.chart.name(leg.credit));
+                return Err(rejected(Rejection::BalanceAboveMax, &detail));
+            }
+        }
+        Ok(())
+    }
+
+    /// Limits the balances of asset and expense accounts that their type does not let go below zero.
+    fn limit_debit_balances(&self, items: &BTreeSet<u32>, funds: &mut Funds) {
+        for leg in self.transactions.iter().flat_map(|it| &it.legs) {
+            let existing = self.existing[leg.debit].as_ref();
+            let open = &self.chart.accounts[leg.debit].open;
+            let (is_issuer, is_restricted, kind) = match existing.and_then(|it| it.account.as_ref()) {
+                Some(account) => (account.issuer, account.restricted, account.r#type()),
+                None => (open.issuer, open.restricted, open.r#type()),
+            };
+            if !matches!(kind, api::AccountType::Asset | api::AccountType::Expense) {
+                continue;
+            }
+            let key = (leg.debit, leg.asset);
+            let balance = existing.and_then(|it| it.balances.iter().find(|it| it.asset_id == leg.asset));
+            let is_security = self.assets.get(leg.asset).kind() == api::AssetKind::Security;
+            if is_restricted && !balance.is_some_and(|it| it.allowed) {
+                funds.exceptions.insert(key, false);
+                funds.spendable.insert(key, balance.map_or(0, |it| i128::from(it.available)));
+            } else if items.contains(&leg.asset) || is_security && kind == api::AccountType::Expense {
+                funds.exceptions.entry(key).or_insert(is_issuer);
+            }
+        }
+    }
+
     /// Returns the indexes of the transactions in an order in which every account can pay.
-    pub(super) fn funded_order(&self, notes: &mut Vec<String>) -> Result<Vec<usize>, ImportError> {
+    pub(super) fn funded_order(
+        &self,
+        level: u32,
+        items: &BTreeSet<u32>,
+        notes: &mut Vec<String>,
+    ) -> Result<Vec<usize>, ImportError> {
         let mut funds = Funds { is_unlimited: Vec::new(), exceptions: HashMap::new(), spendable: HashMap::new() };
         for (index, (wanted, existing)) in self.chart.accounts.iter().zip(&self.existing).enumerate() {
             let (is_issuer, kind) = match existing {
@@ -123,6 +197,9 @@ impl PreparedBooks {
                 let spendable = i128::from(balance.available) + i128::from(balance.credit_limit);
                 funds.spendable.insert((index, balance.asset_id), spendable);
             }
+        }
+        if level >= SEPARATE_ISSUERS_SINCE {
+            self.limit_debit_balances(items, &mut funds);
         }
         let legs: Vec<_> = self.transactions.iter().map(|it| &*it.legs).collect();
         let schedule = funds.schedule(&legs).map_err(|shortfalls| self.shortfall_error(&shortfalls))?;
@@ -147,7 +224,7 @@ impl PreparedBooks {
         let detail = format!(
             "{}: only issuers and asset and expense accounts may go below zero, but {}. Add the missing opening \
              balances, or let a new account go below zero permanently with --issuer NAME, \
-             or give an existing account a credit limit",
+             or give an existing account a credit limit (and allow the asset, if the account is restricted)",
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")
         );

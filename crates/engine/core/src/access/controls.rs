@@ -15,6 +15,9 @@ use crate::types::{AccountId, AccountName, Amount, Over, Role};
 /// The denial for an account that the caller may be unable to read.
 const CONTROLLER: Right = Right { role: Role::Controller, over: Over::Everything };
 
+/// The maximum number of prefixes that form one set of books.
+const BOOKS_PREFIXES_MAX: usize = 16;
+
 impl Ledger {
     pub(super) fn missing_for_controls(
         &self,
@@ -45,15 +48,36 @@ impl Ledger {
         }
     }
 
-    /// Returns the widest prefix through which the caller operates an account that it has just opened, unless the caller
-    /// may create money.
-    pub(crate) fn confining_prefix(&self, name: &AccountName) -> Option<AccountName> {
+    /// Returns the prefixes to which an account that the caller has just opened is local, unless the caller may create
+    /// money. They are those whose balances the caller can spend anyway, or else the widest one that it operates.
+    pub(crate) fn confining_books(&self, name: &AccountName) -> Option<Vec<AccountName>> {
         let caller = self.access.principal(self.caller).filter(|_| self.header.access_enabled)?;
         let operates_all = caller.may(Right { role: Role::Operator, over: Over::Everything }, self);
         if operates_all || caller.may_by_name(Role::Controller, name, self) {
             return None;
         }
-        name.prefixes().find(|prefix| caller.may_by_name(Role::Operator, prefix, self))
+        let books = self.books_kept_by(caller);
+        match books.iter().find(|prefix| name.is_within(prefix)) {
+            Some(own) if books.len() > BOOKS_PREFIXES_MAX => Some(vec![(*own).clone()]),
+            Some(_) => Some(books.into_iter().cloned().collect()),
+            None => name.prefixes().find(|prefix| caller.may_by_name(Role::Operator, prefix, self)).map(|it| vec![it]),
+        }
+    }
+
+    /// Returns the widest prefixes on which a principal is both operator and trader, in order.
+    fn books_kept_by<'a>(&'a self, keeper: &'a PrincipalEntry) -> Vec<&'a AccountName> {
+        const ROLES: [Role; 2] = [Role::Operator, Role::Trader];
+        let groups = ROLES.into_iter().flat_map(|role| keeper.groups(role)).filter_map(|id| self.access.principal(id));
+        let mut books: Vec<_> = groups.chain([keeper]).flat_map(|holder| holder.prefixes.values()).collect();
+        books.retain(|prefix| ROLES.iter().all(|role| keeper.may_by_name(*role, prefix, self)));
+        books.sort();
+        books.dedup_by(|inner, outer| inner.is_within(outer));
+        books
+    }
+
+    pub(crate) fn caller_may_trade(&self, account: AccountId) -> bool {
+        let right = Right { role: Role::Trader, over: Over::Account(account) };
+        !self.header.access_enabled || self.access.principal(self.caller).is_some_and(|it| it.may(right, self))
     }
 
     fn missing_to_grant_credit(&self, caller: &PrincipalEntry, over: Over) -> Option<Right> {
@@ -66,6 +90,16 @@ impl Ledger {
     fn changes_credit(&self, set: &SetAccountAsset) -> bool {
         set.credit_limit != self.balance(set.account, set.asset).map_or(Amount(0), |balance| balance.credit_limit)
             || self.requested_terms(set).may_issue != self.asset_terms(set.account, set.asset).may_issue
+            || self.allows_new_debit_balance(set)
+    }
+
+    /// Allowing an asset lets a restricted asset or expense account go below zero in it.
+    fn allows_new_debit_balance(&self, set: &SetAccountAsset) -> bool {
+        set.allowed
+            && !self.local_accounts.contains(set.account)
+            && self.known_account(set.account).is_ok_and(|owner| {
+                self.accounts[owner].is_debit_normal && self.check_allowed(owner, set.asset).is_err()
+            })
     }
 
     fn missing_for_options(&self, caller: &PrincipalEntry, new: &Transaction) -> Option<Right> {

@@ -5,7 +5,7 @@
 //! | Has the right to issue its asset | No limit | No limit |
 //! | Has a credit limit, or that right was withheld | The credit limit | The credit limit |
 //! | Belongs to an issuer | No limit | No limit |
-//! | Belongs to an asset or expense account, and is not of an item | No limit | Zero |
+//! | Belongs to an asset or expense account, with the exceptions of `type_allows_debit` | No limit | Zero |
 //! | Any other | Zero | Zero |
 //!
 //! An issuer's credit limit that was set below feature level 4 has no effect.
@@ -19,7 +19,7 @@ use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{AccountId, Amount, AssetId};
+use crate::types::{AccountId, AccountType, Amount, AssetId, AssetKind};
 
 record! {
     /// The terms that few balances have, and that the balance's record has no room for.
@@ -42,11 +42,38 @@ impl Ledger {
         }
     }
 
-    /// Returns the terms that a command sets. A credit limit withholds an issuer's right to issue the asset.
+    /// Returns the terms after a command. It keeps those that it omits, because older programs do not know them. A credit
+    /// limit withholds the right to issue the asset, which an issuer regains when the limit is removed.
     pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
+        let mut kept = if set.reset_omitted { AssetTerms::default() } else { self.asset_terms(set.account, set.asset) };
         let is_issuer = self.account(set.account).is_some_and(|account| account.issuer);
-        let is_limited = is_issuer && set.credit_limit > Amount(0) && self.has(Rule::SeparateIssuers);
-        AssetTerms { may_issue: set.may_issue.or(is_limited.then_some(false)), balance_max: set.balance_max }
+        let had_limit = self.balance(set.account, set.asset).is_some_and(|it| it.credit_limit > Amount(0));
+        if is_issuer && had_limit {
+            kept.may_issue = None;
+        }
+        if set.credit_limit > Amount(0) && kept.may_issue.unwrap_or(is_issuer) && self.has(Rule::SeparateIssuers) {
+            kept.may_issue = Some(false);
+        }
+        AssetTerms { may_issue: set.may_issue.or(kept.may_issue), balance_max: set.balance_max.or(kept.balance_max) }
+    }
+
+    /// Returns whether a balance already has this credit limit or a lower one. It may be overdrawn nevertheless.
+    pub(crate) fn is_limited_to(&self, owner: Slot, asset: AssetId, limit: Amount) -> bool {
+        let entry = &self.accounts[owner];
+        self.balances.entries.find((entry.account.id, asset)).is_some_and(|it| {
+            !entry.is_unlimited(it.may_issue, it.balance.credit_limit) && it.balance.credit_limit <= limit
+        })
+    }
+
+    /// Returns whether an account's type lets it have a debit balance. Stock items enter the ledger only through issuers,
+    /// and securities also through asset accounts, which represent their custody.
+    pub(super) fn type_allows_debit(&self, owner: Slot, asset: Slot) -> bool {
+        let entry = &self.accounts[owner];
+        let asset = &self.assets[asset];
+        entry.is_debit_normal
+            && self.item(asset.id).is_none()
+            && (asset.kind != AssetKind::Security
+                || entry.profile.as_ref().is_some_and(|it| it.description.kind == Some(AccountType::Asset)))
     }
 
     /// Stores the terms of an existing balance.
@@ -92,7 +119,8 @@ impl Ledger {
         }
         let slot = self.balances.entries.slot((entry.account.id, id));
         let balance = slot.map(|slot| &self.balances.entries[slot]);
-        if balance.is_none_or(|it| entry.is_unlimited(it.may_issue, it.balance.credit_limit)) && self.item(id).is_none()
+        if balance.is_none_or(|it| entry.is_unlimited(it.may_issue, it.balance.credit_limit))
+            && self.type_allows_debit(owner, asset)
         {
             self.balances.check_range(slot, asset, amount)
         } else {

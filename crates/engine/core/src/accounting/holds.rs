@@ -5,7 +5,7 @@
 
 use super::transactions::check_amounts;
 use crate::command::{CommandKey, IncreaseTransaction, PostTransaction, VoidTransaction};
-use crate::event::{Effects, EventBody, LegChange, LegChanged, Right};
+use crate::event::{Effects, EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
@@ -14,7 +14,8 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::table::Slot;
-use crate::types::{Amount, AssetId, CommandId, Over, Role};
+use crate::trading::Inflow;
+use crate::types::{Amount, AssetId, CommandId};
 
 /// The part of a leg that all its captures have posted. Counting the earlier ones keeps rounding from adding up.
 #[derive(Debug, Clone, Copy)]
@@ -70,7 +71,7 @@ impl Ledger {
             let released = if post.keep_pending { amount } else { leg.amount };
             if amount > Amount(0) {
                 let route = ledger.route(leg.debit, leg.credit, leg.asset)?;
-                ledger.check_position(leg.credit, leg.asset, amount.0.into())?;
+                ledger.check_inflow(leg.credit, leg.asset, amount.0.into(), Inflow::Capture)?;
                 ledger.move_amount(route, amount, released, effects);
             } else {
                 ledger.release(leg, released, effects);
@@ -97,11 +98,8 @@ impl Ledger {
         }
         let shares: Vec<Share> =
             legs.iter().zip(amounts).map(|((_, leg), amount)| Share::after(leg, *amount)).collect();
-        let caller = self.access.principal(self.caller);
-        let may_waive =
-            |payee| caller.is_some_and(|it| it.may(Right { role: Role::Trader, over: Over::Account(payee) }, self));
         let mut behind = legs.iter().zip(&shares).filter(|(_, own)| shares.iter().any(|other| own.is_behind(other)));
-        behind.find(|((_, leg), _)| !may_waive(leg.credit)).map(|((_, leg), _)| leg.leg)
+        behind.find(|((_, leg), _)| !self.caller_may_trade(leg.credit)).map(|((_, leg), _)| leg.leg)
     }
 
     pub(crate) fn increase_transaction(
@@ -112,6 +110,7 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let mut legs = self.find_legs(increase.transaction, history, effects)?;
         check_amounts(self, &increase.amounts, legs.len())?;
+        let mut additions = Vec::new();
         self.apply_legs(legs.len(), effects, |ledger, index, effects| {
             let leg = &mut legs[index].1;
             let amount = increase.amounts.get(index).copied().unwrap_or_default();
@@ -119,6 +118,9 @@ impl Ledger {
                 ledger.reserve(ledger.route(leg.debit, leg.credit, leg.asset)?, amount, effects)?;
                 // The held and posted amounts together must fit in 63 bits, so that no capture overflows `posted`.
                 (leg.amount.0 + leg.posted.0).checked_add(amount.0).ok_or(Rejection::Overflow)?;
+                let addition = Pending { amount, ..*leg };
+                ledger.check_room(&addition, additions.iter())?;
+                additions.push(addition);
                 leg.amount.0 += amount.0;
             }
             leg.expires_at = ledger.time_after(increase.expires_after).or(leg.expires_at);

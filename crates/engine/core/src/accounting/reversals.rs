@@ -10,6 +10,7 @@ use crate::ledger::{Ledger, UndoTrail};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
+use crate::trading::Inflow;
 use crate::types::{Amount, CommandId, Day};
 
 impl Ledger {
@@ -34,10 +35,14 @@ impl Ledger {
             return Err(Rejection::ReversalAboveTransfer);
         }
         let (trails, latest) = self.trails_of_legs(reverse, &legs, history, effects)?;
-        if self.has(Rule::WholeTransactions) && latest > Some(date.unwrap_or(Day::of(self.time()))) {
+        let date = date.unwrap_or(Day::of(self.time()));
+        let restored_on = legs.iter().filter(|leg| reverse.of(leg) > Amount(0)).filter_map(|leg| leg.restored_on).max();
+        if self.has(Rule::WholeTransactions) && latest.max(restored_on) > Some(date) {
             return Err(Rejection::ReversalBeforeOriginal);
         }
-        let restored = self.restored_legs(id, reverse, &legs, history, effects)?;
+        // A refund that is undone on its own date counts in no report.
+        let counted_until = Some(date).filter(|date| latest < Some(*date));
+        let restored = self.restored_legs(id, reverse, &legs, counted_until, history, effects)?;
         let mut overdrawn = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
@@ -63,6 +68,9 @@ impl Ledger {
                 }
                 checked => checked?,
             }
+            if !reverse.force {
+                ledger.check_inflow(debit, asset, amount.0.into(), Inflow::HoldOrReversal)?;
+            }
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
             ledger.post_undo(balances, amount.0, &trails[index], effects);
             ledger.emit(EventBody::LegChanged(event), effects);
@@ -80,9 +88,12 @@ impl Ledger {
     fn emit_reversed(&mut self, legs: &[LegTotals], effects: &mut Effects) {
         let Some(last) = legs.first() else { return };
         self.note_early_refund(last.latest.transaction, legs.iter().rev().map(|leg| leg.reversed));
-        for &LegTotals { latest, reversed } in legs {
+        for &LegTotals { latest, reversed, restored_on } in legs {
             let LegChanged { transaction: original, leg, debit, credit, asset, .. } = latest;
-            self.emit(EventBody::LegReversed(LegReversed { original, leg, debit, credit, asset, reversed }), effects);
+            self.emit(
+                EventBody::LegReversed(LegReversed { original, leg, debit, credit, asset, reversed, restored_on }),
+                effects,
+            );
         }
     }
 
@@ -93,6 +104,7 @@ impl Ledger {
         id: CommandId,
         undo: &ReverseTransaction,
         legs: &[&LegTotals],
+        counted_until: Option<Day>,
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Result<Vec<LegTotals>, Rejection> {
@@ -116,7 +128,8 @@ impl Ledger {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
-            restored.push(LegTotals { reversed: Amount(now.reversed.0 - amount.0), ..*now });
+            let restored_on = now.restored_on.max(counted_until.filter(|_| amount > Amount(0)));
+            restored.push(LegTotals { reversed: Amount(now.reversed.0 - amount.0), restored_on, ..*now });
         }
         Ok(restored)
     }
@@ -148,6 +161,14 @@ impl Ledger {
         })?
     }
 
+    /// Returns whether the totals cannot show if a capture was refunded: it moved no lots, and a refund may precede it.
+    fn is_unnumbered_capture(&self, event: &LegChanged) -> bool {
+        event.change != LegChange::Posted
+            && event.amount > Amount(0)
+            && !self.is_tracked(event.asset)
+            && self.early_refund(event.transaction, event.leg) > Amount(0)
+    }
+
     fn moves_lots(&self, leg: &LegTotals) -> bool {
         self.is_tracked(leg.latest.asset)
     }
@@ -175,7 +196,8 @@ impl Ledger {
                 {
                     let trail = &mut trails[usize::from(legs[0].latest.leg.abs_diff(it.leg))];
                     let standing = units(it.posted) - units(it.refunded);
-                    if trail.add(record, sequence, standing - units(it.amount)..standing, |_| true) {
+                    let may_stand = !trail.is_complete() && self.is_unnumbered_capture(it);
+                    if trail.add(record, sequence, standing - units(it.amount)..standing, |_| true) || may_stand {
                         latest = latest.max(Some(date));
                     }
                 }

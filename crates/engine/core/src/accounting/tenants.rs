@@ -1,7 +1,7 @@
-//! Keeps the money that an operator of a name prefix creates within that prefix.
+//! Keeps the money that an operator of name prefixes creates within its books.
 //!
-//! Such an operator may open issuers and asset and expense accounts, to keep its own books. These are *local* accounts.
-//! Money leaves the prefix only while the balances within it also cover the debit balances of its local accounts.
+//! Such an operator may open issuers and asset and expense accounts. These are *local* to its *books*: one or a few prefixes.
+//! Money leaves the books only while the balances within them also cover the debit balances of their local accounts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -12,23 +12,59 @@ use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{AccountId, AccountName, AssetId};
+use crate::types::{AccountId, AccountName};
 
 /// The maximum number of local accounts, and of other accounts, that one check adds up.
 const ACCOUNTS_MAX: usize = 1 << 12;
 
-/// The local accounts of each prefix that has any.
-pub(crate) type LocalAccounts = BTreeMap<AccountName, BTreeSet<AccountId>>;
+/// Prefixes that do not overlap, in order.
+pub(crate) type Books = Vec<AccountName>;
+
+/// All local accounts.
+#[derive(Debug, Default)]
+pub(crate) struct LocalAccounts {
+    ids: BTreeSet<AccountId>,
+    /// The books that have each prefix. Their accounts are listed only under their first prefix.
+    by_prefix: BTreeMap<AccountName, BTreeMap<Books, Vec<AccountId>>>,
+}
+
+impl LocalAccounts {
+    pub fn insert(&mut self, id: AccountId, books: &Books) {
+        self.ids.insert(id);
+        for (index, prefix) in books.iter().enumerate() {
+            let ids = self.by_prefix.entry(prefix.clone()).or_default().entry(books.clone()).or_default();
+            ids.extend((index == 0).then_some(id));
+        }
+    }
+
+    pub fn contains(&self, id: AccountId) -> bool {
+        self.ids.contains(&id)
+    }
+
+    /// Returns the accounts that are local to these books, or to a part of them.
+    fn within(&self, books: &Books) -> impl Iterator<Item = AccountId> {
+        books
+            .iter()
+            .flat_map(|prefix| self.by_prefix.range(prefix..).take_while(|(inner, _)| inner.is_within(prefix)))
+            .flat_map(|(_, candidates)| candidates)
+            .filter(|(inner, _)| inner.iter().all(|prefix| is_in(prefix, books)))
+            .flat_map(|(_, ids)| ids.iter().copied())
+    }
+}
+
+fn is_in(name: &AccountName, books: &Books) -> bool {
+    books.iter().any(|prefix| name.is_within(prefix))
+}
 
 impl Ledger {
     /// Makes a new account local if it can go below zero, and its creator may not create money.
     pub(crate) fn note_local_account(&mut self, id: AccountId, new: &CreateAccount) {
         if (new.issuer || new.is_debit_normal())
             && self.has(Rule::SeparateIssuers)
-            && let Some(prefix) = self.account_name(id).and_then(|name| self.confining_prefix(name))
+            && let Some(books) = self.account_name(id).and_then(|name| self.confining_books(name))
         {
-            self.put_pieces(PieceKey::LocalAccount(id), Some(&prefix));
-            self.local_accounts.entry(prefix).or_default().insert(id);
+            self.put_pieces(PieceKey::LocalAccount(id), Some(&books));
+            self.local_accounts.insert(id, &books);
         }
     }
 
@@ -41,7 +77,8 @@ impl Ledger {
         asset: Slot,
         amount: i64,
     ) -> Result<(), Rejection> {
-        let is_covered = self.local_accounts.is_empty() || amount <= 0 || self.is_covered(payer, payee, asset, amount);
+        let is_covered =
+            self.local_accounts.ids.is_empty() || amount <= 0 || self.is_covered(payer, payee, asset, amount);
         if is_covered { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
@@ -50,40 +87,50 @@ impl Ledger {
         let Some(name) = self.name_in(payer) else { return true };
         let payee = payee.and_then(|payee| self.name_in(payee));
         name.prefixes()
-            .filter(|prefix| self.local_accounts.contains_key(prefix) && !payee.is_some_and(|it| it.is_within(prefix)))
-            .all(|prefix| self.prefix_can_pay(&prefix, self.accounts[payer].account.id, self.assets[asset].id, amount))
+            .filter_map(|prefix| self.local_accounts.by_prefix.get(&prefix))
+            .flat_map(BTreeMap::keys)
+            .filter(|books| !payee.is_some_and(|it| is_in(it, books)))
+            .all(|books| self.books_can_pay(books, self.accounts[payer].account.id, asset, amount))
     }
 
-    fn prefix_can_pay(&self, prefix: &AccountName, payer: AccountId, asset: AssetId, amount: i64) -> bool {
-        let inner = self.local_accounts.range(prefix..).take_while(|(inner, _)| inner.is_within(prefix));
-        let local: BTreeSet<AccountId> = inner.flat_map(|(_, ids)| ids).copied().take(ACCOUNTS_MAX + 1).collect();
+    fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i64) -> bool {
+        let local: BTreeSet<AccountId> = self.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
         if local.len() > ACCOUNTS_MAX {
             return false;
         }
-        let mut funds: i128 = local.iter().map(|id| self.granted_funds(*id, asset, true)).sum();
-        let named = self.named_accounts((Bound::Included(prefix), Bound::Unbounded));
-        let others =
-            named.take_while(|(name, _)| name.is_within(prefix)).map(|(_, it)| it.id).filter(|id| *id != payer);
+        let mut funds: i128 = local.iter().map(|id| self.granted_funds(*id, payer, asset, true)).sum();
+        let named = books.iter().flat_map(|prefix| {
+            self.named_accounts((Bound::Included(prefix), Bound::Unbounded))
+                .take_while(|(name, _)| name.is_within(prefix))
+        });
+        let others = named.map(|(_, it)| it.id).filter(|id| *id != payer);
         // The payer comes first, because it suffices unless the local accounts have debit balances.
         for id in std::iter::once(payer).chain(others).filter(|id| !local.contains(id)).take(ACCOUNTS_MAX) {
             if funds >= amount.into() {
                 break;
             }
-            funds += self.granted_funds(id, asset, false).max(0);
+            funds += self.granted_funds(id, payer, asset, false).max(0);
         }
         funds >= amount.into()
     }
 
-    /// Returns a balance's available amount plus the credit that was granted by someone who may create money.
-    fn granted_funds(&self, account: AccountId, asset: AssetId, is_local: bool) -> i128 {
+    /// Returns a balance's available amount plus the credit that was granted by someone who may create money. Unused
+    /// credit counts only if the caller could draw it now.
+    fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot, is_local: bool) -> i128 {
         /// Exceeds any amount plus an asset's whole debt.
         const UNLIMITED: i128 = 1 << 64;
-        let balance = self.balance(account, asset);
-        let limit = balance.map(|it| it.credit_limit).unwrap_or_default();
-        let may_issue = self.asset_terms(account, asset).may_issue.or(is_local.then_some(false));
-        if self.accounts.find(account).is_some_and(|entry| entry.is_unlimited(may_issue, limit)) {
-            return UNLIMITED;
-        }
-        i128::from(balance.map_or(0, |it| it.available().0)) + i128::from(limit.0)
+        let owner = self.known_account(account).expect("accounts are never removed");
+        let entry = &self.accounts[owner];
+        let id = self.assets[asset].id;
+        let balance = self.balance(account, id);
+        let available = i128::from(balance.map_or(0, |it| it.available().0));
+        let limit = balance.map_or(0, |it| it.credit_limit.0);
+        let by_default = !is_local && (entry.account.issuer || limit == 0 && self.type_allows_debit(owner, asset));
+        let is_unlimited = self.asset_terms(account, id).may_issue.unwrap_or(by_default);
+        let funds = if is_unlimited { UNLIMITED } else { available + i128::from(limit) };
+        let can_draw = self.payer(account).is_ok()
+            && (!entry.is_debit_normal || self.check_allowed(owner, id).is_ok())
+            && (account == payer || self.caller_may_trade(account));
+        if can_draw { funds } else { funds.min(available.max(0)) }
     }
 }

@@ -1,7 +1,7 @@
 //! The totals of a transaction's legs, derived from events.
 
 use crate::event::{EventBody, LegChanged};
-use crate::types::{Amount, CommandId};
+use crate::types::{Amount, CommandId, Day};
 
 /// The state of one leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -10,6 +10,8 @@ pub struct LegTotals {
     pub latest: LegChanged,
     /// The part of the posted amount that has been reversed.
     pub reversed: Amount,
+    /// The latest date until which an undone reversal counted.
+    pub restored_on: Option<Day>,
 }
 
 impl LegTotals {
@@ -47,11 +49,12 @@ impl TransactionTotals {
         match body {
             EventBody::LegChanged(event) if event.transaction == self.id => match self.leg_mut(event.leg) {
                 Some(leg) => leg.latest = *event,
-                None => self.legs.push(LegTotals { latest: *event, reversed: Amount(0) }),
+                None => self.legs.push(LegTotals { latest: *event, reversed: Amount(0), restored_on: None }),
             },
             EventBody::LegReversed(event) if event.original == self.id => {
                 if let Some(leg) = self.leg_mut(event.leg) {
                     leg.reversed = event.reversed;
+                    leg.restored_on = event.restored_on;
                 }
             }
             _ => {}

@@ -8,6 +8,7 @@ use crate::ledger::records::Pending;
 use crate::ledger::{Ledger, PartFailure};
 use crate::rejection::Rejection;
 use crate::table::Slot;
+use crate::trading::Inflow;
 use crate::types::{AccountId, Amount, AssetId, CommandId, Timestamp};
 
 /// The maximum number of undo log entries per transaction. Each moved lot needs one or two. The limit is lower than
@@ -101,6 +102,7 @@ impl Ledger {
             posted: Amount(0),
         };
         self.reserve(route, amount, effects)?;
+        self.check_room(&pending, deferred.held.iter().map(|(_, leg)| leg))?;
         self.emit_leg(&pending, LegChange::Held, amount, effects);
         deferred.held.push((route.debtor, pending));
         Ok(())
@@ -167,6 +169,21 @@ impl Ledger {
             self.post(balance, 0, amount.0, effects);
         }
         Ok(())
+    }
+
+    /// Checks a newly held amount against its payee's maximum balance. `earlier` are the amounts that the same command
+    /// has held, which are not stored yet.
+    pub(super) fn check_room<'a>(
+        &self,
+        new: &Pending,
+        earlier: impl Iterator<Item = &'a Pending>,
+    ) -> Result<(), Rejection> {
+        if new.amount == Amount(0) || self.balance_max(new.credit, new.asset).is_none() {
+            return Ok(());
+        }
+        let alike = earlier.filter(|leg| leg.credit == new.credit && leg.asset == new.asset);
+        let held: i128 = alike.map(|leg| i128::from(leg.amount.0)).sum();
+        self.check_inflow(new.credit, new.asset, held + i128::from(new.amount.0), Inflow::HoldOrReversal)
     }
 
     /// Moves an amount, and lowers the debit account's reservation by `released`. Does nothing if `amount` is zero.

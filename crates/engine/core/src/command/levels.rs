@@ -63,7 +63,7 @@ impl AccountState {
 
 impl SetAccountAsset {
     pub(super) const fn since(&self) -> u32 {
-        if self.may_issue.is_some() || self.balance_max.is_some() { 4 } else { 1 }
+        if self.may_issue.is_some() || self.balance_max.is_some() || self.reset_omitted { 4 } else { 1 }
     }
 }
 

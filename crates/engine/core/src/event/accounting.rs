@@ -102,6 +102,10 @@ record! {
         /// The total of the leg's reversals.
         pub reversed: Amount,
     }
+    optional {
+        /// The latest date until which an undone reversal counted. A further reversal cannot precede it.
+        1 => pub restored_on: Option<Day>,
+    }
 }
 
 record! {

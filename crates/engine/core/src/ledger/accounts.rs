@@ -166,13 +166,19 @@ impl Ledger {
             }
         }
         self.touch(Table::Account, slot);
-        self.accounts[slot].account.state = set.state;
-        self.emit(EventBody::AccountStateSet(set.clone()), effects);
+        // Freezing one side never unfreezes the other.
+        let state = match (self.accounts[slot].account.state, set.state) {
+            (AccountState::Frozen | AccountState::CreditsFrozen, AccountState::DebitsFrozen)
+            | (AccountState::Frozen | AccountState::DebitsFrozen, AccountState::CreditsFrozen) => AccountState::Frozen,
+            (_, requested) => requested,
+        };
+        self.accounts[slot].account.state = state;
+        self.emit(EventBody::AccountStateSet(SetAccountState { state, ..*set }), effects);
         Ok(())
     }
 
     /// Sets an account's terms for an asset. Disallowing an asset blocks new incoming amounts, as if it had never been
-    /// allowed, but orders that were already accepted still settle. A credit limit cannot be set below the credit in
+    /// allowed, but orders that were already accepted still settle. A credit limit cannot be lowered below the credit in
     /// use.
     pub(super) fn set_account_asset(&mut self, set: &SetAccountAsset, effects: &mut Effects) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
@@ -188,7 +194,8 @@ impl Ledger {
             return Err(Rejection::AccountInUse);
         }
         let terms = self.requested_terms(set);
-        if !self.accounts[owner].is_unlimited(terms.may_issue, set.credit_limit) {
+        let keeps_credit = self.has(Rule::SeparateIssuers) && self.is_limited_to(owner, set.asset, set.credit_limit);
+        if !keeps_credit && !self.accounts[owner].is_unlimited(terms.may_issue, set.credit_limit) {
             self.check_credit_in_use(set.account, set.asset, set.credit_limit)?;
         }
         let slot = self.balance_slot(owner, asset);

@@ -143,7 +143,7 @@ impl Ledger {
             asset_codes: Index::new(seed),
             accounts: KeyedTable::new(seed),
             names: Names::new(seed),
-            local_accounts: LocalAccounts::new(),
+            local_accounts: LocalAccounts::default(),
             early_refunds: EarlyRefunds::default(),
             balances: Balances::new(seed),
             markets: KeyedTable::new(seed),

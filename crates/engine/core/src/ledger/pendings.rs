@@ -9,7 +9,7 @@ use super::records::Pending;
 use super::slots::{Links, Neighbours, Slab};
 use crate::state::Table;
 use crate::table::{HashSeed, Index, Slot};
-use crate::types::{AccountId, CommandId, Sequence};
+use crate::types::{AccountId, AssetId, CommandId, Sequence};
 
 /// The list tag for the pending transfers and legs that debit an account.
 pub const ACCOUNT_PENDINGS: u8 = 2;
@@ -48,6 +48,8 @@ pub struct Pendings {
     transactions: BTreeMap<CommandId, Vec<Slot>>,
     /// Each entry under both of its accounts, in order of creation.
     by_account: BTreeMap<(AccountId, Sequence), Slot>,
+    /// The total that is held for each credit account, unless it is zero.
+    incoming: BTreeMap<(AccountId, AssetId), i128>,
 }
 
 impl Pendings {
@@ -59,6 +61,7 @@ impl Pendings {
             transfers: Index::new(seed),
             transactions: BTreeMap::new(),
             by_account: BTreeMap::new(),
+            incoming: BTreeMap::new(),
         };
         rows.for_each(|(slot, entry)| pendings.index(slot, &entry.pending));
         pendings
@@ -90,7 +93,22 @@ impl Pendings {
         account_keys(&self.entries[slot].pending).iter().all(|key| self.by_account.get(key) == Some(&slot))
     }
 
+    /// Returns the total that holds would credit to a balance.
+    pub fn incoming(&self, account: AccountId, asset: AssetId) -> i128 {
+        self.incoming.get(&(account, asset)).copied().unwrap_or(0)
+    }
+
+    fn add_incoming(&mut self, pending: &Pending, change: i128) {
+        let key = (pending.credit, pending.asset);
+        let total = self.incoming.entry(key).or_default();
+        *total += change;
+        if *total == 0 {
+            self.incoming.remove(&key);
+        }
+    }
+
     fn index(&mut self, slot: Slot, pending: &Pending) {
+        self.add_incoming(pending, pending.amount.0.into());
         self.by_account.extend(account_keys(pending).map(|key| (key, slot)));
         if pending.is_leg() {
             self.transactions.entry(pending.id).or_default().push(slot);
@@ -102,6 +120,7 @@ impl Pendings {
     /// Removes an entry from the indexes. A transaction's legs always end together, so removing any one leg removes the
     /// whole transaction from `transactions`.
     fn unindex(&mut self, slot: Slot, pending: &Pending) {
+        self.add_incoming(pending, -i128::from(pending.amount.0));
         for key in account_keys(pending) {
             self.by_account.remove(&key);
         }
@@ -131,6 +150,8 @@ impl Ledger {
     /// Changes an entry's amounts or expiry. This cannot be rolled back.
     pub(crate) fn update_pending(&mut self, slot: Slot, pending: Pending) {
         self.touch(Table::Pending, slot);
+        let change = pending.amount.0 - self.pendings.entries[slot].pending.amount.0;
+        self.pendings.add_incoming(&pending, change.into());
         let entry = &mut self.pendings.entries[slot];
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);

@@ -86,7 +86,7 @@ tagged! {
         31 => EarlyRefund(CommandId),
         /// The event from which early refunds are kept. The key's number is zero.
         32 => EarlyRefundsSince(u8),
-        /// The name prefix to which an account is local. See `accounting/tenants.rs`.
+        /// The name prefixes to which an account is local. See `accounting/tenants.rs`.
         33 => LocalAccount(AccountId),
     }
 }
@@ -182,7 +182,7 @@ impl Ledger {
             PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
             PieceKey::GatewaySession(_) => self.gateway_sessions.insert(read(bytes)?),
             PieceKey::AccountsAtClose(_) => self.names.accounts_at_close = Some(read(bytes)?),
-            PieceKey::LocalAccount(id) => _ = self.local_accounts.entry(read(bytes)?).or_default().insert(id),
+            PieceKey::LocalAccount(id) => self.local_accounts.insert(id, &read(bytes)?),
             PieceKey::AssetTerms(key) => self.restore_asset_terms(key, read(bytes)?)?,
             PieceKey::EarlyRefund(id) => _ = self.early_refunds.by_hold.insert(id, read(bytes)?),
             PieceKey::EarlyRefundsSince(_) => self.early_refunds.kept_since = read(bytes)?,

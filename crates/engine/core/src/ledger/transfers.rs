@@ -13,6 +13,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::table::Slot;
+use crate::trading::Inflow;
 use crate::types::{Amount, CommandId, Sequence, Timestamp};
 
 impl Ledger {
@@ -54,9 +55,9 @@ impl Ledger {
             None => self.check_payment(debtor, asset, amount)?,
         }
         self.check_outflow(debtor, Some(creditor), asset, amount)?;
-        if transfer.mode == TransferMode::Immediate && undone.is_none() {
-            self.check_position(transfer.credit, transfer.asset, amount.into())?;
-        }
+        let is_new = transfer.mode == TransferMode::Immediate && undone.is_none();
+        let inflow = if is_new { Inflow::New } else { Inflow::HoldOrReversal };
+        self.check_inflow(transfer.credit, transfer.asset, amount.into(), inflow)?;
 
         let debit = self.balance_slot(debtor, asset);
         match transfer.mode {
@@ -161,7 +162,7 @@ impl Ledger {
         let creditor = self.payee(pending.credit)?;
         self.check_allowed(creditor, pending.asset)?;
         let asset = self.known_asset(pending.asset)?;
-        self.check_position(pending.credit, pending.asset, amount.0.into())?;
+        self.check_inflow(pending.credit, pending.asset, amount.0.into(), Inflow::Capture)?;
         let debit = self.balance_slot(debtor, asset);
         self.check_lot_span(debit, amount.0)?;
 

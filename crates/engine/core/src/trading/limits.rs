@@ -33,8 +33,19 @@ pub struct Limits {
     /// The limit records.
     pub entries: Slab<SetTradingLimits>,
     by_key: BTreeMap<(AccountId, AssetId), Slot>,
-    /// The maximum balances in the accounts' terms. Each is checked like a position limit, but may be zero.
+    /// The maximum balances in the accounts' terms. Unlike position limits, they count holds and apply to reversals.
     pub balance_maxima: BTreeMap<(AccountId, AssetId), Amount>,
+}
+
+/// The cause of a balance's increase, which determines the limits that apply.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Inflow {
+    /// Both the position limit and the maximum balance apply.
+    New,
+    /// Both apply, but holds do not count, because this one has reserved its room.
+    Capture,
+    /// Only the maximum balance applies.
+    HoldOrReversal,
 }
 
 impl Limits {
@@ -136,7 +147,7 @@ impl Ledger {
         let increase = receives - before.map_or(0, |before| market.receives(before, None, before.open));
         let is_checked = if follows_exposure { increase > 0 } else { order.side == Side::Buy };
         if is_checked {
-            self.check_exposure(order.account, market.received_asset(order.side), increase)
+            self.check_exposure(order.account, market.received_asset(order.side), increase, Inflow::New)
         } else {
             Ok(())
         }
@@ -145,22 +156,45 @@ impl Ledger {
     /// Rejects an increase of an account's position in an asset beyond its position limit.
     #[inline]
     pub(crate) fn check_position(&self, account: AccountId, asset: AssetId, increase: i128) -> Result<(), Rejection> {
+        self.check_inflow(account, asset, increase, Inflow::New)
+    }
+
+    /// Like [`Self::check_position`], for any cause.
+    #[inline]
+    pub(crate) fn check_inflow(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        increase: i128,
+        inflow: Inflow,
+    ) -> Result<(), Rejection> {
         let is_checked = !self.limits.is_empty() && increase > 0 && self.has(Rule::LimitsFollowExposure);
-        if is_checked { self.check_exposure(account, asset, increase) } else { Ok(()) }
+        if is_checked { self.check_exposure(account, asset, increase, inflow) } else { Ok(()) }
     }
 
     #[cold]
-    fn check_exposure(&self, account: AccountId, asset: AssetId, increase: i128) -> Result<(), Rejection> {
-        let Some(limit) = self.position_limit(account, asset) else { return Ok(()) };
+    fn check_exposure(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        increase: i128,
+        inflow: Inflow,
+    ) -> Result<(), Rejection> {
+        let limit = self.position_limit(account, asset).filter(|_| inflow != Inflow::HoldOrReversal);
+        let max = self.balance_max(account, asset);
+        if limit.is_none() && max.is_none() {
+            return Ok(());
+        }
         if self.order_count(account) > LIMITED_ORDERS_MAX {
             return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(LIMITED_ORDERS_MAX as u64)]));
         }
         let position = self.position(account, asset, self.orders(account)) + increase;
-        if let Some(max) = self.balance_max(account, asset).filter(|max| position > *max) {
-            let figures = [Figure::Requested(position), Figure::Maximum(max)];
+        let held = if inflow == Inflow::Capture { 0 } else { self.pendings.incoming(account, asset) };
+        if let Some(max) = max.filter(|max| position + held > *max) {
+            let figures = [Figure::Requested(position + held), Figure::Maximum(max)];
             return Err(self.explain_for(Rejection::BalanceAboveMax, account, asset, figures));
         }
-        if position > limit {
+        if let Some(limit) = limit.filter(|limit| position > *limit) {
             let figures = [Figure::Requested(position), Figure::PositionLimit(limit)];
             return Err(self.explain_for(Rejection::AboveTradingLimit, account, asset, figures));
         }
@@ -168,12 +202,10 @@ impl Ledger {
     }
 
     fn position_limit(&self, account: AccountId, asset: AssetId) -> Option<i128> {
-        let limit =
-            self.limits.of(account, asset).map(|limits| limits.position_max.0.into()).filter(|limit| *limit > 0);
-        limit.into_iter().chain(self.balance_max(account, asset)).min()
+        self.limits.of(account, asset).map(|limits| limits.position_max.0.into()).filter(|limit| *limit > 0)
     }
 
-    fn balance_max(&self, account: AccountId, asset: AssetId) -> Option<i128> {
+    pub(crate) fn balance_max(&self, account: AccountId, asset: AssetId) -> Option<i128> {
         self.limits.balance_maxima.get(&(account, asset)).map(|max| max.0.into())
     }
 
@@ -203,6 +235,9 @@ impl Ledger {
                 Err(Rejection::OpenOrdersAboveMax) => {
                     let position = self.position(account, asset, std::iter::once(seller)) + increase;
                     self.position_limit(account, asset).is_some_and(|limit| position > limit)
+                        || self
+                            .balance_max(account, asset)
+                            .is_some_and(|max| position + self.pendings.incoming(account, asset) > max)
                 }
                 result => result.is_err(),
             }

@@ -54,6 +54,7 @@ pub use calendar::InvalidCalendar;
 pub use clearing::Clearing;
 pub(crate) use control::{ControlKey, PeakSearches};
 pub use control::{PhaseSetter, TradingDay};
+pub(crate) use limits::Inflow;
 pub(crate) use limits::Limits;
 pub(crate) use markets::MarketEntry;
 pub(crate) use orders::{ACCOUNT_ORDERS, OrderEntry, Orders};

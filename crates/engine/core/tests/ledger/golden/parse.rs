@@ -210,6 +210,7 @@ impl<'a, 'n> Parser<'a, 'n> {
             credit_limit,
             may_issue,
             balance_max,
+            reset_omitted: self.eat("reset"),
         }))
     }
 

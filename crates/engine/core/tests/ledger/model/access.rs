@@ -318,7 +318,12 @@ impl Model {
             Body::SetAccountAsset(it) => {
                 let [old, new] =
                     [self.balance(it.account, it.asset), self.with_terms(it)].map(|it| (it.credit, it.may_issue));
-                (old != new).then_some(it.account)
+                let is_guarded = self
+                    .accounts
+                    .get(&it.account)
+                    .is_some_and(|it| it.restricted && it.is_debit_normal() && it.local_to.is_none());
+                (old != new || is_guarded && it.allowed && !self.balance(it.account, it.asset).allowed)
+                    .then_some(it.account)
             }
             Body::Transaction(it) => {
                 let mut forced = it.legs.iter().filter(|_| it.force).flat_map(|leg| [&leg.debit, &leg.credit]);
@@ -342,12 +347,22 @@ impl Model {
             .filter(|_| !scopes.contains(&Over::Everything) && !scopes.contains(&Over::Account(credited)))
     }
 
-    /// Returns the prefix to which an account that the caller opens is local.
-    pub(super) fn confining_prefix(&self, name: &AccountName) -> Option<AccountName> {
+    /// Returns the prefixes to which an account that the caller opens is local.
+    pub(super) fn confining_books(&self, name: &AccountName) -> Option<Vec<AccountName>> {
         self.missing_right(Role::Operator, Over::Everything).filter(|_| self.access.enabled && self.level >= 4)?;
         self.missing_for_name(Role::Controller, name)?;
+        let mut kept = self.access.prefixes.clone();
+        kept.retain(|it| {
+            [Role::Operator, Role::Trader].iter().all(|role| self.access.may_by_name(self.caller, *role, it))
+        });
+        if kept.iter().any(|prefix| name.is_within(prefix)) {
+            return Some(kept);
+        }
         let covering = self.access.prefixes.iter().filter(|prefix| name.is_within(prefix));
-        covering.filter(|prefix| self.access.may_by_name(self.caller, Role::Operator, prefix)).min().cloned()
+        covering
+            .filter(|prefix| self.access.may_by_name(self.caller, Role::Operator, prefix))
+            .min()
+            .map(|it| vec![it.clone()])
     }
 
     pub(super) fn may_trade(&self, account: AccountId) -> bool {

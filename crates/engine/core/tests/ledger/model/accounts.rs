@@ -68,7 +68,7 @@ impl Model {
             if new.account == AccountId(0) { AccountId(ASSIGNED_FROM + self.sequence + 1) } else { new.account };
         let name =
             new.description.as_ref().and_then(|it| it.name.as_ref()).filter(|_| new.issuer || new.is_debit_normal());
-        let local_to = name.and_then(|name| self.confining_prefix(name));
+        let local_to = name.and_then(|name| self.confining_books(name));
         self.accounts.insert(account, Account { local_to, ..Account::new(new) });
         self.opened_since_close.iter_mut().for_each(|opened| _ = opened.insert(account));
         let mut events = vec![EventBody::AccountCreated(CreateAccount { account, description: None, ..*new })];

@@ -52,13 +52,15 @@ impl Model {
 
     pub(super) fn with_terms(&self, set: &SetAccountAsset) -> Balance {
         let is_issuer = self.accounts.get(&set.account).is_some_and(|account| account.issuer);
-        let is_limited = self.level >= 4 && is_issuer && set.credit_limit.0 > 0;
+        let old = self.balance(set.account, set.asset);
+        let kept = old.may_issue.filter(|_| !(set.reset_omitted || is_issuer && old.credit > 0));
+        let is_limited = self.level >= 4 && kept.unwrap_or(is_issuer) && set.credit_limit.0 > 0;
         Balance {
             credit: set.credit_limit.0.into(),
             allowed: set.allowed,
-            may_issue: set.may_issue.or(is_limited.then_some(false)),
-            max: set.balance_max.map(|max| max.0.into()),
-            ..self.balance(set.account, set.asset)
+            may_issue: set.may_issue.or(is_limited.then_some(false)).or(kept),
+            max: set.balance_max.map(|max| max.0.into()).or(old.max.filter(|_| !set.reset_omitted)),
+            ..old
         }
     }
 
@@ -76,7 +78,9 @@ impl Model {
             rejections.push(Rejection::AccountInUse);
         }
         let balance = self.with_terms(set);
-        if !account.is_unlimited(balance) && balance.funds() < 0 {
+        let old = self.balance(set.account, set.asset);
+        let is_checked = self.level < 4 || account.is_unlimited(old) || balance.credit < old.credit;
+        if is_checked && !account.is_unlimited(balance) && balance.funds() < 0 {
             rejections.push(Rejection::InsufficientAvailable);
         }
     }
@@ -125,8 +129,11 @@ impl Model {
                 if ![AccountState::Active, AccountState::Closed].contains(&set.state) {
                     self.cancel_all(|order| order.new.account == set.account, CancelReason::AccountFrozen, &mut events);
                 }
-                self.accounts.get_mut(&set.account).expect("checked").state = set.state;
-                events.push(EventBody::AccountStateSet(set.clone()));
+                let state = &mut self.accounts.get_mut(&set.account).expect("checked").state;
+                let is_one_sided = matches!(set.state, AccountState::DebitsFrozen | AccountState::CreditsFrozen);
+                let adds_up = is_one_sided && ![AccountState::Active, set.state].contains(state);
+                *state = if adds_up { AccountState::Frozen } else { set.state };
+                events.push(EventBody::AccountStateSet(SetAccountState { state: *state, ..*set }));
                 events
             }
             Body::SetAccountAsset(set) => {

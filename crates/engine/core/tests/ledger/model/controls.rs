@@ -1,7 +1,7 @@
 //! Models who may pay how much: frozen sides, debit balances, forced postings, conditions and the books of a prefix.
 
 use counterfoil_core::command::BalanceCondition;
-use counterfoil_core::types::{AccountId, AccountName, AccountState, AccountType, AssetId};
+use counterfoil_core::types::{AccountId, AccountName, AccountState, AccountType, AssetId, AssetKind};
 use counterfoil_core::{Record, Rejection};
 
 use super::{Account, Balance, Model};
@@ -53,10 +53,18 @@ impl Model {
         if self.is_forced && !is_item {
             return;
         }
-        if is_item || !bookkeeping.is_some_and(|account| account.is_unlimited(self.balance(debit, asset))) {
+        if !bookkeeping.is_some_and(|account| {
+            self.type_allows_debit(account, asset) && account.is_unlimited(self.balance(debit, asset))
+        }) {
             self.check_spend(debit, asset, amount, rejections);
         }
         self.check_outflow(debit, Some(credit), asset, amount, rejections);
+    }
+
+    fn type_allows_debit(&self, account: &Account, asset: AssetId) -> bool {
+        let is_security = self.assets.iter().any(|it| it.asset == asset && it.kind == AssetKind::Security);
+        self.items.iter().all(|item| item.asset != asset)
+            && (account.kind == Some(AccountType::Asset) || account.kind == Some(AccountType::Expense) && !is_security)
     }
 
     /// Checks the funds for an order or a reported trade.
@@ -79,29 +87,36 @@ impl Model {
         amount: i128,
         rejections: &mut Vec<Rejection>,
     ) {
-        for prefix in self.accounts.values().filter_map(|account| account.local_to.as_ref()) {
+        for books in self.accounts.values().filter_map(|account| account.local_to.as_ref()) {
             let leaves =
-                amount > 0 && self.is_within(payer, prefix) && !payee.is_some_and(|id| self.is_within(id, prefix));
-            let is_short = leaves && self.funds_within(prefix, asset).is_some_and(|funds| funds < amount);
+                amount > 0 && self.is_within(payer, books) && !payee.is_some_and(|id| self.is_within(id, books));
+            let is_short = leaves && self.funds_within(books, payer, asset).is_some_and(|funds| funds < amount);
             rejections.extend(is_short.then_some(Rejection::PrefixNotFunded));
         }
     }
 
-    fn is_within(&self, account: AccountId, prefix: &AccountName) -> bool {
-        self.access.account_names.get(&account).is_some_and(|name| name.is_within(prefix))
+    fn is_within(&self, account: AccountId, books: &[AccountName]) -> bool {
+        self.access.account_names.get(&account).is_some_and(|name| books.iter().any(|it| name.is_within(it)))
     }
 
     /// Returns `None` if the funds are unlimited.
-    fn funds_within(&self, prefix: &AccountName, asset: AssetId) -> Option<i128> {
+    fn funds_within(&self, books: &[AccountName], payer: AccountId, asset: AssetId) -> Option<i128> {
         let funds = |(id, account): (&AccountId, &Account)| {
             let balance = self.balance(*id, asset);
-            if account.local_to.as_ref().is_some_and(|own| own.is_within(prefix)) {
-                (balance.may_issue != Some(true)).then_some(balance.funds())
-            } else {
-                (!account.is_unlimited(balance)).then_some(balance.funds().max(0))
-            }
+            let is_local = account
+                .local_to
+                .as_ref()
+                .is_some_and(|own| own.iter().all(|own| books.iter().any(|it| own.is_within(it))));
+            let by_default = account.issuer || balance.credit == 0 && self.type_allows_debit(account, asset);
+            let is_unlimited = balance.may_issue.unwrap_or(by_default && !is_local);
+            let can_draw = matches!(account.state, AccountState::Active | AccountState::CreditsFrozen)
+                && (balance.allowed || !account.restricted || !account.is_debit_normal())
+                && (*id == payer || self.may_trade(*id));
+            let debt = if is_local && !is_unlimited { balance.funds().min(0) } else { 0 };
+            let spendable = if can_draw { balance.funds() } else { balance.posted - balance.reserved };
+            (!(is_unlimited && can_draw)).then_some(debt + spendable.max(0))
         };
-        self.accounts.iter().filter(|(id, _)| self.is_within(**id, prefix)).map(funds).sum()
+        self.accounts.iter().filter(|(id, _)| self.is_within(**id, books)).map(funds).sum()
     }
 
     pub(super) fn version_failures(&self, condition: &BalanceCondition) -> Vec<Rejection> {

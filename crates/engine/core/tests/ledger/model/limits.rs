@@ -34,6 +34,31 @@ impl Model {
 
     /// Returns the reason if the balance, the open orders, the open reports and `increase` exceed a limit.
     fn exceeds_position(&self, account: AccountId, asset: AssetId, increase: i128) -> Option<Rejection> {
+        self.exceeds_limits(account, asset, increase, true)
+    }
+
+    /// Checks a hold or a reversal, to which position limits do not apply.
+    pub(super) fn exceeds_max(&self, account: AccountId, asset: AssetId, increase: i128) -> Option<Rejection> {
+        self.exceeds_position(account, asset, increase).filter(|it| increase > 0 && *it == Rejection::BalanceAboveMax)
+    }
+
+    pub(super) fn capture_exceeds(&self, account: AccountId, asset: AssetId, increase: i128) -> Option<Rejection> {
+        self.exceeds_limits(account, asset, increase, false).filter(|_| self.level >= VENUE_RULES && increase > 0)
+    }
+
+    fn held_for(&self, account: AccountId, asset: AssetId) -> i128 {
+        let legs = self.holds().flat_map(|(_, hold)| &hold.legs).map(|it| (it.credit, it.asset, it.held));
+        let transfers = self.pending.iter().map(|it| (it.transfer.credit, it.transfer.asset, it.transfer.amount.0));
+        legs.chain(transfers).filter(|it| (it.0, it.1) == (account, asset)).map(|it| i128::from(it.2)).sum()
+    }
+
+    fn exceeds_limits(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        increase: i128,
+        counts_holds: bool,
+    ) -> Option<Rejection> {
         let orders = self.orders.iter().filter(|it| it.new.account == account && self.asset_received(it) == asset);
         let ordered = orders.map(|order| self.proceeds(order, None, order.open));
         let reported = self.reports.values().map(|report| self.committed(report, account, asset)[1]);
@@ -43,7 +68,8 @@ impl Model {
             return None;
         }
         let position = balance.posted + ordered.chain(reported).sum::<i128>() + increase;
-        let above_max = balance.max.filter(|max| position > *max).map(|_| Rejection::BalanceAboveMax);
+        let held = if counts_holds { self.held_for(account, asset) } else { 0 };
+        let above_max = balance.max.filter(|max| position + held > *max).map(|_| Rejection::BalanceAboveMax);
         above_max.or(exceeds(limit, position).then_some(Rejection::AboveTradingLimit))
     }
 

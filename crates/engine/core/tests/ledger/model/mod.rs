@@ -87,7 +87,7 @@ pub struct Account {
     pub issuer: bool,
     pub restricted: bool,
     /// The prefix outside which the account cannot create money.
-    pub local_to: Option<AccountName>,
+    pub local_to: Option<Vec<AccountName>>,
     pub kind: Option<AccountType>,
     pub metadata: Vec<MetadataEntry>,
 }

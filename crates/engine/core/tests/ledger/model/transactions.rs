@@ -38,11 +38,25 @@ pub struct Leg {
     pub reversed: i64,
     /// For lots: the reversed total as of the last reversal at feature level 4, and as of the leg's last change.
     refunded: [i64; 2],
+    /// Whether a refund stood after the last reversal while the leg was pending.
+    has_early_refund: bool,
+    restored_on: Option<Day>,
 }
 
 impl Leg {
     fn new(number: u16, debit: AccountId, credit: AccountId, asset: AssetId) -> Self {
-        Self { number, debit, credit, asset, held: 0, posted: 0, reversed: 0, refunded: [0; 2] }
+        Self {
+            number,
+            debit,
+            credit,
+            asset,
+            held: 0,
+            posted: 0,
+            reversed: 0,
+            refunded: [0; 2],
+            has_early_refund: false,
+            restored_on: None,
+        }
     }
 
     /// Returns the leg's entry in a command's list of amounts.
@@ -150,7 +164,7 @@ impl Model {
             if amount > 0 {
                 // The amount is already reserved, so it needs no further funds.
                 self.check_leg(&leg, 0)?;
-                self.check_leg_receiver(&leg, amount)?;
+                check(Vec::from_iter(self.capture_exceeds(leg.credit, leg.asset, amount.into())), Some(leg.number))?;
             }
             self.change_leg(post.transaction, leg.number, change, amount, &mut events);
         }
@@ -193,11 +207,14 @@ impl Model {
         let is_undone = |&&(number, before, after, _): &&(u16, i64, i64, Day)| {
             let leg = legs.iter().find(|leg| leg.number == number).expect("known");
             let left = leg.posted - leg.reversed;
-            before.max(left - leg.refund(reverse)) < after.min(left)
+            let may_stand = leg.has_early_refund && !self.is_tracked(leg.asset) && left.min(leg.refund(reverse)) > 0;
+            before.max(left - leg.refund(reverse)) < if may_stand { after } else { after.min(left) }
         };
         let is_early =
             self.level >= UNDO_RULES && original.postings.iter().filter(is_undone).any(|it| it.3 > self.date);
-        require(!is_early, Rejection::ReversalBeforeOriginal, None)?;
+        let precedes_undo = legs.iter().any(|leg| leg.refund(reverse) > 0 && leg.restored_on > Some(self.date));
+        let counted_until = original.postings.iter().all(|it| it.3 < self.date).then_some(self.date);
+        require(!is_early && !precedes_undo, Rejection::ReversalBeforeOriginal, None)?;
         require(!original.is_undo, Rejection::UndoIsFinal, None)?;
         let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
         if let Some((payment, then)) = &refunded {
@@ -228,11 +245,12 @@ impl Model {
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
         }
-        events.extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse))));
+        events
+            .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
         if let Some((payment, _)) = refunded {
             for leg in legs.iter().rev() {
                 self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
-                events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse)));
+                events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }
         }
         let after = self.transactions[&reverse.original].legs.clone();
@@ -242,15 +260,28 @@ impl Model {
         Ok(events)
     }
 
-    fn add_reversed(&mut self, original: CommandId, number: u16, amount: i64) -> EventBody {
+    fn add_reversed(&mut self, original: CommandId, number: u16, amount: i64, undone_on: Option<Day>) -> EventBody {
+        let is_early = self.level >= UNDO_RULES && self.transactions[&original].is_pending;
         let is_kept = |leg: &Leg| leg.number == number && self.level >= UNDO_RULES && self.is_tracked(leg.asset);
         let is_kept = self.transactions[&original].legs.iter().any(is_kept);
         let legs = &mut self.transactions.get_mut(&original).expect("known").legs;
         let leg = legs.iter_mut().find(|leg| leg.number == number).expect("known");
         leg.reversed += amount;
+        leg.restored_on = leg.restored_on.max(undone_on.filter(|_| amount < 0));
+        if is_early {
+            leg.has_early_refund = leg.reversed > 0;
+        }
         leg.refunded[0] = if is_kept { leg.reversed } else { 0 };
-        let Leg { debit, credit, asset, reversed, .. } = *leg;
-        EventBody::LegReversed(LegReversed { original, leg: number, debit, credit, asset, reversed: Amount(reversed) })
+        let Leg { debit, credit, asset, reversed, restored_on, .. } = *leg;
+        EventBody::LegReversed(LegReversed {
+            original,
+            leg: number,
+            debit,
+            credit,
+            asset,
+            reversed: Amount(reversed),
+            restored_on,
+        })
     }
 
     fn add_transaction(&mut self, id: CommandId, is_pending: bool, expires_at: Option<Timestamp>) {
@@ -294,6 +325,7 @@ impl Model {
         self.check_allowed(leg.credit, leg.asset, &mut rejections);
         if amount > 0 {
             self.check_debit([leg.debit, leg.credit], leg.asset, amount.into(), &mut rejections);
+            rejections.extend(self.exceeds_max(leg.credit, leg.asset, amount.into()).filter(|_| !self.is_forced));
         }
         check(rejections, Some(leg.number))
     }

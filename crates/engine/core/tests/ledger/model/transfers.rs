@@ -26,6 +26,7 @@ impl Model {
         self.check_sides(transfer.debit, transfer.credit, rejections);
         self.check_allowed(transfer.credit, transfer.asset, rejections);
         self.check_debit([transfer.debit, transfer.credit], transfer.asset, transfer.amount.0.into(), rejections);
+        rejections.extend(self.exceeds_max(transfer.credit, transfer.asset, transfer.amount.0.into()));
         if let TransferMode::Pending { expires_at: Some(at) } = transfer.mode {
             rejections.extend((at <= self.time).then_some(Rejection::AlreadyExpired));
         }
@@ -68,12 +69,8 @@ impl Model {
         }
         self.check_sides(transfer.debit, transfer.credit, rejections);
         self.check_allowed(transfer.credit, transfer.asset, rejections);
-        self.check_position(
-            transfer.credit,
-            transfer.asset,
-            post.amount.unwrap_or(transfer.amount).0.into(),
-            rejections,
-        );
+        let amount = post.amount.unwrap_or(transfer.amount);
+        rejections.extend(self.capture_exceeds(transfer.credit, transfer.asset, amount.0.into()));
     }
 
     pub(super) fn post(&mut self, post: &PostPending) -> EventBody {

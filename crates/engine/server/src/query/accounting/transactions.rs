@@ -162,7 +162,7 @@ const fn state_after(change: LegChange) -> pb::TransactionState {
     }
 }
 
-fn leg_state(LegTotals { latest, reversed }: &LegTotals) -> pb::LegState {
+fn leg_state(LegTotals { latest, reversed, .. }: &LegTotals) -> pb::LegState {
     pb::LegState {
         leg: latest.leg.into(),
         debit_account_id: latest.debit.0,

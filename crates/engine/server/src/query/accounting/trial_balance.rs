@@ -5,6 +5,7 @@
 //! records that were recorded after the report's last day but are dated on or before it, and subtracts the records that
 //! were recorded by that day but are dated after it. A report for a period is the difference of two such reports.
 
+mod closing;
 mod rows;
 mod scope;
 mod stock_value;
@@ -129,6 +130,14 @@ fn amounts(reading: &HistoryReader, balances: &[Balance], key: &ReportKey) -> Re
         for (amount, opening) in amounts.iter_mut().zip(amounts_through(reading, balances, key, Some(day))?) {
             if let Some(opening) = opening {
                 *amount.get_or_insert(0) -= opening;
+            }
+        }
+    }
+    if key.selection.is_income {
+        let closed = closing::totals(reading, key.last, key.period, key.is_effective)?;
+        for (amount, balance) in amounts.iter_mut().zip(balances) {
+            if let Some(total) = closed.get(&(balance.account, balance.asset)) {
+                *amount.get_or_insert(0) -= *total;
             }
         }
     }
