@@ -283,6 +283,16 @@ fn stock_command(rng: &mut Rng, oracle: &Oracle) -> Option<Body> {
     })
 }
 
+fn returns_by_transfer(oracle: &Oracle) -> impl Iterator<Item = (CommandId, &Transfer)> {
+    let transfers = oracle.transfers.iter().filter_map(|(id, transfer)| Some((*id, transfer.as_ref()?)));
+    transfers.filter(|(_, it)| it.credit == STORE && [CUSTOMER, DEALER].contains(&it.debit))
+}
+
+fn reversal(rng: &mut Rng, original: CommandId, of: &Transfer) -> Body {
+    let transfer = transfer(of.credit, of.debit, of.asset, 1 + rng.below(of.amount.0 as u64));
+    Body::ReverseTransfer(Box::new(ReverseTransfer { original, transfer }))
+}
+
 fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body> {
     let leg = |Transfer { debit, credit, asset, amount, .. }| Leg {
         debit: AccountRef::Id(debit),
@@ -302,11 +312,9 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
             let legs = (0..=rng.below(3)).map(|_| leg(any_transfer(rng))).collect();
             Body::Transaction(Transaction { legs, pending: false, expires_after: 0, ..Default::default() })
         }
+        6 if let Some((original, it)) = some(rng, returns_by_transfer(oracle)) => reversal(rng, original, it),
         _ => match some(rng, &oracle.transfers)? {
-            (original, Some(it)) => {
-                let transfer = transfer(it.credit, it.debit, it.asset, 1 + rng.below(it.amount.0 as u64));
-                Body::ReverseTransfer(Box::new(ReverseTransfer { original: *original, transfer }))
-            }
+            (original, Some(it)) => reversal(rng, *original, it),
             (original, None) => {
                 Body::ReverseTransaction(ReverseTransaction { original: *original, amounts: Vec::new(), force: false })
             }

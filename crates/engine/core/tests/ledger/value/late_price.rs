@@ -1,15 +1,17 @@
 //! A corrected purchase leaves the values that the right price would have given from the start.
 //!
 //! Two ledgers apply the same commands. One buys at a mistyped price, and corrects it later. They are compared as long as
-//! the history is linear in that price: a value that is held at a bound is not, and neither is a disassembly or an
-//! undone completion, which weight parts by their cost. Goods that go back at their own cost are compared in transcripts.
+//! the history is linear in that price: a value that is held at a bound is not, and neither is a disassembly, an
+//! undone completion or a return of used material, which weight parts by their cost. Goods that go back at their own cost
+//! are compared in transcripts.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 
 use counterfoil_core::command::{Body, CancelTrade, Correction, ReportTrade};
 use counterfoil_core::event::{EventBody, Record};
 use counterfoil_core::rules::LEVEL_NEWEST;
-use counterfoil_core::types::{MarketId, Price, Quantity, StockCause, ValueAccount};
+use counterfoil_core::types::{AssetId, MarketId, PlantId, Price, Quantity, StockCause, ValueAccount, ValueStage};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::scale::scaled;
@@ -44,7 +46,9 @@ fn buy(seed: u64, price: Price) -> History {
 fn is_linear(record: &Record) -> bool {
     let parts =
         record.view().value_changes().filter(|it| it.cause == StockCause::Disassembled && it.change.quantity > 0);
+    let returns_material = record.view().bodies().any(|body| matches!(body, EventBody::MaterialsReturned(_)));
     parts.count() <= 1
+        && !(returns_material && record.view().value_changes().any(|it| it.cause == StockCause::Scrapped))
         && record.view().value_changes().all(|it| it.cause != StockCause::Corrected)
         && !record.view().bodies().any(|body| matches!(body, EventBody::CompletionUndone(it) if it.order.done() > 0))
         && !record.view().value_changes().any(|it| {
@@ -65,19 +69,27 @@ fn apply(ledgers: &mut [History; 2], factory: &Factory, words: &[u64]) -> bool {
     })
 }
 
-fn compare([right, corrected]: &[History; 2]) {
-    let totals = [right, corrected].map(|history| &history.fold.values.totals);
-    for key in totals.iter().flat_map(|totals| totals.keys()) {
-        let [expected, actual] = totals.map(|totals| totals.get(key).map_or(0, |total| total.value));
-        assert!(
-            (expected - actual).abs() <= TOLERANCE,
-            "{key:?} is {actual}, not {expected}: {:#?}",
-            right.bench.proposals[3..]
-                .iter()
-                .flat_map(|it| &it.1.commands)
-                .map(|it| format!("{:?}", it.body))
-                .collect::<Vec<_>>()
-        );
+/// Returns the values by cause. A purchase that prices an earlier receipt books only the difference from that receipt's
+/// estimate, so the causes of received goods are compared together, as their account shows them.
+fn totals(history: &History) -> BTreeMap<(PlantId, AssetId, ValueStage, StockCause), i128> {
+    let mut totals = BTreeMap::new();
+    for (&(plant, item, stage, cause), total) in &history.fold.values.totals {
+        let is_received = cause.offset_account() == Some(ValueAccount::GoodsReceived);
+        let cause = if is_received { StockCause::Supplied } else { cause };
+        *totals.entry((plant, item, stage, cause)).or_default() += total.value;
+    }
+    totals
+}
+
+fn compare(ledgers: &[History; 2]) {
+    let totals = ledgers.each_ref().map(totals);
+    let commands = || {
+        let commands = ledgers[0].bench.proposals[3..].iter().flat_map(|it| &it.1.commands);
+        commands.map(|it| format!("{:?}", it.body)).collect::<Vec<_>>()
+    };
+    for key in totals.iter().flat_map(BTreeMap::keys) {
+        let [expected, actual] = totals.each_ref().map(|totals| totals.get(key).copied().unwrap_or(0));
+        assert!((expected - actual).abs() <= TOLERANCE, "{key:?} is {actual}, not {expected}: {:#?}", commands());
     }
 }
 

@@ -109,14 +109,14 @@ impl Trace<'_> {
                 self.replay_order(record, order, body, postings);
                 continue;
             }
-            let is_undo_of_replayed = match body {
-                EventBody::TradeCancelled(it) => it.trade.original > self.cost.receipt,
-                _ => reversed.original.is_some_and(|id| self.transfers.contains(&id)),
-            };
+            let is_undo_of_replayed = reversed.original.is_some_and(|id| self.transfers.contains(&id));
             if !postings.is_empty() {
                 self.transfers.extend(body.settled_transfer().or(body.transaction()));
             }
-            let senders = self.cover_arrivals(event, postings, is_undo_of_replayed);
+            let senders = match body {
+                EventBody::TradeCancelled(it) if it.trade.original > self.cost.receipt => Vec::new(),
+                _ => self.cover_arrivals(event, postings, is_undo_of_replayed),
+            };
             match body {
                 EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_) => {
                     self.ledger.value_trade(record, event, body, postings, None);
@@ -148,9 +148,12 @@ impl Trace<'_> {
             let Some(debit) = postings.iter().find(|it| it.asset == key.item && it.amount.0 < 0) else { continue };
             let is_estimate = |it: &Layer| it.kind == LayerKind::Unpriced && it.reference.event == event;
             let estimated = self.actual.receipts.get(&key).map_or(0, |list| list.sum(is_estimate).quantity);
-            let goods = Valuation { quantity: i128::from(credit.amount.0) - estimated, value: 0 };
+            let sender = DeliveryKey { item: key.item, account: debit.account };
+            // A cost is estimated only after all deliveries have come back, including the replayed ones.
+            let deliveries = self.shares().deliveries.get(&sender).filter(|_| estimated > 0);
+            let replayed = deliveries.map_or(0, |list| list.sum(|it| it.kind != LayerKind::Moved).quantity);
+            let goods = Valuation { quantity: i128::from(credit.amount.0) - estimated - replayed, value: 0 };
             if goods.quantity > 0 {
-                let sender = DeliveryKey { item: key.item, account: debit.account };
                 let earlier = Layer { kind: LayerKind::Priced, reference, goods };
                 self.shares().deliveries.edit(sender).layers.insert(0, earlier);
                 senders.push(sender);
@@ -202,6 +205,11 @@ impl Trace<'_> {
                 return;
             }
             self.follow_order(order, record.sequence);
+        }
+        // A cost that reaches finished units stays in stock as far as they do.
+        let product = order.stock_key();
+        if order.done() > 0 && self.shares().stocks.get(&product).is_none() && !self.stocks.contains_key(&product) {
+            self.follow_stock(product, Sequence(record.sequence.0 - 1));
         }
         self.replay_work(order, body);
     }
