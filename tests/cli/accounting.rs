@@ -151,8 +151,14 @@ fn assert_reports_of_a_period(books: &Books) {
     let keys: Vec<_> = listed["transactions"].as_array().expect("a list").iter().map(|it| it["key"].clone()).collect();
     assert_eq!(keys, ["dues", "stamps"]);
     books.text("account open retained --type equity");
-    books.text("transaction create --leg takings retained 30 SEK --date 2024-02-29 --metadata entry=closing-entry");
+    books.text(
+        "transaction create --leg takings retained 30 SEK --key close --date 2024-02-29 --metadata entry=closing-entry",
+    );
     assert_shows(&books.text(&format!("report income-statement {february}")), &["(net income) SEK 26.00"]);
+    for (original, key) in [("close", "reopen"), ("reopen", "undo")] {
+        books.text(&format!("transaction reverse {original} --key {key} --date 2024-02-29"));
+        assert_shows(&books.text(&format!("report income-statement {february}")), &["(net income) SEK 26.00"]);
+    }
 }
 
 #[test]

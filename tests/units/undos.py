@@ -50,7 +50,8 @@ class Undos:
                     self.take_last("transfer reversal", self.originals["transfer", reversal["originalId"]], event.moves)
                 self.remember(event, "transfer", body["transferId"])
             case "legChanged":
-                if reversal := record.body("legReversed"):
+                if reversals := list(record.all("legReversed")):
+                    reversal = reversals[-1].body
                     self.take_last(
                         "transaction reversal", self.originals["leg", reversal["originalId"], body["leg"]], event.moves
                     )

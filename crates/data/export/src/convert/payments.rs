@@ -30,7 +30,7 @@ impl<'a> Command<'a> {
                 }
                 Body::TransferReversed(it) => command.reverses = &it.original_id,
                 // The undoing of a refund also reports the new totals of the refunded payment.
-                Body::LegReversed(it) if command.reverses.is_empty() => command.reverses = &it.original_id,
+                Body::LegReversed(it) => command.reverses = &it.original_id,
                 _ => {}
             }
         }

@@ -10,7 +10,7 @@ use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::History;
-use crate::types::{AccountId, AccountName, Amount, Over, Role};
+use crate::types::{AccountId, AccountName, AccountType, Amount, Over, Role};
 
 /// The denial for an account that the caller may be unable to read.
 const CONTROLLER: Right = Right { role: Role::Controller, over: Over::Everything };
@@ -30,9 +30,7 @@ impl Ledger {
             return None;
         }
         match body {
-            Body::DescribeAccount(set)
-                if set.description.is_debit_normal() && !self.accounts.find(set.account)?.is_debit_normal =>
-            {
+            Body::DescribeAccount(set) if self.allows_more_debits(set.account, set.description.kind) => {
                 self.missing_to_grant_credit(caller, Over::Account(set.account))
             }
             Body::SetAccountAsset(set) if self.changes_credit(set) => {
@@ -85,6 +83,15 @@ impl Ledger {
         let is_allowed =
             caller.may_without_prefixes(Right { role: Role::Operator, over }, self) || caller.may(controller, self);
         (!is_allowed).then_some(controller)
+    }
+
+    /// Returns whether a new type lets an account go below zero in more assets.
+    fn allows_more_debits(&self, account: AccountId, new: Option<AccountType>) -> bool {
+        self.accounts.find(account).is_some_and(|entry| match new {
+            Some(AccountType::Asset) => entry.profile.as_ref().is_none_or(|it| it.description.kind != new),
+            Some(AccountType::Expense) => !entry.is_debit_normal,
+            _ => false,
+        })
     }
 
     fn changes_credit(&self, set: &SetAccountAsset) -> bool {

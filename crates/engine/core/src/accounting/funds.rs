@@ -43,14 +43,10 @@ impl Ledger {
     }
 
     /// Returns the terms after a command. It keeps those that it omits, because older programs do not know them. A credit
-    /// limit withholds the right to issue the asset, which an issuer regains when the limit is removed.
+    /// limit withholds the right to issue the asset. Only an explicit term restores it.
     pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
         let mut kept = if set.reset_omitted { AssetTerms::default() } else { self.asset_terms(set.account, set.asset) };
         let is_issuer = self.account(set.account).is_some_and(|account| account.issuer);
-        let had_limit = self.balance(set.account, set.asset).is_some_and(|it| it.credit_limit > Amount(0));
-        if is_issuer && had_limit {
-            kept.may_issue = None;
-        }
         if set.credit_limit > Amount(0) && kept.may_issue.unwrap_or(is_issuer) && self.has(Rule::SeparateIssuers) {
             kept.may_issue = Some(false);
         }

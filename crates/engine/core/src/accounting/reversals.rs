@@ -79,8 +79,9 @@ impl Ledger {
         reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
         overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
         let raised = legs.iter().map(|leg| LegTotals { reversed: Amount(leg.reversed.0 + reverse.of(leg).0), ..**leg });
-        self.emit_reversed(&raised.collect::<Vec<_>>(), effects);
+        // Released programs take the reversed transaction from the last event.
         self.emit_reversed(&restored, effects);
+        self.emit_reversed(&raised.collect::<Vec<_>>(), effects);
         Ok(())
     }
 

@@ -47,9 +47,25 @@ impl LocalAccounts {
             .iter()
             .flat_map(|prefix| self.by_prefix.range(prefix..).take_while(|(inner, _)| inner.is_within(prefix)))
             .flat_map(|(_, candidates)| candidates)
-            .filter(|(inner, _)| inner.iter().all(|prefix| is_in(prefix, books)))
+            .filter(|(inner, _)| contains(books, inner))
             .flat_map(|(_, ids)| ids.iter().copied())
     }
+
+    /// Returns the local accounts of other books that share names with these, unless one of the two contains the other.
+    fn overlapping(&self, books: &Books) -> impl Iterator<Item = AccountId> {
+        let mut others = BTreeSet::new();
+        for prefix in books {
+            let narrower = self.by_prefix.range(prefix..).take_while(|(inner, _)| inner.is_within(prefix));
+            let wider = prefix.prefixes().filter_map(|outer| self.by_prefix.get_key_value(&outer));
+            others.extend(narrower.chain(wider).flat_map(|(_, candidates)| candidates.keys()));
+        }
+        others.retain(|other| !contains(books, other) && !contains(other, books));
+        others.into_iter().flat_map(|other| self.by_prefix[&other[0]][other].iter().copied())
+    }
+}
+
+fn contains(outer: &Books, inner: &Books) -> bool {
+    inner.iter().all(|prefix| is_in(prefix, outer))
 }
 
 fn is_in(name: &AccountName, books: &Books) -> bool {
@@ -95,10 +111,13 @@ impl Ledger {
 
     fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i64) -> bool {
         let local: BTreeSet<AccountId> = self.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
-        if local.len() > ACCOUNTS_MAX {
+        let foreign: Vec<AccountId> = self.local_accounts.overlapping(books).take(ACCOUNTS_MAX + 1).collect();
+        if local.len() + foreign.len() > ACCOUNTS_MAX {
             return false;
         }
-        let mut funds: i128 = local.iter().map(|id| self.granted_funds(*id, payer, asset, true)).sum();
+        let mut funds: i128 = local.iter().map(|id| self.granted_funds(*id, payer, asset)).sum();
+        // The money that those accounts have created may be in the shared accounts.
+        funds += foreign.iter().map(|id| self.granted_funds(*id, payer, asset).min(0)).sum::<i128>();
         let named = books.iter().flat_map(|prefix| {
             self.named_accounts((Bound::Included(prefix), Bound::Unbounded))
                 .take_while(|(name, _)| name.is_within(prefix))
@@ -109,14 +128,14 @@ impl Ledger {
             if funds >= amount.into() {
                 break;
             }
-            funds += self.granted_funds(id, payer, asset, false).max(0);
+            funds += self.granted_funds(id, payer, asset).max(0);
         }
         funds >= amount.into()
     }
 
     /// Returns a balance's available amount plus the credit that was granted by someone who may create money. Unused
     /// credit counts only if the caller could draw it now.
-    fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot, is_local: bool) -> i128 {
+    fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot) -> i128 {
         /// Exceeds any amount plus an asset's whole debt.
         const UNLIMITED: i128 = 1 << 64;
         let owner = self.known_account(account).expect("accounts are never removed");
@@ -125,6 +144,7 @@ impl Ledger {
         let balance = self.balance(account, id);
         let available = i128::from(balance.map_or(0, |it| it.available().0));
         let limit = balance.map_or(0, |it| it.credit_limit.0);
+        let is_local = self.local_accounts.contains(account);
         let by_default = !is_local && (entry.account.issuer || limit == 0 && self.type_allows_debit(owner, asset));
         let is_unlimited = self.asset_terms(account, id).may_issue.unwrap_or(by_default);
         let funds = if is_unlimited { UNLIMITED } else { available + i128::from(limit) };

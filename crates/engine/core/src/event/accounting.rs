@@ -131,7 +131,7 @@ impl EventBody {
 impl<'a> RecordView<'a> {
     /// Returns the transaction that this record reverses and then, if that undoes a reversal, the reversal's original.
     pub fn reversed_transactions(self) -> impl Iterator<Item = CommandId> + 'a {
-        self.bodies().filter_map(|body| match body {
+        self.bodies().rev().filter_map(|body| match body {
             EventBody::LegReversed(it) if it.leg == 1 => Some(it.original),
             _ => None,
         })

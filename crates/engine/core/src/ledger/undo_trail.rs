@@ -22,7 +22,8 @@ pub(crate) struct UndoTrail {
     pub lots: Vec<LotPortion>,
     /// The event that moved the units, if they all moved in one.
     pub source: Option<UndoneEvent>,
-    has_units: bool,
+    /// All events that moved the units.
+    events: Vec<Sequence>,
 }
 
 /// An event that is undone in full or in part.
@@ -64,7 +65,8 @@ impl UndoTrail {
             }
             end = start;
         }
-        let is_only = !std::mem::replace(&mut self.has_units, true) && moved.start <= self.missing.start;
+        let is_only = self.events.is_empty() && moved.start <= self.missing.start;
+        self.events.push(event);
         self.source = is_only.then(|| UndoneEvent { sequence: event, standing: self.missing.end - moved.start });
         self.missing.end = moved.start;
         true
@@ -78,7 +80,7 @@ impl UndoTrail {
 impl Ledger {
     /// Checks that an account can give back `amount`, as the units of a trail.
     pub(crate) fn check_undo(&self, owner: Slot, asset: Slot, amount: i64, trail: &UndoTrail) -> Result<(), Rejection> {
-        self.check_not_returned(&trail.lots)?;
+        trail.events.iter().try_for_each(|event| self.check_not_returned(*event))?;
         self.check_recorded_lots(self.accounts[owner].account.id, self.assets[asset].id, &trail.lots, false)?;
         self.check_payment(owner, asset, amount)
     }

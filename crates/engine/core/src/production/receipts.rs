@@ -77,21 +77,23 @@ impl Ledger {
         match (&receive.receipt, delivery) {
             (Receipt::Stock(stock), Some(delivery)) => {
                 self.check_delivery(stock, delivery)?;
-                let has_lots = self.has(Rule::UndoReplaysRecord) && self.is_tracked(asset);
-                let delivered = has_lots.then(|| Delivery::read(self, stock, delivery, history, effects));
-                let lots = delivered.as_ref().map_or(Ok(Vec::new()), |it| self.lots_of_return(stock, it))?;
+                let read = || Delivery::read(self, stock, delivery, history, effects);
+                let delivered = self.has(Rule::UndoReplaysRecord).then(read);
+                let with_lots = delivered.as_ref().filter(|_| self.is_tracked(asset));
+                let lots = with_lots.map_or(Ok(Vec::new()), |it| self.lots_of_return(stock, it))?;
                 self.receive_returned(stock, &lots, effects)?;
                 if let Some(delivered) = delivered {
-                    self.production.values.note_return(stock, delivery);
-                    if !delivered.is_issue {
-                        let events = delivered.lots.iter().flatten().map(|part| part.since).chain([delivery]);
-                        events.for_each(|event| self.production.values.forbid_undo(event));
-                    }
+                    self.remember_return(stock, &delivered);
                 }
             }
             // Goods with a price were bought.
             (Receipt::Stock(stock), None) if price.is_some() => self.receive_purchased(stock, effects)?,
-            (Receipt::Stock(stock), None) => self.receive_stock(stock, effects)?,
+            (Receipt::Stock(stock), None) => {
+                self.receive_stock(stock, effects)?;
+                if let Some(delivered) = self.last_delivery_of_lot(stock, history, effects) {
+                    self.remember_return(stock, &delivered);
+                }
+            }
             (Receipt::Purchase(_), Some(_)) => return Err(Rejection::UnknownDelivery),
             (Receipt::Purchase(purchase), None) => {
                 self.receive_against_purchase(purchase, allow_excess || !self.has(Rule::PurchaseChecks), effects)?;
@@ -104,6 +106,26 @@ impl Ledger {
             self.emit(EventBody::ReceiptTermsSet(Box::new(receive.terms)), effects);
         }
         Ok(())
+    }
+
+    fn remember_return(&mut self, receipt: &ReceiveStock, delivery: &Delivery) {
+        self.production.values.note_return(receipt, delivery.event);
+        if !delivery.is_issue {
+            self.production.values.forbid_undo(delivery.event);
+        }
+    }
+
+    /// Returns the newest delivery to a receipt's sender that has enough units of the receipt's lot left to return.
+    fn last_delivery_of_lot(
+        &self,
+        receipt: &ReceiveStock,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Option<Delivery> {
+        receipt.lot.filter(|_| self.has(Rule::UndoReplaysRecord))?;
+        let events = self.production.values.recent_deliveries(receipt);
+        let mut deliveries = events.map(|event| Delivery::read(self, receipt, event, history, effects));
+        deliveries.find(|it| it.lots.is_some() && self.lots_of_return(receipt, it).is_ok())
     }
 
     /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must

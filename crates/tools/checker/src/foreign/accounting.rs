@@ -76,7 +76,7 @@ fn transaction_command(first: &api::LegChanged, record: &api::Record) -> Option<
     for event in bodies(record) {
         match event {
             Event::LegChanged(leg) => legs.push(leg),
-            Event::LegReversed(reversed) if original.is_none() => original = Some(reversed.original_id.clone()),
+            Event::LegReversed(reversed) => original = Some(reversed.original_id.clone()),
             _ => {}
         }
     }

@@ -54,8 +54,11 @@ impl Ledger {
             return self.production.values.bound_average(cost.key);
         };
         let mut shares = trace::follow(self, cost, &receipt, journal, Returns::ToSamePlant);
-        if self.production.values.has_other_returns(&shares.values) && journal.allows_second_pass() {
-            shares = trace::follow(self, cost, &receipt, journal, Returns::ToAnyPlant);
+        if self.plants().count() > 1 && journal.allows_second_pass() {
+            let wider = trace::follow(self, cost, &receipt, journal, Returns::ToAnyPlant);
+            if !journal.is_exhausted() {
+                shares = wider;
+            }
         }
         self.production.values.add_shares(&shares.values, sign);
         for order in &shares.orders {
@@ -74,16 +77,6 @@ impl Values {
         if let Some(&Stock { held, costs: Some(costs), .. }) = self.stocks.get(&key) {
             self.correct_to(key, costs.bound(held));
         }
-    }
-
-    /// Returns whether more has come back of a delivery than the trace of these shares has seen.
-    fn has_other_returns(&self, shares: &Self) -> bool {
-        shares.deliveries.iter().any(|(key, list)| {
-            list.layers.iter().filter(|share| share.goods.value > 0).any(|share| {
-                let may_contain = |own: &Layer| own.is_merged() || own.reference == share.reference;
-                self.deliveries.get(key).map_or(0, |own| own.sum(may_contain).quantity) < share.goods.quantity
-            })
-        })
     }
 
     /// Books the changes of the shares, and adds the shares to the costs at which goods can come back.
@@ -147,11 +140,14 @@ impl Values {
 impl Layers {
     /// Adds each share to the layer of its movement, or to the layer into which that one was merged.
     fn add_shares(&mut self, shares: &Self, sign: i128) {
-        for share in &shares.layers {
+        // A trade that was corrected upwards has several layers, which are paired from the newest.
+        let mut end = self.layers.len();
+        for share in shares.layers.iter().rev() {
             let is_same = |own: &Layer| (own.kind, own.reference) == (share.kind, share.reference);
             let is_merged = |own: &Layer| own.kind == share.kind && own.is_merged();
-            if let Some(index) = self.layers.iter().position(is_same).or_else(|| self.layers.iter().position(is_merged))
-            {
+            let same = self.layers[..end].iter().rposition(is_same);
+            end = same.unwrap_or(end);
+            if let Some(index) = same.or_else(|| self.layers.iter().position(is_merged)) {
                 add_share(&mut self.layers[index].goods, share.goods, sign);
             }
         }

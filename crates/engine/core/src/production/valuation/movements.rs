@@ -40,7 +40,7 @@ pub struct Reversed {
 }
 
 pub fn reversed_in(record: RecordView<'_>) -> Reversed {
-    let mut ids = record.bodies().filter_map(|body| match body {
+    let mut ids = record.bodies().rev().filter_map(|body| match body {
         EventBody::TransferReversed(it) => Some(it.original),
         EventBody::LegReversed(it) if it.leg == 1 => Some(it.original),
         _ => None,

@@ -1,12 +1,10 @@
 //! What is left to return of the recent deliveries.
 
-use super::layers::Reference;
+use super::layers::{LayerKind, Reference};
 use super::state::{DeliveryKey, Values};
 use crate::codec::record;
 use crate::command::ReceiveStock;
-use crate::figures::Figure;
 use crate::ledger::Ledger;
-use crate::production::lots::LotPortion;
 use crate::rejection::Rejection;
 use crate::types::{Code, Quantity, Sequence};
 
@@ -36,6 +34,12 @@ impl Values {
         self.deliveries.get(&key).map_or(0, |list| list.sum(|layer| named.matches(layer.reference)).quantity)
     }
 
+    /// Returns the events of the deliveries to a receipt's sender that can still be returned, newest first.
+    pub(crate) fn recent_deliveries(&self, receipt: &ReceiveStock) -> impl Iterator<Item = Sequence> {
+        let layers = self.deliveries.get(&DeliveryKey::of_return(receipt)).into_iter().flat_map(|list| &list.layers);
+        layers.rev().filter(|it| it.kind != LayerKind::Moved && !it.is_merged()).map(|it| it.reference.event)
+    }
+
     /// Returns the lots that earlier returns of a delivery have specified.
     pub(crate) fn returned_lots(
         &self,
@@ -55,7 +59,7 @@ impl Values {
         self.returnable(DeliveryKey::of_return(receipt), delivery) + returned
     }
 
-    /// Records that lots of a transfer or a trade have been returned, so that it can no longer be undone.
+    /// Records that goods of a transfer or a trade have been returned, so that it can no longer be undone.
     pub(crate) fn forbid_undo(&mut self, delivery: Sequence) {
         *self.returned.edit(delivery) = true;
     }
@@ -76,10 +80,9 @@ impl Values {
 }
 
 impl Ledger {
-    /// Rejects undoing a movement of which a return has brought back lots, because they would come back twice.
-    pub(crate) fn check_not_returned(&self, lots: &[LotPortion]) -> Result<(), Rejection> {
-        let returned = lots.iter().find(|part| self.production.values.returned.contains_key(&part.since));
-        returned.map_or(Ok(()), |part| Err(self.explain(Rejection::GoodsReturned, [Figure::Lot(part.number)])))
+    /// Rejects undoing a delivery of which a return has brought back goods, because they would come back twice.
+    pub(crate) fn check_not_returned(&self, delivery: Sequence) -> Result<(), Rejection> {
+        if self.production.values.returned.contains_key(&delivery) { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }
 
     /// Rejects a return that does not match a recent delivery to its sender.

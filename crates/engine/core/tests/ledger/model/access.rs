@@ -9,8 +9,8 @@ use counterfoil_core::event::{
     AccessSet, CommandDenied, EventBody, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved, TradeTerms,
 };
 use counterfoil_core::types::{
-    AccountId, AccountName, CancelReason, CommandId, Over, PlanId, PlantId, PrefixId, PrincipalId, PrincipalName,
-    PurchaseId, Role, Side, WorkOrderId,
+    AccountId, AccountName, AccountType, CancelReason, CommandId, Over, PlanId, PlantId, PrefixId, PrincipalId,
+    PrincipalName, PurchaseId, Role, Side, WorkOrderId,
 };
 use counterfoil_core::{Encode, Rejection};
 
@@ -312,9 +312,10 @@ impl Model {
         let concealed = |right| Right { over: Over::Everything, ..right };
         let credited = match body {
             _ if self.level < 4 => None,
-            Body::DescribeAccount(it) => (it.description.is_debit_normal()
-                && !self.accounts.get(&it.account)?.is_debit_normal())
-            .then_some(it.account),
+            Body::DescribeAccount(it) => {
+                let rank = |kind| [AccountType::Expense, AccountType::Asset].iter().position(|it| Some(*it) == kind);
+                (rank(it.description.kind) > rank(self.accounts.get(&it.account)?.kind)).then_some(it.account)
+            }
             Body::SetAccountAsset(it) => {
                 let [old, new] =
                     [self.balance(it.account, it.asset), self.with_terms(it)].map(|it| (it.credit, it.may_issue));

@@ -108,7 +108,7 @@ impl Model {
                 .as_ref()
                 .is_some_and(|own| own.iter().all(|own| books.iter().any(|it| own.is_within(it))));
             let by_default = account.issuer || balance.credit == 0 && self.type_allows_debit(account, asset);
-            let is_unlimited = balance.may_issue.unwrap_or(by_default && !is_local);
+            let is_unlimited = balance.may_issue.unwrap_or(by_default && account.local_to.is_none());
             let can_draw = matches!(account.state, AccountState::Active | AccountState::CreditsFrozen)
                 && (balance.allowed || !account.restricted || !account.is_debit_normal())
                 && (*id == payer || self.may_trade(*id));
@@ -116,7 +116,21 @@ impl Model {
             let spendable = if can_draw { balance.funds() } else { balance.posted - balance.reserved };
             (!(is_unlimited && can_draw)).then_some(debt + spendable.max(0))
         };
-        self.accounts.iter().filter(|(id, _)| self.is_within(**id, books)).map(funds).sum()
+        let own: Option<i128> = self.accounts.iter().filter(|(id, _)| self.is_within(**id, books)).map(funds).sum();
+        Some(own? + self.debts_of_overlapping(books, asset))
+    }
+
+    fn debts_of_overlapping(&self, books: &[AccountName], asset: AssetId) -> i128 {
+        let covered = |inner: &[AccountName], outer: &[AccountName]| {
+            inner.iter().filter(|name| outer.iter().any(|it| name.is_within(it))).count()
+        };
+        let overlaps = |other: &[AccountName]| {
+            let [theirs, ours] = [covered(other, books), covered(books, other)];
+            theirs + ours > 0 && theirs < other.len() && ours < books.len()
+        };
+        let foreign = self.accounts.iter().filter(|(_, it)| it.local_to.as_deref().is_some_and(overlaps));
+        let balances = foreign.map(|(id, _)| self.balance(*id, asset));
+        balances.filter(|it| it.may_issue != Some(true)).map(|it| it.funds().min(0)).sum()
     }
 
     pub(super) fn version_failures(&self, condition: &BalanceCondition) -> Vec<Rejection> {

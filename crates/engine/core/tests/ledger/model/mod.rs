@@ -184,9 +184,8 @@ pub struct Model {
     pub origins: origins::Origins,
     /// The core's events that the model does not predict, by sequence.
     pub previewed: BTreeMap<u64, EventBody>,
-    /// The sequences at which the core rejected a return of goods with `UnknownDelivery`. The model copies this
-    /// rejection instead of predicting it.
-    pub unknown_deliveries: Vec<u64>,
+    /// The core's rejections that depend on its list of recent deliveries, by sequence. The model has no such list.
+    pub delivery_rejections: Vec<(u64, Rejection)>,
     pub stock_values: BTreeMap<(PlantId, AssetId), i128>,
     /// The balance changes of the next event. The `named` field holds the lot numbers that the event's command
     /// specifies.

@@ -224,6 +224,9 @@ impl Model {
         {
             self.begin_purchase(stock.location, stock.from);
         }
+        if let (Receipt::Stock(stock), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
+            self.undo.received_lots.extend(stock.lot.map(|lot| (stock.from, stock.asset, lot)));
+        }
         if let (Receipt::Stock(stock), Some(delivery)) = (&receive.receipt, receive.terms.delivery) {
             self.give_back(self.returned_lots(stock, delivery).expect("checked"));
             self.note_return(stock, delivery);

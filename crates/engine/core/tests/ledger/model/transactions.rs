@@ -245,14 +245,14 @@ impl Model {
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
         }
-        events
-            .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
         if let Some((payment, _)) = refunded {
             for leg in legs.iter().rev() {
                 self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
                 events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }
         }
+        events
+            .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
         let after = self.transactions[&reverse.original].legs.clone();
         let own = self.transactions.get_mut(&id).expect("added");
         own.refunded = Some((reverse.original, after));

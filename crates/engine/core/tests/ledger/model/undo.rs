@@ -34,6 +34,9 @@ pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
     /// The deliveries that a return has named.
     returned: Vec<u64>,
+    has_return_without_lots: bool,
+    /// The senders and lots of the receipts that have neither a price nor a delivery.
+    pub received_lots: Vec<(AccountId, AssetId, Code)>,
     unreturned: BTreeMap<Sequence, Vec<Received>>,
     stacks: BTreeMap<Original, Vec<Received>>,
     /// The units that were taken from each stack, last taken last.
@@ -163,11 +166,16 @@ impl Model {
     pub(super) fn check_undone(&self, units: &[Received], rejections: &mut Vec<Rejection>) {
         let is_returned = units.iter().any(|it| self.undo.returned.contains(&it.event));
         rejections.extend(is_returned.then_some(Rejection::GoodsReturned));
+        // The core decides which delivery a receipt of a lot returns, and also follows goods without lots.
+        let is_possible = units.iter().any(|it| self.undo.received_lots.contains(&(it.account, it.asset, it.number)))
+            || units.is_empty() && self.undo.has_return_without_lots;
+        rejections.extend(self.copied(Rejection::GoodsReturned).filter(|_| is_possible));
         self.check_received(units, false, rejections);
     }
 
     /// Removes the units of the lot that a return specifies from its delivery.
     pub(super) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
+        self.undo.has_return_without_lots |= !self.is_tracked(receipt.asset);
         if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
             return;
         }

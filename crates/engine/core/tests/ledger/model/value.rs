@@ -16,8 +16,10 @@ impl Model {
                 EventBody::BlockedStock(_) | EventBody::StockValued(_) => {
                     self.previewed.insert(sequence.0, body.clone());
                 }
-                EventBody::Rejected(it) if it.reason == Rejection::UnknownDelivery => {
-                    self.unknown_deliveries.push(sequence.0)
+                EventBody::Rejected(it)
+                    if matches!(it.reason, Rejection::UnknownDelivery | Rejection::GoodsReturned) =>
+                {
+                    self.delivery_rejections.push((sequence.0, it.reason))
                 }
                 _ => {}
             }
@@ -45,7 +47,11 @@ impl Model {
         _quantity: Quantity,
         rejections: &mut Vec<Rejection>,
     ) {
-        rejections.extend(self.unknown_deliveries.contains(&(self.sequence + 1)).then_some(Rejection::UnknownDelivery));
+        rejections.extend(self.copied(Rejection::UnknownDelivery));
+    }
+
+    pub(super) fn copied(&self, reason: Rejection) -> Option<Rejection> {
+        self.delivery_rejections.contains(&(self.sequence + 1, reason)).then_some(reason)
     }
 
     pub(super) fn check_stock_key(&self, plant: PlantId, item: AssetId, rejections: &mut Vec<Rejection>) {

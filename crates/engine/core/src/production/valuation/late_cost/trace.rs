@@ -17,7 +17,7 @@ use crate::production::valuation::orders::Input;
 use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
 use crate::types::{AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
 
-/// The returns of delivered goods that a trace looks for. Reading the other plants' deliveries is rarely required.
+/// The returns of delivered goods that a trace looks for. The other plants' deliveries may be too many to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Returns {
     ToSamePlant,
@@ -59,6 +59,20 @@ pub fn follow(
     let is_estimate = trace.was_corrected || !trace.queue.is_empty();
     let orders = trace.orders.into_values().map(|it| it.order).collect();
     Shares { values: std::mem::replace(&mut ledger.production.values, actual), orders, is_estimate }
+}
+
+/// Returns the units of a receipt whose cost is still an estimate.
+fn estimated_units(values: &Values, key: StockKey, receipt: Sequence) -> i128 {
+    let is_estimate = |it: &Layer| it.kind == LayerKind::Unpriced && it.reference.event == receipt;
+    values.receipts.get(&key).map_or(0, |list| list.sum(is_estimate).quantity)
+}
+
+/// Returns the units that a record's receipts and transfers have added to a stock, other than as returns.
+fn received_units(record: RecordView<'_>, key: StockKey) -> i128 {
+    let own = record.value_changes().filter(|it| (it.plant, it.item) == (key.plant, key.item));
+    own.filter(|it| matches!(it.cause, StockCause::Supplied | StockCause::Transferred))
+        .map(|it| it.change.quantity)
+        .sum()
 }
 
 struct Trace<'a> {
@@ -109,13 +123,16 @@ impl Trace<'_> {
                 self.replay_order(record, order, body, postings);
                 continue;
             }
-            let is_undo_of_replayed = reversed.original.is_some_and(|id| self.transfers.contains(&id));
+            // Goods go back at the cost of the original movement, which had no share.
+            if reversed.original.is_some_and(|id| !self.transfers.contains(&id)) {
+                continue;
+            }
             if !postings.is_empty() {
                 self.transfers.extend(body.settled_transfer().or(body.transaction()));
             }
             let senders = match body {
                 EventBody::TradeCancelled(it) if it.trade.original > self.cost.receipt => Vec::new(),
-                _ => self.cover_arrivals(event, postings, is_undo_of_replayed),
+                _ => self.cover_arrivals(record, event, postings, reversed.original.is_some()),
             };
             match body {
                 EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_) => {
@@ -129,6 +146,7 @@ impl Trace<'_> {
                 }
                 _ => self.ledger.value_transfer(event, body, postings, reversed),
             }
+            self.exclude_repriced(record, event, body, postings);
             for sender in senders {
                 self.shares().deliveries.update(sender, |list| list.layers.retain(|it| it.kind != LayerKind::Priced));
             }
@@ -139,15 +157,21 @@ impl Trace<'_> {
 
     /// Goods that arrive without a price take a share of the average only while their cost is still an estimate. All
     /// others are treated as returns of a delivery from before the trace, which this adds. Returns their senders.
-    fn cover_arrivals(&mut self, event: Sequence, postings: &[Posting], is_undo_of_replayed: bool) -> Vec<DeliveryKey> {
+    fn cover_arrivals(
+        &mut self,
+        record: RecordView<'_>,
+        event: Sequence,
+        postings: &[Posting],
+        is_undo: bool,
+    ) -> Vec<DeliveryKey> {
         // An undo prefers a merged delivery to the others, because that one may contain its original.
-        let reference = if is_undo_of_replayed { Reference::to_event(event) } else { Reference::default() };
+        let reference = if is_undo { Reference::to_event(event) } else { Reference::default() };
         let mut senders = Vec::new();
         for credit in postings.iter().filter(|it| it.amount.0 > 0) {
             let Some(key) = self.followed_stock(credit) else { continue };
             let Some(debit) = postings.iter().find(|it| it.asset == key.item && it.amount.0 < 0) else { continue };
-            let is_estimate = |it: &Layer| it.kind == LayerKind::Unpriced && it.reference.event == event;
-            let estimated = self.actual.receipts.get(&key).map_or(0, |list| list.sum(is_estimate).quantity);
+            let left = estimated_units(self.actual, key, event);
+            let estimated = if left > 0 { left.max(received_units(record, key)) } else { 0 };
             let sender = DeliveryKey { item: key.item, account: debit.account };
             // A cost is estimated only after all deliveries have come back, including the replayed ones.
             let deliveries = self.shares().deliveries.get(&sender).filter(|_| estimated > 0);
@@ -160,6 +184,26 @@ impl Trace<'_> {
             }
         }
         senders
+    }
+
+    /// Removes the share of those goods of an event that arrived at the average, and were later priced by a purchase.
+    fn exclude_repriced(&mut self, record: RecordView<'_>, event: Sequence, body: &EventBody, postings: &[Posting]) {
+        let (receipt, cause) = match (SettledTrade::of(event, record.stamp.time, body), body) {
+            (Some(trade), _) if self.actual.detached.contains_key(&trade.original) => {
+                (trade.original, StockCause::Traded)
+            }
+            (Some(_), _) => return,
+            (None, EventBody::StockMoved(_)) => (event, StockCause::Supplied),
+            (None, _) => (event, StockCause::Transferred),
+        };
+        for credit in postings.iter().filter(|it| it.amount.0 > 0) {
+            let Some(key) = self.followed_stock(credit) else { continue };
+            let repriced = estimated_units(self.shares(), key, receipt) - estimated_units(self.actual, key, receipt);
+            if repriced > 0 {
+                let goods = self.ledger.forget_receipt(key, Reference::to_event(receipt), repriced);
+                self.shares().book(key, cause, Valuation::of_value(-goods.value));
+            }
+        }
     }
 
     fn followed_stock(&self, posting: &Posting) -> Option<StockKey> {
@@ -312,8 +356,8 @@ impl Trace<'_> {
             quantities.insert(cause, change.map_or(current, |it| it.total - it.change).quantity);
         }
         for plant in self.ledger.plants().filter(|_| self.returns == Returns::ToAnyPlant) {
-            let topics =
-                [StockCause::Issued, StockCause::Sent].map(|cause| ValueTopic::Stock(plant.id, key.item, cause));
+            let topics = [StockCause::Issued, StockCause::Sent, StockCause::Sold]
+                .map(|cause| ValueTopic::Stock(plant.id, key.item, cause));
             self.queue.extend(topics.into_iter().filter_map(|it| Some((self.journal.next_event(it, after)?, it))));
         }
         // The goods that covered negative stock had already left.
