@@ -187,6 +187,7 @@ fn names_and_text_keys_work_for_transfers_orders_and_stock() {
         "account open works:scrap --issuer",
         "account open works:adjusted --issuer",
         "account open works:store --number 75",
+        "account open suppliers:tin --issuer",
         "production plant define --plant-id 90 --name TINWORKS --production works:made --scrap works:scrap \
          --adjustment works:adjusted --locations works:store",
     ] {
@@ -200,7 +201,7 @@ fn names_and_text_keys_work_for_transfers_orders_and_stock() {
     // A cost with extra decimal places takes two commands, and the second id is derived from the key.
     let define = "production item define --asset TIN --source buy --currency SEK --cost 0.125 --key define-tin";
     assert_eq!(books.twice(define)["key"], "define-tin");
-    books.text("inventory receive --location works:store --from vault --asset TIN --quantity 4");
+    books.text("inventory receive --location works:store --from suppliers:tin --asset TIN --quantity 4");
     assert_shows(&books.text("inventory on-hand TINWORKS --location works:store"), &["TIN 75 (works:store) 4"]);
     books.text("production plan create --plant TINWORKS --name TINS");
     books.text("production plan add TINS --demand TIN=9,due=2030-01-31");

@@ -194,7 +194,7 @@ fn a_wallet_becomes_an_issuer_only_on_request() {
     let overdrawn = format!("{NUMBERED}4,2024-02-01,wallets:ann,income:sales,1\n");
     books.assert_fails(&overdrawn, &["--issuer", "wallets"], 3, &["wallets:ann (existing) is 1.00 USD short"]);
     let (code, _, notes) = books.run(overdrawn.replace("ann", "bob"), &["--issuer", "wallets"]);
-    assert!(code == 0 && notes.contains("are not listed): wallets:bob"), "{notes}");
+    assert!(code == 0 && notes.contains("permanently go below zero: wallets:bob"), "{notes}");
     assert!(books.account("wallets:bob").issuer);
 
     books.dev.ctl(&["account", "freeze", &ann.account_id.to_string()]);

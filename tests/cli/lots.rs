@@ -247,7 +247,7 @@ async fn a_recall_reaches_parts_recovered_from_untracked_products() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn a_recall_follows_serial_numbers_and_fails_if_it_is_incomplete() {
+async fn a_recall_follows_serial_numbers_and_any_number_of_movements() {
     let shop = Shop::start(LEVEL_NEWEST).await;
     shop.receive("PIN", 2_400, "");
     shop.receive("GLUE", 1_200, "--lot BAD");
@@ -261,7 +261,7 @@ async fn a_recall_follows_serial_numbers_and_fails_if_it_is_incomplete() {
         api::ReceiveStock { location_id: 20, asset_id: 4, quantity: 1, from_account_id: 33, lot: "BAD".to_owned() };
     shop.submit(std::iter::repeat_n(Body::ReceiveStock(receipt), 20_000)).await;
     let recall = "inventory recall --asset GLUE --lot BAD --quarantine CRACKS";
-    shop.expect(recall, 1, &["in quarantine", "neither listed nor quarantined"]);
+    shop.expect(recall, 0, &["GLUE BAD in quarantine 20000 in stock", "S-1199 order 24 in quarantine 1"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -43,7 +43,8 @@ def assert_continued(before, after, uninterrupted):
     whole = uninterrupted.read_postgres()
     for table in VERSION_2_TABLES:
         del whole[table]
-        assert not before.pop(table, None) and not after.pop(table, None), table
+        assert not before.pop(table, None), table
+        assert not after.pop(table, None), table
     assert after == whole
     assert len(after["postings"]) > len(before["postings"])
     for table, rows in before.items():

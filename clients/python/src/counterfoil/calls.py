@@ -407,10 +407,12 @@ class AsyncCalls:
         metadata_key: str = "",
         name_prefix: str = "",
         consistency: m.Consistency | None = None,
+        from_date: Day | None = None,
+        through_date: Day | None = None,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.TransactionDetails]:
-        """Finds transactions by reference or metadata."""
+        """Finds transactions by reference, metadata or effective date."""
         return self._list(
             self.stubs.accounting.ListTransactions,
             "transactions",
@@ -421,6 +423,8 @@ class AsyncCalls:
             metadata_key=metadata_key,
             name_prefix=name_prefix,
             consistency=consistency,
+            from_date=from_date,
+            through_date=through_date,
         )
 
     def list_holds(
@@ -508,9 +512,12 @@ class AsyncCalls:
         at_sequence: int = 0,
         include_zero: bool = False,
         consistency: m.Consistency | None = None,
+        from_date: Day | None = None,
+        income_statement: bool = False,
+        include_stock_value: bool = False,
         page_size: int = 1000,
     ) -> m.GetTrialBalanceResponse:
-        """Returns a trial balance, by account, name prefix or account type.
+        """Returns a trial balance or an income statement, by account, name prefix or account type.
 
         All pages reflect the same sequence. This method fetches all pages.
         """
@@ -527,6 +534,9 @@ class AsyncCalls:
             at_sequence=at_sequence,
             include_zero=include_zero,
             consistency=consistency,
+            from_date=from_date,
+            income_statement=income_statement,
+            include_stock_value=include_stock_value,
         )
 
     def list_trial_balance_rows(
@@ -541,6 +551,9 @@ class AsyncCalls:
         at_sequence: int = 0,
         include_zero: bool = False,
         consistency: m.Consistency | None = None,
+        from_date: Day | None = None,
+        income_statement: bool = False,
+        include_stock_value: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.TrialBalanceRow]:
@@ -559,6 +572,9 @@ class AsyncCalls:
             at_sequence=at_sequence,
             include_zero=include_zero,
             consistency=consistency,
+            from_date=from_date,
+            income_statement=income_statement,
+            include_stock_value=include_stock_value,
         )
 
     async def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
@@ -1351,6 +1367,26 @@ class AsyncCalls:
         """Returns the whereabouts of a lot and of everything made from it: in stock, scrapped or delivered."""
         return await self._ask(self.stubs.production.GetRecall, "", asset_id=asset_id, lot=lot, consistency=consistency)
 
+    def list_recall(
+        self,
+        *,
+        asset_id: int | str = 0,
+        lot: str = "",
+        consistency: m.Consistency | None = None,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> AsyncIterator[m.RecallEntry]:
+        """Returns a recall of any size, page by page."""
+        return self._list(
+            self.stubs.production.ListRecall,
+            "entries",
+            page_size,
+            descending,
+            asset_id=asset_id,
+            lot=lot,
+            consistency=consistency,
+        )
+
     async def get_composition(
         self,
         *,
@@ -2065,10 +2101,12 @@ class Calls:
         metadata_key: str = "",
         name_prefix: str = "",
         consistency: m.Consistency | None = None,
+        from_date: Day | None = None,
+        through_date: Day | None = None,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.TransactionDetails]:
-        """Finds transactions by reference or metadata."""
+        """Finds transactions by reference, metadata or effective date."""
         return self._list(
             self.stubs.accounting.ListTransactions,
             "transactions",
@@ -2079,6 +2117,8 @@ class Calls:
             metadata_key=metadata_key,
             name_prefix=name_prefix,
             consistency=consistency,
+            from_date=from_date,
+            through_date=through_date,
         )
 
     def list_holds(
@@ -2166,9 +2206,12 @@ class Calls:
         at_sequence: int = 0,
         include_zero: bool = False,
         consistency: m.Consistency | None = None,
+        from_date: Day | None = None,
+        income_statement: bool = False,
+        include_stock_value: bool = False,
         page_size: int = 1000,
     ) -> m.GetTrialBalanceResponse:
-        """Returns a trial balance, by account, name prefix or account type.
+        """Returns a trial balance or an income statement, by account, name prefix or account type.
 
         All pages reflect the same sequence. This method fetches all pages.
         """
@@ -2185,6 +2228,9 @@ class Calls:
             at_sequence=at_sequence,
             include_zero=include_zero,
             consistency=consistency,
+            from_date=from_date,
+            income_statement=income_statement,
+            include_stock_value=include_stock_value,
         )
 
     def list_trial_balance_rows(
@@ -2199,6 +2245,9 @@ class Calls:
         at_sequence: int = 0,
         include_zero: bool = False,
         consistency: m.Consistency | None = None,
+        from_date: Day | None = None,
+        income_statement: bool = False,
+        include_stock_value: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.TrialBalanceRow]:
@@ -2217,6 +2266,9 @@ class Calls:
             at_sequence=at_sequence,
             include_zero=include_zero,
             consistency=consistency,
+            from_date=from_date,
+            income_statement=income_statement,
+            include_stock_value=include_stock_value,
         )
 
     def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
@@ -2986,6 +3038,26 @@ class Calls:
     ) -> m.GetRecallResponse:
         """Returns the whereabouts of a lot and of everything made from it: in stock, scrapped or delivered."""
         return self._ask(self.stubs.production.GetRecall, "", asset_id=asset_id, lot=lot, consistency=consistency)
+
+    def list_recall(
+        self,
+        *,
+        asset_id: int | str = 0,
+        lot: str = "",
+        consistency: m.Consistency | None = None,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> Iterator[m.RecallEntry]:
+        """Returns a recall of any size, page by page."""
+        return self._list(
+            self.stubs.production.ListRecall,
+            "entries",
+            page_size,
+            descending,
+            asset_id=asset_id,
+            lot=lot,
+            consistency=consistency,
+        )
 
     def get_composition(
         self,

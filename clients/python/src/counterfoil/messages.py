@@ -48,6 +48,8 @@ class Role(OpenEnum):
     OPERATOR = 4
     # May manage principals, roles and tokens.
     ADMINISTRATOR = 5
+    # May force a transaction past the limits of accounts and, as an operator of a name prefix, create money.
+    CONTROLLER = 6
 
 
 class AuditAct(OpenEnum):
@@ -141,6 +143,10 @@ class AccountState(OpenEnum):
     FROZEN = 2
     # The account is permanently closed, and all its balances are zero.
     CLOSED = 3
+    # Like frozen, but transfers and transactions can credit the account.
+    DEBITS_FROZEN = 4
+    # Like frozen, but transfers and transactions can debit the account.
+    CREDITS_FROZEN = 5
 
 
 class Side(OpenEnum):
@@ -362,8 +368,8 @@ class Rejection(OpenEnum):
     ABOVE_TRADING_LIMIT = 63
     # The plant does not exist.
     UNKNOWN_PLANT = 70
-    # The account must be an issuer. This applies to a plant's production, scrap and adjustment accounts, and to
-    # accounts of the types asset and expense.
+    # The account must be an issuer. This applies to a plant's production, scrap and adjustment accounts and, below
+    # feature level 4, to accounts of the types asset and expense.
     NOT_AN_ISSUER = 71
     # The account is an issuer and therefore cannot be a stock location.
     ISSUER_AS_LOCATION = 72
@@ -560,13 +566,29 @@ class Rejection(OpenEnum):
     GATEWAY_SESSIONS_ABOVE_MAX = 184
     # The principal has no gateway session with this name.
     UNKNOWN_GATEWAY_SESSION = 185
-    # The capture takes a smaller share of `rejected_leg` than of another leg. That requires the trader role on the
-    # leg's credit account.
+    # The capture takes a smaller share of one leg than of another. That requires the trader role on the credit account
+    # of the leg that gets less.
     CAPTURE_OUT_OF_PROPORTION = 186
     # The reversal's effective date, by default today, is before that of the amounts that it reverses.
     REVERSAL_BEFORE_ORIGINAL = 187
     # The account cannot be closed, because it is a party to a pending transfer or transaction.
     ACCOUNT_HAS_HOLDS = 188
+    # The balance, with what open orders and holds would add to it, would exceed the account's maximum balance.
+    BALANCE_ABOVE_MAX = 189
+    # A resulting balance is outside the bounds that the transaction's conditions set.
+    BALANCE_CONDITION_FAILED = 190
+    # A balance does not have the version that the transaction expects. Read it again, and use a new key.
+    BALANCE_VERSION_DIFFERS = 191
+    # The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
+    UNDO_IS_FINAL = 192
+    # The reversal moved lots, and its original has a later reversal or change. Undo a later reversal first.
+    LATER_REVERSAL_STANDS = 193
+    # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
+    # prefix has opened cannot create money outside it.
+    PREFIX_NOT_FUNDED = 194
+    # A return has brought back lots of this movement, so it cannot be reversed or cancelled. Return the other units
+    # too.
+    GOODS_RETURNED = 195
 
 
 class Source(OpenEnum):
@@ -686,6 +708,34 @@ class StockCause(OpenEnum):
     CORRECTED = 15
 
 
+class ValueAccount(OpenEnum):
+    """One of the accounts under which reports and exports show a plant's stock value."""
+
+    UNSPECIFIED = 0
+    # An asset: the stock.
+    INVENTORY = 1
+    # An asset: the value in open work orders.
+    WORK_IN_PROGRESS = 2
+    # An asset: the goods that went to other plants, less those that came from them.
+    OTHER_PLANTS = 3
+    # A liability: the cost of the goods that were bought.
+    GOODS_RECEIVED = 4
+    # Equity: the stock that existed before its valuation began.
+    OPENING = 5
+    # An expense: the cost of the goods that were delivered.
+    COST_OF_GOODS_SOLD = 6
+    # An expense, usually in credit: the cost of work that went into products.
+    WORK_ABSORBED = 7
+    # An expense: scrapped goods and abandoned work.
+    SCRAP = 8
+    # An expense: the result of counts and adjustments.
+    COUNT_VARIANCE = 9
+    # An expense: the late costs that no goods carry.
+    PRICE_VARIANCE = 10
+    # An expense: the result of revaluations.
+    REVALUATION = 11
+
+
 class PhaseSetter(OpenEnum):
     """The cause of a market's phase."""
 
@@ -757,6 +807,8 @@ class AuditKind(OpenEnum):
     CLUSTER_OPERATION = 4
     # A read of the audit trail.
     TRAIL_READ = 5
+    # A leg of a transaction or a reversal that was allowed to exceed the limits of its accounts.
+    FORCED_POSTING = 6
 
 
 class TransactionState(OpenEnum):
@@ -1071,7 +1123,8 @@ class OpenAccount:
     # separate. A segment must not be empty, start or end with a space, or contain control or invisible characters. The
     # name must not be a number. Names are case-sensitive, and are stored in Unicode normalization form C.
     name: str = ""
-    # Optional. Asset and expense accounts are always issuers, because a debit balance is below zero.
+    # Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero.
+    # Below feature level 4, such an account is always an issuer.
     type: AccountType = AccountType.UNSPECIFIED
     metadata: Metadata = Metadata()
     # The account's number. If 0, the ledger assigns a number above 10^12.
@@ -1091,7 +1144,7 @@ class DescribeAccount:
     account_id: Reference = Reference()
     # The name, as in OpenAccount. An account that has a name cannot be given a different one.
     name: str = ""
-    # Only an issuer can be an asset or expense account.
+    # Below feature level 4, only an issuer can be an asset or expense account.
     type: AccountType = AccountType.UNSPECIFIED
     # The entries to add or replace. An empty value removes the entry with that key.
     metadata: Metadata = Metadata()
@@ -1119,6 +1172,29 @@ class Leg:
 
 
 @dataclass(frozen=True, kw_only=True)
+class BalanceCondition:
+    """A requirement of a transaction on one balance.
+
+    At least one bound or the version must be set. The bounds are inclusive, count credits minus debits, and apply after
+    the last leg.
+    """
+
+    # Any account that the caller may read.
+    account_id: Reference = Reference()
+    asset_id: Reference = Reference()
+    # The version that the balance must have before the transaction. It is 0 if the account has never used the asset.
+    version: int | None = None
+    # The lowest available balance.
+    available_min: ExactOrNone = ExactOrNone()
+    # The highest available balance.
+    available_max: ExactOrNone = ExactOrNone()
+    # The lowest posted balance.
+    posted_min: ExactOrNone = ExactOrNone()
+    # The highest posted balance.
+    posted_max: ExactOrNone = ExactOrNone()
+
+
+@dataclass(frozen=True, kw_only=True)
 class Transaction:
     """Applies several legs atomically.
 
@@ -1142,6 +1218,11 @@ class Transaction:
     pending: bool = False
     # The lifetime of a pending transaction, counted from when the ledger applies it. 0 means no expiry.
     expires_after_seconds: Lifetime = Lifetime()
+    # Up to 100 conditions. The transaction is rejected unless all of them hold.
+    conditions: Sequence[BalanceCondition] = ()
+    # Whether to post even beyond the funds and limits of the accounts, as for a chargeback. Requires the controller
+    # role on every account, and appears in the audit trail. Not allowed for a pending transaction.
+    force: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1205,6 +1286,8 @@ class ReverseTransaction:
     reference: str = ""
     metadata: Metadata = Metadata()
     effective_date: Date = Date()
+    # Whether the reversal may overdraw the accounts that pay back, as in Transaction.
+    force: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1263,13 +1346,16 @@ class LegChanged:
     held: Exact = Exact()
     # The time at which a pending transaction expires, in nanoseconds since the Unix epoch; 0 means never.
     expires_at: Timestamp = Timestamp()
+    # Whether the command was allowed to exceed the limits of the accounts.
+    forced: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class LegReversed:
     """The transaction in this record reversed an earlier transaction.
 
-    There is one such event for each leg, and its fields describe the earlier transaction.
+    There is one such event for each leg, and its fields describe the earlier transaction. From feature level 4, if that
+    transaction is itself a reversal, preceding events give the lowered totals of its original.
     """
 
     original_id: Bytes = Bytes()
@@ -1369,6 +1455,12 @@ class Balance:
     blocked: Exact = Exact()
     # For a past balance: true if `blocked` is reported as 0 because finding it would read too much history.
     blocked_unknown: bool = False
+    # The number of postings to this balance, including those of reservations. A transaction's condition can require it.
+    version: int = 0
+    # Set if the right to issue the asset was granted or withheld, as in SetAccountAsset.
+    may_issue: bool | None = None
+    # The highest balance that the account may reach.
+    balance_max: ExactOrNone = ExactOrNone()
     # The code of the asset, which the client adds.
     asset_code: str = field(default="", compare=False)
 
@@ -2903,6 +2995,8 @@ class ValueChange:
     # The change in quantity; 0 for work in progress.
     quantity: Exact = Exact()
     value: Exact = Exact()
+    # The account that is credited with `value`. Unspecified if the value only moved within the plant.
+    offset_account: ValueAccount = ValueAccount.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3615,6 +3709,7 @@ class SetAccountState:
     """Freezes, unfreezes or closes an account."""
 
     account_id: Reference = Reference()
+    # Freezing one side while the other is frozen freezes both. The event has the resulting state.
     state: AccountState = AccountState.UNSPECIFIED
 
 
@@ -3626,8 +3721,17 @@ class SetAccountAsset:
     asset_id: Reference = Reference()
     # Whether the account may receive the asset. Applies only to restricted accounts.
     allowed: bool = False
-    # The amount by which the available balance may go below zero.
+    # The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
+    # means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect.
     credit_limit: Exact = Exact()
+    # True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`,
+    # even if that is 0.
+    may_issue: bool | None = None
+    # The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
+    # overdrawn. Open orders and holds that would credit the account count.
+    balance_max: ExactOrNone = ExactOrNone()
+    # Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept.
+    reset_omitted: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4790,7 +4894,7 @@ class LegState:
 class TransactionChange:
     """A later change to a transaction: an increase, a capture, a void, its expiry or a reversal."""
 
-    # Unspecified for a reversal.
+    # Unspecified for a reversal, and for the undoing of one.
     change: LegChange = LegChange.UNSPECIFIED
     # Whether the change is a reversal. Its `command_id` is then the id of the reversing transaction.
     reversal: bool = False
@@ -4808,6 +4912,8 @@ class TransactionChange:
     metadata: Metadata = Metadata()
     # The amount that the change moved, added or released for each entry of the transaction's `legs`.
     amounts: LegAmounts = LegAmounts()
+    # Whether the change undid a reversal, whose amounts can then be reversed again.
+    reversal_undone: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4839,6 +4945,8 @@ class TransactionDetails:
     original_id: Bytes = Bytes()
     # The text key of that transaction.
     original_key: str = ""
+    # Whether the transaction was allowed to exceed the limits of its accounts.
+    forced: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5498,7 +5606,7 @@ class GetRecallResponse:
 
     # The requested lot and all lots made from it, nearest first. Each lot appears once.
     lots: Sequence[RecalledLot] = ()
-    # True if lots or movements were omitted because the trace reached a limit.
+    # True if lots or movements were omitted because the trace reached a limit. ListRecall then returns all of them.
     truncated: bool = False
     position: Position | None = None
     # The recalled lots that were issued to work orders with units still to make.
@@ -5596,6 +5704,17 @@ class BuiltInPart:
 
 
 @dataclass(frozen=True, kw_only=True)
+class RecallEntry:
+    """A recalled lot, or goods that came from one but are not lot-tracked."""
+
+    # A lot that many accounts hold has several consecutive entries, each with some of its whereabouts.
+    lot: RecalledLot | None = None
+    # The lot's units in work orders with units still to make.
+    issued_lots: Sequence[IssuedLot] = ()
+    untracked: UntrackedGoods | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
 class DisassembleProductsResponse:
     """Disassemble products response."""
 
@@ -5610,9 +5729,10 @@ class DisassembleProductsResponse:
 class QuarantineRecallResponse:
     """Quarantine recall response."""
 
-    # The final recall, unless `more` or `rejection` is set. If it is truncated, some affected lots are not quarantined.
+    # The final recall, unless `more` or `rejection` is set. Every affected lot is quarantined, even if it is truncated.
     recall: GetRecallResponse | None = None
-    # True if the call stopped after about 512 lots, or at the caller's rate limit. Repeat it to continue.
+    # True if the call stopped after about 512 lots, during a long trace, or at the caller's rate limit. Repeat it to
+    # continue.
     more: bool = False
     # The reason why the ledger rejected a quarantine, if it did.
     rejection: Rejection = Rejection.UNSPECIFIED

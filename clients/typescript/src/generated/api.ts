@@ -55,7 +55,8 @@ export type Role =
   | "ROLE_TRADER"
   | "ROLE_PLANNER"
   | "ROLE_OPERATOR"
-  | "ROLE_ADMINISTRATOR";
+  | "ROLE_ADMINISTRATOR"
+  | "ROLE_CONTROLLER";
 
 /** The kind of an audited action that is not a ledger command. */
 export type AuditAct =
@@ -103,7 +104,9 @@ export type AssetKind =
 export type AccountState =
   | "ACCOUNT_STATE_ACTIVE"
   | "ACCOUNT_STATE_FROZEN"
-  | "ACCOUNT_STATE_CLOSED";
+  | "ACCOUNT_STATE_CLOSED"
+  | "ACCOUNT_STATE_DEBITS_FROZEN"
+  | "ACCOUNT_STATE_CREDITS_FROZEN";
 
 /** The side of an order (FIX tag 54). */
 export type Side =
@@ -312,7 +315,14 @@ export type Rejection =
   | "REJECTION_UNKNOWN_GATEWAY_SESSION"
   | "REJECTION_CAPTURE_OUT_OF_PROPORTION"
   | "REJECTION_REVERSAL_BEFORE_ORIGINAL"
-  | "REJECTION_ACCOUNT_HAS_HOLDS";
+  | "REJECTION_ACCOUNT_HAS_HOLDS"
+  | "REJECTION_BALANCE_ABOVE_MAX"
+  | "REJECTION_BALANCE_CONDITION_FAILED"
+  | "REJECTION_BALANCE_VERSION_DIFFERS"
+  | "REJECTION_UNDO_IS_FINAL"
+  | "REJECTION_LATER_REVERSAL_STANDS"
+  | "REJECTION_PREFIX_NOT_FUNDED"
+  | "REJECTION_GOODS_RETURNED";
 
 /** How an item is procured. */
 export type Source =
@@ -375,6 +385,20 @@ export type StockCause =
   | "STOCK_CAUSE_OPENED"
   | "STOCK_CAUSE_CORRECTED";
 
+/** One of the accounts under which reports and exports show a plant's stock value. */
+export type ValueAccount =
+  | "VALUE_ACCOUNT_INVENTORY"
+  | "VALUE_ACCOUNT_WORK_IN_PROGRESS"
+  | "VALUE_ACCOUNT_OTHER_PLANTS"
+  | "VALUE_ACCOUNT_GOODS_RECEIVED"
+  | "VALUE_ACCOUNT_OPENING"
+  | "VALUE_ACCOUNT_COST_OF_GOODS_SOLD"
+  | "VALUE_ACCOUNT_WORK_ABSORBED"
+  | "VALUE_ACCOUNT_SCRAP"
+  | "VALUE_ACCOUNT_COUNT_VARIANCE"
+  | "VALUE_ACCOUNT_PRICE_VARIANCE"
+  | "VALUE_ACCOUNT_REVALUATION";
+
 /** The cause of a market's phase. */
 export type PhaseSetter =
   | "PHASE_SETTER_SCHEDULE"
@@ -409,7 +433,8 @@ export type AuditKind =
   | "AUDIT_KIND_REFERENCE_DATA"
   | "AUDIT_KIND_DENIAL"
   | "AUDIT_KIND_CLUSTER_OPERATION"
-  | "AUDIT_KIND_TRAIL_READ";
+  | "AUDIT_KIND_TRAIL_READ"
+  | "AUDIT_KIND_FORCED_POSTING";
 
 /** The state of a transaction. */
 export type TransactionState =
@@ -705,7 +730,8 @@ export interface OpenAccount {
    * separate. A segment must not be empty, start or end with a space, or contain control or invisible characters. The
    * name must not be a number. Names are case-sensitive, and are stored in Unicode normalization form C. */
   name: string;
-  /** Optional. Asset and expense accounts are always issuers, because a debit balance is below zero. */
+  /** Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero.
+   * Below feature level 4, such an account is always an issuer. */
   type?: AccountType;
   metadata: MetadataEntry[];
   /** The account's number. If 0, the ledger assigns a number above 10^12. */
@@ -724,7 +750,8 @@ export interface OpenAccountInput {
    * separate. A segment must not be empty, start or end with a space, or contain control or invisible characters. The
    * name must not be a number. Names are case-sensitive, and are stored in Unicode normalization form C. */
   name?: string;
-  /** Optional. Asset and expense accounts are always issuers, because a debit balance is below zero. */
+  /** Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero.
+   * Below feature level 4, such an account is always an issuer. */
   type?: Short<AccountType, "ACCOUNT_TYPE_">;
   metadata?: ReadonlyArray<MetadataEntryInput>;
   /** The account's number. If 0, the ledger assigns a number above 10^12. */
@@ -742,7 +769,7 @@ export interface DescribeAccount {
   accountId: bigint;
   /** The name, as in OpenAccount. An account that has a name cannot be given a different one. */
   name: string;
-  /** Only an issuer can be an asset or expense account. */
+  /** Below feature level 4, only an issuer can be an asset or expense account. */
   type?: AccountType;
   /** The entries to add or replace. An empty value removes the entry with that key. */
   metadata: MetadataEntry[];
@@ -753,7 +780,7 @@ export interface DescribeAccountInput {
   accountId?: bigint | string;
   /** The name, as in OpenAccount. An account that has a name cannot be given a different one. */
   name?: string;
-  /** Only an issuer can be an asset or expense account. */
+  /** Below feature level 4, only an issuer can be an asset or expense account. */
   type?: Short<AccountType, "ACCOUNT_TYPE_">;
   /** The entries to add or replace. An empty value removes the entry with that key. */
   metadata?: ReadonlyArray<MetadataEntryInput>;
@@ -793,6 +820,42 @@ export interface LegInput {
   creditAccountId?: bigint | string;
 }
 
+/** A requirement of a transaction on one balance. At least one bound or the version must be set. The bounds are
+ * inclusive, count credits minus debits, and apply after the last leg. */
+export interface BalanceCondition {
+  /** Any account that the caller may read. */
+  accountId: bigint;
+  assetId: number;
+  /** The version that the balance must have before the transaction. It is 0 if the account has never used the asset. */
+  version?: bigint;
+  /** The lowest available balance. */
+  availableMin?: bigint;
+  /** The highest available balance. */
+  availableMax?: bigint;
+  /** The lowest posted balance. */
+  postedMin?: bigint;
+  /** The highest posted balance. */
+  postedMax?: bigint;
+}
+
+/** A requirement of a transaction on one balance. At least one bound or the version must be set. The bounds are
+ * inclusive, count credits minus debits, and apply after the last leg. */
+export interface BalanceConditionInput {
+  /** Any account that the caller may read. */
+  accountId?: bigint | string;
+  assetId?: number | string;
+  /** The version that the balance must have before the transaction. It is 0 if the account has never used the asset. */
+  version?: bigint;
+  /** The lowest available balance. */
+  availableMin?: bigint;
+  /** The highest available balance. */
+  availableMax?: bigint;
+  /** The lowest posted balance. */
+  postedMin?: bigint;
+  /** The highest posted balance. */
+  postedMax?: bigint;
+}
+
 /** Applies several legs atomically. The command id becomes the transaction id. It must be unique among both transactions
  * and transfers. */
 export interface Transaction {
@@ -813,6 +876,11 @@ export interface Transaction {
   pending: boolean;
   /** The lifetime of a pending transaction, counted from when the ledger applies it. 0 means no expiry. */
   expiresAfterSeconds: number;
+  /** Up to 100 conditions. The transaction is rejected unless all of them hold. */
+  conditions: BalanceCondition[];
+  /** Whether to post even beyond the funds and limits of the accounts, as for a chargeback. Requires the controller role
+   * on every account, and appears in the audit trail. Not allowed for a pending transaction. */
+  force: boolean;
 }
 
 /** Applies several legs atomically. The command id becomes the transaction id. It must be unique among both transactions
@@ -835,6 +903,11 @@ export interface TransactionInput {
   pending?: boolean;
   /** The lifetime of a pending transaction, counted from when the ledger applies it. 0 means no expiry. */
   expiresAfterSeconds?: number;
+  /** Up to 100 conditions. The transaction is rejected unless all of them hold. */
+  conditions?: ReadonlyArray<BalanceConditionInput>;
+  /** Whether to post even beyond the funds and limits of the accounts, as for a chargeback. Requires the controller role
+   * on every account, and appears in the audit trail. Not allowed for a pending transaction. */
+  force?: boolean;
 }
 
 /** Posts (captures) all or part of a pending transaction. */
@@ -916,6 +989,8 @@ export interface ReverseTransaction {
   reference: string;
   metadata: MetadataEntry[];
   effectiveDate: string;
+  /** Whether the reversal may overdraw the accounts that pay back, as in Transaction. */
+  force: boolean;
 }
 
 /** Reverses (refunds) all or part of what a transaction has posted. The reversal is a new transaction with the same legs
@@ -933,6 +1008,8 @@ export interface ReverseTransactionInput {
   reference?: string;
   metadata?: ReadonlyArray<MetadataEntryInput>;
   effectiveDate?: string;
+  /** Whether the reversal may overdraw the accounts that pay back, as in Transaction. */
+  force?: boolean;
 }
 
 /** Closes the books through a date. Later commands with an effective date on or before it are rejected. */
@@ -1002,10 +1079,13 @@ export interface LegChanged {
   held: bigint;
   /** The time at which a pending transaction expires, in nanoseconds since the Unix epoch; 0 means never. */
   expiresAt: bigint;
+  /** Whether the command was allowed to exceed the limits of the accounts. */
+  forced: boolean;
 }
 
 /** The transaction in this record reversed an earlier transaction. There is one such event for each leg, and its fields
- * describe the earlier transaction. */
+ * describe the earlier transaction. From feature level 4, if that transaction is itself a reversal, preceding events give
+ * the lowered totals of its original. */
 export interface LegReversed {
   originalId: string;
   leg: number;
@@ -1104,6 +1184,12 @@ export interface Balance {
   blocked: bigint;
   /** For a past balance: true if `blocked` is reported as 0 because finding it would read too much history. */
   blockedUnknown: boolean;
+  /** The number of postings to this balance, including those of reservations. A transaction's condition can require it. */
+  version: bigint;
+  /** Set if the right to issue the asset was granted or withheld, as in SetAccountAsset. */
+  mayIssue?: boolean;
+  /** The highest balance that the account may reach. */
+  balanceMax?: bigint;
 }
 
 /** One signed change to a balance, and the resulting balance. */
@@ -3069,6 +3155,8 @@ export interface ValueChange {
   /** The change in quantity; 0 for work in progress. */
   quantity: bigint;
   value: bigint;
+  /** The account that is credited with `value`. Unspecified if the value only moved within the plant. */
+  offsetAccount?: ValueAccount;
 }
 
 /** Sets the expiry or quarantine status of a lot, wherever its units are. The lot need not exist yet: the status also
@@ -3804,7 +3892,9 @@ export interface SessionRequestInput {
   requestNumber?: bigint;
   /** The commands to execute: 1 to 8,190. */
   commands?: ReadonlyArray<CommandInput>;
-  /** If set, each new command is rejected with FENCED unless this connection owns one of the caller's gateway sessions. */
+  /** If set, each new command is rejected with FENCED unless this connection owns one of the caller's gateway sessions.
+   * The text key of an accepted trading command is then also in use for the caller's later such commands in other
+   * accounts, except mass cancels. */
   gatewayOwner?: bigint;
 }
 
@@ -4130,12 +4220,14 @@ export interface CreateAccountInput {
 /** Freezes, unfreezes or closes an account. */
 export interface SetAccountState {
   accountId: bigint;
+  /** Freezing one side while the other is frozen freezes both. The event has the resulting state. */
   state?: AccountState;
 }
 
 /** Freezes, unfreezes or closes an account. */
 export interface SetAccountStateInput {
   accountId?: bigint | string;
+  /** Freezing one side while the other is frozen freezes both. The event has the resulting state. */
   state?: Short<AccountState, "ACCOUNT_STATE_">;
 }
 
@@ -4145,8 +4237,17 @@ export interface SetAccountAsset {
   assetId: number;
   /** Whether the account may receive the asset. Applies only to restricted accounts. */
   allowed: boolean;
-  /** The amount by which the available balance may go below zero. */
+  /** The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
+   * means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect. */
   creditLimit: bigint;
+  /** True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`, even
+   * if that is 0. */
+  mayIssue?: boolean;
+  /** The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
+   * overdrawn. Open orders and holds that would credit the account count. */
+  balanceMax?: bigint;
+  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. */
+  resetOmitted: boolean;
 }
 
 /** Sets an account's credit limit for one asset, and whether the account may receive the asset. */
@@ -4155,8 +4256,17 @@ export interface SetAccountAssetInput {
   assetId?: number | string;
   /** Whether the account may receive the asset. Applies only to restricted accounts. */
   allowed?: boolean;
-  /** The amount by which the available balance may go below zero. */
+  /** The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
+   * means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect. */
   creditLimit?: bigint;
+  /** True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`, even
+   * if that is 0. */
+  mayIssue?: boolean;
+  /** The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
+   * overdrawn. Open orders and holds that would credit the account count. */
+  balanceMax?: bigint;
+  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. */
+  resetOmitted?: boolean;
 }
 
 /** Creates a market. */
@@ -5690,7 +5800,8 @@ export interface GetTransferResponse {
 
 export interface GetCommandResultRequestInput {
   scope?: Short<CommandScope, "COMMAND_SCOPE_">;
-  /** The account. Required in the trading scope. */
+  /** The account. Required in the trading scope, except for an accepted command that the caller sent with a text key and
+   * `gateway_owner`. */
   accountId?: bigint | string;
   id?: string;
   /** A text key, instead of `id`. */
@@ -5864,7 +5975,7 @@ export interface LegState {
 
 /** A later change to a transaction: an increase, a capture, a void, its expiry or a reversal. */
 export interface TransactionChange {
-  /** Unspecified for a reversal. */
+  /** Unspecified for a reversal, and for the undoing of one. */
   change?: LegChange;
   /** Whether the change is a reversal. Its `command_id` is then the id of the reversing transaction. */
   reversal: boolean;
@@ -5882,6 +5993,8 @@ export interface TransactionChange {
   metadata: MetadataEntry[];
   /** The amount that the change moved, added or released for each entry of the transaction's `legs`. */
   amounts: bigint[];
+  /** Whether the change undid a reversal, whose amounts can then be reversed again. */
+  reversalUndone: boolean;
 }
 
 /** A transaction and its current state. */
@@ -5911,6 +6024,8 @@ export interface TransactionDetails {
   originalId: string;
   /** The text key of that transaction. */
   originalKey: string;
+  /** Whether the transaction was allowed to exceed the limits of its accounts. */
+  forced: boolean;
 }
 
 export interface GetTransactionRequestInput {
@@ -5931,7 +6046,7 @@ export interface GetTransactionResponse {
   position?: Position;
 }
 
-/** At least one of `reference` and `metadata_value` is required. A transaction matches if it, or one of its captures,
+/** A reference, a metadata value or a date is required. A transaction matches if it, or one of its captures,
  * has every value that is set. */
 export interface ListTransactionsRequestInput {
   reference?: string;
@@ -5942,6 +6057,10 @@ export interface ListTransactionsRequestInput {
   namePrefix?: string;
   page?: PageInput;
   consistency?: ConsistencyInput;
+  /** The first effective date; empty means no lower bound. */
+  fromDate?: string;
+  /** The last effective date; empty means no upper bound. */
+  throughDate?: string;
 }
 
 export interface ListTransactionsResponse {
@@ -6067,6 +6186,14 @@ export interface GetTrialBalanceRequestInput {
   /** A page may have up to 10,000 rows, and has 1,000 by default. */
   page?: PageInput;
   consistency?: ConsistencyInput;
+  /** Includes only the entries from this day on, so that each row is the net change in a period. */
+  fromDate?: string;
+  /** Includes only revenue and expense accounts. The net income in each asset is its total credit minus its total debit.
+   * Commands with the metadata `entry=closing-entry` do not count. */
+  incomeStatement?: boolean;
+  /** Adds the value of stock, if the caller may read everything. Its rows have no account number, and are named after
+   * the plant's id and a ValueAccount, such as "stock:1:inventory". */
+  includeStockValue?: boolean;
 }
 
 /** The net balance of an account or a group of accounts in one asset. At most one of `debit` and `credit` is not zero. */
@@ -6687,7 +6814,7 @@ export interface GetRecallRequestInput {
 export interface GetRecallResponse {
   /** The requested lot and all lots made from it, nearest first. Each lot appears once. */
   lots: RecalledLot[];
-  /** True if lots or movements were omitted because the trace reached a limit. */
+  /** True if lots or movements were omitted because the trace reached a limit. ListRecall then returns all of them. */
   truncated: boolean;
   position?: Position;
   /** The recalled lots that were issued to work orders with units still to make. */
@@ -6776,6 +6903,31 @@ export interface BuiltInPart {
   terms?: LotTerms;
 }
 
+export interface ListRecallRequestInput {
+  assetId?: number | string;
+  lot?: string;
+  /** `descending` is not supported. */
+  page?: PageInput;
+  consistency?: ConsistencyInput;
+}
+
+export interface ListRecallResponse {
+  /** The lots, nearest first, and then the untracked goods. A page is empty while the node is still reading movements. */
+  entries: RecallEntry[];
+  nextPageToken: string;
+  /** The sequence of the first page, whose movements all pages reflect. The lots' status is current. */
+  position?: Position;
+}
+
+/** A recalled lot, or goods that came from one but are not lot-tracked. */
+export interface RecallEntry {
+  /** A lot that many accounts hold has several consecutive entries, each with some of its whereabouts. */
+  lot?: RecalledLot;
+  /** The lot's units in work orders with units still to make. */
+  issuedLots: IssuedLot[];
+  untracked?: UntrackedGoods;
+}
+
 /** See Disassemble for the fields. */
 export interface DisassembleProductsRequestInput {
   /** The idempotency key, as in Command. */
@@ -6824,9 +6976,9 @@ export interface QuarantineRecallRequestInput {
 }
 
 export interface QuarantineRecallResponse {
-  /** The final recall, unless `more` or `rejection` is set. If it is truncated, some affected lots are not quarantined. */
+  /** The final recall, unless `more` or `rejection` is set. Every affected lot is quarantined, even if it is truncated. */
   recall?: GetRecallResponse;
-  /** True if the call stopped after about 512 lots, or at the caller's rate limit. Repeat it to continue. */
+  /** True if the call stopped after about 512 lots, during a long trace, or at the caller's rate limit. Repeat it to continue. */
   more: boolean;
   /** The reason why the ledger rejected a quarantine, if it did. */
   rejection?: Rejection;
@@ -8527,13 +8679,14 @@ export interface Calls {
   ListNamedAccounts: { request: ListNamedAccountsRequestInput; response: ListNamedAccountsResponse };
   /** Returns a transaction in any state, with its captures and reversals. */
   GetTransaction: { request: GetTransactionRequestInput; response: GetTransactionResponse };
-  /** Finds transactions by reference or metadata. */
+  /** Finds transactions by reference, metadata or effective date. */
   ListTransactions: { request: ListTransactionsRequestInput; response: ListTransactionsResponse };
   /** Lists the pending transactions and transfers that an account pays or receives, oldest first. */
   ListHolds: { request: ListHoldsRequestInput; response: ListHoldsResponse };
   /** Returns an account's statement for a period. All pages reflect the same sequence. */
   GetStatement: { request: GetStatementRequestInput; response: GetStatementResponse };
-  /** Returns a trial balance, by account, name prefix or account type. All pages reflect the same sequence. */
+  /** Returns a trial balance or an income statement, by account, name prefix or account type. All pages reflect the same
+   * sequence. */
   GetTrialBalance: { request: GetTrialBalanceRequestInput; response: GetTrialBalanceResponse };
   /** Starts a backup, on a follower if possible, and returns without waiting for it to finish. The backup has every
    * command that was acknowledged before the call. */
@@ -8645,6 +8798,8 @@ export interface Calls {
   TraceLot: { request: TraceLotRequestInput; response: TraceLotResponse };
   /** Returns the whereabouts of a lot and of everything made from it: in stock, scrapped or delivered. */
   GetRecall: { request: GetRecallRequestInput; response: GetRecallResponse };
+  /** Returns a recall of any size, page by page. */
+  ListRecall: { request: ListRecallRequestInput; response: ListRecallResponse };
   /** Returns the parts that work orders built into a product, which a disassembly can recover. */
   GetComposition: { request: GetCompositionRequestInput; response: GetCompositionResponse };
   /** Lists a plant's lots that expire soon, have expired or are in quarantine. */

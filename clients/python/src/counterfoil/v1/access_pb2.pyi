@@ -14,6 +14,7 @@ class Role(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ROLE_PLANNER: _ClassVar[Role]
     ROLE_OPERATOR: _ClassVar[Role]
     ROLE_ADMINISTRATOR: _ClassVar[Role]
+    ROLE_CONTROLLER: _ClassVar[Role]
 
 class AuditAct(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -27,6 +28,7 @@ ROLE_TRADER: Role
 ROLE_PLANNER: Role
 ROLE_OPERATOR: Role
 ROLE_ADMINISTRATOR: Role
+ROLE_CONTROLLER: Role
 AUDIT_ACT_UNSPECIFIED: AuditAct
 AUDIT_ACT_REFUSED: AuditAct
 AUDIT_ACT_OPERATED: AuditAct

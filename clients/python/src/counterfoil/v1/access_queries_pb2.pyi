@@ -19,12 +19,14 @@ class AuditKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     AUDIT_KIND_DENIAL: _ClassVar[AuditKind]
     AUDIT_KIND_CLUSTER_OPERATION: _ClassVar[AuditKind]
     AUDIT_KIND_TRAIL_READ: _ClassVar[AuditKind]
+    AUDIT_KIND_FORCED_POSTING: _ClassVar[AuditKind]
 AUDIT_KIND_UNSPECIFIED: AuditKind
 AUDIT_KIND_ACCESS_CHANGE: AuditKind
 AUDIT_KIND_REFERENCE_DATA: AuditKind
 AUDIT_KIND_DENIAL: AuditKind
 AUDIT_KIND_CLUSTER_OPERATION: AuditKind
 AUDIT_KIND_TRAIL_READ: AuditKind
+AUDIT_KIND_FORCED_POSTING: AuditKind
 
 class GetCallerRequest(_message.Message):
     __slots__ = ()

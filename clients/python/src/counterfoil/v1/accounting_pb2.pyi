@@ -107,8 +107,26 @@ class Leg(_message.Message):
     credit_account_id: int
     def __init__(self, debit_account: _Optional[str] = ..., credit_account: _Optional[str] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., up_to: bool = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ...) -> None: ...
 
+class BalanceCondition(_message.Message):
+    __slots__ = ("account_id", "asset_id", "version", "available_min", "available_max", "posted_min", "posted_max")
+    ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    AVAILABLE_MIN_FIELD_NUMBER: _ClassVar[int]
+    AVAILABLE_MAX_FIELD_NUMBER: _ClassVar[int]
+    POSTED_MIN_FIELD_NUMBER: _ClassVar[int]
+    POSTED_MAX_FIELD_NUMBER: _ClassVar[int]
+    account_id: int
+    asset_id: int
+    version: int
+    available_min: int
+    available_max: int
+    posted_min: int
+    posted_max: int
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., version: _Optional[int] = ..., available_min: _Optional[int] = ..., available_max: _Optional[int] = ..., posted_min: _Optional[int] = ..., posted_max: _Optional[int] = ...) -> None: ...
+
 class Transaction(_message.Message):
-    __slots__ = ("legs", "memo", "reference", "metadata", "effective_date", "pending", "expires_after_seconds")
+    __slots__ = ("legs", "memo", "reference", "metadata", "effective_date", "pending", "expires_after_seconds", "conditions", "force")
     LEGS_FIELD_NUMBER: _ClassVar[int]
     MEMO_FIELD_NUMBER: _ClassVar[int]
     REFERENCE_FIELD_NUMBER: _ClassVar[int]
@@ -116,6 +134,8 @@ class Transaction(_message.Message):
     EFFECTIVE_DATE_FIELD_NUMBER: _ClassVar[int]
     PENDING_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AFTER_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    CONDITIONS_FIELD_NUMBER: _ClassVar[int]
+    FORCE_FIELD_NUMBER: _ClassVar[int]
     legs: _containers.RepeatedCompositeFieldContainer[Leg]
     memo: str
     reference: str
@@ -123,7 +143,9 @@ class Transaction(_message.Message):
     effective_date: str
     pending: bool
     expires_after_seconds: int
-    def __init__(self, legs: _Optional[_Iterable[_Union[Leg, _Mapping]]] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., pending: bool = ..., expires_after_seconds: _Optional[int] = ...) -> None: ...
+    conditions: _containers.RepeatedCompositeFieldContainer[BalanceCondition]
+    force: bool
+    def __init__(self, legs: _Optional[_Iterable[_Union[Leg, _Mapping]]] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., pending: bool = ..., expires_after_seconds: _Optional[int] = ..., conditions: _Optional[_Iterable[_Union[BalanceCondition, _Mapping]]] = ..., force: bool = ...) -> None: ...
 
 class PostTransaction(_message.Message):
     __slots__ = ("transaction_id", "amounts", "keep_pending", "memo", "reference", "metadata", "effective_date")
@@ -164,20 +186,22 @@ class IncreaseTransaction(_message.Message):
     def __init__(self, transaction_id: _Optional[bytes] = ..., amounts: _Optional[_Iterable[int]] = ..., expires_after_seconds: _Optional[int] = ..., memo: _Optional[str] = ...) -> None: ...
 
 class ReverseTransaction(_message.Message):
-    __slots__ = ("original_id", "amounts", "memo", "reference", "metadata", "effective_date")
+    __slots__ = ("original_id", "amounts", "memo", "reference", "metadata", "effective_date", "force")
     ORIGINAL_ID_FIELD_NUMBER: _ClassVar[int]
     AMOUNTS_FIELD_NUMBER: _ClassVar[int]
     MEMO_FIELD_NUMBER: _ClassVar[int]
     REFERENCE_FIELD_NUMBER: _ClassVar[int]
     METADATA_FIELD_NUMBER: _ClassVar[int]
     EFFECTIVE_DATE_FIELD_NUMBER: _ClassVar[int]
+    FORCE_FIELD_NUMBER: _ClassVar[int]
     original_id: bytes
     amounts: _containers.RepeatedScalarFieldContainer[int]
     memo: str
     reference: str
     metadata: _containers.RepeatedCompositeFieldContainer[MetadataEntry]
     effective_date: str
-    def __init__(self, original_id: _Optional[bytes] = ..., amounts: _Optional[_Iterable[int]] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ...) -> None: ...
+    force: bool
+    def __init__(self, original_id: _Optional[bytes] = ..., amounts: _Optional[_Iterable[int]] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., force: bool = ...) -> None: ...
 
 class ClosePeriod(_message.Message):
     __slots__ = ("through_date", "reopen")
@@ -212,7 +236,7 @@ class AccountDescribed(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., name: _Optional[str] = ..., type: _Optional[_Union[AccountType, str]] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ...) -> None: ...
 
 class LegChanged(_message.Message):
-    __slots__ = ("transaction_id", "leg", "change", "debit_account_id", "credit_account_id", "asset_id", "amount", "posted", "held", "expires_at")
+    __slots__ = ("transaction_id", "leg", "change", "debit_account_id", "credit_account_id", "asset_id", "amount", "posted", "held", "expires_at", "forced")
     TRANSACTION_ID_FIELD_NUMBER: _ClassVar[int]
     LEG_FIELD_NUMBER: _ClassVar[int]
     CHANGE_FIELD_NUMBER: _ClassVar[int]
@@ -223,6 +247,7 @@ class LegChanged(_message.Message):
     POSTED_FIELD_NUMBER: _ClassVar[int]
     HELD_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
+    FORCED_FIELD_NUMBER: _ClassVar[int]
     transaction_id: bytes
     leg: int
     change: LegChange
@@ -233,7 +258,8 @@ class LegChanged(_message.Message):
     posted: int
     held: int
     expires_at: int
-    def __init__(self, transaction_id: _Optional[bytes] = ..., leg: _Optional[int] = ..., change: _Optional[_Union[LegChange, str]] = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., posted: _Optional[int] = ..., held: _Optional[int] = ..., expires_at: _Optional[int] = ...) -> None: ...
+    forced: bool
+    def __init__(self, transaction_id: _Optional[bytes] = ..., leg: _Optional[int] = ..., change: _Optional[_Union[LegChange, str]] = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., posted: _Optional[int] = ..., held: _Optional[int] = ..., expires_at: _Optional[int] = ..., forced: bool = ...) -> None: ...
 
 class LegReversed(_message.Message):
     __slots__ = ("original_id", "leg", "debit_account_id", "credit_account_id", "asset_id", "reversed")

@@ -157,7 +157,7 @@ class LegState(_message.Message):
     def __init__(self, leg: _Optional[int] = ..., debit_account_id: _Optional[int] = ..., debit_account: _Optional[str] = ..., credit_account_id: _Optional[int] = ..., credit_account: _Optional[str] = ..., asset_id: _Optional[int] = ..., posted: _Optional[int] = ..., held: _Optional[int] = ..., reversed: _Optional[int] = ...) -> None: ...
 
 class TransactionChange(_message.Message):
-    __slots__ = ("change", "reversal", "command_id", "key", "sequence", "time", "effective_date", "memo", "reference", "metadata", "amounts")
+    __slots__ = ("change", "reversal", "command_id", "key", "sequence", "time", "effective_date", "memo", "reference", "metadata", "amounts", "reversal_undone")
     CHANGE_FIELD_NUMBER: _ClassVar[int]
     REVERSAL_FIELD_NUMBER: _ClassVar[int]
     COMMAND_ID_FIELD_NUMBER: _ClassVar[int]
@@ -169,6 +169,7 @@ class TransactionChange(_message.Message):
     REFERENCE_FIELD_NUMBER: _ClassVar[int]
     METADATA_FIELD_NUMBER: _ClassVar[int]
     AMOUNTS_FIELD_NUMBER: _ClassVar[int]
+    REVERSAL_UNDONE_FIELD_NUMBER: _ClassVar[int]
     change: _accounting_pb2.LegChange
     reversal: bool
     command_id: bytes
@@ -180,10 +181,11 @@ class TransactionChange(_message.Message):
     reference: str
     metadata: _containers.RepeatedCompositeFieldContainer[_accounting_pb2.MetadataEntry]
     amounts: _containers.RepeatedScalarFieldContainer[int]
-    def __init__(self, change: _Optional[_Union[_accounting_pb2.LegChange, str]] = ..., reversal: bool = ..., command_id: _Optional[bytes] = ..., key: _Optional[str] = ..., sequence: _Optional[int] = ..., time: _Optional[int] = ..., effective_date: _Optional[str] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[_accounting_pb2.MetadataEntry, _Mapping]]] = ..., amounts: _Optional[_Iterable[int]] = ...) -> None: ...
+    reversal_undone: bool
+    def __init__(self, change: _Optional[_Union[_accounting_pb2.LegChange, str]] = ..., reversal: bool = ..., command_id: _Optional[bytes] = ..., key: _Optional[str] = ..., sequence: _Optional[int] = ..., time: _Optional[int] = ..., effective_date: _Optional[str] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[_accounting_pb2.MetadataEntry, _Mapping]]] = ..., amounts: _Optional[_Iterable[int]] = ..., reversal_undone: bool = ...) -> None: ...
 
 class TransactionDetails(_message.Message):
-    __slots__ = ("transaction_id", "key", "state", "rejection", "legs", "legs_hidden", "memo", "reference", "metadata", "effective_date", "sequence", "time", "expires_at", "original_id", "original_key")
+    __slots__ = ("transaction_id", "key", "state", "rejection", "legs", "legs_hidden", "memo", "reference", "metadata", "effective_date", "sequence", "time", "expires_at", "original_id", "original_key", "forced")
     TRANSACTION_ID_FIELD_NUMBER: _ClassVar[int]
     KEY_FIELD_NUMBER: _ClassVar[int]
     STATE_FIELD_NUMBER: _ClassVar[int]
@@ -199,6 +201,7 @@ class TransactionDetails(_message.Message):
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
     ORIGINAL_ID_FIELD_NUMBER: _ClassVar[int]
     ORIGINAL_KEY_FIELD_NUMBER: _ClassVar[int]
+    FORCED_FIELD_NUMBER: _ClassVar[int]
     transaction_id: bytes
     key: str
     state: TransactionState
@@ -214,7 +217,8 @@ class TransactionDetails(_message.Message):
     expires_at: int
     original_id: bytes
     original_key: str
-    def __init__(self, transaction_id: _Optional[bytes] = ..., key: _Optional[str] = ..., state: _Optional[_Union[TransactionState, str]] = ..., rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., legs: _Optional[_Iterable[_Union[LegState, _Mapping]]] = ..., legs_hidden: bool = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[_accounting_pb2.MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., sequence: _Optional[int] = ..., time: _Optional[int] = ..., expires_at: _Optional[int] = ..., original_id: _Optional[bytes] = ..., original_key: _Optional[str] = ...) -> None: ...
+    forced: bool
+    def __init__(self, transaction_id: _Optional[bytes] = ..., key: _Optional[str] = ..., state: _Optional[_Union[TransactionState, str]] = ..., rejection: _Optional[_Union[_types_pb2.Rejection, str]] = ..., legs: _Optional[_Iterable[_Union[LegState, _Mapping]]] = ..., legs_hidden: bool = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[_accounting_pb2.MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., sequence: _Optional[int] = ..., time: _Optional[int] = ..., expires_at: _Optional[int] = ..., original_id: _Optional[bytes] = ..., original_key: _Optional[str] = ..., forced: bool = ...) -> None: ...
 
 class GetTransactionRequest(_message.Message):
     __slots__ = ("transaction_id", "consistency", "page")
@@ -239,20 +243,24 @@ class GetTransactionResponse(_message.Message):
     def __init__(self, transaction: _Optional[_Union[TransactionDetails, _Mapping]] = ..., changes: _Optional[_Iterable[_Union[TransactionChange, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class ListTransactionsRequest(_message.Message):
-    __slots__ = ("reference", "metadata_value", "metadata_key", "name_prefix", "page", "consistency")
+    __slots__ = ("reference", "metadata_value", "metadata_key", "name_prefix", "page", "consistency", "from_date", "through_date")
     REFERENCE_FIELD_NUMBER: _ClassVar[int]
     METADATA_VALUE_FIELD_NUMBER: _ClassVar[int]
     METADATA_KEY_FIELD_NUMBER: _ClassVar[int]
     NAME_PREFIX_FIELD_NUMBER: _ClassVar[int]
     PAGE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    FROM_DATE_FIELD_NUMBER: _ClassVar[int]
+    THROUGH_DATE_FIELD_NUMBER: _ClassVar[int]
     reference: str
     metadata_value: str
     metadata_key: str
     name_prefix: str
     page: _queries_pb2.Page
     consistency: _types_pb2.Consistency
-    def __init__(self, reference: _Optional[str] = ..., metadata_value: _Optional[str] = ..., metadata_key: _Optional[str] = ..., name_prefix: _Optional[str] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+    from_date: str
+    through_date: str
+    def __init__(self, reference: _Optional[str] = ..., metadata_value: _Optional[str] = ..., metadata_key: _Optional[str] = ..., name_prefix: _Optional[str] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., from_date: _Optional[str] = ..., through_date: _Optional[str] = ...) -> None: ...
 
 class ListTransactionsResponse(_message.Message):
     __slots__ = ("transactions", "next_page_token", "position")
@@ -387,7 +395,7 @@ class GetStatementResponse(_message.Message):
     def __init__(self, account: _Optional[_Union[_queries_pb2.Account, _Mapping]] = ..., balances: _Optional[_Iterable[_Union[StatementBalance, _Mapping]]] = ..., lines: _Optional[_Iterable[_Union[StatementLine, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class GetTrialBalanceRequest(_message.Message):
-    __slots__ = ("through_date", "basis", "grouping", "name_prefix", "depth", "asset_id", "at_sequence", "include_zero", "page", "consistency")
+    __slots__ = ("through_date", "basis", "grouping", "name_prefix", "depth", "asset_id", "at_sequence", "include_zero", "page", "consistency", "from_date", "income_statement", "include_stock_value")
     THROUGH_DATE_FIELD_NUMBER: _ClassVar[int]
     BASIS_FIELD_NUMBER: _ClassVar[int]
     GROUPING_FIELD_NUMBER: _ClassVar[int]
@@ -398,6 +406,9 @@ class GetTrialBalanceRequest(_message.Message):
     INCLUDE_ZERO_FIELD_NUMBER: _ClassVar[int]
     PAGE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    FROM_DATE_FIELD_NUMBER: _ClassVar[int]
+    INCOME_STATEMENT_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_STOCK_VALUE_FIELD_NUMBER: _ClassVar[int]
     through_date: str
     basis: DateBasis
     grouping: Grouping
@@ -408,7 +419,10 @@ class GetTrialBalanceRequest(_message.Message):
     include_zero: bool
     page: _queries_pb2.Page
     consistency: _types_pb2.Consistency
-    def __init__(self, through_date: _Optional[str] = ..., basis: _Optional[_Union[DateBasis, str]] = ..., grouping: _Optional[_Union[Grouping, str]] = ..., name_prefix: _Optional[str] = ..., depth: _Optional[int] = ..., asset_id: _Optional[int] = ..., at_sequence: _Optional[int] = ..., include_zero: bool = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+    from_date: str
+    income_statement: bool
+    include_stock_value: bool
+    def __init__(self, through_date: _Optional[str] = ..., basis: _Optional[_Union[DateBasis, str]] = ..., grouping: _Optional[_Union[Grouping, str]] = ..., name_prefix: _Optional[str] = ..., depth: _Optional[int] = ..., asset_id: _Optional[int] = ..., at_sequence: _Optional[int] = ..., include_zero: bool = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., from_date: _Optional[str] = ..., income_statement: bool = ..., include_stock_value: bool = ...) -> None: ...
 
 class TrialBalanceRow(_message.Message):
     __slots__ = ("account_id", "name", "type", "asset_id", "debit", "credit")

@@ -80,7 +80,7 @@ class AccountingServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def ListTransactions(self, request, context):
-        """Finds transactions by reference or metadata.
+        """Finds transactions by reference, metadata or effective date.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -101,7 +101,8 @@ class AccountingServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def GetTrialBalance(self, request, context):
-        """Returns a trial balance, by account, name prefix or account type. All pages reflect the same sequence.
+        """Returns a trial balance or an income statement, by account, name prefix or account type. All pages reflect the same
+        sequence.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -317,16 +317,22 @@ class SetAccountState(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., state: _Optional[_Union[_types_pb2.AccountState, str]] = ...) -> None: ...
 
 class SetAccountAsset(_message.Message):
-    __slots__ = ("account_id", "asset_id", "allowed", "credit_limit")
+    __slots__ = ("account_id", "asset_id", "allowed", "credit_limit", "may_issue", "balance_max", "reset_omitted")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     ALLOWED_FIELD_NUMBER: _ClassVar[int]
     CREDIT_LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MAY_ISSUE_FIELD_NUMBER: _ClassVar[int]
+    BALANCE_MAX_FIELD_NUMBER: _ClassVar[int]
+    RESET_OMITTED_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     asset_id: int
     allowed: bool
     credit_limit: int
-    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., allowed: bool = ..., credit_limit: _Optional[int] = ...) -> None: ...
+    may_issue: bool
+    balance_max: int
+    reset_omitted: bool
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., allowed: bool = ..., credit_limit: _Optional[int] = ..., may_issue: bool = ..., balance_max: _Optional[int] = ..., reset_omitted: bool = ...) -> None: ...
 
 class CreateMarket(_message.Message):
     __slots__ = ("market_id", "symbol", "base_asset_id", "quote_asset_id", "tick", "lot", "maker_fee", "taker_fee", "fee_account_id", "quantity_max", "notional_max", "phase", "price_decimals")

@@ -147,7 +147,7 @@ class StockValued(_message.Message):
     def __init__(self, changes: _Optional[_Iterable[_Union[ValueChange, _Mapping]]] = ...) -> None: ...
 
 class ValueChange(_message.Message):
-    __slots__ = ("plant_id", "item_id", "in_progress", "cause", "work_order_id", "quantity", "value")
+    __slots__ = ("plant_id", "item_id", "in_progress", "cause", "work_order_id", "quantity", "value", "offset_account")
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
     ITEM_ID_FIELD_NUMBER: _ClassVar[int]
     IN_PROGRESS_FIELD_NUMBER: _ClassVar[int]
@@ -155,6 +155,7 @@ class ValueChange(_message.Message):
     WORK_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     VALUE_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_ACCOUNT_FIELD_NUMBER: _ClassVar[int]
     plant_id: int
     item_id: int
     in_progress: bool
@@ -162,4 +163,5 @@ class ValueChange(_message.Message):
     work_order_id: int
     quantity: int
     value: int
-    def __init__(self, plant_id: _Optional[int] = ..., item_id: _Optional[int] = ..., in_progress: bool = ..., cause: _Optional[_Union[_stock_cause_pb2.StockCause, str]] = ..., work_order_id: _Optional[int] = ..., quantity: _Optional[int] = ..., value: _Optional[int] = ...) -> None: ...
+    offset_account: _stock_cause_pb2.ValueAccount
+    def __init__(self, plant_id: _Optional[int] = ..., item_id: _Optional[int] = ..., in_progress: bool = ..., cause: _Optional[_Union[_stock_cause_pb2.StockCause, str]] = ..., work_order_id: _Optional[int] = ..., quantity: _Optional[int] = ..., value: _Optional[int] = ..., offset_account: _Optional[_Union[_stock_cause_pb2.ValueAccount, str]] = ...) -> None: ...

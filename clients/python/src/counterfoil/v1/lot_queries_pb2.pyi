@@ -178,3 +178,35 @@ class BuiltInPart(_message.Message):
     quantity: int
     terms: _lots_pb2.LotTerms
     def __init__(self, item_id: _Optional[int] = ..., lot: _Optional[str] = ..., quantity: _Optional[int] = ..., terms: _Optional[_Union[_lots_pb2.LotTerms, _Mapping]] = ...) -> None: ...
+
+class ListRecallRequest(_message.Message):
+    __slots__ = ("asset_id", "lot", "page", "consistency")
+    ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    LOT_FIELD_NUMBER: _ClassVar[int]
+    PAGE_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    asset_id: int
+    lot: str
+    page: _queries_pb2.Page
+    consistency: _types_pb2.Consistency
+    def __init__(self, asset_id: _Optional[int] = ..., lot: _Optional[str] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+
+class ListRecallResponse(_message.Message):
+    __slots__ = ("entries", "next_page_token", "position")
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedCompositeFieldContainer[RecallEntry]
+    next_page_token: str
+    position: _types_pb2.Position
+    def __init__(self, entries: _Optional[_Iterable[_Union[RecallEntry, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+
+class RecallEntry(_message.Message):
+    __slots__ = ("lot", "issued_lots", "untracked")
+    LOT_FIELD_NUMBER: _ClassVar[int]
+    ISSUED_LOTS_FIELD_NUMBER: _ClassVar[int]
+    UNTRACKED_FIELD_NUMBER: _ClassVar[int]
+    lot: RecalledLot
+    issued_lots: _containers.RepeatedCompositeFieldContainer[IssuedLot]
+    untracked: UntrackedGoods
+    def __init__(self, lot: _Optional[_Union[RecalledLot, _Mapping]] = ..., issued_lots: _Optional[_Iterable[_Union[IssuedLot, _Mapping]]] = ..., untracked: _Optional[_Union[UntrackedGoods, _Mapping]] = ...) -> None: ...

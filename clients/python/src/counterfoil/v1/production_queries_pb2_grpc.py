@@ -119,6 +119,11 @@ class ProductionServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_lot__queries__pb2.GetRecallRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_lot__queries__pb2.GetRecallResponse.FromString,
                 )
+        self.ListRecall = channel.unary_unary(
+                '/counterfoil.v1.ProductionService/ListRecall',
+                request_serializer=counterfoil_dot_v1_dot_lot__queries__pb2.ListRecallRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_lot__queries__pb2.ListRecallResponse.FromString,
+                )
         self.GetComposition = channel.unary_unary(
                 '/counterfoil.v1.ProductionService/GetComposition',
                 request_serializer=counterfoil_dot_v1_dot_lot__queries__pb2.GetCompositionRequest.SerializeToString,
@@ -317,6 +322,13 @@ class ProductionServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ListRecall(self, request, context):
+        """Returns a recall of any size, page by page.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def GetComposition(self, request, context):
         """Returns the parts that work orders built into a product, which a disassembly can recover.
         """
@@ -491,6 +503,11 @@ def add_ProductionServiceServicer_to_server(servicer, server):
                     servicer.GetRecall,
                     request_deserializer=counterfoil_dot_v1_dot_lot__queries__pb2.GetRecallRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_lot__queries__pb2.GetRecallResponse.SerializeToString,
+            ),
+            'ListRecall': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListRecall,
+                    request_deserializer=counterfoil_dot_v1_dot_lot__queries__pb2.ListRecallRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_lot__queries__pb2.ListRecallResponse.SerializeToString,
             ),
             'GetComposition': grpc.unary_unary_rpc_method_handler(
                     servicer.GetComposition,
@@ -891,6 +908,23 @@ class ProductionService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ProductionService/GetRecall',
             counterfoil_dot_v1_dot_lot__queries__pb2.GetRecallRequest.SerializeToString,
             counterfoil_dot_v1_dot_lot__queries__pb2.GetRecallResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def ListRecall(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.ProductionService/ListRecall',
+            counterfoil_dot_v1_dot_lot__queries__pb2.ListRecallRequest.SerializeToString,
+            counterfoil_dot_v1_dot_lot__queries__pb2.ListRecallResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -23,6 +23,21 @@ class StockCause(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     STOCK_CAUSE_REVALUED: _ClassVar[StockCause]
     STOCK_CAUSE_OPENED: _ClassVar[StockCause]
     STOCK_CAUSE_CORRECTED: _ClassVar[StockCause]
+
+class ValueAccount(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    VALUE_ACCOUNT_UNSPECIFIED: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_INVENTORY: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_WORK_IN_PROGRESS: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_OTHER_PLANTS: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_GOODS_RECEIVED: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_OPENING: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_COST_OF_GOODS_SOLD: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_WORK_ABSORBED: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_SCRAP: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_COUNT_VARIANCE: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_PRICE_VARIANCE: _ClassVar[ValueAccount]
+    VALUE_ACCOUNT_REVALUATION: _ClassVar[ValueAccount]
 STOCK_CAUSE_UNSPECIFIED: StockCause
 STOCK_CAUSE_SUPPLIED: StockCause
 STOCK_CAUSE_MADE: StockCause
@@ -39,3 +54,15 @@ STOCK_CAUSE_WORK: StockCause
 STOCK_CAUSE_REVALUED: StockCause
 STOCK_CAUSE_OPENED: StockCause
 STOCK_CAUSE_CORRECTED: StockCause
+VALUE_ACCOUNT_UNSPECIFIED: ValueAccount
+VALUE_ACCOUNT_INVENTORY: ValueAccount
+VALUE_ACCOUNT_WORK_IN_PROGRESS: ValueAccount
+VALUE_ACCOUNT_OTHER_PLANTS: ValueAccount
+VALUE_ACCOUNT_GOODS_RECEIVED: ValueAccount
+VALUE_ACCOUNT_OPENING: ValueAccount
+VALUE_ACCOUNT_COST_OF_GOODS_SOLD: ValueAccount
+VALUE_ACCOUNT_WORK_ABSORBED: ValueAccount
+VALUE_ACCOUNT_SCRAP: ValueAccount
+VALUE_ACCOUNT_COUNT_VARIANCE: ValueAccount
+VALUE_ACCOUNT_PRICE_VARIANCE: ValueAccount
+VALUE_ACCOUNT_REVALUATION: ValueAccount

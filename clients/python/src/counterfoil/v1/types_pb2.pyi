@@ -20,6 +20,8 @@ class AccountState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     ACCOUNT_STATE_ACTIVE: _ClassVar[AccountState]
     ACCOUNT_STATE_FROZEN: _ClassVar[AccountState]
     ACCOUNT_STATE_CLOSED: _ClassVar[AccountState]
+    ACCOUNT_STATE_DEBITS_FROZEN: _ClassVar[AccountState]
+    ACCOUNT_STATE_CREDITS_FROZEN: _ClassVar[AccountState]
 
 class Side(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -237,6 +239,13 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_CAPTURE_OUT_OF_PROPORTION: _ClassVar[Rejection]
     REJECTION_REVERSAL_BEFORE_ORIGINAL: _ClassVar[Rejection]
     REJECTION_ACCOUNT_HAS_HOLDS: _ClassVar[Rejection]
+    REJECTION_BALANCE_ABOVE_MAX: _ClassVar[Rejection]
+    REJECTION_BALANCE_CONDITION_FAILED: _ClassVar[Rejection]
+    REJECTION_BALANCE_VERSION_DIFFERS: _ClassVar[Rejection]
+    REJECTION_UNDO_IS_FINAL: _ClassVar[Rejection]
+    REJECTION_LATER_REVERSAL_STANDS: _ClassVar[Rejection]
+    REJECTION_PREFIX_NOT_FUNDED: _ClassVar[Rejection]
+    REJECTION_GOODS_RETURNED: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -246,6 +255,8 @@ ACCOUNT_STATE_UNSPECIFIED: AccountState
 ACCOUNT_STATE_ACTIVE: AccountState
 ACCOUNT_STATE_FROZEN: AccountState
 ACCOUNT_STATE_CLOSED: AccountState
+ACCOUNT_STATE_DEBITS_FROZEN: AccountState
+ACCOUNT_STATE_CREDITS_FROZEN: AccountState
 SIDE_UNSPECIFIED: Side
 SIDE_BUY: Side
 SIDE_SELL: Side
@@ -439,6 +450,13 @@ REJECTION_UNKNOWN_GATEWAY_SESSION: Rejection
 REJECTION_CAPTURE_OUT_OF_PROPORTION: Rejection
 REJECTION_REVERSAL_BEFORE_ORIGINAL: Rejection
 REJECTION_ACCOUNT_HAS_HOLDS: Rejection
+REJECTION_BALANCE_ABOVE_MAX: Rejection
+REJECTION_BALANCE_CONDITION_FAILED: Rejection
+REJECTION_BALANCE_VERSION_DIFFERS: Rejection
+REJECTION_UNDO_IS_FINAL: Rejection
+REJECTION_LATER_REVERSAL_STANDS: Rejection
+REJECTION_PREFIX_NOT_FUNDED: Rejection
+REJECTION_GOODS_RETURNED: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")
@@ -451,7 +469,7 @@ class Position(_message.Message):
     def __init__(self, term: _Optional[int] = ..., index: _Optional[int] = ..., sequence: _Optional[int] = ...) -> None: ...
 
 class Balance(_message.Message):
-    __slots__ = ("account_id", "asset_id", "posted", "reserved", "available", "credit_limit", "allowed", "blocked", "blocked_unknown")
+    __slots__ = ("account_id", "asset_id", "posted", "reserved", "available", "credit_limit", "allowed", "blocked", "blocked_unknown", "version", "may_issue", "balance_max")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     POSTED_FIELD_NUMBER: _ClassVar[int]
@@ -461,6 +479,9 @@ class Balance(_message.Message):
     ALLOWED_FIELD_NUMBER: _ClassVar[int]
     BLOCKED_FIELD_NUMBER: _ClassVar[int]
     BLOCKED_UNKNOWN_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    MAY_ISSUE_FIELD_NUMBER: _ClassVar[int]
+    BALANCE_MAX_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     asset_id: int
     posted: int
@@ -470,7 +491,10 @@ class Balance(_message.Message):
     allowed: bool
     blocked: int
     blocked_unknown: bool
-    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., posted: _Optional[int] = ..., reserved: _Optional[int] = ..., available: _Optional[int] = ..., credit_limit: _Optional[int] = ..., allowed: bool = ..., blocked: _Optional[int] = ..., blocked_unknown: bool = ...) -> None: ...
+    version: int
+    may_issue: bool
+    balance_max: int
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., posted: _Optional[int] = ..., reserved: _Optional[int] = ..., available: _Optional[int] = ..., credit_limit: _Optional[int] = ..., allowed: bool = ..., blocked: _Optional[int] = ..., blocked_unknown: bool = ..., version: _Optional[int] = ..., may_issue: bool = ..., balance_max: _Optional[int] = ...) -> None: ...
 
 class Posting(_message.Message):
     __slots__ = ("account_id", "asset_id", "amount", "hold", "posted", "reserved", "number")

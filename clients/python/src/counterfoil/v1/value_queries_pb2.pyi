@@ -7,6 +7,7 @@ from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 from counterfoil.v1.stock_cause_pb2 import StockCause as StockCause
+from counterfoil.v1.stock_cause_pb2 import ValueAccount as ValueAccount
 
 DESCRIPTOR: _descriptor.FileDescriptor
 STOCK_CAUSE_UNSPECIFIED: _stock_cause_pb2.StockCause
@@ -25,6 +26,18 @@ STOCK_CAUSE_WORK: _stock_cause_pb2.StockCause
 STOCK_CAUSE_REVALUED: _stock_cause_pb2.StockCause
 STOCK_CAUSE_OPENED: _stock_cause_pb2.StockCause
 STOCK_CAUSE_CORRECTED: _stock_cause_pb2.StockCause
+VALUE_ACCOUNT_UNSPECIFIED: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_INVENTORY: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_WORK_IN_PROGRESS: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_OTHER_PLANTS: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_GOODS_RECEIVED: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_OPENING: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_COST_OF_GOODS_SOLD: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_WORK_ABSORBED: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_SCRAP: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_COUNT_VARIANCE: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_PRICE_VARIANCE: _stock_cause_pb2.ValueAccount
+VALUE_ACCOUNT_REVALUATION: _stock_cause_pb2.ValueAccount
 
 class ListStockValueRequest(_message.Message):
     __slots__ = ("plant_id", "from_time", "until_time", "page", "consistency", "moving_average", "by_day")

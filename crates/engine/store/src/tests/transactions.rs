@@ -11,7 +11,7 @@ use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::session::Session;
 use counterfoil_testkit::swarm::{AccountingKind, Kind};
 
-const SEQUENCES: u64 = 4;
+const SEQUENCES: u64 = 6;
 const STEPS: usize = 400;
 /// The interval, in log entries, between restarts.
 const RESTART_EVERY: u64 = 90;
