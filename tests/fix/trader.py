@@ -52,8 +52,8 @@ class Trader:
 
     def request(self, msg_type, order, fields):
         self.requests += 1
-        # Both traders use the same ids.
-        client_id = f"order #{self.requests}: a/b"
+        # Both traders use the same ids. An earlier test may have used the same session in another market.
+        client_id = f"order #{self.market.id}.{self.requests}: a/b"
         self.pending[client_id] = order
         self.session.send(msg_type, f"11={client_id}|55={self.market.symbol}|60={timestamp()}|{fields}")
 
