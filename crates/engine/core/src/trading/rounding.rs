@@ -47,15 +47,20 @@ impl MarketEntry {
     /// Returns what a buy order pays for one more fill, before fees, or `None` if it does not fit in 63 bits.
     ///
     /// The cost is `⌈C + pq⌉ - ⌈C⌉`, where `C` is the exact total so far. Two fills therefore cost the same as one
-    /// combined fill.
+    /// combined fill. An exact market rounds up too, because a protected stop's price may be from an earlier tick size.
     pub(super) fn cost(&self, buyer: &Order, price: Price, quantity: Quantity) -> Option<i64> {
-        if self.fractions { self.rounded_cost(buyer, price, quantity) } else { self.notional(price, quantity) }
+        if self.fractions {
+            return self.rounded_cost(buyer, price, quantity);
+        }
+        self.rounded_up(u128::from(price.0) * u128::from(quantity.0))
     }
 
     /// Converts a product of price and quantity to whole quote units, rounding up.
-    #[cold]
     pub(super) fn rounded_up(&self, product: u128) -> Option<i64> {
-        i64::try_from(product.div_ceil(self.base_unit.into())).ok()
+        match u64::try_from(product) {
+            Ok(small) => i64::try_from(small.div_ceil(self.base_unit)).ok(),
+            Err(_) => i64::try_from(product.div_ceil(self.base_unit.into())).ok(),
+        }
     }
 
     #[cold]
