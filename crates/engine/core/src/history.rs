@@ -177,14 +177,12 @@ impl<'a, H: History> HistoryView<'a, H> {
         Ok(totals)
     }
 
-    /// Returns a hold's last change, if that is after the key horizon and the hold's creation is not.
+    /// Returns the last change of a hold whose key is forgotten, if that change is after the key horizon.
     pub fn last_change_of_old_hold(&self, id: CommandId, effects: &Effects) -> Option<Sequence> {
         if self.horizons.keys == Sequence(0) {
             return None;
         }
-        let change =
-            self.last_between(Topic::ChangesOfTransaction(id), self.horizons.keys, Sequence(u64::MAX), effects);
-        change.filter(|_| self.find(&CommandKey::transfer(id)).is_none())
+        self.last_between(Topic::ChangesOfTransaction(id), self.horizons.keys, Sequence(u64::MAX), effects)
     }
 
     /// Returns the totals of a hold that [`Self::last_change_of_old_hold`] has found. `early_refunds` are its reversed

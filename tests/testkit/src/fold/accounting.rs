@@ -43,9 +43,11 @@ impl Accounting {
 }
 
 impl Fold {
-    /// Forgets the transaction that had the id of this record's command before the key horizon passed it.
+    /// Forgets the transaction that had the id of this record's transaction before the key horizon passed it.
     pub(super) fn forget_earlier_use(&mut self, record: &Record) {
-        if let Some(origin) = record.origin.filter(|it| self.horizons.keys.0 > 0 && it.key.scope == Scope::Transfer) {
+        if let Some(origin) = record.origin.filter(|it| self.horizons.keys.0 > 0 && it.key.scope == Scope::Transfer)
+            && record.view().bodies().any(|body| body.transaction() == Some(origin.key.id))
+        {
             self.accounting.transactions.remove(&origin.key.id);
         }
     }

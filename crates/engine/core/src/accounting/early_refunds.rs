@@ -52,7 +52,7 @@ impl Ledger {
         }
     }
 
-    /// Returns whether the key horizon has passed a hold's creation, but not its last change.
+    /// Returns whether an id that names no known transaction is that of a hold which changed after the key horizon.
     pub(crate) fn outlives_its_key(
         &self,
         id: CommandId,

@@ -61,7 +61,7 @@ impl Ledger {
                 return Ok(());
             }
             let route = ledger.route(credit, debit, asset)?;
-            let funds = ledger.check_undo(route.debtor, route.asset, amount.0, &trails[index]);
+            let funds = ledger.check_undo([route.debtor, route.creditor], route.asset, amount.0, &trails[index]);
             match funds.and_then(|()| ledger.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0)) {
                 Err(failure) if reverse.force => {
                     overdrawn.push(ledger.overdraw(failure, route.debtor, route.asset, amount.0)?)

@@ -52,9 +52,8 @@ impl Ledger {
         let returned = self.lots_of_reversal(&trade, &reversal, history, effects)?;
         let overdrawn =
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
-        if corrected.is_none_or(|terms| terms.quantity < trade.terms.quantity) {
-            self.check_not_returned(trade.original)?;
-        }
+        let kept = corrected.map_or(Quantity(0), |terms| terms.quantity);
+        self.check_goods_not_returned(&trade, kept, history, effects)?;
         returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
 
         let was_first = self.gave_first_price(market, &trade, history, effects);

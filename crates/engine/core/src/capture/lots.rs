@@ -1,14 +1,14 @@
 //! The lots that the cancellation or correction of a trade takes back.
 
 use super::postings::Movements;
-use crate::event::{Effects, LotMove, RecordView, SettledTrade};
+use crate::event::{Effects, LotMove, RecordView, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::{Ledger, UndoTrail};
 use crate::production::lots::LotPortion;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
-use crate::types::{AccountId, AssetId, Sequence};
+use crate::types::{AccountId, AssetId, Quantity, Sequence};
 
 /// The maximum number of a trade's corrections that are read to find its lots.
 const CORRECTIONS_MAX: usize = 1 << 10;
@@ -37,6 +37,26 @@ impl Ledger {
         let mut lots = goods_of(&trade, trade.terms.quantity.0, is_own, history, effects).ok()?;
         lots.reverse();
         Some(lots)
+    }
+
+    /// Rejects reducing a trade to the quantity `kept` if its goods have been returned.
+    pub(super) fn check_goods_not_returned(
+        &self,
+        trade: &SettledTrade,
+        kept: Quantity,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<(), Rejection> {
+        let TradeTerms { market, buyer, seller, quantity, .. } = trade.terms;
+        if kept >= quantity {
+            return Ok(());
+        }
+        self.check_not_returned(trade.original)?;
+        let item = self.market(market).expect("markets are never removed").base;
+        let undone = (quantity.0 - kept.0).into();
+        let checked = self.check_not_returned_earlier(&[trade.original], [buyer, seller], item, undone);
+        let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery());
+        if checked.is_err() && matches!(was_valued(), Ok(Some(true))) { checked } else { Ok(()) }
     }
 
     /// Returns the lots of each lot-tracked balance that a trade's reversal debits.

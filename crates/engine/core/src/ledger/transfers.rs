@@ -51,7 +51,7 @@ impl Ledger {
             self.check_future(at)?;
         }
         match undone {
-            Some(trail) => self.check_undo(debtor, asset, amount, trail)?,
+            Some(trail) => self.check_undo([debtor, creditor], asset, amount, trail)?,
             None => self.check_payment(debtor, asset, amount)?,
         }
         self.check_outflow(debtor, Some(creditor), asset, amount)?;
@@ -121,7 +121,8 @@ impl Ledger {
         let asset = self.known_asset(left.asset)?;
         let mut trail = UndoTrail::of_last(reverse.transfer.amount.0.unsigned_abs(), left.amount.0.unsigned_abs());
         let is_tracked = self.balances.tracks_lots(asset);
-        if !self.has(Rule::UndoReplaysRecord) || !(is_tracked || self.positions.is_valued(asset)) {
+        let has_cost = self.item(left.asset).is_some() || self.positions.is_valued(asset);
+        if !self.has(Rule::UndoReplaysRecord) || !has_cost {
             return Ok(trail);
         }
         let read = history.read_changes(Original::Transfer(reverse.original), effects, |record| {

@@ -24,6 +24,8 @@ pub(crate) struct UndoTrail {
     pub source: Option<UndoneEvent>,
     /// All events that moved the units.
     events: Vec<Sequence>,
+    /// Whether one of these events was not valued as a delivery.
+    has_other_movement: bool,
 }
 
 /// An event that is undone in full or in part.
@@ -67,6 +69,7 @@ impl UndoTrail {
         }
         let is_only = self.events.is_empty() && moved.start <= self.missing.start;
         self.events.push(event);
+        self.has_other_movement |= !record.is_valued_delivery();
         self.source = is_only.then(|| UndoneEvent { sequence: event, standing: self.missing.end - moved.start });
         self.missing.end = moved.start;
         true
@@ -78,10 +81,20 @@ impl UndoTrail {
 }
 
 impl Ledger {
-    /// Checks that an account can give back `amount`, as the units of a trail.
-    pub(crate) fn check_undo(&self, owner: Slot, asset: Slot, amount: i64, trail: &UndoTrail) -> Result<(), Rejection> {
+    /// Checks that an account can give `amount` back to another, as the units of a trail.
+    pub(crate) fn check_undo(
+        &self,
+        [owner, receiver]: [Slot; 2],
+        asset: Slot,
+        amount: i64,
+        trail: &UndoTrail,
+    ) -> Result<(), Rejection> {
+        let accounts = [owner, receiver].map(|slot| self.accounts[slot].account.id);
         trail.events.iter().try_for_each(|event| self.check_not_returned(*event))?;
-        self.check_recorded_lots(self.accounts[owner].account.id, self.assets[asset].id, &trail.lots, false)?;
+        if trail.is_complete() && !trail.has_other_movement {
+            self.check_not_returned_earlier(&trail.events, accounts, self.assets[asset].id, amount.into())?;
+        }
+        self.check_recorded_lots(accounts[0], self.assets[asset].id, &trail.lots, false)?;
         self.check_payment(owner, asset, amount)
     }
 

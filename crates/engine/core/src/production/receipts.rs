@@ -90,7 +90,7 @@ impl Ledger {
             (Receipt::Stock(stock), None) if price.is_some() => self.receive_purchased(stock, effects)?,
             (Receipt::Stock(stock), None) => {
                 self.receive_stock(stock, effects)?;
-                if let Some(delivered) = self.last_delivery_of_lot(stock, history, effects) {
+                for delivered in self.implied_deliveries(stock, history, effects) {
                     self.remember_return(stock, &delivered);
                 }
             }
@@ -115,17 +115,32 @@ impl Ledger {
         }
     }
 
-    /// Returns the newest delivery to a receipt's sender that has enough units of the receipt's lot left to return.
-    fn last_delivery_of_lot(
+    /// Returns the deliveries that a receipt without a price returns: the newest that has enough units of the receipt's
+    /// lot left or, without a lot, the newest ones that cover its quantity.
+    fn implied_deliveries(
         &self,
         receipt: &ReceiveStock,
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
-    ) -> Option<Delivery> {
-        receipt.lot.filter(|_| self.has(Rule::UndoReplaysRecord))?;
-        let events = self.production.values.recent_deliveries(receipt);
-        let mut deliveries = events.map(|event| Delivery::read(self, receipt, event, history, effects));
-        deliveries.find(|it| it.lots.is_some() && self.lots_of_return(receipt, it).is_ok())
+    ) -> Vec<Delivery> {
+        let mut implied = Vec::new();
+        if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
+            return implied;
+        }
+        let mut missing = i128::from(receipt.quantity.0);
+        for (event, units) in self.production.values.recent_deliveries(receipt) {
+            let delivery = Delivery::read(self, receipt, event, history, effects);
+            if receipt.lot.is_none() {
+                implied.push(delivery);
+                missing -= units;
+            } else if delivery.lots.is_some() && self.lots_of_return(receipt, &delivery).is_ok() {
+                return vec![delivery];
+            }
+            if missing <= 0 {
+                break;
+            }
+        }
+        implied
     }
 
     /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must

@@ -24,16 +24,17 @@ pub fn share(value: i128, part: i128, whole: i128) -> i128 {
     value.signum() * quotient.saturating_mul(part).saturating_add((rest * part + whole / 2) / whole)
 }
 
-/// Splits `total` in proportion to `weights`, which must not be negative. The parts add up to `total`, unless all
+/// Splits `total` in proportion to the absolute values of `weights`. The parts add up to `total`, unless all
 /// weights are zero.
 pub fn apportion(total: i128, weights: &[i128]) -> Vec<i128> {
-    let (mut value, mut weight_left) = (total, weights.iter().sum::<i128>());
-    let part = |&weight: &i128| {
+    let weights = weights.iter().map(|weight| weight.abs());
+    let (mut value, mut weight_left) = (total, weights.clone().sum::<i128>());
+    let part = |weight: i128| {
         let part = if weight == 0 { 0 } else { share(value, weight, weight_left) };
         (value, weight_left) = (value - part, weight_left - weight);
         part
     };
-    weights.iter().map(part).collect()
+    weights.map(part).collect()
 }
 
 impl Valuation {
@@ -48,12 +49,13 @@ impl Valuation {
         Self { quantity, value: price.total(Quantity(quantity as u64)).min(VALUE_MAX as u128) as i128 }
     }
 
-    /// Returns `quantity` units at the unit cost of these goods, whose quantity must not be zero. The result's value has
-    /// the sign of `quantity`.
+    /// Returns `quantity` units at the unit cost of these goods, whose quantity must not be zero. Only the share of a
+    /// late cost can have a negative unit cost.
     pub(super) fn scaled_to(self, quantity: i128) -> Self {
         let (value, whole) = (self.value.abs(), self.quantity.abs());
         let scaled = share(value, quantity.abs(), whole).min(value + VALUE_MAX);
-        Self { quantity, value: quantity.signum() * scaled }
+        let sign_of_cost = if self.quantity > 0 { self.value.signum() } else { 1 };
+        Self { quantity, value: sign_of_cost * quantity.signum() * scaled }
     }
 
     /// Removes and returns up to `quantity` units. The last unit takes the remaining value.

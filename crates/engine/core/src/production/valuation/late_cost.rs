@@ -31,6 +31,8 @@ pub struct LateCost {
     pub cause: StockCause,
     /// The event that received the goods, or zero if it is unknown. For a corrected trade, this is the original trade.
     pub receipt: Sequence,
+    /// The units of that trade which arrived before these goods, and keep their cost.
+    pub earlier_units: i128,
     /// The goods at their old cost.
     pub old: Valuation,
     /// The same goods at their new cost.

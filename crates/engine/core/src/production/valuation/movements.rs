@@ -226,7 +226,10 @@ impl Ledger {
             quantity -= self.deliver_again(key, Movement { quantity, ..movement }, receipt);
         }
         let cause = if movement.undoes.is_some() { cause } else { self.delivery_cause(cause) };
-        let in_stock = self.production.values.held(key).quantity.max(0);
+        let held = self.production.values.held(key);
+        // A late cost does not know the quantity of a stock that it has not reached.
+        let in_stock =
+            if self.production.values.are_shares && held.value == 0 { quantity } else { held.quantity.max(0) };
         let mut goods = self.withdraw(key, cause, quantity);
         self.production.values.deliveries.update(DeliveryKey { item, account }, |list| {
             list.push(LayerKind::Delivered, reference, goods.split_off(in_stock));
@@ -354,14 +357,18 @@ impl Ledger {
         if journal.is_none() {
             values.reprice(key, cause, old, new.value);
         }
-        for part in parts.iter().rev() {
+        for (index, part) in parts.iter().enumerate().rev() {
             let goods = if is_repriced(part) { new.split_off(part.goods.quantity) } else { part.goods };
             let mut reference = part.reference;
             if let Some(journal) = journal.filter(|_| is_repriced(part)) {
                 // The goods now have the price of this command.
                 let receipt = std::mem::replace(&mut reference.event, record.sequence);
                 self.production.values.detach_from_trade(part, journal);
-                self.book_late_cost(LateCost { key, cause, receipt, old: part.goods, new: goods }, journal);
+                let unassigned = self.production.values.receipts.get(&key).into_iter().flat_map(|list| &list.layers);
+                let earlier = unassigned.chain(&parts[index + 1..]).filter(|it| it.reference.event == receipt);
+                let earlier_units = earlier.map(|it| it.goods.quantity).sum();
+                let cost = LateCost { key, cause, receipt, earlier_units, old: part.goods, new: goods };
+                self.book_late_cost(cost, journal);
             }
             self.add_to_purchase(purchase, reference, goods);
         }

@@ -1,12 +1,15 @@
 //! What is left to return of the recent deliveries.
 
-use super::layers::{LayerKind, Reference};
+use super::layers::{Layer, LayerKind, Reference};
+use super::movements::reversed_in;
 use super::state::{DeliveryKey, Values};
 use crate::codec::record;
 use crate::command::ReceiveStock;
+use crate::event::RecordView;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
-use crate::types::{Code, Quantity, Sequence};
+use crate::rules::Rule;
+use crate::types::{AccountId, AssetId, Code, Quantity, Sequence};
 
 record! {
     /// Units that have come back from a delivery.
@@ -27,6 +30,13 @@ impl DeliveryKey {
     }
 }
 
+impl RecordView<'_> {
+    /// Returns whether the record took valued goods out of a plant, other than by reversing their receipt.
+    pub(crate) fn is_valued_delivery(self) -> bool {
+        self.value_changes().any(|it| it.change.quantity < 0) && reversed_in(self).original.is_none()
+    }
+}
+
 impl Values {
     /// Returns the units of a delivery that can still be returned under its sequence.
     fn returnable(&self, key: DeliveryKey, delivery: Sequence) -> i128 {
@@ -34,10 +44,11 @@ impl Values {
         self.deliveries.get(&key).map_or(0, |list| list.sum(|layer| named.matches(layer.reference)).quantity)
     }
 
-    /// Returns the events of the deliveries to a receipt's sender that can still be returned, newest first.
-    pub(crate) fn recent_deliveries(&self, receipt: &ReceiveStock) -> impl Iterator<Item = Sequence> {
+    /// Returns the event and the returnable units of each delivery to a receipt's sender, newest first.
+    pub(crate) fn recent_deliveries(&self, receipt: &ReceiveStock) -> impl Iterator<Item = (Sequence, i128)> {
         let layers = self.deliveries.get(&DeliveryKey::of_return(receipt)).into_iter().flat_map(|list| &list.layers);
-        layers.rev().filter(|it| it.kind != LayerKind::Moved && !it.is_merged()).map(|it| it.reference.event)
+        let named = layers.rev().filter(|it| it.kind != LayerKind::Moved && !it.is_merged());
+        named.map(|it| (it.reference.event, it.goods.quantity))
     }
 
     /// Returns the lots that earlier returns of a delivery have specified.
@@ -83,6 +94,25 @@ impl Ledger {
     /// Rejects undoing a delivery of which a return has brought back goods, because they would come back twice.
     pub(crate) fn check_not_returned(&self, delivery: Sequence) -> Result<(), Rejection> {
         if self.production.values.returned.contains_key(&delivery) { Err(Rejection::GoodsReturned) } else { Ok(()) }
+    }
+
+    /// Like [`Self::check_not_returned`], for `deliveries` that took goods out of a plant below feature level 4, where returns
+    /// left no mark. Their cost layers, or the merged layers that may contain them, must still have the units.
+    pub(crate) fn check_not_returned_earlier(
+        &self,
+        deliveries: &[Sequence],
+        [from, to]: [AccountId; 2],
+        item: AssetId,
+        quantity: i128,
+    ) -> Result<(), Rejection> {
+        let is_earlier = self.has(Rule::UndoReplaysRecord) && deliveries.iter().any(|it| *it <= self.level_4_after());
+        if !is_earlier || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
+            return Ok(());
+        }
+        let may_contain = |layer: &Layer| layer.is_merged() || deliveries.contains(&layer.reference.event);
+        let layers = self.production.values.deliveries.get(&DeliveryKey { item, account: from });
+        let left = layers.map_or(0, |list| list.sum(may_contain).quantity);
+        if left < quantity { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }
 
     /// Rejects a return that does not match a recent delivery to its sender.

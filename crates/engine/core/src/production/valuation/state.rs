@@ -156,6 +156,8 @@ pub struct Values {
     pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
     /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.
     pub(super) are_shares: bool,
+    /// For shares: whether the replayed record held no actual value at a bound, so that no bound applies to its shares.
+    pub(super) is_unbounded: bool,
 }
 
 impl Values {

@@ -125,6 +125,7 @@ impl Values {
         let Stock { held: before, costs, .. } = *stock;
         let after = self.book(key, cause, -goods);
         let value = match costs.filter(|_| after.quantity > 0) {
+            _ if self.is_unbounded && after.quantity > 0 => after.value,
             Some(costs) => costs.bound(after),
             None if before.quantity == 0 => after.value,
             None => before.scaled_to(after.quantity).value,
@@ -143,7 +144,8 @@ impl Values {
         let mut result = before.value;
         if covered > 0 {
             self.stocks.edit(key).include_cost(Valuation { value, ..goods });
-            result = (result + share(difference, covered, goods.quantity)).max(0);
+            result += share(difference, covered, goods.quantity);
+            result = if self.is_unbounded { result } else { result.max(0) };
         }
         self.book(key, cause, Valuation::of_value(difference));
         self.correct_to(key, result);
@@ -170,7 +172,7 @@ impl Ledger {
     fn at_average(&self, key: StockKey, quantity: i128) -> Valuation {
         match self.production.values.stocks.get(&key) {
             Some(stock) if stock.held.quantity != 0 => stock.held.scaled_to(quantity),
-            Some(stock) if stock.last.value > 0 => stock.last.scaled_to(quantity),
+            Some(stock) if stock.last.value != 0 => stock.last.scaled_to(quantity),
             _ if self.production.values.are_shares => Valuation { quantity, value: 0 },
             _ => self.at_standard_cost(key.item, quantity),
         }

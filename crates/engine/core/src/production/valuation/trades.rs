@@ -121,7 +121,8 @@ impl Ledger {
         let offset = Valuation::of_value(share(new.value - old.value, detached, old.quantity));
         values.book(key, TRADED, offset);
         values.book(key, StockCause::Supplied, -offset);
-        self.book_late_cost(LateCost { key, cause: TRADED, receipt: trade.event, old: old + offset, new }, journal);
+        let cost = LateCost { key, cause: TRADED, receipt: trade.event, earlier_units: 0, old: old + offset, new };
+        self.book_late_cost(cost, journal);
         let reprice = |list: &mut Layers| {
             let own = list.layers.iter_mut().filter(|layer| trade.matches(layer.reference));
             own.for_each(|layer| layer.goods = new.scaled_to(layer.goods.quantity));

@@ -321,7 +321,9 @@ fn run(text: &str) -> Result<String, String> {
     let level = level.map_or(Ok(LEVEL_NEWEST), str::parse).map_err(|error| error.to_string())?;
     let mut transcript = Transcript::new(level);
     for (number, line) in text.lines().enumerate() {
-        transcript.line(line).map_err(|error| format!("line {}: {line}\n{error}", number + 1))?;
+        let at_line = |error| format!("line {}: {line}\n{error}", number + 1);
+        transcript.line(line).map_err(at_line)?;
+        transcript.bench.ledger.check_invariants().map_err(|broken| at_line(broken.to_string()))?;
     }
     assert!(transcript.chain.is_empty(), "the transcript ends inside a chain");
     transcript.bench.check_every_change_was_marked();

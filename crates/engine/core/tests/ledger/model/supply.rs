@@ -225,7 +225,11 @@ impl Model {
             self.begin_purchase(stock.location, stock.from);
         }
         if let (Receipt::Stock(stock), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
-            self.undo.received_lots.extend(stock.lot.map(|lot| (stock.from, stock.asset, lot)));
+            self.undo.received_lots.push((
+                stock.from,
+                stock.asset,
+                stock.lot.filter(|_| self.level >= super::undo::UNDO_RULES),
+            ));
         }
         if let (Receipt::Stock(stock), Some(delivery)) = (&receive.receipt, receive.terms.delivery) {
             self.give_back(self.returned_lots(stock, delivery).expect("checked"));

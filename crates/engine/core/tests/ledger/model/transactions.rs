@@ -238,7 +238,11 @@ impl Model {
             if amount > 0 {
                 let original = Original::Leg(reverse.original, leg.number);
                 let mut rejections = self.check_leg(&back, amount).err().map(|it| it.0).unwrap_or_default();
-                self.check_undone(&self.last_received(original, amount.into()), &mut rejections);
+                self.check_undone(
+                    (leg.credit, leg.asset),
+                    &self.last_received(original, amount.into()),
+                    &mut rejections,
+                );
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
             }

@@ -34,9 +34,8 @@ pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
     /// The deliveries that a return has named.
     returned: Vec<u64>,
-    has_return_without_lots: bool,
-    /// The senders and lots of the receipts that have neither a price nor a delivery.
-    pub received_lots: Vec<(AccountId, AssetId, Code)>,
+    /// The senders and lots of the returns whose deliveries only the core knows. `None` stands for any lot.
+    pub received_lots: Vec<(AccountId, AssetId, Option<Code>)>,
     unreturned: BTreeMap<Sequence, Vec<Received>>,
     stacks: BTreeMap<Original, Vec<Received>>,
     /// The units that were taken from each stack, last taken last.
@@ -163,20 +162,25 @@ impl Model {
     }
 
     /// Rejects a reversal or a cancellation whose units are missing, blocked or partly returned.
-    pub(super) fn check_undone(&self, units: &[Received], rejections: &mut Vec<Rejection>) {
+    pub(super) fn check_undone(
+        &self,
+        (account, asset): (AccountId, AssetId),
+        units: &[Received],
+        rejections: &mut Vec<Rejection>,
+    ) {
         let is_returned = units.iter().any(|it| self.undo.returned.contains(&it.event));
         rejections.extend(is_returned.then_some(Rejection::GoodsReturned));
         // The core decides which delivery a receipt of a lot returns, and also follows goods without lots.
-        let is_possible = units.iter().any(|it| self.undo.received_lots.contains(&(it.account, it.asset, it.number)))
-            || units.is_empty() && self.undo.has_return_without_lots;
+        let mut lots = units.iter().map(|it| Some(it.number)).chain([None]);
+        let is_possible = lots.any(|lot| self.undo.received_lots.contains(&(account, asset, lot)));
         rejections.extend(self.copied(Rejection::GoodsReturned).filter(|_| is_possible));
         self.check_received(units, false, rejections);
     }
 
     /// Removes the units of the lot that a return specifies from its delivery.
     pub(super) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
-        self.undo.has_return_without_lots |= !self.is_tracked(receipt.asset);
         if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
+            self.undo.received_lots.push((receipt.from, receipt.asset, None));
             return;
         }
         let mut units = self.delivered_by(delivery);

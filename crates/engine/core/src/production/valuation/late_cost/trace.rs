@@ -17,7 +17,7 @@ use crate::production::valuation::orders::Input;
 use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
 use crate::types::{AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
 
-/// The returns of delivered goods that a trace looks for. The other plants' deliveries may be too many to read.
+/// The returns of delivered goods that a trace looks for. The other plants' movements may be too many to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Returns {
     ToSamePlant,
@@ -118,6 +118,7 @@ impl Trace<'_> {
 
     fn replay(&mut self, record: RecordView<'_>) {
         let reversed = reversed_in(record);
+        self.shares().is_unbounded = record.value_changes().all(|it| it.cause != StockCause::Corrected);
         for (event, body, postings) in record.events() {
             if let Some(order) = body.work_order() {
                 self.replay_order(record, order, body, postings);
@@ -344,8 +345,15 @@ impl Trace<'_> {
         }
     }
 
-    /// Starts to follow a stock after an event. Each of its totals was then what its next change started from.
+    /// Starts to follow a stock after an event, and the stocks of the item to which its deliveries may return.
     fn follow_stock(&mut self, key: StockKey, after: Sequence) {
+        let plants = self.ledger.plants().filter(|it| it.id == key.plant || self.returns == Returns::ToAnyPlant);
+        let keys: Vec<_> = plants.map(|plant| StockKey { plant: plant.id, ..key }).collect();
+        keys.into_iter().for_each(|key| self.follow_totals(key, after));
+    }
+
+    /// Follows a stock's totals after an event. Each was then what its next change started from.
+    fn follow_totals(&mut self, key: StockKey, after: Sequence) {
         let mut quantities = BTreeMap::new();
         for (cause, current) in self.actual.totals_of(key, ValueStage::Stock) {
             let topic = ValueTopic::Stock(key.plant, key.item, cause);
@@ -354,11 +362,6 @@ impl Trace<'_> {
             let record = next.and_then(|event| self.journal.record(event));
             let change = record.as_ref().and_then(|it| it.view().value_changes().find(|it| it.topic() == Some(topic)));
             quantities.insert(cause, change.map_or(current, |it| it.total - it.change).quantity);
-        }
-        for plant in self.ledger.plants().filter(|_| self.returns == Returns::ToAnyPlant) {
-            let topics = [StockCause::Issued, StockCause::Sent, StockCause::Sold]
-                .map(|cause| ValueTopic::Stock(plant.id, key.item, cause));
-            self.queue.extend(topics.into_iter().filter_map(|it| Some((self.journal.next_event(it, after)?, it))));
         }
         // The goods that covered negative stock had already left.
         let in_stock = self.shares().held(key).split_off(quantities.values().sum::<i128>().max(0));
@@ -373,7 +376,9 @@ impl Trace<'_> {
         stock.held.quantity = quantity;
         // The goods of the skipped receipts have no share.
         stock.include_cost(Valuation { quantity: 1, value: 0 });
-        self.shares().clear_wrong_sign(key);
+        if quantity <= 0 {
+            self.shares().clear_wrong_sign(key);
+        }
     }
 
     /// Adds the cost of those goods that a record has received.
@@ -382,6 +387,10 @@ impl Trace<'_> {
             match SettledTrade::of(event, record.stamp.time, body) {
                 Some(trade) if trade.original == self.cost.receipt && self.cost.cause == StockCause::Traded => {
                     self.set_received(trade.terms.quantity.0.into());
+                }
+                Some(trade) if trade.original == self.cost.receipt => {
+                    let arrived = i128::from(trade.terms.quantity.0) - self.cost.earlier_units;
+                    self.set_received(arrived.clamp(0, self.cost.old.quantity));
                 }
                 _ if event == self.cost.receipt => self.set_received(self.cost.old.quantity),
                 _ => {}
