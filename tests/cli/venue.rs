@@ -387,6 +387,20 @@ fn a_market_has_fine_prices_fees_per_unit_and_self_trade_groups() {
 }
 
 #[test]
+fn omitted_market_settings_are_reported_with_their_old_values() {
+    let venue = Venue::start();
+    let date = day(9);
+    let hours = "market hours AAPL/USD --open 09:00 --close 17:00";
+    venue.check(0, &format!("{hours} --zone Asia/Tokyo --closing-auction 5m --holiday {date}"), &[]);
+    let warnings = ["--zone was omitted", "it was Asia/Tokyo", &format!("it was {date}")];
+    let output = venue.check(0, &format!("{hours} --closing-auction 2m"), &warnings);
+    assert_eq!(output.matches("was omitted").count(), 2, "{output}");
+
+    venue.check(0, "market auction-rules AAPL/USD --extension 2m", &[]);
+    venue.check(0, "market auction-rules AAPL/USD --extensions 2", &["--extension was omitted", "it was 120"]);
+}
+
+#[test]
 fn a_one_off_session_is_added_and_removed() {
     let venue = Venue::start();
     let date = day(9);

@@ -31,3 +31,11 @@ pub fn warn_of_past_dates(dates: &[String]) {
         warn(&format!("{date} is in the past and was not stored; check the year"));
     }
 }
+
+/// Warns if a setting has changed although the command line omits its option. The warning has the old value, so that
+/// the user can restore it. Such settings cannot be kept, because released scripts omit an option to reset it.
+pub fn warn_of_reset<T: std::fmt::Display + PartialEq>(option: &str, old: &T, new: &T) {
+    if old != new && !options::is_typed(option) {
+        warn(&format!("{option} was omitted, so its setting was reset to the default; it was {old}"));
+    }
+}

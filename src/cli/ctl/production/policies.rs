@@ -1,8 +1,9 @@
 //! `ctl inventory keep`, `policies` and `replenish`: stock policies and the replenishment that they require.
 
-use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs};
+use crate::cli::ctl::base::options::is_typed;
+use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs, warn_of_reset};
 use crate::cli::table::{Table, nonzero};
-use crate::client::{api, notation};
+use crate::client::{amounts, api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -79,7 +80,25 @@ async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
     let location_id = context.account_or_zero(keep.location.as_ref()).await?;
     let policy = (!keep.remove).then_some(policy);
     let set = api::SetStockPolicy { plant_id, item_id: item.asset_id, location_id, policy };
-    context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await
+    // Only the warnings depend on this read, so the command's own error takes precedence.
+    let request = api::ListStockPoliciesRequest { plant_id, ..Default::default() };
+    let stored = context.client.list(request).await.unwrap_or_default();
+    context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await?;
+    let replaced = stored.iter().find(|kept| kept.item_id == item.asset_id && kept.location_id == location_id);
+    if let Some((old, new)) = replaced.and_then(|kept| kept.policy).zip(policy) {
+        warn_of_resets(&old, &new, &item);
+    }
+    Ok(())
+}
+
+fn warn_of_resets(old: &api::StockPolicy, new: &api::StockPolicy, item: &api::Asset) {
+    let quantity = |units: u64| amounts::format(units, item.scale);
+    let reorder_option = if is_typed("--minimum") { "--minimum" } else { "--reorder-point" };
+    warn_of_reset("--safety-stock", &quantity(old.safety_stock), &quantity(new.safety_stock));
+    warn_of_reset(reorder_option, &quantity(old.reorder_point), &quantity(new.reorder_point));
+    warn_of_reset("--maximum", &quantity(old.maximum), &quantity(new.maximum));
+    warn_of_reset("--from", &old.from_location_id, &new.from_location_id);
+    warn_of_reset("--lead-days", &old.lead_days, &new.lead_days);
 }
 
 async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {

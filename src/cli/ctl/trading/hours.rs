@@ -4,7 +4,7 @@ use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
 
 use super::market_display::{print_hours, show, warn_of_expiry};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, warn, warn_of_past_dates, words};
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, warn, warn_of_past_dates, warn_of_reset, words};
 use crate::cli::table::time;
 use crate::client::api::{self, command::Body};
 use crate::client::calendar::{self, CalendarEdit, CalendarError, HoursBasis, TradingHours};
@@ -144,6 +144,10 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         false => command(&args, &basis, level).map_err(usage_error)?,
     };
     let dropped = dropped_dates(&args, &body);
+    let replacement = match &body {
+        Body::SetTradingHours(set) if args.open.is_some() => set.calendar.clone(),
+        _ => None,
+    };
     match body {
         // Level 2 has only plain schedules, which would start a break but never end it.
         Body::SetTradingHours(set) if level < 3 && args.breaks.is_empty() => {
@@ -157,11 +161,36 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         body => context.execute(args.key, body).await?,
     }
     warn_of_past_dates(&dropped);
+    if let Some((old, new)) = market.calendar.as_ref().zip(replacement.as_ref()) {
+        for ((option, old), (_, new)) in settings(old).into_iter().zip(settings(new)) {
+            warn_of_reset(option, &old, &new);
+        }
+    }
     // The command has succeeded, so a failure of this read is not an error.
     if let Ok(response) = context.names.get_market(&args.market, None).await {
         response.market.iter().for_each(warn_of_expiry);
     }
     Ok(())
+}
+
+/// Returns each option that new hours may omit, with its value in a calendar.
+fn settings(hours: &api::TradingCalendar) -> [(&'static str, String); 9] {
+    let names = (1..).zip(["mon", "tue", "wed", "thu", "fri", "sat", "sun"]);
+    let days: Vec<_> = names.filter(|(number, _)| hours.weekdays.contains(number)).map(|(_, name)| name).collect();
+    let breaks = (hours.periods.len() > 1).then(|| format!("between the periods of {}", calendar::describe(hours)));
+    let early_closes: Vec<_> = hours.early_closes.iter().map(calendar::describe_early_close).collect();
+    let sessions: Vec<_> = hours.one_off_sessions.iter().map(calendar::describe_one_off_session).collect();
+    [
+        ("--zone", hours.zone.clone()),
+        ("--days", days.join(",")),
+        ("--break", breaks.unwrap_or_default()),
+        ("--opening-auction", format!("{}m", hours.opening_auction_minutes)),
+        ("--closing-auction", format!("{}m", hours.closing_auction_minutes)),
+        ("--holiday", hours.holidays.join(",")),
+        ("--early-close", early_closes.join(", ")),
+        ("--session", sessions.join("; ")),
+        ("--until", hours.last_date.clone()),
+    ]
 }
 
 /// Returns the past dates that the client omitted from a fixed schedule. The command's result cannot list them.

@@ -5,7 +5,7 @@ use super::market_display::{print_bands, print_details, print_markets, show};
 use super::{candles, hours, market_admin};
 use crate::cli::ctl::base::values::{new_id, positive};
 use crate::cli::ctl::base::words::Phase;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn, warn_of_reset};
 use crate::client::{api, notation};
 use crate::core::command::{CreateAsset, PriceBands};
 use crate::core::decimal::DecimalError;
@@ -165,7 +165,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands) };
             context.execute(key, api::command::Body::SetPriceBands(set)).await?;
-            market_admin::warn_of_reset("--auction", old.auction_seconds > 0);
+            warn_of_reset("--auction", &old.auction_seconds, &auction);
             if bands.static_band > 0 && market.auction_price == 0 {
                 let symbol = market.symbol;
                 warn(&format!(

@@ -3,9 +3,8 @@
 use super::fee_tier::fee_rate;
 use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
 use super::unit_fees::UnitFeeOptions;
-use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::{optional, positive};
-use crate::cli::ctl::base::{CliError, Context, Key, warn};
+use crate::cli::ctl::base::{CliError, Context, Key, warn, warn_of_reset};
 use crate::client::api::{self, command::Body};
 use crate::client::{notation, random_id};
 use crate::core::command::AuctionRules;
@@ -184,16 +183,9 @@ async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliErro
     let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed };
     context.execute(args.target.key, Body::SetAuctionRules(set)).await?;
     let old = market.auction_rules.unwrap_or(rules);
-    warn_of_reset("--extension", old.extension_seconds != rules.extension_seconds);
-    warn_of_reset("--extensions", old.extensions_max != rules.extensions_max);
-    warn_of_reset("--random-end", old.random_end_seconds != rules.random_end_seconds);
-    warn_of_reset("--nearest-limit", old.nearest_limit);
+    warn_of_reset("--extension", &old.extension_seconds, &rules.extension_seconds);
+    warn_of_reset("--extensions", &old.extensions_max, &rules.extensions_max);
+    warn_of_reset("--random-end", &old.random_end_seconds, &rules.random_end_seconds);
+    warn_of_reset("--nearest-limit", &old.nearest_limit, &rules.nearest_limit);
     Ok(())
-}
-
-/// Warns if the command line omits an option whose setting was not the default.
-pub fn warn_of_reset(option: &str, was_set: bool) {
-    if was_set && !is_typed(option) {
-        warn(&format!("{option} was omitted, so its setting was reset to the default"));
-    }
 }
