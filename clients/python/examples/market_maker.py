@@ -52,7 +52,7 @@ async def make_market(client: AsyncClient, account_id: int, symbol: str, price: 
     async with client.session() as session:
         try:
             began = await quote(session, account_id, market, market.last_price or price)
-            async for trade in client.watch_trades(market_id=market.market_id, from_sequence=began):
+            async for trade in client.watch_trades(market_id=market.market_id, from_sequence=began, cancellations=False):
                 if account_id in (trade.maker_account_id, trade.taker_account_id):
                     print(f"traded {trade.quantity} at {trade.price}", flush=True)
                     await quote(session, account_id, market, trade.price)

@@ -158,7 +158,8 @@ def test_market_data_follows_corrections_and_cancellations(client: Client, marke
         (third, False, third + 1),
     ]
     plain = client.watch_trades(market_id=market, from_sequence=first)
-    assert [each.trade_id for each in itertools.islice(plain, 3)] == [first, second, third]
+    with pytest.warns(UserWarning, match="skipped the cancellation"):
+        assert [each.trade_id for each in itertools.islice(plain, 3)] == [first, second, third]
     bodies = (event.body for record in client.watch(from_sequence=first) for event in record.events)
     assert next(body for body in bodies if isinstance(body, m.TradeCancelled)).last_price == Decimal("10.20")
 

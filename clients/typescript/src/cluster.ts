@@ -13,7 +13,7 @@ export class Cluster {
   /** The cancel functions of the calls, streams and sessions in progress. */
   readonly operations = new Set<() => void>();
   isClosed = false;
-  /** The id of the first ledger that a WebSocket reached. Nodes of another ledger refuse requests that carry it. */
+  /** The pinned id, or the first that a WebSocket received. Nodes of another ledger refuse requests that carry it. */
   ledgerId: string | undefined;
   /** The node that receives new requests. */
   endpoint: string;
@@ -24,9 +24,9 @@ export class Cluster {
     if (!Array.isArray(options?.endpoints) || options.endpoints.length === 0) {
       throw new TypeError("endpoints must be a list of at least one URL");
     }
-    if (options.clusterId !== undefined && !/^[0-9a-f]{32}$/i.test(options.clusterId)) {
-      throw new TypeError("invalid clusterId: expected 32 hexadecimal digits");
-    }
+    checkId("clusterId", options.clusterId);
+    checkId("ledgerId", options.ledgerId);
+    this.ledgerId = options.ledgerId?.toLowerCase();
     this.options = options;
     this.failoverMs = Math.min(checkDuration("failoverMs", options.failoverMs ?? FAILOVER_MS), DELAY_MAX_MS);
     this.#endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];
@@ -61,6 +61,12 @@ export class Cluster {
 export function checkDuration(name: string, milliseconds: number): number {
   if (typeof milliseconds === "number" && milliseconds > 0) return milliseconds;
   throw new RangeError(`${name} must be a positive number of milliseconds`);
+}
+
+function checkId(name: string, id: string | undefined): void {
+  if (id !== undefined && !/^[0-9a-f]{32}$/i.test(id)) {
+    throw new TypeError(`invalid ${name}: expected 32 hexadecimal digits`);
+  }
 }
 
 function parseEndpoint(text: string, hasToken: boolean): string {

@@ -41,12 +41,22 @@ function encodeValue(type: string, value: unknown, path: string): unknown {
   if (Object.prototype.toString.call(value) !== "[object Object]") {
     throw new TypeError(`${path} has the invalid value ${String(value)}`);
   }
+  checkZeroAmount(type, value as object, path);
   const fields = fieldsOf(type);
   const members = Object.entries(value as object).filter(([, member]) => member !== undefined);
   // Members that are not in the schema are passed on: the node accepts text keys, and refuses unknown names.
   return Object.fromEntries(
     members.map(([name, member]) => [name, encodeValue(fields.get(name)?.type ?? "", member, `${path}.${name}`)]),
   );
+}
+
+/** Reports a zero that would move the full amount, because it is probably the result of a calculation. */
+function checkZeroAmount(type: string, { amount }: { amount?: unknown }, path: string): void {
+  if (amount !== 0n && amount !== "0") return;
+  const problem = `${path}.amount is 0, which means the full amount: omit the field if you intend that`;
+  if (type === "RefundTransferRequest") throw new RangeError(problem);
+  // Programs for version 0.2.0 may rely on this zero.
+  if (type === "PostPending") console.warn(`counterfoil: ${problem}`);
 }
 
 /** Converts parsed JSON to a message, in place. Fields that this client does not know stay as they are. */

@@ -28,6 +28,8 @@ export interface ClientOptions extends Omit<CallOptions, "signal"> {
   token?: string | (() => string);
   /** The id of the cluster, as `ctl cluster status` shows it. Nodes of any other cluster then refuse every request. */
   clusterId?: string;
+  /** Like `clusterId`, but also tells clusters of the same name apart. By default, the first WebSocket supplies it. */
+  ledgerId?: string;
   /** Declares that the program adds a market's `priceDecimals` to the scale of its prices. Only then can it use such a market. */
   finePrices?: boolean;
   /** The silence after which the client tries another node, in milliseconds. The default is 3,000. */

@@ -48,6 +48,25 @@ test("calls and streams carry a pinned cluster id", async (t) => {
   assert.throws(() => scripted(t, { clusterId: "production" }), /invalid clusterId/);
 });
 
+test("the first HTTP call carries a pinned ledger id", async (t) => {
+  const ledgerId = "7".repeat(32);
+  const fetch = t.mock.fn(async () => Response.json({}));
+  await scripted(t, { fetch, ledgerId }).client.call("ListPositions");
+  assert.equal(fetch.mock.calls[0].arguments[1].headers["counterfoil-ledger-id"], ledgerId);
+  assert.throws(() => scripted(t, { ledgerId: "production" }), /invalid ledgerId/);
+});
+
+test("a zero that means the full amount is refused in a refund, and reported in a post", async (t) => {
+  const warn = t.mock.method(console, "warn", () => {});
+  const { client } = scripted(t, { fetch: async () => Response.json({ result: {}, results: [{}] }) });
+  await assert.rejects(client.call("RefundTransfer", { key: "b", transferKey: "a", amount: 0n }), /full amount/);
+  await client.call("RefundTransfer", { key: "b", transferKey: "a" });
+  await client.execute({ postPending: { transferKey: "a" } });
+  assert.equal(warn.mock.callCount(), 0);
+  await client.execute({ postPending: { transferKey: "a", amount: 0n } });
+  assert.match(warn.mock.calls[0].arguments[0], /postPending\.amount is 0/);
+});
+
 test("a node of another cluster is skipped", async (t) => {
   const error = { code: "FAILED_PRECONDITION", reason: "WRONG_CLUSTER", message: "another cluster" };
   const responses = [Response.json({ error }, { status: 400 }), Response.json({})];

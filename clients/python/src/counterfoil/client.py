@@ -83,11 +83,12 @@ class Client(Calls):
         return Stream(streams.records(self._core, start, event_filter, current), from_sequence, current, start)
 
     def watch_trades(
-        self, *, market_id: int, from_sequence: int = 0, cancellations: bool = False, timeline: str = ""
+        self, *, market_id: int, from_sequence: int = 0, cancellations: bool | None = None, timeline: str = ""
     ) -> Stream[Trade]:
         """Streams a market's trades from `from_sequence`, then live. By default, starts at the first iteration.
 
         With `cancellations`, a cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
+        If the argument is omitted, the stream skips it with a warning.
         """
         current = streams.StreamTimeline(timeline if from_sequence else "")
         start = streams.StreamStart(self._core, from_sequence)
@@ -106,11 +107,12 @@ class Client(Calls):
         return background.iterate(streams.statistics(self._core, market_id))
 
     def watch_candles(
-        self, *, market_id: int, interval_seconds: int = 60, from_time: Time = 0, cancellations: bool = False
+        self, *, market_id: int, interval_seconds: int = 60, from_time: Time = 0, cancellations: bool | None = None
     ) -> Iterator[Candle]:
         """Yields the candles from `from_time` (by default, now), then live. A candle replaces any with the same `time`.
 
         With `cancellations`, an interval whose trades were all cancelled yields a candle that has only its `time`.
+        If the argument is omitted, the stream skips it with a warning.
         """
         return background.iterate(streams.candles(self._core, market_id, interval_seconds, from_time, cancellations))
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+import warnings
 from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
@@ -165,8 +166,19 @@ async def records(
         yield [await core.decode(record) for record in whole], after
 
 
+def _yields_cancellation(cancellations: bool | None, market_id: int) -> bool:
+    """Warns if the program has not chosen. A program for an earlier release would mistake a cancellation for a trade."""
+    if cancellations is None:
+        warnings.warn(
+            f"a stream skipped the cancellation of a trade in market {market_id}: "
+            "pass cancellations=True to receive cancellations, or False to ignore them",
+            stacklevel=1,
+        )
+    return bool(cancellations)
+
+
 async def trades(
-    core: Core, market_id: int, start: StreamStart, cancellations: bool, timeline: StreamTimeline
+    core: Core, market_id: int, start: StreamStart, cancellations: bool | None, timeline: StreamTimeline
 ) -> AsyncGenerator[tuple[Sequence[Trade], int], None]:
     """Yields batches of a market's trades from `start`, in the same form as `records`."""
     market_id = integer(market_id, "market_id")
@@ -178,7 +190,7 @@ async def trades(
     async for response in responses(core, core.stubs.market_data.StreamTrades, next_request, timeline):
         resume = response.through_sequence + 1
         batch = [await core.decode(trade) for trade in response.trades]
-        if cancellations and response.cancelled_trade_ids:
+        if response.cancelled_trade_ids and _yields_cancellation(cancellations, market_id):
             batch += [Trade(trade_id=each, market_id=market_id, cancelled=True) for each in response.cancelled_trade_ids]
             # A cancellation must precede all later trades, or a stream that resumes after one of them could miss it.
             batch.sort(key=lambda trade: (trade.trade_id, trade.cancelled))
@@ -199,7 +211,7 @@ async def statistics(core: Core, market_id: int) -> AsyncGenerator[MarketStatist
 
 
 async def candles(
-    core: Core, market_id: int, interval_seconds: int, from_time: Time, cancellations: bool
+    core: Core, market_id: int, interval_seconds: int, from_time: Time, cancellations: bool | None
 ) -> AsyncGenerator[Candle, None]:
     """Yields a market's candles from `from_time`, then each candle that changes."""
     given = SimpleNamespace(market_id=market_id, interval_seconds=interval_seconds, from_time=from_time)
@@ -225,7 +237,7 @@ async def candles(
                 continue
             through = response.through_sequence
             for at, candle in sorted(received.items()):
-                if candle != yielded.get(at) and (candle.trades or cancellations):
+                if candle != yielded.get(at) and (candle.trades or _yields_cancellation(cancellations, market_id)):
                     yield await core.decode(candle, Scope(request))
             yielded = dict(sorted((yielded | received).items())[-_CANDLES_RECHECKED:])
             received = {}
