@@ -108,6 +108,9 @@ spec:
         - name: counterfoil
           image: counterfoil:latest
           imagePullPolicy: IfNotPresent
+          # The backup settings and the credentials of the object store.
+          envFrom:
+            - secretRef: {name: counterfoil-backup, optional: true}
           env:
             - name: COUNTERFOIL_NODE_HOST
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -132,9 +135,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/counterfoil, readOnly: true}
+            - {name: backup-key, mountPath: /keys, readOnly: true}
       volumes:
         - name: config
           configMap: {name: counterfoil}
+        - name: backup-key
+          secret: {secretName: counterfoil-backup-key, optional: true, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

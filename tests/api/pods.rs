@@ -216,3 +216,21 @@ async fn the_client_service_serves_http_under_its_own_name() {
     }
     cluster.stop().await;
 }
+
+#[test]
+fn the_secrets_of_the_guide_enable_encrypted_backups() {
+    let guide = include_str!("../../docs/operations/kubernetes.md");
+    let manifest = include_str!("../../packaging/kubernetes.yaml");
+    for (created, used) in [
+        ("generic counterfoil-backup --from-env-file", "secretRef: {name: counterfoil-backup,"),
+        ("generic counterfoil-backup-key --from-file backup.key", "secretName: counterfoil-backup-key,"),
+        ("COUNTERFOIL_BACKUP_KEY_FILE=/keys/backup.key", "{name: backup-key, mountPath: /keys,"),
+    ] {
+        assert!(guide.contains(created) && manifest.contains(used), "{created}: {used}");
+    }
+    let lines = guide.lines().filter(|line| line.starts_with("COUNTERFOIL_"));
+    let variables = lines.filter_map(|line| line.split_once('=')).chain([("COUNTERFOIL_NODE_HOST", "counterfoil-0")]);
+    let environment = variables.map(|(name, value)| (name.to_owned(), value.to_owned()));
+    let pod = Config::layered(Some((Path::new("node.toml"), node_toml())), environment, &[]).expect("a configuration");
+    assert!(pod.backup.target.starts_with("s3://"));
+}
