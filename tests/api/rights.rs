@@ -280,15 +280,22 @@ fn table(matrix: &Matrix, together: &CompoundPermissions) -> String {
             ""
         };
         let unrestricted = if no_role[what] { " (no role required)" } else { "" };
-        rows.insert(what, format!("| {what}{unrestricted} | {cells} | {last} |\n"));
+        rows.insert(what, (format!("{what}{unrestricted}"), format!("{cells} | {last}")));
     }
     for (what, rights) in together {
         let cells = ROLES.map(|role| together::cell(rights, role)).join(" | ");
         let both = if rights.iter().any(|right| right.role != rights[0].role) { " (both roles)" } else { "" };
-        rows.insert(what, format!("| {what}{both} | {cells} |  |\n"));
+        rows.insert(what, (format!("{what}{both}"), format!("{cells} | ")));
     }
+    // Requests with the same permissions share a row.
+    let mut groups = BTreeMap::<String, Vec<String>>::new();
+    for (request, cells) in rows.into_values() {
+        groups.entry(cells).or_default().push(request);
+    }
+    let lines: Vec<String> =
+        groups.iter().map(|(cells, requests)| format!("| {} | {cells} |\n", requests.join(", "))).collect();
     let head = "| | reader | trader | planner | operator | administrator |\n| --- | --- | --- | --- | --- | --- |\n";
-    head.to_owned() + &rows.into_values().collect::<String>()
+    head.to_owned() + &lines.concat()
 }
 
 #[tokio::test(flavor = "multi_thread")]
