@@ -420,6 +420,7 @@ impl Model {
     }
 
     fn change(&mut self, account: AccountId, asset: AssetId, posted: i128, reserved: i128) {
+        self.note_possible_return(account, asset, posted);
         let balance = self.balances.entry((account, asset)).or_default();
         if posted != 0 {
             self.movements.push(Movement { account, asset, amount: posted, before: balance.posted });

@@ -1,6 +1,6 @@
 //! Models the lots that a reversal, a return or a cancelled trade takes back. Each original has a stack of what it moved.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{ByProduct, ReceiveStock, TransferMode};
@@ -34,6 +34,8 @@ pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
     /// The deliveries that a return has named.
     returned: Vec<u64>,
+    /// The accounts outside plants that received an item at an earlier feature level, and have not passed it on.
+    early_receivers: BTreeSet<(AccountId, AssetId)>,
     /// The senders and lots of the returns whose deliveries only the core knows. `None` stands for any lot.
     pub received_lots: Vec<(AccountId, AssetId, Option<Code>)>,
     unreturned: BTreeMap<Sequence, Vec<Received>>,
@@ -175,6 +177,16 @@ impl Model {
         let is_possible = lots.any(|lot| self.undo.received_lots.contains(&(account, asset, lot)));
         rejections.extend(self.copied(Rejection::GoodsReturned).filter(|_| is_possible));
         self.check_received(units, false, rejections);
+    }
+
+    /// Goods that were delivered at an earlier feature level can come back by any movement.
+    pub(super) fn note_possible_return(&mut self, account: AccountId, asset: AssetId, posted: i128) {
+        let is_item = || self.items.iter().any(|item| item.asset == asset);
+        if posted > 0 && self.level < UNDO_RULES && is_item() && self.plant_of(account).is_none() {
+            self.undo.early_receivers.insert((account, asset));
+        } else if posted < 0 && self.undo.early_receivers.remove(&(account, asset)) {
+            self.undo.received_lots.push((account, asset, None));
+        }
     }
 
     /// Removes the units of the lot that a return specifies from its delivery.
