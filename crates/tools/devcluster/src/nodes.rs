@@ -206,6 +206,14 @@ impl Layout {
                 continue;
             }
             let existing = Config::load(Some(&path), [], &[])?;
+            if config.node.data_dir.exists() && !existing.node.data_dir.exists() {
+                let reason = format!(
+                    "{} has the data directory {}, which does not exist; start in the original working directory, or correct its paths",
+                    path.display(),
+                    existing.node.data_dir.display()
+                );
+                return Err(ClusterError::Usage { option: "--dir", reason });
+            }
             if existing.tls.is_on() != self.secure {
                 let reason =
                     format!("{} holds a cluster that was created with the opposite setting", self.dir.display());
@@ -358,5 +366,15 @@ mod tests {
         {
             assert!(other.prepare().is_err(), "{other:?}");
         }
+    }
+
+    #[test]
+    fn data_that_the_configuration_would_miss_is_not_replaced_by_an_empty_ledger() {
+        let root = tempfile::tempdir().expect("a temporary directory");
+        let [old, new] = ["old", "new"].map(|name| root.path().join(name));
+        layout(&old, 1).prepare().expect("prepared");
+        std::fs::create_dir(old.join("node-1")).expect("the data directory is created");
+        std::fs::rename(old, &new).expect("the directory is moved");
+        assert!(matches!(layout(&new, 1).prepare(), Err(ClusterError::Usage { option: "--dir", .. })));
     }
 }
