@@ -331,7 +331,7 @@ numbered! {
         LaterReversalStands = 193,
         /// The amount would leave a name prefix whose accounts do not have it in total.
         PrefixNotFunded = 194,
-        /// A return has brought back lots of the movement, so it cannot be reversed or cancelled.
+        /// Goods of the movement were returned or assigned to a purchase, so it cannot be reversed or cancelled.
         GoodsReturned = 195,
     }
 }

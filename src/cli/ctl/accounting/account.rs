@@ -105,8 +105,8 @@ pub enum Verb {
         /// --restricted [default: allow]
         #[arg(long)]
         forbid: bool,
-        /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset. For an issuer
-        /// and for an asset or expense account, 0 means no limit
+        /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset. An issuer
+        /// and an asset or expense account have no limit until one is set
         #[arg(long, default_value = "0")]
         credit_limit: String,
         /// With true, the account may go below zero in this asset without a limit; with false, even a credit limit of 0

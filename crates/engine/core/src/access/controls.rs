@@ -4,19 +4,33 @@
 //! may therefore grant credit only if it is also a controller. `accounting/tenants.rs` covers the accounts that it opens.
 
 use super::PrincipalEntry;
-use crate::command::{AccountRef, Body, SetAccountAsset, Transaction};
+use crate::command::{AccountRef, Body, Receipt, SetAccountAsset, Transaction};
 use crate::event::{Effects, Right};
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::History;
-use crate::types::{AccountId, AccountName, AccountType, Amount, Over, Role};
+use crate::types::{AccountId, AccountName, AccountType, Amount, AssetId, AssetKind, Over, Role};
 
 /// The denial for an account that the caller may be unable to read.
 const CONTROLLER: Right = Right { role: Role::Controller, over: Over::Everything };
 
 /// The maximum number of prefixes that form one set of books.
 const BOOKS_PREFIXES_MAX: usize = 16;
+
+/// Returns the asset that a command treats as stock, although it may not be an item. A planner can create stock.
+fn stocked_asset(body: &Body) -> Option<AssetId> {
+    match body {
+        Body::DefineItem(it) => Some(it.asset),
+        Body::ReceiveGoods(it) if let Receipt::Stock(it) = &it.receipt => Some(it.asset),
+        Body::IssueStock(it) => Some(it.asset),
+        Body::MoveStock(it) => Some(it.asset),
+        Body::AdjustStock(it) => Some(it.asset),
+        Body::CountStock(it) => Some(it.asset),
+        Body::ScrapStock(it) => Some(it.asset),
+        _ => None,
+    }
+}
 
 impl Ledger {
     pub(super) fn missing_for_controls(
@@ -42,8 +56,17 @@ impl Ledger {
                 let mut accounts = totals.legs().iter().flat_map(|leg| [leg.latest.debit, leg.latest.credit]);
                 accounts.any(|account| !self.is_controller(caller, account)).then_some(CONTROLLER)
             }
-            _ => None,
+            _ => {
+                let operator = Right { role: Role::Operator, over: Over::Everything };
+                let is_money = stocked_asset(body).is_some_and(|asset| self.is_money_and_no_item(asset));
+                (is_money && !caller.may(operator, self)).then_some(operator)
+            }
         }
+    }
+
+    fn is_money_and_no_item(&self, id: AssetId) -> bool {
+        self.item(id).is_none()
+            && self.asset(id).is_some_and(|it| matches!(it.kind, AssetKind::Currency | AssetKind::Security))
     }
 
     /// Returns the prefixes to which an account that the caller has just opened is local, unless the caller may create

@@ -22,7 +22,7 @@ enum Required {
     Planner(Option<PlantId>),
     /// Permissions that depend on account names or on a transaction's legs. See `accounting.rs`.
     Accounting,
-    /// Permissions to grant credit, to force a transaction, or to test a balance. See `controls.rs`.
+    /// Permissions to grant credit, to force a transaction, to test a balance, or to stock money. See `controls.rs`.
     Controls,
     /// Permissions that depend on a trade or a trade report. See `capture.rs`.
     Capture,
@@ -119,6 +119,7 @@ impl Ledger {
 
     fn required(&self, body: &Body) -> RequiredPermissions {
         let one = |right| [right, None, None];
+        let controlled = |right| [right, Some(Required::Controls), None];
         match body {
             // An account can cancel the orders of the others in its self-trade group.
             Body::CreateAsset(_)
@@ -175,24 +176,23 @@ impl Ledger {
                 [planner(it.key.plant), it.policy.and_then(|policy| self.location_planner(policy.from?)), None]
             }
             // Items, their lots and bills of materials are shared by all plants.
-            Body::DefineItem(_)
-            | Body::UpdateItem(_)
-            | Body::DefineBom(_)
-            | Body::SetLot(_)
-            | Body::ReleaseIssuedLot(_) => one(over(Role::Planner, Over::Everything)),
+            Body::DefineItem(_) => controlled(over(Role::Planner, Over::Everything)),
+            Body::UpdateItem(_) | Body::DefineBom(_) | Body::SetLot(_) | Body::ReleaseIssuedLot(_) => {
+                one(over(Role::Planner, Over::Everything))
+            }
             Body::ReceiveGoods(receive) => match &receive.receipt {
                 Receipt::Stock(receive) => self.stock_receiver(receive),
                 Receipt::Purchase(receive) => self.purchase_receiver(receive),
             },
             Body::RevalueStock(it) => one(planner(it.plant)),
-            Body::IssueStock(IssueStock { location, .. }) => one(self.location_planner(*location)),
-            Body::AdjustStock(it) => one(self.location_planner(it.location)),
-            Body::CountStock(it) => one(self.location_planner(it.location)),
-            Body::ScrapStock(it) => one(self.location_planner(it.location)),
+            Body::IssueStock(IssueStock { location, .. }) => controlled(self.location_planner(*location)),
+            Body::AdjustStock(it) => controlled(self.location_planner(it.location)),
+            Body::CountStock(it) => controlled(self.location_planner(it.location)),
+            Body::ScrapStock(it) => controlled(self.location_planner(it.location)),
             Body::Disassemble(it) if it.release_reason.is_some() => one(over(Role::Planner, Over::Everything)),
             Body::Disassemble(it) => one(self.location_planner(it.location)),
             Body::MoveStock(MoveStock { from, to, .. }) => {
-                [self.location_planner(*from), self.location_planner(*to), None]
+                [self.location_planner(*from), self.location_planner(*to), Some(Required::Controls)]
             }
             Body::CreateWorkOrder(it) => one(planner(it.plant)),
             Body::ReleaseWorkOrder(it) => one(self.work_order_planner(it.work_order)),
@@ -227,7 +227,7 @@ impl Ledger {
     }
 
     fn stock_receiver(&self, receive: &ReceiveStock) -> RequiredPermissions {
-        [self.location_planner(receive.location), supplier(receive.from), None]
+        [self.location_planner(receive.location), supplier(receive.from), Some(Required::Controls)]
     }
 
     fn purchase_receiver(&self, receive: &ReceivePurchase) -> RequiredPermissions {

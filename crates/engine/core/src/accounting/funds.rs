@@ -46,8 +46,8 @@ impl Ledger {
     /// limit withholds the right to issue the asset. Only an explicit term restores it.
     pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
         let mut kept = if set.reset_omitted { AssetTerms::default() } else { self.asset_terms(set.account, set.asset) };
-        let is_issuer = self.account(set.account).is_some_and(|account| account.issuer);
-        if set.credit_limit > Amount(0) && kept.may_issue.unwrap_or(is_issuer) && self.has(Rule::SeparateIssuers) {
+        let by_default = self.accounts.find(set.account).is_some_and(|it| it.account.issuer || it.is_debit_normal);
+        if set.credit_limit > Amount(0) && kept.may_issue.unwrap_or(by_default) && self.has(Rule::SeparateIssuers) {
             kept.may_issue = Some(false);
         }
         AssetTerms { may_issue: set.may_issue.or(kept.may_issue), balance_max: set.balance_max.or(kept.balance_max) }
@@ -65,11 +65,14 @@ impl Ledger {
     /// and securities also through asset accounts, which represent their custody.
     pub(super) fn type_allows_debit(&self, owner: Slot, asset: Slot) -> bool {
         let entry = &self.accounts[owner];
-        let asset = &self.assets[asset];
+        let is_item = || self.item(self.assets[asset].id).is_some();
+        let is_custody = || entry.profile.as_ref().is_some_and(|it| it.description.kind == Some(AccountType::Asset));
         entry.is_debit_normal
-            && self.item(asset.id).is_none()
-            && (asset.kind != AssetKind::Security
-                || entry.profile.as_ref().is_some_and(|it| it.description.kind == Some(AccountType::Asset)))
+            && match self.assets[asset].kind {
+                AssetKind::Currency => !self.balances.tracks_lots(asset),
+                AssetKind::Security => !is_item() && is_custody(),
+                AssetKind::Material | AssetKind::Product => !is_item(),
+            }
     }
 
     /// Stores the terms of an existing balance.
@@ -158,10 +161,16 @@ impl Ledger {
         Ok(())
     }
 
-    /// Rejects changing an account's normal side to credit while it has a debit balance that only its type allows.
-    pub(super) fn check_debit_balances(&self, owner: Slot) -> Result<(), Rejection> {
+    /// Rejects another type for an asset or expense account while it has a debit balance that only its own type allows.
+    pub(super) fn check_debit_balances(&self, owner: Slot, new: Option<AccountType>) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
+        let loses_right = |asset| match new {
+            Some(AccountType::Asset) => false,
+            Some(AccountType::Expense) => self.asset(asset).is_some_and(|it| it.kind == AssetKind::Security),
+            _ => true,
+        };
         self.balances(account.id)
+            .filter(|it| loses_right(it.asset))
             .filter(|it| !self.asset_terms(account.id, it.asset).may_issue.unwrap_or(account.issuer))
             .try_for_each(|it| self.check_credit_in_use(account.id, it.asset, it.credit_limit))
     }

@@ -17,7 +17,7 @@ use crate::table::Slot;
 use crate::trading::Inflow;
 use crate::types::{Amount, AssetId, CommandId};
 
-/// The part of a leg that all its captures have posted. Counting the earlier ones keeps rounding from adding up.
+/// The part of a leg that is captured.
 #[derive(Debug, Clone, Copy)]
 struct Share {
     asset: AssetId,
@@ -26,10 +26,14 @@ struct Share {
 }
 
 impl Share {
-    fn after(leg: &Pending, amount: Amount) -> Self {
-        let posted = i128::from(leg.posted.0);
-        let captured = posted + i128::from(amount.min(leg.amount).0);
-        Self { asset: leg.asset, captured, total: posted + i128::from(leg.amount.0) }
+    /// Returns a capture's share of what is held, and that of all captures. The first counts if an increase has changed
+    /// the proportions, and the second keeps rounding from adding up.
+    fn after(leg: &Pending, amount: Amount) -> [Self; 2] {
+        [0, i128::from(leg.posted.0)].map(|posted| Self {
+            asset: leg.asset,
+            captured: posted + i128::from(amount.min(leg.amount).0),
+            total: posted + i128::from(leg.amount.0),
+        })
     }
 
     /// Returns whether this share is the smaller one. It may be rounded down only against a leg in the same asset, because
@@ -96,9 +100,11 @@ impl Ledger {
         if !self.header.access_enabled || !self.has(Rule::WholeTransactions) {
             return None;
         }
-        let shares: Vec<Share> =
+        let shares: Vec<[Share; 2]> =
             legs.iter().zip(amounts).map(|((_, leg), amount)| Share::after(leg, *amount)).collect();
-        let mut behind = legs.iter().zip(&shares).filter(|(_, own)| shares.iter().any(|other| own.is_behind(other)));
+        let is_behind =
+            |own: &[Share; 2]| shares.iter().any(|other| own[0].is_behind(&other[0]) || own[1].is_behind(&other[1]));
+        let mut behind = legs.iter().zip(&shares).filter(|(_, own)| is_behind(own));
         behind.find(|((_, leg), _)| !self.caller_may_trade(leg.credit)).map(|((_, leg), _)| leg.leg)
     }
 

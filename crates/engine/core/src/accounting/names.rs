@@ -56,8 +56,8 @@ impl Ledger {
         if grouping != (&description.name, description.kind) {
             self.check_chart_is_open(slot)?;
         }
-        if entry.is_debit_normal && !description.is_debit_normal() {
-            self.check_debit_balances(slot)?;
+        if entry.is_debit_normal && grouping.1 != description.kind {
+            self.check_debit_balances(slot, description.kind)?;
         }
         self.set_description(slot, description, effects);
         Ok(())

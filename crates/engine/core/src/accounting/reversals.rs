@@ -40,9 +40,7 @@ impl Ledger {
         if self.has(Rule::WholeTransactions) && latest.max(restored_on) > Some(date) {
             return Err(Rejection::ReversalBeforeOriginal);
         }
-        // A refund that is undone on its own date counts in no report.
-        let counted_until = Some(date).filter(|date| latest < Some(*date));
-        let restored = self.restored_legs(id, reverse, &legs, counted_until, history, effects)?;
+        let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
         let mut overdrawn = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
@@ -105,7 +103,7 @@ impl Ledger {
         id: CommandId,
         undo: &ReverseTransaction,
         legs: &[&LegTotals],
-        counted_until: Option<Day>,
+        (refunded_on, undone_on): (Option<Day>, Day),
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Result<Vec<LegTotals>, Rejection> {
@@ -129,7 +127,9 @@ impl Ledger {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
-            let restored_on = now.restored_on.max(counted_until.filter(|_| amount > Amount(0)));
+            // Undoing the last refund on its own date leaves no trace in any report.
+            let has_counted = amount > Amount(0) && (refunded_on < Some(undone_on) || !is_last);
+            let restored_on = now.restored_on.max(has_counted.then_some(undone_on));
             restored.push(LegTotals { reversed: Amount(now.reversed.0 - amount.0), restored_on, ..*now });
         }
         Ok(restored)

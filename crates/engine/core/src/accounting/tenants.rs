@@ -17,6 +17,9 @@ use crate::types::{AccountId, AccountName};
 /// The maximum number of local accounts, and of other accounts, that one check adds up.
 const ACCOUNTS_MAX: usize = 1 << 12;
 
+/// The debt in an asset beyond which a local account cannot raise it. The other half of the range is left for deposits.
+const LOCAL_DEBT_MAX: i128 = 1 << 62;
+
 /// Prefixes that do not overlap, in order.
 pub(crate) type Books = Vec<AccountName>;
 
@@ -93,9 +96,19 @@ impl Ledger {
         asset: Slot,
         amount: i64,
     ) -> Result<(), Rejection> {
-        let is_covered =
-            self.local_accounts.ids.is_empty() || amount <= 0 || self.is_covered(payer, payee, asset, amount);
-        if is_covered { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
+        if self.local_accounts.ids.is_empty() || amount <= 0 {
+            return Ok(());
+        }
+        self.check_local_debt(payer, asset, amount)?;
+        if self.is_covered(payer, payee, asset, amount) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
+    }
+
+    fn check_local_debt(&self, payer: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+        let id = self.accounts[payer].account.id;
+        let is_excessive = self.local_accounts.contains(id)
+            && amount > self.own_funds(id, self.assets[asset].id)
+            && i128::from(self.balances.debt(asset)) + i128::from(amount) > LOCAL_DEBT_MAX;
+        if is_excessive { Err(Rejection::Overflow) } else { Ok(()) }
     }
 
     #[cold]
@@ -134,7 +147,7 @@ impl Ledger {
     }
 
     /// Returns a balance's available amount plus the credit that was granted by someone who may create money. Unused
-    /// credit counts only if the caller could draw it now.
+    /// credit counts only if the caller could draw it now, and frozen funds do not count.
     fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot) -> i128 {
         /// Exceeds any amount plus an asset's whole debt.
         const UNLIMITED: i128 = 1 << 64;
@@ -148,8 +161,10 @@ impl Ledger {
         let by_default = !is_local && (entry.account.issuer || limit == 0 && self.type_allows_debit(owner, asset));
         let is_unlimited = self.asset_terms(account, id).may_issue.unwrap_or(by_default);
         let funds = if is_unlimited { UNLIMITED } else { available + i128::from(limit) };
-        let can_draw = self.payer(account).is_ok()
-            && (!entry.is_debit_normal || self.check_allowed(owner, id).is_ok())
+        if account != payer && self.payer(account).is_err() {
+            return funds.min(0);
+        }
+        let can_draw = (!entry.is_debit_normal || self.check_allowed(owner, id).is_ok())
             && (account == payer || self.caller_may_trade(account));
         if can_draw { funds } else { funds.min(available.max(0)) }
     }

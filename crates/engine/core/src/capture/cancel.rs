@@ -128,11 +128,17 @@ impl Ledger {
             let own = movements.iter().filter(|it| (it.owner, it.asset) == (owner, asset));
             let net: i128 = own.map(|it| if tracks_lots { debit(it) } else { (-it.amount).into() }).sum();
             let required = i64::try_from(net.max(0)).map_err(|_| Rejection::Overflow)?;
-            match self.check_spend(owner, asset, required) {
-                Err(Rejection::InsufficientAvailable) if allow_overdraft && !tracks_lots => {
+            match self
+                .check_spend(owner, asset, required)
+                .and_then(|()| self.check_outflow(owner, None, asset, required))
+            {
+                Err(Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
+                    if allow_overdraft && !tracks_lots =>
+                {
                     overdrawn
                         .push(BalanceKey { account: self.accounts[owner].account.id, asset: self.assets[asset].id });
                 }
+                Err(Rejection::PrefixNotFunded) => return Err(Rejection::ProceedsSpent),
                 Err(Rejection::InsufficientAvailable) => {
                     return Err(self.explanation.restate(Rejection::ProceedsSpent));
                 }

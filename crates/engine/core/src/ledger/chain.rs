@@ -148,6 +148,8 @@ impl Ledger {
         {
             return self.reject_chain(stamp, origins, None, history, effects);
         }
+        // A rollback discards all values that are not stored.
+        self.store_values();
         let records = effects.record_count() as u32..;
         let applied = self.atomically(chain.len(), STEPS_MAX, effects, |ledger, index, effects| {
             let (command, origin) = (&chain[index], origins[index]);

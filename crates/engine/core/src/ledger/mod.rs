@@ -269,6 +269,7 @@ impl Ledger {
             self.apply_chain(stamp, chain, &origins, view, effects);
             index += chain.len();
         }
+        self.store_values();
         history.applied(effects);
     }
 

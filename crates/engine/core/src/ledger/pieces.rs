@@ -128,8 +128,10 @@ impl Ledger {
         match self.pieces.slots.entry((of, index)) {
             Entry::Occupied(entry) => {
                 let slot = *entry.get();
-                self.touch(Table::Piece, slot);
-                bytes.clone_into(&mut self.pieces.entries[slot].bytes);
+                if self.pieces.entries[slot].bytes != bytes {
+                    self.touch(Table::Piece, slot);
+                    bytes.clone_into(&mut self.pieces.entries[slot].bytes);
+                }
             }
             Entry::Vacant(entry) => {
                 let slot = *entry.insert(self.pieces.entries.insert(Piece { of, index, bytes: bytes.to_vec() }));

@@ -42,6 +42,7 @@ mod release;
 mod replan;
 mod requirements;
 mod resolution;
+mod returns;
 mod staging;
 mod stock;
 mod substitution;

@@ -35,6 +35,7 @@ use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage}
 
 use late_cost::Journal;
 pub(crate) use late_cost::ValueHistory;
+use layers::LayersMax;
 use state::StockKey;
 pub(crate) use state::Values;
 pub use state::{TotalKey, ValueKey};
@@ -116,6 +117,8 @@ impl Ledger {
         if !self.has(Rule::StockValued) {
             return;
         }
+        self.production.values.layers_max =
+            if self.has(Rule::ValueInBooks) { LayersMax::FromLevel4 } else { LayersMax::AtLevel3 };
         if let Some(record) = effects.last_record() {
             let journal = history.filter(|_| self.has(Rule::ValueInBooks)).map(|it| Journal::new(it, effects));
             self.value_events(record, journal.as_ref());
@@ -124,8 +127,10 @@ impl Ledger {
             let changes = self.production.values.take_changes();
             self.emit_value_changes(&changes, effects);
         }
-        // A linked chain stores its values once all of its commands have succeeded.
-        if !self.undo.is_active() {
+        // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
+        // totals, so their proposal stores those once.
+        let is_stored_later = self.undo.is_active() || history.is_some() && self.has(Rule::ValueInBooks);
+        if !is_stored_later {
             self.store_values();
         }
     }

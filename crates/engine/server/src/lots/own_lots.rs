@@ -162,7 +162,7 @@ impl Source {
         let unattributed = (i128::from(self.total.0) - own.values().sum::<i128>()).max(0);
         let mut candidates = if unattributed > 0 { self.in_stock.clone() } else { Quantities::new() };
         candidates.extend(own);
-        if lot.is_none() && candidates.len() > 1 {
+        if lot.is_none() && (candidates.len() > 1 || candidates.keys().any(|lot| !own.contains_key(lot))) {
             let message = format!("is required: the goods of {from} may be in lots {}", self.list(&candidates));
             return Err(Failure::rule(Rejection::LotRequired, "lot", &message));
         }

@@ -6,9 +6,25 @@ use crate::types::{Code, CommandId, Sequence};
 
 /// The maximum number of layers in one list. If a list would exceed it, the two oldest layers of the same kind are
 /// merged at their average cost.
-const LAYERS_MAX: usize = 16;
+#[derive(Debug, Clone, Copy, Default)]
+pub enum LayersMax {
+    #[default]
+    AtLevel3 = 16,
+    FromLevel4 = 256,
+}
 
-const _: () = assert!(LAYERS_MAX >= LayerKind::ALL.len(), "a full list must have two layers of the same kind");
+const _: () =
+    assert!(LayersMax::AtLevel3 as usize >= LayerKind::ALL.len(), "a full list must have two layers of the same kind");
+
+impl LayersMax {
+    /// Returns the number of further layers that are merged together, because a merge rewrites the whole stored list.
+    const fn slack(self) -> usize {
+        match self {
+            Self::AtLevel3 => 0,
+            Self::FromLevel4 => 64,
+        }
+    }
+}
 
 numbered! {
     /// The kind of movement in a layer. Only layers of the same kind are merged.
@@ -83,10 +99,13 @@ record! {
 
 impl Layers {
     /// Adds the newest layer, unless it has no goods.
-    pub fn push(&mut self, kind: LayerKind, reference: Reference, goods: Valuation) {
+    pub fn push(&mut self, most: LayersMax, kind: LayerKind, reference: Reference, goods: Valuation) {
         let layers = &mut self.layers;
         layers.extend((goods.quantity > 0).then_some(Layer { kind, reference, goods }));
-        if layers.len() > LAYERS_MAX {
+        if layers.len() <= most as usize + most.slack() {
+            return;
+        }
+        while layers.len() > most as usize {
             let mut pairs = (1..layers.len()).flat_map(|newer| (0..newer).map(move |older| (older, newer)));
             let pair = pairs.find(|&(older, newer)| layers[older].kind == layers[newer].kind);
             let (older, newer) = pair.expect("there are more layers than kinds");
@@ -127,6 +146,11 @@ impl Layer {
     /// Returns whether the layer has no reference by which a command could select it, as is the case after a merge.
     pub fn is_merged(&self) -> bool {
         self.reference == Reference::default()
+    }
+
+    /// Returns whether the layer is not known to have another lot.
+    pub fn may_contain(&self, lot: Option<Code>) -> bool {
+        lot.zip(self.reference.lot).is_none_or(|(wanted, own)| wanted == own)
     }
 
     /// Ranks the layer for a return of `lot`: that lot first, then layers that may contain it, then other lots.

@@ -49,7 +49,7 @@ pub fn reversed_in(record: RecordView<'_>) -> Reversed {
 }
 
 /// Returns the terms of the receipt in a record.
-fn receipt_terms(record: RecordView<'_>) -> ReceiptTerms {
+pub fn receipt_terms(record: RecordView<'_>) -> ReceiptTerms {
     let terms = record.bodies().find_map(|body| match body {
         EventBody::ReceiptTermsSet(terms) => Some(**terms),
         _ => None,
@@ -183,7 +183,9 @@ impl Ledger {
                 let returned = self.value_return(to, movement, None);
                 if movement.reference.transfer.is_some() && self.has(Rule::ValueInBooks) {
                     let receipts = &mut self.production.values.receipts;
-                    receipts.update(to, |list| list.push(LayerKind::Returned, movement.reference, returned));
+                    receipts.update(to, |list| {
+                        list.push(self.production.values.layers_max, LayerKind::Returned, movement.reference, returned)
+                    });
                 }
                 self.receive_unpriced(to, movement.cause, movement.reference, movement.quantity - returned.quantity);
             }
@@ -212,7 +214,10 @@ impl Ledger {
         // is removed if the receipt is assigned to a purchase.
         if reference.transfer.is_some() {
             let sent = DeliveryKey { item, account: movement.to };
-            self.production.values.deliveries.update(sent, |list| list.push(LayerKind::Moved, reference, goods));
+            self.production
+                .values
+                .deliveries
+                .update(sent, |list| list.push(self.production.values.layers_max, LayerKind::Moved, reference, goods));
         }
     }
 
@@ -232,8 +237,8 @@ impl Ledger {
             if self.production.values.are_shares && held.value == 0 { quantity } else { held.quantity.max(0) };
         let mut goods = self.withdraw(key, cause, quantity);
         self.production.values.deliveries.update(DeliveryKey { item, account }, |list| {
-            list.push(LayerKind::Delivered, reference, goods.split_off(in_stock));
-            list.push(LayerKind::Uncovered, reference, goods);
+            list.push(self.production.values.layers_max, LayerKind::Delivered, reference, goods.split_off(in_stock));
+            list.push(self.production.values.layers_max, LayerKind::Uncovered, reference, goods);
         });
     }
 
@@ -245,7 +250,9 @@ impl Ledger {
         let goods = values.receipts.update(key, |list| list.take(movement.quantity, rank));
         values.send_back(key, cause, goods);
         let receiver = DeliveryKey { item: movement.item, account: movement.to };
-        values.deliveries.update(receiver, |list| list.push(LayerKind::Delivered, movement.reference, goods));
+        values
+            .deliveries
+            .update(receiver, |list| list.push(values.layers_max, LayerKind::Delivered, movement.reference, goods));
         goods.quantity
     }
 
@@ -280,13 +287,19 @@ impl Ledger {
     /// Adds goods at a known cost, which a later purchase receipt does not change.
     pub(super) fn receive_priced(&mut self, key: StockKey, cause: StockCause, reference: Reference, goods: Valuation) {
         self.production.values.receive(key, cause, goods);
-        self.production.values.receipts.update(key, |list| list.push(LayerKind::Priced, reference, goods));
+        self.production
+            .values
+            .receipts
+            .update(key, |list| list.push(self.production.values.layers_max, LayerKind::Priced, reference, goods));
     }
 
     /// Adds goods at an estimated cost, which a later purchase receipt can replace.
     pub(super) fn receive_unpriced(&mut self, key: StockKey, cause: StockCause, reference: Reference, quantity: i128) {
         let goods = self.receive_at_average(key, cause, quantity);
-        self.production.values.receipts.update(key, |list| list.push(LayerKind::Unpriced, reference, goods));
+        self.production
+            .values
+            .receipts
+            .update(key, |list| list.push(self.production.values.layers_max, LayerKind::Unpriced, reference, goods));
     }
 
     /// Removes up to `quantity` units of a receipt from the list of receipts that can still be assigned to a purchase.
@@ -310,9 +323,25 @@ impl Ledger {
             self.receive_priced(key, cause, reference, Valuation::at_price(quantity, price));
         } else {
             let undoes = terms.delivery.map(Reference::to_event);
-            let returned = self.value_return(key, Movement { undoes, ..movement }, named_lot);
-            self.receive_unpriced(key, cause, reference, quantity - returned.quantity);
+            let returned = match self.production.values.matched.take() {
+                Some(matched) => self.value_matched_return(key, movement, &matched),
+                None => self.value_return(key, Movement { undoes, ..movement }, named_lot).quantity,
+            };
+            self.receive_unpriced(key, cause, reference, quantity - returned);
         }
+    }
+
+    /// Adds returned goods at the cost of their deliveries, and the rest at that of the merged deliveries, whose lots are
+    /// unknown. Returns the quantity that these cover.
+    fn value_matched_return(&mut self, key: StockKey, movement: Movement, matched: &[(Sequence, i128)]) -> i128 {
+        let merged = self.production.values.merged_units(DeliveryKey { item: key.item, account: movement.from });
+        let mut returned = 0;
+        for &(event, units) in matched.iter().chain(&[(Sequence(0), merged)]) {
+            let quantity = units.min(movement.quantity - returned);
+            let undoes = Some(Reference::to_event(event));
+            returned += self.value_return(key, Movement { quantity, undoes, ..movement }, None).quantity;
+        }
+        returned
     }
 
     /// Returns the price of a purchase. A purchase that was ordered from a supplier has its agreed price. Any other
@@ -329,7 +358,9 @@ impl Ledger {
     /// ordered from a supplier, because only such a purchase can be returned.
     fn add_to_purchase(&mut self, purchase: &Purchase, receipt: Reference, goods: Valuation) {
         if self.purchase_terms(purchase.id).is_some() {
-            self.production.values.purchases.update(purchase.id, |list| list.push(LayerKind::Priced, receipt, goods));
+            self.production.values.purchases.update(purchase.id, |list| {
+                list.push(self.production.values.layers_max, LayerKind::Priced, receipt, goods)
+            });
         }
     }
 
@@ -360,6 +391,13 @@ impl Ledger {
         for (index, part) in parts.iter().enumerate().rev() {
             let goods = if is_repriced(part) { new.split_off(part.goods.quantity) } else { part.goods };
             let mut reference = part.reference;
+            // A reversal would no longer find the cost of these goods. One between plants keeps its own layer.
+            if journal.is_some()
+                && reference.transfer.is_some()
+                && (part.kind == LayerKind::Unpriced || is_repriced(part))
+            {
+                self.production.values.forbid_undo(reference.event);
+            }
             if let Some(journal) = journal.filter(|_| is_repriced(part)) {
                 // The goods now have the price of this command.
                 let receipt = std::mem::replace(&mut reference.event, record.sequence);

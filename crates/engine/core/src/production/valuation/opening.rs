@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use super::CHANGES_MAX;
 use super::arithmetic::share;
-use super::layers::{LayerKind, Reference};
+use super::layers::{LayerKind, LayersMax, Reference};
 use super::orders::{Input, InputKey, InputValue};
 use super::state::{StockKey, ValueKey};
 use crate::command::CarryOverValue;
@@ -121,8 +121,13 @@ impl Ledger {
             finished.value += value - in_progress;
         }
         values.outputs.update(order.id, |list| {
-            list.push(LayerKind::Made, Reference::default(), finished.split_off(order.completed.0.into()));
-            list.push(LayerKind::Scrapped, Reference::default(), finished);
+            list.push(
+                LayersMax::AtLevel3,
+                LayerKind::Made,
+                Reference::default(),
+                finished.split_off(order.completed.0.into()),
+            );
+            list.push(LayersMax::AtLevel3, LayerKind::Scrapped, Reference::default(), finished);
         });
         values.work_order = None;
     }

@@ -112,7 +112,9 @@ impl Values {
 
     /// Books finished units, whose value has been taken from the inputs.
     fn add_output(&mut self, order: &WorkOrder, kind: LayerKind, lot: Option<Code>, units: Valuation) {
-        self.outputs.update(order.id, |list| list.push(kind, Reference { lot, ..Reference::default() }, units));
+        self.outputs.update(order.id, |list| {
+            list.push(self.layers_max, kind, Reference { lot, ..Reference::default() }, units)
+        });
         if kind == LayerKind::Made {
             self.note_progress(order, StockCause::Made, -units.value);
             self.receive(order.stock_key(), StockCause::Made, units);

@@ -44,11 +44,37 @@ impl Values {
         self.deliveries.get(&key).map_or(0, |list| list.sum(|layer| named.matches(layer.reference)).quantity)
     }
 
-    /// Returns the event and the returnable units of each delivery to a receipt's sender, newest first.
-    pub(crate) fn recent_deliveries(&self, receipt: &ReceiveStock) -> impl Iterator<Item = (Sequence, i128)> {
-        let layers = self.deliveries.get(&DeliveryKey::of_return(receipt)).into_iter().flat_map(|list| &list.layers);
-        let named = layers.rev().filter(|it| it.kind != LayerKind::Moved && !it.is_merged());
-        named.map(|it| (it.reference.event, it.goods.quantity))
+    /// Returns the event and the returnable units of each delivery to an account that may contain a lot, newest first.
+    pub(crate) fn recent_deliveries(
+        &self,
+        account: AccountId,
+        item: AssetId,
+        lot: Option<Code>,
+    ) -> Vec<(Sequence, i128)> {
+        let layers = self.deliveries.get(&DeliveryKey { item, account }).into_iter().flat_map(|list| &list.layers);
+        let mut deliveries: Vec<(Sequence, i128)> = Vec::new();
+        for layer in layers.rev().filter(|it| it.kind != LayerKind::Moved && !it.is_merged() && it.may_contain(lot)) {
+            match deliveries.iter_mut().find(|(event, _)| *event == layer.reference.event) {
+                Some((_, units)) => *units += layer.goods.quantity,
+                None => deliveries.push((layer.reference.event, layer.goods.quantity)),
+            }
+        }
+        deliveries
+    }
+
+    /// Returns the units of the merged deliveries.
+    pub(super) fn merged_units(&self, key: DeliveryKey) -> i128 {
+        self.deliveries
+            .get(&key)
+            .map_or(0, |list| list.sum(|it| it.is_merged() && it.kind != LayerKind::Moved).quantity)
+    }
+
+    /// Records that a receipt returns more than the recent deliveries, so that no merged one can be undone.
+    pub(crate) fn note_unmatched_return(&mut self, receipt: &ReceiveStock) {
+        let key = DeliveryKey::of_return(receipt);
+        if self.merged_units(key) > 0 {
+            *self.merged_returned.edit(key) = true;
+        }
     }
 
     /// Returns the lots that earlier returns of a delivery have specified.
@@ -96,8 +122,8 @@ impl Ledger {
         if self.production.values.returned.contains_key(&delivery) { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }
 
-    /// Like [`Self::check_not_returned`], for `deliveries` that took goods out of a plant below feature level 4, where returns
-    /// left no mark. Their cost layers, or the merged layers that may contain them, must still have the units.
+    /// Like [`Self::check_not_returned`], for `deliveries` that a return could not mark, because they were merged or made
+    /// below feature level 4. Their cost layers must still have the units.
     pub(crate) fn check_not_returned_earlier(
         &self,
         deliveries: &[Sequence],
@@ -105,12 +131,18 @@ impl Ledger {
         item: AssetId,
         quantity: i128,
     ) -> Result<(), Rejection> {
+        let key = DeliveryKey { item, account: from };
         let is_earlier = self.has(Rule::UndoReplaysRecord) && deliveries.iter().any(|it| *it <= self.level_4_after());
-        if !is_earlier || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
+        let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
+        if !(is_earlier || is_merged_returned)
+            || self.stock_key(from, item).is_some()
+            || self.stock_key(to, item).is_none()
+        {
             return Ok(());
         }
-        let may_contain = |layer: &Layer| layer.is_merged() || deliveries.contains(&layer.reference.event);
-        let layers = self.production.values.deliveries.get(&DeliveryKey { item, account: from });
+        let may_contain =
+            |layer: &Layer| layer.is_merged() && !is_merged_returned || deliveries.contains(&layer.reference.event);
+        let layers = self.production.values.deliveries.get(&key);
         let left = layers.map_or(0, |list| list.sum(may_contain).quantity);
         if left < quantity { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::layers::Layers;
+use super::layers::{Layers, LayersMax};
 use super::orders::{Input, InputKey, InputValue};
 use super::returns::ReturnedLot;
 use super::stock::Stock;
@@ -73,10 +73,12 @@ tagged! {
         9 => Output(WorkOrderId),
         /// The lots that have come back from the recent deliveries of an item to an account.
         10 => Returns(DeliveryKey),
-        /// A transfer or a trade whose lots a return has brought back. The stored value is only a placeholder.
+        /// A transfer or a trade that a return or a purchase keeps from being undone. The stored value is only a placeholder.
         11 => Returned(Sequence),
         /// The units of a trade whose cost no longer follows its price.
         12 => Detached(Sequence),
+        /// Merged deliveries of which a return has brought back goods. The stored value is only a placeholder.
+        13 => MergedReturned(DeliveryKey),
     }
 }
 
@@ -146,12 +148,17 @@ pub struct Values {
     pub(super) deliveries: UndoMap<DeliveryKey, Layers>,
     pub(super) returns: UndoMap<DeliveryKey, Vec<ReturnedLot>>,
     pub(super) returned: UndoMap<Sequence, bool>,
+    pub(super) merged_returned: UndoMap<DeliveryKey, bool>,
     pub(super) detached: UndoMap<Sequence, i128>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
     /// The work order that causes the changes that are being booked.
     pub(super) work_order: Option<WorkOrderId>,
+    /// The limit at the current record's feature level.
+    pub(super) layers_max: LayersMax,
+    /// For the receipt of a lot that is being valued: the deliveries that it returns, each with its units.
+    pub(crate) matched: Option<Vec<(Sequence, i128)>>,
     /// The changes of the current record.
     pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
     /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.
@@ -163,7 +170,7 @@ pub struct Values {
 impl Values {
     /// Creates the empty shares of a late cost.
     pub(super) fn shares() -> Self {
-        Self { are_shares: true, ..Self::default() }
+        Self { are_shares: true, layers_max: LayersMax::FromLevel4, ..Self::default() }
     }
 
     /// Adds a change to those of the current record.
@@ -211,6 +218,7 @@ impl Values {
         self.deliveries.roll_back();
         self.returns.roll_back();
         self.returned.roll_back();
+        self.merged_returned.roll_back();
         self.detached.roll_back();
         self.purchases.roll_back();
         self.inputs.roll_back();
@@ -228,6 +236,7 @@ impl Ledger {
         self.store_map(|values| &mut values.deliveries, ValueKey::Deliveries);
         self.store_map(|values| &mut values.returns, ValueKey::Returns);
         self.store_map(|values| &mut values.returned, ValueKey::Returned);
+        self.store_map(|values| &mut values.merged_returned, ValueKey::MergedReturned);
         self.store_map(|values| &mut values.detached, ValueKey::Detached);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
@@ -235,16 +244,18 @@ impl Ledger {
     }
 
     #[inline]
-    fn store_map<K: Ord, V: Clone + PartialEq + Encode>(
+    fn store_map<K: Ord, V: PartialEq + Encode>(
         &mut self,
         map_of: impl Fn(&mut Values) -> &mut UndoMap<K, V>,
         piece_key: impl Fn(K) -> ValueKey,
     ) {
         while let Some((key, before)) = map_of(&mut self.production.values).before.pop_first() {
-            let after = map_of(&mut self.production.values).entries.get(&key).cloned();
-            if after != before {
-                self.put_pieces(PieceKey::Value(piece_key(key)), after.as_ref());
+            let entries = std::mem::take(&mut map_of(&mut self.production.values).entries);
+            let after = entries.get(&key);
+            if after != before.as_ref() {
+                self.put_pieces(PieceKey::Value(piece_key(key)), after);
             }
+            map_of(&mut self.production.values).entries = entries;
         }
     }
 
@@ -263,6 +274,7 @@ impl Ledger {
             ValueKey::Deliveries(key) => read(&mut values.deliveries, key, bytes)?,
             ValueKey::Returns(key) => read(&mut values.returns, key, bytes)?,
             ValueKey::Returned(key) => read(&mut values.returned, key, bytes)?,
+            ValueKey::MergedReturned(key) => read(&mut values.merged_returned, key, bytes)?,
             ValueKey::Detached(key) => read(&mut values.detached, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,

@@ -22,11 +22,13 @@ fn bought(terms: &TradeTerms) -> Valuation {
 }
 
 impl Values {
-    /// Notes that goods have got another price or have gone back to the supplier, if they came from a trade.
+    /// Notes that goods have got another price or have gone back to the supplier, if they came from a trade. That trade
+    /// can then no longer take them back.
     pub(super) fn detach_from_trade(&mut self, goods: &Layer, journal: &Journal<'_>) {
         let event = goods.reference.event;
         if journal.record(event).is_some_and(|record| record.view().settled_trade(event).is_some()) {
             *self.detached.edit(event) += goods.goods.quantity;
+            self.forbid_undo(event);
         }
     }
 }

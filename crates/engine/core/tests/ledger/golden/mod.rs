@@ -82,6 +82,11 @@ impl Transcript {
 
     /// Executes a setup command. It must succeed, and its events are not printed.
     fn given(&mut self, line: &str) -> Result<(), String> {
+        if let Some((count, line)) = line.split_once(" times ")
+            && let Ok(count) = count.parse::<u32>()
+        {
+            return (0..count).try_for_each(|_| self.given(line));
+        }
         let shown = self.out.len();
         self.command(line)?;
         let is_rejected = matches!(self.bench.records.last(), Some(record) if matches!(record.events[0].body, EventBody::Rejected(_)));

@@ -9,8 +9,8 @@ use counterfoil_core::event::{
     AccessSet, CommandDenied, EventBody, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved, TradeTerms,
 };
 use counterfoil_core::types::{
-    AccountId, AccountName, AccountType, CancelReason, CommandId, Over, PlanId, PlantId, PrefixId, PrincipalId,
-    PrincipalName, PurchaseId, Role, Side, WorkOrderId,
+    AccountId, AccountName, AccountType, AssetId, AssetKind, CancelReason, CommandId, Over, PlanId, PlantId, PrefixId,
+    PrincipalId, PrincipalName, PurchaseId, Role, Side, WorkOrderId,
 };
 use counterfoil_core::{Encode, Rejection};
 
@@ -312,6 +312,13 @@ impl Model {
         let concealed = |right| Right { over: Over::Everything, ..right };
         let credited = match body {
             _ if self.level < 4 => None,
+            Body::DefineItem(it) => return self.missing_to_stock(it.asset),
+            Body::ReceiveGoods(it) if let Receipt::Stock(it) = &it.receipt => return self.missing_to_stock(it.asset),
+            Body::IssueStock(it) => return self.missing_to_stock(it.asset),
+            Body::MoveStock(it) => return self.missing_to_stock(it.asset),
+            Body::AdjustStock(it) => return self.missing_to_stock(it.asset),
+            Body::CountStock(it) => return self.missing_to_stock(it.asset),
+            Body::ScrapStock(it) => return self.missing_to_stock(it.asset),
             Body::DescribeAccount(it) => {
                 let rank = |kind| [AccountType::Expense, AccountType::Asset].iter().position(|it| Some(*it) == kind);
                 (rank(it.description.kind) > rank(self.accounts.get(&it.account)?.kind)).then_some(it.account)
@@ -346,6 +353,13 @@ impl Model {
         let scopes = self.access.scopes(self.caller, Role::Operator);
         controller(credited)
             .filter(|_| !scopes.contains(&Over::Everything) && !scopes.contains(&Over::Account(credited)))
+    }
+
+    fn missing_to_stock(&self, asset: AssetId) -> Option<Right> {
+        let kind = self.assets.iter().find(|it| it.asset == asset)?.kind;
+        let is_stock =
+            [AssetKind::Material, AssetKind::Product].contains(&kind) || self.items.iter().any(|it| it.asset == asset);
+        self.missing_right(Role::Operator, Over::Everything).filter(|_| !is_stock)
     }
 
     /// Returns the prefixes to which an account that the caller opens is local.

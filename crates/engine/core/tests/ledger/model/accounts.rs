@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{AccountDescription, AccountRef, ClosePeriod, Command, CreateAccount};
 use counterfoil_core::event::{AccountDescribed, EventBody, PeriodClosed};
-use counterfoil_core::types::{AccountId, AccountState, AccountType, Day, Metadata, MetadataEntry};
+use counterfoil_core::types::{AccountId, AccountState, AccountType, AssetKind, Day, Metadata, MetadataEntry};
 
 use super::{Account, Model};
 
@@ -53,8 +53,10 @@ impl Model {
             let is_newer = self.opened_since_close.as_ref().is_some_and(|opened| opened.contains(&id));
             rejections.extend((is_regrouped && !is_newer).then_some(Rejection::PeriodClosed));
         }
-        if account.is_debit_normal() && changes.kind.is_some_and(|kind| !kind.is_debit_normal()) {
-            let mut own = self.balances.iter().filter(|(key, _)| Some(key.0) == id);
+        if account.is_debit_normal() && ![None, Some(AccountType::Asset), account.kind].contains(&changes.kind) {
+            let is_affected =
+                |asset| changes.kind != Some(AccountType::Expense) || self.is_of_kind(asset, AssetKind::Security);
+            let mut own = self.balances.iter().filter(|(key, _)| Some(key.0) == id && is_affected(key.1));
             let is_overdrawn = own.any(|(_, it)| !it.may_issue.unwrap_or(account.issuer) && it.funds() < 0);
             rejections.extend(is_overdrawn.then_some(Rejection::InsufficientAvailable));
         }

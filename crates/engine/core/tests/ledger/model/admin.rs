@@ -51,10 +51,10 @@ impl Model {
     }
 
     pub(super) fn with_terms(&self, set: &SetAccountAsset) -> Balance {
-        let is_issuer = self.accounts.get(&set.account).is_some_and(|account| account.issuer);
+        let by_default = self.accounts.get(&set.account).is_some_and(|it| it.issuer || it.is_debit_normal());
         let old = self.balance(set.account, set.asset);
         let kept = old.may_issue.filter(|_| !set.reset_omitted);
-        let is_limited = self.level >= 4 && kept.unwrap_or(is_issuer) && set.credit_limit.0 > 0;
+        let is_limited = self.level >= 4 && kept.unwrap_or(by_default) && set.credit_limit.0 > 0;
         Balance {
             credit: set.credit_limit.0.into(),
             allowed: set.allowed,

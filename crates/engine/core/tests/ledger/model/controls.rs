@@ -61,9 +61,14 @@ impl Model {
         self.check_outflow(debit, Some(credit), asset, amount, rejections);
     }
 
+    pub(super) fn is_of_kind(&self, asset: AssetId, kind: AssetKind) -> bool {
+        self.assets.iter().any(|it| it.asset == asset && it.kind == kind)
+    }
+
     fn type_allows_debit(&self, account: &Account, asset: AssetId) -> bool {
-        let is_security = self.assets.iter().any(|it| it.asset == asset && it.kind == AssetKind::Security);
-        self.items.iter().all(|item| item.asset != asset)
+        let is_security = self.is_of_kind(asset, AssetKind::Security);
+        let is_money = self.is_of_kind(asset, AssetKind::Currency) && !self.is_tracked(asset);
+        (is_money || self.items.iter().all(|item| item.asset != asset))
             && (account.kind == Some(AccountType::Asset) || account.kind == Some(AccountType::Expense) && !is_security)
     }
 
@@ -109,12 +114,13 @@ impl Model {
                 .is_some_and(|own| own.iter().all(|own| books.iter().any(|it| own.is_within(it))));
             let by_default = account.issuer || balance.credit == 0 && self.type_allows_debit(account, asset);
             let is_unlimited = balance.may_issue.unwrap_or(by_default && account.local_to.is_none());
-            let can_draw = matches!(account.state, AccountState::Active | AccountState::CreditsFrozen)
+            let can_pay = *id == payer || matches!(account.state, AccountState::Active | AccountState::CreditsFrozen);
+            let can_draw = can_pay
                 && (balance.allowed || !account.restricted || !account.is_debit_normal())
                 && (*id == payer || self.may_trade(*id));
             let debt = if is_local && !is_unlimited { balance.funds().min(0) } else { 0 };
             let spendable = if can_draw { balance.funds() } else { balance.posted - balance.reserved };
-            (!(is_unlimited && can_draw)).then_some(debt + spendable.max(0))
+            (!(is_unlimited && can_draw)).then_some(debt + if can_pay { spendable.max(0) } else { 0 })
         };
         let own: Option<i128> = self.accounts.iter().filter(|(id, _)| self.is_within(**id, books)).map(funds).sum();
         Some(own? + self.debts_of_overlapping(books, asset))

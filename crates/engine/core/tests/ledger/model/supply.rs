@@ -235,6 +235,13 @@ impl Model {
             self.give_back(self.returned_lots(stock, delivery).expect("checked"));
             self.note_return(stock, delivery);
         }
+        if let Receipt::Purchase(it) = &receive.receipt
+            && it.receipt.is_none()
+        {
+            let plant = self.purchase(it.purchase).expect("checked").plant;
+            let locations = self.plants.iter().filter(|it| it.plant == plant).flat_map(|it| &it.locations);
+            self.undo.received_lots.extend(locations.map(|location| (*location, asset, None)));
+        }
         let mut events = match receive.receipt {
             Receipt::Stock(_) => {
                 let event = self.move_stock(&command.body);

@@ -152,7 +152,9 @@ impl Model {
         let legs = self.held_legs(post.transaction)?;
         check_count(&post.amounts, &legs)?;
         for leg in legs.iter().filter(|leg| self.level >= UNDO_RULES && !self.may_trade(leg.credit)) {
-            let is_fair = legs.iter().all(|other| leg.due_beside(other, post) <= leg.captured_after(post));
+            let keeps_up = |leg: Leg, other: Leg| leg.due_beside(&other, post) <= leg.captured_after(post);
+            let rest = |leg: &Leg| Leg { posted: 0, ..*leg };
+            let is_fair = legs.iter().all(|other| keeps_up(*leg, *other) && keeps_up(rest(leg), rest(other)));
             require(is_fair, Rejection::CaptureOutOfProportion, Some(leg.number))?;
         }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
@@ -249,8 +251,11 @@ impl Model {
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
         }
-        if let Some((payment, _)) = refunded {
+        if let Some((payment, ref then)) = refunded {
             for leg in legs.iter().rev() {
+                let reversed = |legs: &[Leg]| legs.iter().find(|it| it.number == leg.number).expect("known").reversed;
+                let is_last = reversed(&self.transactions[&payment].legs) + leg.reversed == reversed(then);
+                let counted_until = if is_last { counted_until } else { Some(self.date) };
                 self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
                 events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }

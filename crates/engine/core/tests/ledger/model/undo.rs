@@ -36,7 +36,7 @@ pub struct Undo {
     returned: Vec<u64>,
     /// The accounts outside plants that received an item at an earlier feature level, and have not passed it on.
     early_receivers: BTreeSet<(AccountId, AssetId)>,
-    /// The senders and lots of the returns whose deliveries only the core knows. `None` stands for any lot.
+    /// The holders and lots of the returns and assignments whose movements only the core knows. `None` stands for any lot.
     pub received_lots: Vec<(AccountId, AssetId, Option<Code>)>,
     unreturned: BTreeMap<Sequence, Vec<Received>>,
     stacks: BTreeMap<Original, Vec<Received>>,

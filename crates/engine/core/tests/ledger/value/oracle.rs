@@ -97,6 +97,8 @@ pub struct Oracle {
     lot: Option<Code>,
     /// The lot that the current stock movement names.
     named_lot: Option<Code>,
+    /// The lots that each event has moved. Those of a correction count for its original trade.
+    moved_lots: BTreeMap<Sequence, BTreeSet<Code>>,
     /// The predicted changes of the current record.
     expected: BTreeMap<(Key, ValueStage, StockCause), Option<i128>>,
     /// The stock whose average the oracle does not know until the end of the record.
@@ -295,6 +297,8 @@ impl Oracle {
         fold: &Fold,
     ) {
         let (sequence, body, postings) = event;
+        let original = SettledTrade::of(sequence, record.stamp.time, body).map_or(sequence, |it| it.original);
+        self.moved_lots.entry(original).or_default().extend(record.view().lot_moves(sequence).iter().map(|it| it.lot));
         (self.lot, self.named_lot) = match body {
             EventBody::StockMoved(moved) => (only_lot(record, moved), moved.lot),
             _ => (None, None),
@@ -388,7 +392,15 @@ impl Oracle {
         let list = self.delivered.entry((key.1, from)).or_default();
         let before: Vec<Valuation> = list.iter().map(|it| it.goods).collect();
         let own = take_newest(list, quantity, |it| named.is_some_and(|name| it.has_name(name)));
-        let newest = take_lot(list, quantity - own.quantity, self.named_lot);
+        let newest = if let Some(lot) = self.named_lot.filter(|_| fold.level >= 4 && named.is_none()) {
+            let lots = |it: &Movement| &self.moved_lots[&it.name.0.unwrap()];
+            let has_lot = |it: &Movement| it.kind != Kind::Sent && it.goods.quantity > 0 && lots(it).contains(&lot);
+            // The oracle does not count the units of each lot in a delivery.
+            self.is_unsure |= list.iter().any(|it| has_lot(it) && lots(it).len() > 1);
+            take_newest(list, quantity, has_lot)
+        } else {
+            take_lot(list, quantity - own.quantity, self.named_lot)
+        };
         let taken = list.iter().zip(before).filter(|(it, _)| it.kind == Kind::Uncovered);
         let uncovered: Vec<Valuation> = taken.map(|(it, before)| before - it.goods).collect();
         self.coverage.see_if(own.quantity > 0, "return of a named delivery");

@@ -103,9 +103,15 @@ impl Queries {
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let StateCopy { balances, labels } = StateCopy::read(&self.reads, &key.scope, key.selection).await?;
         let values = if key.has_stock_value { ValueTotals::read(&self.reads).await? } else { ValueTotals::default() };
+        let closed = if key.selection.is_income { self.closing_totals(key).await? } else { closing::Totals::new() };
         let key = key.clone();
         let calculate = move |reading: &HistoryReader| {
-            let amounts = amounts(reading, &balances, &key)?;
+            let mut amounts = amounts(reading, &balances, &key)?;
+            for (amount, balance) in amounts.iter_mut().zip(&balances) {
+                if let Some(total) = closed.get(&(balance.account, balance.asset)) {
+                    *amount.get_or_insert(0) -= *total;
+                }
+            }
             let rows = balances.into_iter().zip(labels).zip(amounts);
             let rows = rows.filter_map(|((it, label), amount)| Some(Row::new(it.account, label, it.asset, amount?)));
             let stock = values.amounts(reading, key.last, key.period, key.is_effective)?;
@@ -113,6 +119,12 @@ impl Queries {
             Ok(Arc::new(Report::of(rows.collect(), key.layout)?))
         };
         self.history.calculate(Some(permit), calculate).await
+    }
+
+    async fn closing_totals(&self, key: &ReportKey) -> Result<closing::Totals, ApiError> {
+        let ReportKey { last, period, is_effective, .. } = *key;
+        let read = move |reading: &HistoryReader| closing::marked_entries(reading, last, period, is_effective);
+        closing::totals(&self.reads, self.history.calculate(None, read).await?).await
     }
 }
 
@@ -130,14 +142,6 @@ fn amounts(reading: &HistoryReader, balances: &[Balance], key: &ReportKey) -> Re
         for (amount, opening) in amounts.iter_mut().zip(amounts_through(reading, balances, key, Some(day))?) {
             if let Some(opening) = opening {
                 *amount.get_or_insert(0) -= opening;
-            }
-        }
-    }
-    if key.selection.is_income {
-        let closed = closing::totals(reading, key.last, key.period, key.is_effective)?;
-        for (amount, balance) in amounts.iter_mut().zip(balances) {
-            if let Some(total) = closed.get(&(balance.account, balance.asset)) {
-                *amount.get_or_insert(0) -= *total;
             }
         }
     }

@@ -119,7 +119,8 @@ impl FoundLot {
 
     fn count(&mut self, moved: &LotMove, time: u64) {
         let sender = self.holders.entry(moved.from).or_default();
-        sender.quantity = sender.quantity.saturating_sub_unsigned(moved.quantity.0);
+        // The units that an account has supplied do not offset those that it receives later.
+        sender.quantity = sender.quantity.saturating_sub_unsigned(moved.quantity.0).max(0);
         let receiver = self.holders.entry(moved.to).or_default();
         receiver.quantity = receiver.quantity.saturating_add_unsigned(moved.quantity.0);
         receiver.last_received = time;

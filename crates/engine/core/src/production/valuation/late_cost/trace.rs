@@ -12,7 +12,7 @@ use crate::ledger::Ledger;
 use crate::production::records::{Requirement, WorkOrder};
 use crate::production::valuation::arithmetic::{apportion, share};
 use crate::production::valuation::layers::{Layer, LayerKind, Reference};
-use crate::production::valuation::movements::{has_own_price, reversed_in};
+use crate::production::valuation::movements::{has_own_price, receipt_terms, reversed_in};
 use crate::production::valuation::orders::Input;
 use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
 use crate::types::{AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
@@ -131,6 +131,7 @@ impl Trace<'_> {
             if !postings.is_empty() {
                 self.transfers.extend(body.settled_transfer().or(body.transaction()));
             }
+            self.shares().matched = self.match_lot(record, body);
             let senders = match body {
                 EventBody::TradeCancelled(it) if it.trade.original > self.cost.receipt => Vec::new(),
                 _ => self.cover_arrivals(record, event, postings, reversed.original.is_some()),
@@ -156,6 +157,28 @@ impl Trace<'_> {
         self.receive_cost(record);
     }
 
+    /// Returns the replayed deliveries that an event returns, if it receives a lot and names no delivery.
+    fn match_lot(&self, record: RecordView<'_>, body: &EventBody) -> Option<Vec<(Sequence, i128)>> {
+        let EventBody::StockMoved(moved) = body else { return None };
+        let is_implied = moved.kind == StockMoveKind::Receipt
+            && !has_own_price(record, moved)
+            && receipt_terms(record).delivery.is_none();
+        let lot = moved.lot.filter(|_| is_implied && record.sequence > self.ledger.level_4_after())?;
+        let mut missing = i128::from(moved.quantity.0);
+        let mut matched = Vec::new();
+        for (event, left) in self.ledger.production.values.recent_deliveries(moved.from, moved.asset, Some(lot)) {
+            let delivery = self.journal.record(event)?;
+            let own = delivery.view().lot_moves(event).iter().filter(|it| (it.asset, it.lot) == (moved.asset, lot));
+            let units = own.map(|it| i128::from(it.quantity.0)).sum::<i128>().min(left).min(missing);
+            matched.push((event, units));
+            missing -= units;
+            if missing == 0 {
+                break;
+            }
+        }
+        Some(matched)
+    }
+
     /// Goods that arrive without a price take a share of the average only while their cost is still an estimate. All
     /// others are treated as returns of a delivery from before the trace, which this adds. Returns their senders.
     fn cover_arrivals(
@@ -176,7 +199,8 @@ impl Trace<'_> {
             let sender = DeliveryKey { item: key.item, account: debit.account };
             // A cost is estimated only after all deliveries have come back, including the replayed ones.
             let deliveries = self.shares().deliveries.get(&sender).filter(|_| estimated > 0);
-            let replayed = deliveries.map_or(0, |list| list.sum(|it| it.kind != LayerKind::Moved).quantity);
+            let all = deliveries.map_or(0, |list| list.sum(|it| it.kind != LayerKind::Moved).quantity);
+            let replayed = self.shares().matched.as_ref().map_or(all, |it| it.iter().map(|(_, units)| units).sum());
             let goods = Valuation { quantity: i128::from(credit.amount.0) - estimated - replayed, value: 0 };
             if goods.quantity > 0 {
                 let earlier = Layer { kind: LayerKind::Priced, reference, goods };

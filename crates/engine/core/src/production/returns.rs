@@ -1,0 +1,181 @@
+//! Receipts that return a delivery: which one, and in which lots.
+
+use std::collections::BTreeMap;
+
+use super::lots::LotPortion;
+use crate::command::ReceiveStock;
+use crate::event::{Effects, EventBody, RecordView};
+use crate::history::{HistoryView, Original};
+use crate::ledger::Ledger;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::state::History;
+use crate::types::{CommandId, Quantity, Sequence};
+
+/// The delivery that a return names.
+struct Delivery {
+    event: Sequence,
+    /// The delivered lots, unless the delivery is archived.
+    lots: Option<Vec<LotPortion>>,
+    /// Whether it is known to be a stock issue, which only a return can undo.
+    is_issue: bool,
+    /// If the delivery undid a refund: the payment whose goods it moved again.
+    repeats: Option<CommandId>,
+}
+
+impl Delivery {
+    fn read(
+        ledger: &Ledger,
+        receipt: &ReceiveStock,
+        event: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Self {
+        if let Some(lots) = ledger.lots_of_corrected_trade(event, (receipt.from, receipt.asset), history, effects) {
+            return Self { event, lots: Some(lots), is_issue: false, repeats: None };
+        }
+        let read = |record: RecordView<'_>| {
+            let own = record.lot_moves(event).iter().filter(|it| (it.to, it.asset) == (receipt.from, receipt.asset));
+            let lots = own.map(|it| LotPortion {
+                number: it.counted_to.unwrap_or(it.lot),
+                since: event,
+                quantity: it.quantity.0,
+            });
+            let is_issue = matches!(record.event(event), Some((EventBody::StockMoved(_), _)));
+            Self { event, lots: Some(lots.collect()), is_issue, repeats: record.reversed_transactions().nth(1) }
+        };
+        history.read_record(event, effects, read).ok().flatten().unwrap_or(Self {
+            event,
+            lots: None,
+            is_issue: false,
+            repeats: None,
+        })
+    }
+}
+
+impl Ledger {
+    /// Executes a receipt that names its delivery.
+    pub(super) fn receive_return(
+        &mut self,
+        receipt: &ReceiveStock,
+        event: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        self.check_delivery(receipt, event)?;
+        if !self.has(Rule::UndoReplaysRecord) {
+            return self.receive_stock(receipt, effects);
+        }
+        let delivery = Delivery::read(self, receipt, event, history, effects);
+        let lots = if self.is_tracked(receipt.asset) { self.lots_of_return(receipt, &delivery)? } else { Vec::new() };
+        self.receive_returned(receipt, &lots, effects)?;
+        self.remember_return(receipt, &delivery, history, effects);
+        Ok(())
+    }
+
+    /// Counts a receipt without a price as a return of the newest deliveries that have units of its lot left.
+    pub(super) fn match_return(
+        &mut self,
+        receipt: &ReceiveStock,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) {
+        if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
+            return;
+        }
+        let mut matched = Vec::new();
+        let mut missing = receipt.quantity.0;
+        for (event, left) in self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot) {
+            let delivery = Delivery::read(self, receipt, event, history, effects);
+            let lots = self.unreturned_lots(receipt, &delivery).filter(|_| receipt.lot.is_some());
+            let of_lot = lots.map_or(missing, |lots| lots.iter().map(|part| part.quantity).sum());
+            let units = of_lot.min(missing).min(u64::try_from(left).unwrap_or(u64::MAX));
+            if units > 0 {
+                self.remember_return(
+                    &ReceiveStock { quantity: Quantity(units), ..*receipt },
+                    &delivery,
+                    history,
+                    effects,
+                );
+                matched.push((event, units.into()));
+                missing -= units;
+            }
+            if missing == 0 {
+                break;
+            }
+        }
+        if missing > 0 {
+            self.production.values.note_unmatched_return(receipt);
+        }
+        self.production.values.matched = receipt.lot.map(|_| matched);
+    }
+
+    fn remember_return(
+        &mut self,
+        receipt: &ReceiveStock,
+        delivery: &Delivery,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) {
+        let values = &mut self.production.values;
+        values.note_return(receipt, delivery.event);
+        if !delivery.is_issue {
+            values.forbid_undo(delivery.event);
+        }
+        if let Some(payment) = delivery.repeats {
+            // A payment that is archived cannot be marked, but its goods may still return.
+            _ = history.read_changes(Original::Transaction(payment), effects, |record| {
+                for (event, body, _) in record.events() {
+                    if matches!(body, EventBody::LegChanged(it) if (it.credit, it.asset) == (receipt.from, receipt.asset)) {
+                        values.forbid_undo(event);
+                    }
+                }
+                false
+            });
+        }
+    }
+
+    /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must
+    /// then be one of the delivery's.
+    fn lots_of_return(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Result<Vec<LotPortion>, Rejection> {
+        let ReceiveStock { asset, quantity: Quantity(quantity), lot, .. } = *receipt;
+        let Some(delivered) = self.unreturned_lots(receipt, delivery) else {
+            // The delivery is archived, so only the user knows the lot.
+            return lot.map(|_| Vec::new()).ok_or(Rejection::LotRequired);
+        };
+        let total: u64 = delivered.iter().map(|part| part.quantity).sum();
+        match (lot, delivered.first()) {
+            (Some(_), _) if total < quantity => Err(self.explain_lot(Rejection::UnknownDelivery, asset, lot)),
+            (Some(_), _) => Ok(Vec::new()),
+            (None, _) if total == quantity => Ok(delivered),
+            (None, Some(&first)) if total > quantity && delivered.iter().all(|it| it.number == first.number) => {
+                Ok(vec![LotPortion { quantity, ..first }])
+            }
+            (None, _) => Err(Rejection::LotRequired),
+        }
+    }
+
+    /// Returns the units of a delivery that a receipt can bring back, unless the delivery is archived.
+    fn unreturned_lots(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Option<Vec<LotPortion>> {
+        let mut delivered = delivery.lots.clone()?;
+        if !delivery.is_issue && receipt.lot.is_some() {
+            // A partial reversal has taken the last units.
+            let mut left =
+                u64::try_from(self.production.values.unreversed(receipt, delivery.event)).unwrap_or(u64::MAX);
+            for part in &mut delivered {
+                part.quantity = part.quantity.min(left);
+                left -= part.quantity;
+            }
+        }
+        let returned = self.production.values.returned_lots(receipt, delivery.event);
+        let mut returned: BTreeMap<_, _> = returned.map(|it| (it.number, it.quantity.0)).collect();
+        for part in &mut delivered {
+            let Some(returned) = returned.get_mut(&part.number) else { continue };
+            let back = part.quantity.min(*returned);
+            part.quantity -= back;
+            *returned -= back;
+        }
+        delivered.retain(|part| part.quantity > 0 && receipt.lot.is_none_or(|lot| lot == part.number));
+        Some(delivered)
+    }
+}
