@@ -225,6 +225,9 @@ impl Ledger {
             if (from + 1..=to).contains(&Rule::HoldsAgeFromChange.since()) {
                 self.begin_early_refunds();
             }
+            if (from + 1..=to).contains(&Rule::ClosedChart.since()) && self.header.closed_through.is_some() {
+                self.close_chart();
+            }
             if (from + 1..=to).contains(&Rule::TradingDays.since()) {
                 self.begin_trading_days();
             }

@@ -46,8 +46,17 @@ impl Ledger {
     /// limit withholds the right to issue the asset. Only an explicit term restores it.
     pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
         let mut kept = if set.reset_omitted { AssetTerms::default() } else { self.asset_terms(set.account, set.asset) };
-        let by_default = self.accounts.find(set.account).is_some_and(|it| it.account.issuer || it.is_debit_normal);
-        if set.credit_limit > Amount(0) && kept.may_issue.unwrap_or(by_default) && self.has(Rule::SeparateIssuers) {
+        let entry = self.accounts.find(set.account);
+        let by_default = entry.is_some_and(|it| it.account.issuer || it.is_debit_normal);
+        // The limit may be from before the account got its type.
+        let had_limit = !set.reset_omitted
+            && kept.may_issue.is_none()
+            && entry.is_some_and(|it| !it.account.issuer)
+            && self.balance(set.account, set.asset).is_some_and(|it| it.credit_limit > Amount(0));
+        if (had_limit || set.credit_limit > Amount(0))
+            && kept.may_issue.unwrap_or(by_default)
+            && self.has(Rule::SeparateIssuers)
+        {
             kept.may_issue = Some(false);
         }
         AssetTerms { may_issue: set.may_issue.or(kept.may_issue), balance_max: set.balance_max.or(kept.balance_max) }
@@ -109,12 +118,16 @@ impl Ledger {
     }
 
     /// Checks a debit of an asset or expense account. A debit balance is how such an account holds an asset, so a
-    /// restriction applies to it.
+    /// restriction applies to it. The accounts of earlier feature levels, which are issuers, keep those that they have.
     fn check_debit_entry(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
         let entry = &self.accounts[owner];
         let id = self.assets[asset].id;
-        if entry.account.restricted && amount > self.own_funds(entry.account.id, id) {
-            self.check_allowed(owner, id)?;
+        if entry.account.restricted {
+            let funds = self.own_funds(entry.account.id, id);
+            let already_issues = entry.account.issuer && funds < 0;
+            if amount > funds && !already_issues {
+                self.check_allowed(owner, id)?;
+            }
         }
         let slot = self.balances.entries.slot((entry.account.id, id));
         let balance = slot.map(|slot| &self.balances.entries[slot]);

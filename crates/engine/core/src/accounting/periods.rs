@@ -23,12 +23,17 @@ impl Ledger {
         }
         self.header.closed_through = close.through;
         if self.has(Rule::ClosedChart) {
-            let count = self.accounts.len();
-            self.names.accounts_at_close = Some(count);
-            self.put_pieces(PieceKey::AccountsAtClose(0), Some(&count));
+            self.close_chart();
         }
         self.emit(EventBody::PeriodClosed(PeriodClosed { through: close.through }), effects);
         Ok(())
+    }
+
+    /// Records that the closed periods can include the existing accounts.
+    pub(crate) fn close_chart(&mut self) {
+        let count = self.accounts.len();
+        self.names.accounts_at_close = Some(count);
+        self.put_pieces(PieceKey::AccountsAtClose(0), Some(&count));
     }
 
     /// Rejects a command whose effective date is in a closed period.

@@ -188,7 +188,10 @@ impl Ledger {
         if !self.has(Rule::UndoReplaysRecord) {
             return Ok((trails, latest));
         }
-        let read = history.read_changes(Original::Transaction(reverse.original), effects, |record| {
+        let original = Original::Transaction(reverse.original);
+        let mut oldest_read = None;
+        let read = history.read_changes(original, effects, |record| {
+            oldest_read = Some(Day::of(record.stamp.time));
             let date = record.effective_date();
             for (sequence, body, _) in record.events() {
                 if let EventBody::LegChanged(it) = body
@@ -205,6 +208,10 @@ impl Ledger {
             }
             trails.iter().all(UndoTrail::is_complete)
         });
+        // The date of a capture that has left the key window is unknown, so its refund cannot precede the next change.
+        if read.is_err() && history.entered(original, effects).is_none() {
+            latest = latest.max(oldest_read);
+        }
         // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
         if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
             read?;

@@ -99,16 +99,25 @@ impl Ledger {
         if self.local_accounts.ids.is_empty() || amount <= 0 {
             return Ok(());
         }
-        self.check_local_debt(payer, asset, amount)?;
+        self.check_local_payer(payer, asset, amount)?;
         if self.is_covered(payer, payee, asset, amount) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
-    fn check_local_debt(&self, payer: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
-        let id = self.accounts[payer].account.id;
-        let is_excessive = self.local_accounts.contains(id)
-            && amount > self.own_funds(id, self.assets[asset].id)
-            && i128::from(self.balances.debt(asset)) + i128::from(amount) > LOCAL_DEBT_MAX;
-        if is_excessive { Err(Rejection::Overflow) } else { Ok(()) }
+    fn check_local_payer(&self, payer: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+        let account = &self.accounts[payer].account;
+        let id = self.assets[asset].id;
+        if !self.local_accounts.contains(account.id) {
+            return Ok(());
+        }
+        // An issuer keeps no lots, so it would give any goods of the books a new one.
+        if account.issuer
+            && self.balances.tracks_lots(asset)
+            && self.asset_terms(account.id, id).may_issue != Some(true)
+        {
+            return Err(Rejection::PrefixNotFunded);
+        }
+        let debt = i128::from(self.balances.debt(asset)) + i128::from(amount);
+        if debt > LOCAL_DEBT_MAX && amount > self.own_funds(account.id, id) { Err(Rejection::Overflow) } else { Ok(()) }
     }
 
     #[cold]
@@ -155,7 +164,7 @@ impl Ledger {
         let entry = &self.accounts[owner];
         let id = self.assets[asset].id;
         let balance = self.balance(account, id);
-        let available = i128::from(balance.map_or(0, |it| it.available().0));
+        let available = i128::from(self.own_funds(account, id));
         let limit = balance.map_or(0, |it| it.credit_limit.0);
         let is_local = self.local_accounts.contains(account);
         let by_default = !is_local && (entry.account.issuer || limit == 0 && self.type_allows_debit(owner, asset));

@@ -54,7 +54,7 @@ impl Ledger {
         self.check_not_returned(trade.original)?;
         let item = self.market(market).expect("markets are never removed").base;
         let undone = (quantity.0 - kept.0).into();
-        let checked = self.check_not_returned_earlier(&[trade.original], [buyer, seller], item, undone);
+        let checked = self.check_still_delivered(&[trade.original], None, [buyer, seller], item, undone);
         let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery());
         if checked.is_err() && matches!(was_valued(), Ok(Some(true))) { checked } else { Ok(()) }
     }

@@ -2,7 +2,7 @@
 
 use super::{EventBody, RecordView};
 use crate::codec::record;
-use crate::types::{AssetId, PlantId, StockCause, ValueStage, WorkOrderId};
+use crate::types::{AssetId, PlantId, Sequence, StockCause, ValueStage, WorkOrderId};
 
 record! {
     /// The changes in value that the preceding events of the record caused.
@@ -10,6 +10,22 @@ record! {
         /// The changes. If several have the same plant, item, stage and cause, the `total` of the last of them is the
         /// total after this event.
         pub changes: Vec<ValueChange>,
+    }
+    optional {
+        /// If the record returns goods by lot, or to a supplier: the earlier movements whose costs it used. Only the
+        /// ledger reads them, when it follows a late price.
+        1 => pub returned: Vec<ReturnedUnits>,
+    }
+}
+
+record! {
+    /// Units of a delivery or a receipt that go back.
+    #[derive(Copy)]
+    pub struct ReturnedUnits {
+        /// The event that moved them, or zero for the merged movements.
+        pub event: Sequence,
+        /// The quantity.
+        pub quantity: i128,
     }
 }
 

@@ -11,7 +11,7 @@ use crate::event::{Effects, LotMove, RecordView};
 use crate::production::lots::LotPortion;
 use crate::rejection::Rejection;
 use crate::table::Slot;
-use crate::types::Sequence;
+use crate::types::{CommandId, Sequence};
 
 /// The units that one undo takes back. Add the events that moved them, newest first, until it is complete.
 #[derive(Debug, Clone, Default)]
@@ -24,6 +24,7 @@ pub(crate) struct UndoTrail {
     pub source: Option<UndoneEvent>,
     /// All events that moved the units.
     events: Vec<Sequence>,
+    transaction: Option<CommandId>,
     /// Whether one of these events was not valued as a delivery.
     has_other_movement: bool,
 }
@@ -69,6 +70,7 @@ impl UndoTrail {
         }
         let is_only = self.events.is_empty() && moved.start <= self.missing.start;
         self.events.push(event);
+        self.transaction = record.event(event).and_then(|(body, _)| body.transaction());
         self.has_other_movement |= !record.is_valued_delivery();
         self.source = is_only.then(|| UndoneEvent { sequence: event, standing: self.missing.end - moved.start });
         self.missing.end = moved.start;
@@ -92,7 +94,13 @@ impl Ledger {
         let accounts = [owner, receiver].map(|slot| self.accounts[slot].account.id);
         trail.events.iter().try_for_each(|event| self.check_not_returned(*event))?;
         if trail.is_complete() && !trail.has_other_movement {
-            self.check_not_returned_earlier(&trail.events, accounts, self.assets[asset].id, amount.into())?;
+            self.check_still_delivered(
+                &trail.events,
+                trail.transaction,
+                accounts,
+                self.assets[asset].id,
+                amount.into(),
+            )?;
         }
         self.check_recorded_lots(accounts[0], self.assets[asset].id, &trail.lots, false)?;
         self.check_payment(owner, asset, amount)

@@ -37,6 +37,8 @@ pub enum Provenance {
     Clean,
     /// The units are a surplus from a count or an adjustment, in a location that has blocked stock of the item.
     Suspect,
+    /// The units come back from a customer, so a later recall of their lot would miss them under a new number.
+    Returned,
     /// The units contain or came from a blocked lot.
     Blocked,
 }
@@ -96,6 +98,7 @@ impl Ledger {
         match if is_issuer { self.production.transit.provenance } else { Provenance::Unknown } {
             Provenance::Blocked => Some(Cause::SourceBlocked),
             Provenance::Clean => None,
+            Provenance::Returned => (!is_named).then_some(Cause::LotUnknown),
             _ if is_named || !self.has_blocked_lots(debit.asset) => None,
             Provenance::Suspect => Some(Cause::LotUnknown),
             Provenance::Unknown => {

@@ -40,10 +40,7 @@ impl Ledger {
             (Receipt::Stock(stock), Some(delivery)) => self.receive_return(stock, delivery, history, effects)?,
             // Goods with a price were bought.
             (Receipt::Stock(stock), None) if price.is_some() => self.receive_purchased(stock, effects)?,
-            (Receipt::Stock(stock), None) => {
-                self.receive_stock(stock, effects)?;
-                self.match_return(stock, history, effects);
-            }
+            (Receipt::Stock(stock), None) => self.receive_possible_return(stock, history, effects)?,
             (Receipt::Purchase(_), Some(_)) => return Err(Rejection::UnknownDelivery),
             (Receipt::Purchase(purchase), None) => {
                 self.receive_against_purchase(purchase, allow_excess || !self.has(Rule::PurchaseChecks), effects)?;

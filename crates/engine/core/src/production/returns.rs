@@ -2,15 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use super::blocking::Provenance;
 use super::lots::LotPortion;
 use crate::command::ReceiveStock;
-use crate::event::{Effects, EventBody, RecordView};
+use crate::event::{Effects, EventBody, RecordView, ReturnedUnits};
 use crate::history::{HistoryView, Original};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::types::{CommandId, Quantity, Sequence};
+
+/// A receipt of more lots is matched with the newest deliveries, whatever their lots.
+const MATCHED_LOTS_MAX: usize = 64;
 
 /// The delivery that a return names.
 struct Delivery {
@@ -73,41 +77,65 @@ impl Ledger {
         Ok(())
     }
 
-    /// Counts a receipt without a price as a return of the newest deliveries that have units of its lot left.
-    pub(super) fn match_return(
+    /// Executes a receipt that has neither a price nor a delivery, and matches it with the deliveries to its sender.
+    pub(super) fn receive_possible_return(
+        &mut self,
+        receipt: &ReceiveStock,
+        history: &HistoryView<'_, impl History>,
+        effects: &mut Effects,
+    ) -> Result<(), Rejection> {
+        if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
+            return self.receive_stock(receipt, effects);
+        }
+        let is_customer = self.balance(receipt.from, receipt.asset).is_some_and(|it| it.posted.0 > 0);
+        let provenance = if is_customer { Provenance::Returned } else { Provenance::Unknown };
+        let event = self.next_sequence();
+        self.with_provenance(provenance, |ledger| ledger.receive_stock(receipt, effects))?;
+        let moves = effects.last_record().expect("the command has a record").lot_moves(event);
+        let keeps_lots = self.account(receipt.from).is_some_and(|it| !it.issuer);
+        let has_lots = (keeps_lots || receipt.lot.is_some()) && (1..=MATCHED_LOTS_MAX).contains(&moves.len());
+        let by_lot = moves.iter().map(|it| ReceiveStock { lot: Some(it.lot), quantity: it.quantity, ..*receipt });
+        let parts = if has_lots { by_lot.collect() } else { vec![receipt.clone()] };
+        let mut matched: Vec<_> = parts.iter().flat_map(|part| self.match_return(part, history, effects)).collect();
+        let rest = i128::from(receipt.quantity.0) - matched.iter().map(|it| it.quantity).sum::<i128>();
+        matched.push(self.production.values.return_merged(receipt, rest));
+        if has_lots {
+            self.production.values.matched = matched;
+        }
+        Ok(())
+    }
+
+    /// Counts goods as a return of the newest deliveries that have units of their lot left.
+    fn match_return(
         &mut self,
         receipt: &ReceiveStock,
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
-    ) {
-        if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
-            return;
-        }
+    ) -> Vec<ReturnedUnits> {
         let mut matched = Vec::new();
         let mut missing = receipt.quantity.0;
+        let mut is_uncertain = false;
         for (event, left) in self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot) {
             let delivery = Delivery::read(self, receipt, event, history, effects);
             let lots = self.unreturned_lots(receipt, &delivery).filter(|_| receipt.lot.is_some());
+            // An archived delivery may not have had the lot, so the goods may be those of any older one.
+            is_uncertain |=
+                receipt.lot.is_some() && lots.is_none() && !self.production.values.has_one_lot(receipt, event);
             let of_lot = lots.map_or(missing, |lots| lots.iter().map(|part| part.quantity).sum());
             let units = of_lot.min(missing).min(u64::try_from(left).unwrap_or(u64::MAX));
             if units > 0 {
-                self.remember_return(
-                    &ReceiveStock { quantity: Quantity(units), ..*receipt },
-                    &delivery,
-                    history,
-                    effects,
-                );
-                matched.push((event, units.into()));
+                let part = ReceiveStock { quantity: Quantity(units), ..*receipt };
+                self.remember_return(&part, &delivery, history, effects);
+                matched.push(ReturnedUnits { event, quantity: units.into() });
                 missing -= units;
+            } else if is_uncertain {
+                self.production.values.forbid_undo(event);
             }
-            if missing == 0 {
+            if missing == 0 && !is_uncertain {
                 break;
             }
         }
-        if missing > 0 {
-            self.production.values.note_unmatched_return(receipt);
-        }
-        self.production.values.matched = receipt.lot.map(|_| matched);
+        matched
     }
 
     fn remember_return(

@@ -127,6 +127,7 @@ impl Ledger {
             let changes = self.production.values.take_changes();
             self.emit_value_changes(&changes, effects);
         }
+        debug_assert!(self.production.values.matched.is_empty(), "a return changes the stock");
         // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
         // totals, so their proposal stores those once.
         let is_stored_later = self.undo.is_active() || history.is_some() && self.has(Rule::ValueInBooks);
@@ -160,7 +161,7 @@ impl Ledger {
                 EventBody::PurchaseClosed(closed) => self.production.values.purchases.remove(closed.purchase.id),
                 EventBody::PlantDefined(plant) => self.open_plant(plant.plant),
                 EventBody::ItemDefined(item) => self.open_item(item.asset),
-                _ => self.value_transfer(sequence, body, postings, reversed),
+                _ => self.value_transfer(record, sequence, body, postings, reversed),
             }
         }
     }
@@ -169,7 +170,8 @@ impl Ledger {
     /// that may read an event sees the whole event.
     fn emit_value_changes(&mut self, changes: &[ValueChange], effects: &mut Effects) {
         for changes in changes.chunk_by(|one, next| one.plant == next.plant).flat_map(|it| it.chunks(CHANGES_MAX)) {
-            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec() }), effects);
+            let returned = std::mem::take(&mut self.production.values.matched);
+            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned }), effects);
         }
     }
 }

@@ -97,6 +97,7 @@ impl Pair {
         self.fold.add(&record, None);
         self.counters.record(&record);
         self.model.level = LEVEL_NEWEST;
+        self.model.opened_since_close = Some(Default::default());
         self.model.note_auctions_in_progress();
         self.model.preview(&record);
         let mut events = vec![record.events[0].body.clone()];

@@ -40,24 +40,35 @@ pub struct LateCost {
 }
 
 impl Ledger {
-    /// Books a late cost wherever its goods have gone.
+    /// Books late costs of one stock wherever their goods have gone.
     #[cold]
-    pub(super) fn book_late_cost(&mut self, cost: LateCost, journal: &Journal<'_>) {
-        let sign = (cost.new.value - cost.old.value).signum();
-        if sign == 0 {
-            return;
+    pub(super) fn book_late_costs(&mut self, costs: &[LateCost], journal: &Journal<'_>) {
+        for sign in [1, -1] {
+            let mut traced = Vec::new();
+            for &cost in costs.iter().filter(|it| (it.new.value - it.old.value).signum() == sign) {
+                let values = &mut self.production.values;
+                if values.held(cost.key).quantity > 0 {
+                    values.stocks.edit(cost.key).include_cost(cost.new);
+                }
+                if journal.record(cost.receipt).is_some() {
+                    traced.push(cost);
+                } else {
+                    // The receipt is archived or unknown, so its goods count as the last to leave the stock.
+                    values.reprice(cost.key, cost.cause, cost.old, cost.new.value);
+                    values.bound_average(cost.key);
+                }
+            }
+            traced.sort_by_key(|cost| cost.receipt);
+            self.book_shares(&traced, sign, journal);
         }
-        if self.production.values.held(cost.key).quantity > 0 {
-            self.production.values.stocks.edit(cost.key).include_cost(cost.new);
-        }
-        let Some(receipt) = journal.record(cost.receipt) else {
-            // The receipt is archived or unknown, so its goods count as the last to leave the stock.
-            self.production.values.reprice(cost.key, cost.cause, cost.old, cost.new.value);
-            return self.production.values.bound_average(cost.key);
-        };
-        let mut shares = trace::follow(self, cost, &receipt, journal, Returns::ToSamePlant);
+    }
+
+    /// Follows costs of one sign together, so that each movement is read and rounded once.
+    fn book_shares(&mut self, costs: &[LateCost], sign: i128, journal: &Journal<'_>) {
+        let Some(receipt) = costs.first().and_then(|first| journal.record(first.receipt)) else { return };
+        let mut shares = trace::follow(self, costs, &receipt, journal, Returns::ToSamePlant);
         if self.plants().count() > 1 && journal.allows_second_pass() {
-            let wider = trace::follow(self, cost, &receipt, journal, Returns::ToAnyPlant);
+            let wider = trace::follow(self, costs, &receipt, journal, Returns::ToAnyPlant);
             if !journal.is_exhausted() {
                 shares = wider;
             }
@@ -68,7 +79,7 @@ impl Ledger {
             self.production.values.add_shares_of_order(order, state, &shares.values, sign);
         }
         if shares.is_estimate {
-            self.production.values.bound_average(cost.key);
+            self.production.values.bound_average(costs[0].key);
         }
     }
 }

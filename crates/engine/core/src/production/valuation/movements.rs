@@ -10,7 +10,7 @@ use super::late_cost::{Journal, LateCost};
 use super::layers::{Layer, LayerKind, Reference, TransferLeg};
 use super::state::{DeliveryKey, StockKey};
 use crate::command::ReceiptTerms;
-use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, StockMoved, Valuation};
+use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, ReturnedUnits, StockMoved, Valuation};
 use crate::ledger::Ledger;
 use crate::production::records::Purchase;
 use crate::rules::Rule;
@@ -49,7 +49,7 @@ pub fn reversed_in(record: RecordView<'_>) -> Reversed {
 }
 
 /// Returns the terms of the receipt in a record.
-pub fn receipt_terms(record: RecordView<'_>) -> ReceiptTerms {
+fn receipt_terms(record: RecordView<'_>) -> ReceiptTerms {
     let terms = record.bodies().find_map(|body| match body {
         EventBody::ReceiptTermsSet(terms) => Some(**terms),
         _ => None,
@@ -95,6 +95,7 @@ impl Ledger {
     /// Values the postings of a transfer, of a transaction's leg, or of any event that has no rule of its own.
     pub(super) fn value_transfer(
         &mut self,
+        record: RecordView<'_>,
         event: Sequence,
         body: &EventBody,
         postings: &[Posting],
@@ -120,10 +121,18 @@ impl Ledger {
             reference: Reference {
                 event,
                 transfer: reversed.payment.or(body.settled_transfer()).or(body.transaction()).map(leg_of),
-                lot: None,
+                lot: self
+                    .delivered_lot(record, event, debit.asset)
+                    .filter(|_| self.stock_key(credit.account, credit.asset).is_none()),
             },
             undoes: reversed.original.map(|id| Reference { transfer: Some(leg_of(id)), ..Reference::default() }),
         });
+    }
+
+    /// Returns the lot that a transfer or a trade has moved, if it has exactly one.
+    pub(super) fn delivered_lot(&self, record: RecordView<'_>, event: Sequence, item: AssetId) -> Option<Code> {
+        let mut lots = record.lot_moves(event).iter().filter(|it| it.asset == item).map(|it| it.lot);
+        lots.next().filter(|first| self.has(Rule::UndoReplaysRecord) && lots.all(|lot| lot == *first))
     }
 
     /// Returns whether any posting changes the quantity of an item in a location.
@@ -229,8 +238,15 @@ impl Ledger {
             self.production.values.send_back(key, cause, goods);
             quantity -= goods.quantity;
             quantity -= self.deliver_again(key, Movement { quantity, ..movement }, receipt);
+            if self.has(Rule::ValueInBooks) && !self.production.values.are_shares {
+                let merged = |layer: &Layer| (layer.kind == LayerKind::Unpriced && layer.is_merged()).then_some(0);
+                let goods = self.production.values.receipts.update(key, |list| list.take(quantity, merged));
+                self.production.values.send_back(key, cause, goods);
+                quantity -= goods.quantity;
+            }
         }
-        let cause = if movement.undoes.is_some() { cause } else { self.delivery_cause(cause) };
+        let replays_level_3 = self.production.values.are_shares && reference.event <= self.level_4_after();
+        let cause = if movement.undoes.is_some() || replays_level_3 { cause } else { self.delivery_cause(cause) };
         let held = self.production.values.held(key);
         // A late cost does not know the quantity of a stock that it has not reached.
         let in_stock =
@@ -323,21 +339,19 @@ impl Ledger {
             self.receive_priced(key, cause, reference, Valuation::at_price(quantity, price));
         } else {
             let undoes = terms.delivery.map(Reference::to_event);
-            let returned = match self.production.values.matched.take() {
-                Some(matched) => self.value_matched_return(key, movement, &matched),
-                None => self.value_return(key, Movement { undoes, ..movement }, named_lot).quantity,
+            let returned = if self.production.values.matched.is_empty() {
+                self.value_return(key, Movement { undoes, ..movement }, named_lot).quantity
+            } else {
+                self.value_matched_return(key, movement)
             };
             self.receive_unpriced(key, cause, reference, quantity - returned);
         }
     }
 
-    /// Adds returned goods at the cost of their deliveries, and the rest at that of the merged deliveries, whose lots are
-    /// unknown. Returns the quantity that these cover.
-    fn value_matched_return(&mut self, key: StockKey, movement: Movement, matched: &[(Sequence, i128)]) -> i128 {
-        let merged = self.production.values.merged_units(DeliveryKey { item: key.item, account: movement.from });
+    /// Adds returned goods at the cost of the deliveries with which they were matched. Returns the quantity that these cover.
+    fn value_matched_return(&mut self, key: StockKey, movement: Movement) -> i128 {
         let mut returned = 0;
-        for &(event, units) in matched.iter().chain(&[(Sequence(0), merged)]) {
-            let quantity = units.min(movement.quantity - returned);
+        for ReturnedUnits { event, quantity } in self.production.values.matched.clone() {
             let undoes = Some(Reference::to_event(event));
             returned += self.value_return(key, Movement { quantity, undoes, ..movement }, None).quantity;
         }
@@ -388,6 +402,7 @@ impl Ledger {
         if journal.is_none() {
             values.reprice(key, cause, old, new.value);
         }
+        let mut late = Vec::new();
         for (index, part) in parts.iter().enumerate().rev() {
             let goods = if is_repriced(part) { new.split_off(part.goods.quantity) } else { part.goods };
             let mut reference = part.reference;
@@ -405,10 +420,12 @@ impl Ledger {
                 let unassigned = self.production.values.receipts.get(&key).into_iter().flat_map(|list| &list.layers);
                 let earlier = unassigned.chain(&parts[index + 1..]).filter(|it| it.reference.event == receipt);
                 let earlier_units = earlier.map(|it| it.goods.quantity).sum();
-                let cost = LateCost { key, cause, receipt, earlier_units, old: part.goods, new: goods };
-                self.book_late_cost(cost, journal);
+                late.push(LateCost { key, cause, receipt, earlier_units, old: part.goods, new: goods });
             }
             self.add_to_purchase(purchase, reference, goods);
+        }
+        if let Some(journal) = journal {
+            self.book_late_costs(&late, journal);
         }
     }
 
@@ -426,7 +443,11 @@ impl Ledger {
         let parts = purchase.map(|id| purchases.update(id, |list| list.take_parts(quantity, rank))).unwrap_or_default();
         let mut goods: Valuation = parts.iter().map(|part| part.goods).sum();
         if let Some(journal) = journal {
-            parts.iter().for_each(|part| self.production.values.detach_from_trade(part, journal));
+            let values = &mut self.production.values;
+            for part in parts.iter().filter(|part| journal.is_trade(part.reference.event)) {
+                values.forbid_undo(part.reference.event);
+                values.matched.push(ReturnedUnits { event: part.reference.event, quantity: part.goods.quantity });
+            }
         }
         // The other units were received before the valuation began, or their receipt is unknown.
         if let Some(price) = purchase.and_then(|id| self.purchase_price(id)) {

@@ -5,11 +5,11 @@ use super::movements::reversed_in;
 use super::state::{DeliveryKey, Values};
 use crate::codec::record;
 use crate::command::ReceiveStock;
-use crate::event::RecordView;
+use crate::event::{RecordView, ReturnedUnits};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::types::{AccountId, AssetId, Code, Quantity, Sequence};
+use crate::types::{AccountId, AssetId, Code, CommandId, Quantity, Sequence};
 
 record! {
     /// Units that have come back from a delivery.
@@ -62,19 +62,21 @@ impl Values {
         deliveries
     }
 
-    /// Returns the units of the merged deliveries.
-    pub(super) fn merged_units(&self, key: DeliveryKey) -> i128 {
-        self.deliveries
-            .get(&key)
-            .map_or(0, |list| list.sum(|it| it.is_merged() && it.kind != LayerKind::Moved).quantity)
+    /// Returns whether a delivery is known to have had only a receipt's lot.
+    pub(crate) fn has_one_lot(&self, receipt: &ReceiveStock, delivery: Sequence) -> bool {
+        let layers = self.deliveries.get(&DeliveryKey::of_return(receipt)).into_iter().flat_map(|list| &list.layers);
+        layers.filter(|it| it.reference.event == delivery).all(|it| it.reference.lot == receipt.lot)
     }
 
-    /// Records that a receipt returns more than the recent deliveries, so that no merged one can be undone.
-    pub(crate) fn note_unmatched_return(&mut self, receipt: &ReceiveStock) {
+    /// Matches up to `quantity` units of a receipt with the merged deliveries, which can then no longer be undone.
+    pub(crate) fn return_merged(&mut self, receipt: &ReceiveStock, quantity: i128) -> ReturnedUnits {
         let key = DeliveryKey::of_return(receipt);
-        if self.merged_units(key) > 0 {
+        let is_merged = |it: &Layer| it.is_merged() && it.kind != LayerKind::Moved;
+        let quantity = self.deliveries.get(&key).map_or(0, |list| list.sum(is_merged).quantity).min(quantity);
+        if quantity > 0 {
             *self.merged_returned.edit(key) = true;
         }
+        ReturnedUnits { event: Sequence(0), quantity }
     }
 
     /// Returns the lots that earlier returns of a delivery have specified.
@@ -122,26 +124,29 @@ impl Ledger {
         if self.production.values.returned.contains_key(&delivery) { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }
 
-    /// Like [`Self::check_not_returned`], for `deliveries` that a return could not mark, because they were merged or made
-    /// below feature level 4. Their cost layers must still have the units.
-    pub(crate) fn check_not_returned_earlier(
+    /// Like [`Self::check_not_returned`], where goods can come back without a mark: by any movement from an issuer, below
+    /// feature level 4, or from merged deliveries. The cost layers of `deliveries`, or of their `payment`, must still have the units.
+    pub(crate) fn check_still_delivered(
         &self,
         deliveries: &[Sequence],
+        payment: Option<CommandId>,
         [from, to]: [AccountId; 2],
         item: AssetId,
         quantity: i128,
     ) -> Result<(), Rejection> {
         let key = DeliveryKey { item, account: from };
-        let is_earlier = self.has(Rule::UndoReplaysRecord) && deliveries.iter().any(|it| *it <= self.level_4_after());
+        let is_issuer = self.account(from).is_some_and(|it| it.issuer);
+        let is_earlier = deliveries.iter().any(|it| *it <= self.level_4_after());
         let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
-        if !(is_earlier || is_merged_returned)
-            || self.stock_key(from, item).is_some()
-            || self.stock_key(to, item).is_none()
-        {
+        let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (is_issuer || is_earlier || is_merged_returned);
+        if !may_lack_mark || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
             return Ok(());
         }
-        let may_contain =
-            |layer: &Layer| layer.is_merged() && !is_merged_returned || deliveries.contains(&layer.reference.event);
+        let may_contain = |layer: &Layer| {
+            layer.is_merged() && !is_merged_returned
+                || deliveries.contains(&layer.reference.event)
+                || layer.reference.transfer.is_some_and(|it| Some(it.id) == payment)
+        };
         let layers = self.production.values.deliveries.get(&key);
         let left = layers.map_or(0, |list| list.sum(may_contain).quantity);
         if left < quantity { Err(Rejection::GoodsReturned) } else { Ok(()) }
@@ -149,7 +154,10 @@ impl Ledger {
 
     /// Rejects a return that does not match a recent delivery to its sender.
     pub(crate) fn check_delivery(&self, receipt: &ReceiveStock, delivery: Sequence) -> Result<(), Rejection> {
-        let left = self.production.values.returnable(DeliveryKey::of_return(receipt), delivery);
+        let lot = receipt.lot.filter(|_| self.has(Rule::UndoReplaysRecord));
+        let is_named = |layer: &Layer| Reference::to_event(delivery).matches(layer.reference) && layer.may_contain(lot);
+        let layers = self.production.values.deliveries.get(&DeliveryKey::of_return(receipt));
+        let left = layers.map_or(0, |list| list.sum(is_named).quantity);
         let is_outside = !self.production.locations.contains_key(&receipt.from);
         if is_outside && left >= receipt.quantity.0.max(1).into() { Ok(()) } else { Err(Rejection::UnknownDelivery) }
     }

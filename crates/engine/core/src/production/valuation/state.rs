@@ -7,7 +7,7 @@ use super::orders::{Input, InputKey, InputValue};
 use super::returns::ReturnedLot;
 use super::stock::Stock;
 use crate::codec::{Decode, Encode, record, tagged};
-use crate::event::{Valuation, ValueChange};
+use crate::event::{ReturnedUnits, Valuation, ValueChange};
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
 use crate::rules::Rule;
@@ -157,8 +157,8 @@ pub struct Values {
     pub(super) work_order: Option<WorkOrderId>,
     /// The limit at the current record's feature level.
     pub(super) layers_max: LayersMax,
-    /// For the receipt of a lot that is being valued: the deliveries that it returns, each with its units.
-    pub(crate) matched: Option<Vec<(Sequence, i128)>>,
+    /// The [`StockValued::returned`](crate::event::StockValued::returned) of the current record.
+    pub(crate) matched: Vec<ReturnedUnits>,
     /// The changes of the current record.
     pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
     /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.

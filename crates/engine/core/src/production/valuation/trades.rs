@@ -12,7 +12,7 @@ use super::movements::Movement;
 use super::state::{StockKey, Values};
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, SettledTrade, TradeTerms, Valuation};
 use crate::ledger::Ledger;
-use crate::types::{AssetId, Sequence, StockCause};
+use crate::types::{AssetId, Code, Sequence, StockCause};
 
 const TRADED: StockCause = StockCause::Traded;
 
@@ -22,11 +22,10 @@ fn bought(terms: &TradeTerms) -> Valuation {
 }
 
 impl Values {
-    /// Notes that goods have got another price or have gone back to the supplier, if they came from a trade. That trade
-    /// can then no longer take them back.
+    /// Notes that goods have got another price, if they came from a trade. That trade can then no longer take them back.
     pub(super) fn detach_from_trade(&mut self, goods: &Layer, journal: &Journal<'_>) {
         let event = goods.reference.event;
-        if journal.record(event).is_some_and(|record| record.view().settled_trade(event).is_some()) {
+        if journal.is_trade(event) {
             *self.detached.edit(event) += goods.goods.quantity;
             self.forbid_undo(event);
         }
@@ -60,7 +59,8 @@ impl Ledger {
         };
         let market = self.market(trade.terms.market).expect("markets are never removed");
         let (item, quote) = (market.base, market.quote);
-        self.value_traded_goods(&trade, (item, quote), old, new, journal);
+        let lot = self.delivered_lot(record, event, item);
+        self.value_traded_goods(&trade, (item, quote), lot, old, new, journal);
         // The quote asset can be an item too.
         self.value_postings(postings.iter().filter(|posting| posting.asset != item), TRADED);
     }
@@ -70,6 +70,7 @@ impl Ledger {
         &mut self,
         trade: &SettledTrade,
         assets: (AssetId, AssetId),
+        lot: Option<Code>,
         old: Valuation,
         new: Valuation,
         journal: Option<&Journal<'_>>,
@@ -95,7 +96,9 @@ impl Ledger {
             None => {}
         }
         match selling {
-            Some(key) if more >= 0 => self.value_delivery(key, sold),
+            Some(key) if more >= 0 => {
+                self.value_delivery(key, Movement { reference: Reference { lot, ..reference }, ..sold })
+            }
             Some(key) => {
                 let returned = self.value_return(key, back, None);
                 self.receive_at_average(key, self.delivery_cause(TRADED), back.quantity - returned.quantity);
@@ -118,13 +121,13 @@ impl Ledger {
         }
         let new = new.scaled_to(old.quantity);
         let values = &mut self.production.values;
-        // The purchase that repriced or returned some goods takes their part of the difference.
+        // The purchase that repriced some goods takes their part of the difference.
         let detached = values.detached.get(&trade.event).map_or(0, |units| old.quantity.min(*units));
         let offset = Valuation::of_value(share(new.value - old.value, detached, old.quantity));
         values.book(key, TRADED, offset);
         values.book(key, StockCause::Supplied, -offset);
         let cost = LateCost { key, cause: TRADED, receipt: trade.event, earlier_units: 0, old: old + offset, new };
-        self.book_late_cost(cost, journal);
+        self.book_late_costs(&[cost], journal);
         let reprice = |list: &mut Layers| {
             let own = list.layers.iter_mut().filter(|layer| trade.matches(layer.reference));
             own.for_each(|layer| layer.goods = new.scaled_to(layer.goods.quantity));

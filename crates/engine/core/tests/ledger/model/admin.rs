@@ -54,7 +54,8 @@ impl Model {
         let by_default = self.accounts.get(&set.account).is_some_and(|it| it.issuer || it.is_debit_normal());
         let old = self.balance(set.account, set.asset);
         let kept = old.may_issue.filter(|_| !set.reset_omitted);
-        let is_limited = self.level >= 4 && kept.unwrap_or(by_default) && set.credit_limit.0 > 0;
+        let had_limit = old.credit > 0 && !set.reset_omitted && kept.is_none() && !self.accounts[&set.account].issuer;
+        let is_limited = self.level >= 4 && kept.unwrap_or(by_default) && (had_limit || set.credit_limit.0 > 0);
         Balance {
             credit: set.credit_limit.0.into(),
             allowed: set.allowed,

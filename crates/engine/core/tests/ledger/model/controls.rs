@@ -46,7 +46,9 @@ impl Model {
         rejections: &mut Vec<Rejection>,
     ) {
         let bookkeeping = self.accounts.get(&debit).filter(|account| account.is_debit_normal() && self.level >= 4);
-        if bookkeeping.is_some() && amount > self.unheld(debit, asset) {
+        if bookkeeping.is_some_and(|it| !it.issuer || self.unheld(debit, asset) >= 0)
+            && amount > self.unheld(debit, asset)
+        {
             self.check_allowed(debit, asset, rejections);
         }
         let is_item = self.items.iter().any(|item| item.asset == asset);
@@ -92,6 +94,9 @@ impl Model {
         amount: i128,
         rejections: &mut Vec<Rejection>,
     ) {
+        let is_local_issuer = self.accounts.get(&payer).is_some_and(|it| it.issuer && it.local_to.is_some());
+        let relabels = is_local_issuer && self.is_tracked(asset) && self.balance(payer, asset).may_issue != Some(true);
+        rejections.extend((relabels && amount > 0).then_some(Rejection::PrefixNotFunded));
         for books in self.accounts.values().filter_map(|account| account.local_to.as_ref()) {
             let leaves =
                 amount > 0 && self.is_within(payer, books) && !payee.is_some_and(|id| self.is_within(id, books));
@@ -107,7 +112,8 @@ impl Model {
     /// Returns `None` if the funds are unlimited.
     fn funds_within(&self, books: &[AccountName], payer: AccountId, asset: AssetId) -> Option<i128> {
         let funds = |(id, account): (&AccountId, &Account)| {
-            let balance = self.balance(*id, asset);
+            let mut balance = self.balance(*id, asset);
+            balance.reserved = balance.posted - self.unheld(*id, asset);
             let is_local = account
                 .local_to
                 .as_ref()

@@ -151,7 +151,7 @@ pub struct Model {
     pub transactions: BTreeMap<CommandId, transactions::Transaction>,
     /// The last closed day.
     pub closed_through: Option<Day>,
-    /// The accounts that were opened after the last closing at feature level 4.
+    /// The accounts that were opened at feature level 4, after the last closing.
     pub opened_since_close: Option<BTreeSet<AccountId>>,
     /// The effective date of the current command.
     pub date: Day,

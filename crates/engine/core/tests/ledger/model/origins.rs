@@ -43,6 +43,7 @@ pub struct Origins {
 pub enum Provenance {
     Clean,
     NextToBlocked,
+    Returned,
     Blocked,
 }
 
@@ -72,6 +73,7 @@ impl Model {
         let is_suspect = match self.origins.next.filter(|_| is_issuer) {
             Some(Provenance::Blocked) => return Some(SOURCE_BLOCKED),
             Some(Provenance::Clean) => false,
+            Some(Provenance::Returned) => return (!is_named).then_some(LOT_UNKNOWN),
             Some(Provenance::NextToBlocked) => true,
             None => self.origins.receivers.contains(&(debit.account, debit.asset)) || is_issuer && debit.before > 0,
         };
@@ -97,6 +99,11 @@ impl Model {
         let plant = self.plant_of(location).expect("checked");
         let is_own = [plant.production, plant.scrap, plant.adjustment].contains(&from);
         self.origins.next = (!is_own).then_some(Provenance::Clean);
+    }
+
+    /// Notes that the next event receives goods without a price, which a customer may be returning.
+    pub(super) fn begin_possible_return(&mut self, from: AccountId, asset: AssetId) {
+        self.origins.next = (self.level >= 4 && self.balance(from, asset).posted > 0).then_some(Provenance::Returned);
     }
 
     pub(super) fn receive_purchased(&mut self, body: &Body) -> EventBody {

@@ -225,6 +225,7 @@ impl Model {
             self.begin_purchase(stock.location, stock.from);
         }
         if let (Receipt::Stock(stock), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
+            self.begin_possible_return(stock.from, stock.asset);
             self.undo.received_lots.push((
                 stock.from,
                 stock.asset,

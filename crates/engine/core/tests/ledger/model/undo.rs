@@ -34,8 +34,8 @@ pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
     /// The deliveries that a return has named.
     returned: Vec<u64>,
-    /// The accounts outside plants that received an item at an earlier feature level, and have not passed it on.
-    early_receivers: BTreeSet<(AccountId, AssetId)>,
+    /// The accounts outside plants that received an item as issuers or at an earlier feature level, and have not passed it on.
+    receivers: BTreeSet<(AccountId, AssetId)>,
     /// The holders and lots of the returns and assignments whose movements only the core knows. `None` stands for any lot.
     pub received_lots: Vec<(AccountId, AssetId, Option<Code>)>,
     unreturned: BTreeMap<Sequence, Vec<Received>>,
@@ -179,12 +179,13 @@ impl Model {
         self.check_received(units, false, rejections);
     }
 
-    /// Goods that were delivered at an earlier feature level can come back by any movement.
+    /// Goods that were delivered to an issuer or at an earlier feature level can come back by any movement.
     pub(super) fn note_possible_return(&mut self, account: AccountId, asset: AssetId, posted: i128) {
         let is_item = || self.items.iter().any(|item| item.asset == asset);
-        if posted > 0 && self.level < UNDO_RULES && is_item() && self.plant_of(account).is_none() {
-            self.undo.early_receivers.insert((account, asset));
-        } else if posted < 0 && self.undo.early_receivers.remove(&(account, asset)) {
+        let lacks_marks = self.level < UNDO_RULES || self.accounts[&account].issuer;
+        if posted > 0 && lacks_marks && is_item() && self.plant_of(account).is_none() {
+            self.undo.receivers.insert((account, asset));
+        } else if posted < 0 && self.undo.receivers.remove(&(account, asset)) {
             self.undo.received_lots.push((account, asset, None));
         }
     }

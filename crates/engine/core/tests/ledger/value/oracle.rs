@@ -18,7 +18,7 @@ use counterfoil_core::types::*;
 use counterfoil_testkit::coverage::Coverage;
 use counterfoil_testkit::fold::Fold;
 
-use super::factory::{LIST_PRICE, SUPPLIER};
+use super::factory::{DEALER, GLUE, LIST_PRICE, SUPPLIER};
 use super::movements::{Kind, Movement, Name, only_lot, remember, take_lot, take_newest};
 use super::work::OrderCost;
 
@@ -392,7 +392,10 @@ impl Oracle {
         let list = self.delivered.entry((key.1, from)).or_default();
         let before: Vec<Valuation> = list.iter().map(|it| it.goods).collect();
         let own = take_newest(list, quantity, |it| named.is_some_and(|name| it.has_name(name)));
-        let newest = if let Some(lot) = self.named_lot.filter(|_| fold.level >= 4 && named.is_none()) {
+        let keeps_lots = cause == Issued && from == DEALER && key.1 == GLUE && fold.level >= 4 && named.is_none();
+        self.is_unsure |= keeps_lots && self.lot.is_none() && !list.is_empty();
+        let lot = if keeps_lots { self.lot } else { self.named_lot };
+        let newest = if let Some(lot) = lot.filter(|_| fold.level >= 4 && named.is_none()) {
             let lots = |it: &Movement| &self.moved_lots[&it.name.0.unwrap()];
             let has_lot = |it: &Movement| it.kind != Kind::Sent && it.goods.quantity > 0 && lots(it).contains(&lot);
             // The oracle does not count the units of each lot in a delivery.

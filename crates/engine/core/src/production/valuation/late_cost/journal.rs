@@ -64,6 +64,10 @@ impl<'a> Journal<'a> {
         Some(record)
     }
 
+    pub fn is_trade(&self, event: Sequence) -> bool {
+        self.record(event).is_some_and(|record| record.view().settled_trade(event).is_some())
+    }
+
     pub(super) fn allows_second_pass(&self) -> bool {
         self.records_read.get() < RECORDS_MAX / 4
     }

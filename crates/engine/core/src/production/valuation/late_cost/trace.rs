@@ -12,10 +12,12 @@ use crate::ledger::Ledger;
 use crate::production::records::{Requirement, WorkOrder};
 use crate::production::valuation::arithmetic::{apportion, share};
 use crate::production::valuation::layers::{Layer, LayerKind, Reference};
-use crate::production::valuation::movements::{has_own_price, receipt_terms, reversed_in};
+use crate::production::valuation::movements::{has_own_price, reversed_in};
 use crate::production::valuation::orders::Input;
 use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
-use crate::types::{AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
+use crate::types::{
+    AccountId, AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
+};
 
 /// The returns of delivered goods that a trace looks for. The other plants' movements may be too many to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,10 +35,10 @@ pub struct Shares {
     pub is_estimate: bool,
 }
 
-/// Returns the shares of a late cost. `receipt` is the record of its receipt.
+/// Returns the shares of late costs of one stock, which are in the order of their receipts. `receipt` is the first one's record.
 pub fn follow(
     ledger: &mut Ledger,
-    cost: LateCost,
+    costs: &[LateCost],
     receipt: &Record,
     journal: &Journal<'_>,
     returns: Returns,
@@ -46,9 +48,9 @@ pub fn follow(
         ledger,
         actual: &actual,
         journal,
-        cost,
+        costs,
         returns,
-        received: Valuation::default(),
+        received: vec![Valuation::default(); costs.len()],
         transfers: BTreeSet::new(),
         was_corrected: false,
         queue: BTreeSet::new(),
@@ -80,10 +82,10 @@ struct Trace<'a> {
     ledger: &'a mut Ledger,
     actual: &'a Values,
     journal: &'a Journal<'a>,
-    cost: LateCost,
+    costs: &'a [LateCost],
     returns: Returns,
-    /// The goods that have arrived, with their part of the cost. Corrections of a trade's quantity change them.
-    received: Valuation,
+    /// For each cost: the goods that have arrived, with their part of it. Corrections of a trade's quantity change them.
+    received: Vec<Valuation>,
     /// The transfers and transactions that were replayed.
     transfers: BTreeSet<CommandId>,
     was_corrected: bool,
@@ -105,20 +107,27 @@ impl Trace<'_> {
     }
 
     fn run(&mut self, receipt: RecordView<'_>) {
-        self.follow_stock(self.cost.key, receipt.last_sequence());
+        self.follow_stock(self.costs[0].key, receipt.last_sequence());
         self.receive_cost(receipt);
         while let Some(&(event, _)) = self.queue.first().filter(|_| !self.journal.is_exhausted()) {
             // A node that fails to read its journal stops before it stores the result.
             let Some(record) = self.journal.record(event) else { break };
             self.replay(record.view());
         }
-        self.set_received(self.cost.old.quantity);
+        for (index, cost) in self.costs.iter().enumerate() {
+            self.set_received(index, cost.old.quantity);
+        }
         self.estimate_rest();
     }
 
     fn replay(&mut self, record: RecordView<'_>) {
         let reversed = reversed_in(record);
         self.shares().is_unbounded = record.value_changes().all(|it| it.cause != StockCause::Corrected);
+        let valued = record.bodies().find_map(|it| if let EventBody::StockValued(it) = it { Some(it) } else { None });
+        self.shares().matched = valued.map(|it| it.returned.clone()).unwrap_or_default();
+        let later = self.later_locations(record);
+        let later: Vec<_> =
+            later.iter().filter_map(|account| self.ledger.production.locations.remove_entry(account)).collect();
         for (event, body, postings) in record.events() {
             if let Some(order) = body.work_order() {
                 self.replay_order(record, order, body, postings);
@@ -131,9 +140,8 @@ impl Trace<'_> {
             if !postings.is_empty() {
                 self.transfers.extend(body.settled_transfer().or(body.transaction()));
             }
-            self.shares().matched = self.match_lot(record, body);
             let senders = match body {
-                EventBody::TradeCancelled(it) if it.trade.original > self.cost.receipt => Vec::new(),
+                EventBody::TradeCancelled(it) if it.trade.original > self.costs[0].receipt => Vec::new(),
                 _ => self.cover_arrivals(record, event, postings, reversed.original.is_some()),
             };
             match body {
@@ -146,37 +154,32 @@ impl Trace<'_> {
                     let replaced = self.shares().held(key).value;
                     self.shares().book(key, StockCause::Revalued, Valuation::of_value(-replaced));
                 }
-                _ => self.ledger.value_transfer(event, body, postings, reversed),
+                _ => self.ledger.value_transfer(record, event, body, postings, reversed),
             }
             self.exclude_repriced(record, event, body, postings);
             for sender in senders {
                 self.shares().deliveries.update(sender, |list| list.layers.retain(|it| it.kind != LayerKind::Priced));
             }
         }
+        self.ledger.production.locations.extend(later);
         self.advance_past(record);
         self.receive_cost(record);
     }
 
-    /// Returns the replayed deliveries that an event returns, if it receives a lot and names no delivery.
-    fn match_lot(&self, record: RecordView<'_>, body: &EventBody) -> Option<Vec<(Sequence, i128)>> {
-        let EventBody::StockMoved(moved) = body else { return None };
-        let is_implied = moved.kind == StockMoveKind::Receipt
-            && !has_own_price(record, moved)
-            && receipt_terms(record).delivery.is_none();
-        let lot = moved.lot.filter(|_| is_implied && record.sequence > self.ledger.level_4_after())?;
-        let mut missing = i128::from(moved.quantity.0);
-        let mut matched = Vec::new();
-        for (event, left) in self.ledger.production.values.recent_deliveries(moved.from, moved.asset, Some(lot)) {
-            let delivery = self.journal.record(event)?;
-            let own = delivery.view().lot_moves(event).iter().filter(|it| (it.asset, it.lot) == (moved.asset, lot));
-            let units = own.map(|it| i128::from(it.quantity.0)).sum::<i128>().min(left).min(missing);
-            matched.push((event, units));
-            missing -= units;
-            if missing == 0 {
-                break;
+    /// Returns the receivers of a record's deliveries, if they have all become locations since.
+    fn later_locations(&self, record: RecordView<'_>) -> Vec<AccountId> {
+        let mut later = Vec::new();
+        let causes =
+            [StockCause::Issued, StockCause::Sent, StockCause::Sold, StockCause::Transferred, StockCause::Traded];
+        for delivery in record.value_changes().filter(|it| it.change.quantity < 0 && causes.contains(&it.cause)) {
+            let credits = record.postings().iter().filter(|it| it.asset == delivery.item && it.amount.0 > 0);
+            let receivers = credits.map(|it| it.account);
+            let has_arrived = record.value_changes().any(|it| it.item == delivery.item && it.change.quantity > 0);
+            if !has_arrived && receivers.clone().all(|it| self.ledger.production.locations.contains_key(&it)) {
+                later.extend(receivers);
             }
         }
-        Some(matched)
+        later
     }
 
     /// Goods that arrive without a price take a share of the average only while their cost is still an estimate. All
@@ -198,9 +201,9 @@ impl Trace<'_> {
             let estimated = if left > 0 { left.max(received_units(record, key)) } else { 0 };
             let sender = DeliveryKey { item: key.item, account: debit.account };
             // A cost is estimated only after all deliveries have come back, including the replayed ones.
-            let deliveries = self.shares().deliveries.get(&sender).filter(|_| estimated > 0);
-            let all = deliveries.map_or(0, |list| list.sum(|it| it.kind != LayerKind::Moved).quantity);
-            let replayed = self.shares().matched.as_ref().map_or(all, |it| it.iter().map(|(_, units)| units).sum());
+            let takes_all = estimated > 0 && self.shares().matched.is_empty();
+            let deliveries = self.shares().deliveries.get(&sender).filter(|_| takes_all);
+            let replayed = deliveries.map_or(0, |list| list.sum(|it| it.kind != LayerKind::Moved).quantity);
             let goods = Valuation { quantity: i128::from(credit.amount.0) - estimated - replayed, value: 0 };
             if goods.quantity > 0 {
                 let earlier = Layer { kind: LayerKind::Priced, reference, goods };
@@ -240,14 +243,19 @@ impl Trace<'_> {
             [Some(product), None] if moved.kind == StockMoveKind::Disassembly => {
                 self.replay_disassembly(record, product, moved.quantity.0.into());
             }
-            // The receiver has become a location since.
-            [Some(key), Some(_)]
-                if record.value_changes().any(|it| it.cause == StockCause::Issued && it.change.quantity < 0) =>
-            {
-                self.ledger.withdraw(key, StockCause::Issued, moved.quantity.0.into());
-            }
+            [Some(key), None] if moved.kind == StockMoveKind::Return => self.replay_supplier_return(key),
             [None, _] | [_, None] if has_own_price(record, moved) => {}
             _ => self.ledger.value_stock_move(record, event, moved, None),
+        }
+    }
+
+    /// Sends the cost's own goods back with their share.
+    fn replay_supplier_return(&mut self, key: StockKey) {
+        let receipt = self.costs[0].receipt;
+        let quantity = self.shares().matched.iter().filter(|it| it.event == receipt).map(|it| it.quantity).sum();
+        if self.costs[0].cause == StockCause::Traded && self.received[0].quantity > 0 {
+            let goods = self.received[0].scaled_to(quantity);
+            self.shares().send_back(key, StockCause::Supplied, goods);
         }
     }
 
@@ -353,7 +361,7 @@ impl Trace<'_> {
         }
         for it in record.value_changes().filter(|it| it.stage == ValueStage::Stock) {
             let key = StockKey { plant: it.plant, item: it.item };
-            self.was_corrected |= (key, it.cause) == (self.cost.key, StockCause::Corrected);
+            self.was_corrected |= (key, it.cause) == (self.costs[0].key, StockCause::Corrected);
             if let Some(quantities) = self.stocks.get_mut(&key) {
                 quantities.insert(it.cause, it.total.quantity);
             }
@@ -408,24 +416,23 @@ impl Trace<'_> {
     /// Adds the cost of those goods that a record has received.
     fn receive_cost(&mut self, record: RecordView<'_>) {
         for (event, body, _) in record.events() {
-            match SettledTrade::of(event, record.stamp.time, body) {
-                Some(trade) if trade.original == self.cost.receipt && self.cost.cause == StockCause::Traded => {
-                    self.set_received(trade.terms.quantity.0.into());
-                }
-                Some(trade) if trade.original == self.cost.receipt => {
-                    let arrived = i128::from(trade.terms.quantity.0) - self.cost.earlier_units;
-                    self.set_received(arrived.clamp(0, self.cost.old.quantity));
-                }
-                _ if event == self.cost.receipt => self.set_received(self.cost.old.quantity),
-                _ => {}
+            let trade = SettledTrade::of(event, record.stamp.time, body);
+            let receipt = trade.map_or(event, |trade| trade.original);
+            for (index, cost) in self.costs.iter().enumerate().filter(|(_, cost)| cost.receipt == receipt) {
+                let quantity = match trade.map(|trade| i128::from(trade.terms.quantity.0)) {
+                    Some(traded) if cost.cause == StockCause::Traded => traded,
+                    Some(traded) => (traded - cost.earlier_units).clamp(0, cost.old.quantity),
+                    None => cost.old.quantity,
+                };
+                self.set_received(index, quantity);
             }
         }
     }
 
-    fn set_received(&mut self, quantity: i128) {
-        let LateCost { key, cause, old, new, .. } = self.cost;
+    fn set_received(&mut self, index: usize, quantity: i128) {
+        let LateCost { key, cause, old, new, .. } = self.costs[index];
         let received = Valuation { value: (new.value - old.value).abs(), ..old }.scaled_to(quantity);
-        let more = received - std::mem::replace(&mut self.received, received);
+        let more = received - std::mem::replace(&mut self.received[index], received);
         if more.quantity > 0 {
             self.shares().reprice(key, cause, Valuation { value: 0, ..more }, more.value);
         } else {
