@@ -267,3 +267,44 @@ fn a_workbook_has_typed_dates_and_numbers() {
     assert_eq!(books.import(workbook.save_to_buffer().expect("a workbook"), &["--decimal", "comma"]), [1, 0]);
     assert_eq!(["2024-01-31", "2024-02-01"].map(|date| books.balance("assets:bank", date)), [0, 30]);
 }
+
+#[test]
+fn an_import_is_reconciled_with_the_ledger() {
+    let books = Books::start();
+    let chart = books.file("accounts.csv", "Code,Name,Type\n1-1,Bank,Asset\n4-1,Sales,Revenue\n3-1,Drawings,Equity\n");
+    let journal =
+        format!("{NUMBERED}1,2024-01-02,Bank,Sales,100\n2,2024-01-10,Drawings,Bank,20\n3,2024-01-20,Bank,Sales,5\n");
+    books.assert_fails(&journal.replace("Sales,5", "Slaes,5"), &["--accounts", &chart], 1, &["does not list Slaes"]);
+    let (_, _, notes) = books.run(&journal, &["--accounts", &chart]);
+    assert!(notes.contains("net debits in USD: 105.00 in the files, 105.00 in the ledger"), "{notes}");
+    assert!(
+        notes.contains("Drawings gets a credit limit of 20.00 USD") && !books.account("Drawings").issuer,
+        "{notes}"
+    );
+
+    let replaced = journal.replace("2,2024-01-10,Drawings,Bank,20", "4,2024-01-10,3-1,1-1,30");
+    books.assert_fails(&replaced, &[], 1, &["import:books:id:2", "transaction reverse"]);
+    books.dev.ctl(&["transaction", "reverse", "import:books:id:2", "--date", "2024-01-10"]);
+    assert_eq!(books.import(&replaced, &[]), [1, 2]);
+    assert_eq!(books.balance("Drawings", ""), 3_000);
+
+    let february = "Id,Date,Account,Amount,Balance\n5,2024-02-01,Bank,-10,65\n5,2024-02-01,Drawings,10,40\n";
+    books.assert_fails(&february.replace("65", "99"), &[], 1, &["Bank (line 2) imply opening balances"]);
+    assert_eq!(books.import(february, &[]), [1, 0]);
+
+    let asset_id = books.transaction("import:books:id:1").expect("the transaction").legs[0].asset_id;
+    let [bank, sales] = ["Bank", "Sales"].map(|name| books.account(name).account_id);
+    let maximum = api::SetAccountAsset { account_id: bank, asset_id, balance_max: Some(0), ..Default::default() };
+    let hold = api::Transfer {
+        debit_account_id: sales,
+        credit_account_id: bank,
+        asset_id,
+        amount: 6_000,
+        pending: true,
+        ..Default::default()
+    };
+    for body in [Body::SetAccountAsset(maximum), Body::Transfer(hold)] {
+        assert_eq!(books.execute(None, body).rejection, 0);
+    }
+    books.assert_fails(&format!("{NUMBERED}6,2024-03-01,Drawings,Bank,6\n"), &[], 3, &["BALANCE_ABOVE_MAX", "line 2"]);
+}

@@ -12,12 +12,17 @@ fn an_import_reports_how_it_read_a_file_and_names_the_options_that_it_requires()
     let path = path.to_str().expect("a UTF-8 path");
     let mut import = vec!["ctl", "--output", "json", "production", "import", "--plant", "WORKS"];
     import.extend(["--product", "LAMP", "--bom", path]);
+    let (code, printed, error) = dev.run(&import);
+    let mapping = format!("{path}.toml");
+    let saved = [&import[..], &["--mapping", &mapping, "--skip-rows", "5"]].concat();
     for option in ["--columns quantity=Many", "--columns not-placed=Skip", "--skip-rows 5", "--similar-rows separate"] {
-        let (code, printed, error) = dev.run(&import);
         assert!(code != 0 && printed.is_empty() && error.contains(option), "{option}: {error}");
         import.extend(option.split(' '));
     }
-    let (code, printed, report) = dev.run(&import);
+    import.extend(["--dry-run", "--save-mapping", &mapping]);
+    assert_eq!(dev.run(&import).0, 0);
+    assert!(!std::fs::read_to_string(&mapping).expect("the mapping").contains("skip-rows"));
+    let (code, printed, report) = dev.run(&saved);
     assert_eq!(code, 0, "{report}");
     assert_eq!(serde_json::from_str::<serde_json::Value>(&printed).expect("only JSON")["assets_created"], 3);
     for remark in [
@@ -27,6 +32,7 @@ fn an_import_reports_how_it_read_a_file_and_names_the_options_that_it_requires()
         "line 4: ignored: not placed",
         "line 5: ignored: --skip-rows",
         "line 6: ignored: total",
+        "2 in the files, 2 in the ledger",
     ] {
         assert!(report.contains(remark), "{remark}: {report}");
     }

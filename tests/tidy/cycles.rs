@@ -10,7 +10,6 @@ use super::{expect_none, sources};
 const CYCLIC_CRATES: &[&str] = &[
     "crates/api/proto/src/",
     "crates/data/export/src/",
-    "crates/data/import/src/",
     "crates/engine/core/src/",
     "crates/engine/node/src/",
     "crates/engine/replication/src/",
@@ -142,6 +141,25 @@ fn modules_have_no_import_cycles() {
         }
     }
     expect_none("Modules must not import each other. Move the code that they share to a module of its own:", &problems);
+}
+
+#[test]
+fn import_stages_use_only_earlier_stages() {
+    const STAGES: [&str; 7] = ["base", "notation", "read", "map", "interpret", "reconcile", "apply"];
+    let rank = |name: &str| STAGES.iter().position(|stage| *stage == name);
+    let mut problems = Vec::new();
+    for (own, stage) in STAGES.iter().enumerate() {
+        for source in sources(&[&format!("crates/data/import/src/{stage}")]) {
+            for path in paths_in(&source.code) {
+                let target = path.iter().find(|name| !matches!(**name, "crate" | "super")).and_then(|name| rank(name));
+                let is_later = target.map_or(path[0] == "crate", |target| target > own);
+                if is_later && matches!(path[0], "crate" | "super") {
+                    problems.push(format!("{} uses {}", source.path, path.join("::")));
+                }
+            }
+        }
+    }
+    expect_none("A stage of the importer may use only the stages before it:", &problems);
 }
 
 #[test]

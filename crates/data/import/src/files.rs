@@ -1,30 +1,29 @@
-//! Reads the files of an import, and reports how it understood them.
-//!
-//! Each file passes through these stages:
-//! 1. `delimited` or `workbook` splits it into cells, and `layout` into tables, each with a `header`.
-//! 2. `columns` decides what each column means, and `movements` and `unknown_columns` check the rest.
-//! 3. `rows` decides what each row is, and `cells` parses the parts.
-//! 4. `duplicates` and `assemblies` decide which rows are the same part, and `bills` groups the parts by assembly.
+//! Takes the files of a parts import through the stages `read`, `map`, `interpret` and `reconcile`.
 
 use std::collections::BTreeSet;
 
-use crate::bills::{self, Bills};
-use crate::cells::Reader;
-use crate::columns::{self, Columns};
-use crate::duplicates::{self, Member};
-use crate::error::{FileError, ImportError};
-use crate::header::{self, Header};
-use crate::headings::{Field, Kind};
-use crate::layout::{Block, Sheet};
-use crate::limits::{FILE_BYTES_MAX, WorkbookLimits};
-use crate::lists::List;
-use crate::options::Options;
-use crate::report::{self, LineRemarks, Report, TableReport};
-use crate::rows::{self, Entry, Problem, Remedy};
-use crate::source::InputFile;
-use crate::table::{Row, Table};
-use crate::workbook::{self, Content};
-use crate::{delimited, encoding, exports, movements, unknown_columns};
+use crate::base::error::{FileError, ImportError, unless_open};
+use crate::base::limits::{FILE_BYTES_MAX, WorkbookLimits};
+use crate::base::question::{Question, split_option};
+use crate::base::report::{self, LineRemarks, Report, TableReport};
+use crate::interpret::bills::{self, Bills};
+use crate::interpret::cells::Reader;
+use crate::interpret::lists::List;
+use crate::interpret::member::Member;
+use crate::interpret::problems::row_questions;
+use crate::interpret::rows::{self, Entry};
+use crate::interpret::{duplicates, exports};
+use crate::map::columns::{self, Columns};
+use crate::map::header::{self, Header};
+use crate::map::headings::{Field, Kind};
+use crate::map::options::Options;
+use crate::map::questions::of_columns;
+use crate::map::sheet::{Block, Sheet};
+use crate::read::source::InputFile;
+use crate::read::table::{Row, Table};
+use crate::read::{delimited, encoding, workbook};
+use crate::reconcile::movements;
+use crate::reconcile::parts::PartsTable;
 
 /// The contents of each file, with its name.
 pub type Lists = Vec<(String, List)>;
@@ -34,6 +33,22 @@ const ALL_SHEETS: &str = "*";
 
 /// Reads all files. `report` receives the tables that were found, even if the result is an error.
 pub fn read(options: &Options, report: &mut Report) -> Result<Lists, ImportError> {
+    let mut questions = Vec::new();
+    let result = read_files(options, report, &mut questions);
+    let Err(ImportError::File { path, source: FileError::Question(blocking) }) = &result else {
+        return unless_open(result, questions);
+    };
+    // Read on with the first answer, only to show the questions that would follow it.
+    let mut assumed = options.clone();
+    if let Some((name, value)) = blocking.answers.first().and_then(|answer| split_option(&answer.option)) {
+        assumed.reading.set(&name, &value)?;
+    }
+    let mut questions = vec![blocking.clone().in_file(path.display())];
+    let result = read_files(&assumed, &mut Report::default(), &mut questions);
+    unless_open(result, questions)
+}
+
+fn read_files(options: &Options, report: &mut Report, questions: &mut Vec<Question>) -> Result<Lists, ImportError> {
     let kinds = [
         (&options.boms, Kind::Bill),
         (&options.stocks, Kind::Stock),
@@ -68,9 +83,19 @@ pub fn read(options: &Options, report: &mut Report) -> Result<Lists, ImportError
         settings.columns.0.iter().map(|(_, heading)| heading.as_str()).filter(|it| !it.is_empty()).collect();
     for (index, (file, kind)) in files.iter().enumerate() {
         let is_last = index + 1 == files.len();
-        let mut reader =
-            FileReader { file, kind: *kind, options, has_others, is_last, report, unmatched: &mut unmatched };
-        let found = reader.read().map_err(|source| ImportError::File { path: file.name.clone().into(), source })?;
+        let mut reader = FileReader {
+            file,
+            kind: *kind,
+            options,
+            has_others,
+            is_last,
+            report,
+            unmatched: &mut unmatched,
+            questions: Vec::new(),
+        };
+        let found = reader.read();
+        questions.extend(reader.questions.into_iter().map(|question| question.in_file(&file.name)));
+        let found = found.map_err(|source| ImportError::File { path: file.name.clone().into(), source })?;
         lists.extend(found.into_iter().map(|list| (file.name.clone(), list)));
     }
     Ok(lists)
@@ -92,6 +117,7 @@ struct FileReader<'a, 'r> {
     has_others: bool,
     is_last: bool,
     report: &'r mut Report,
+    questions: Vec<Question>,
     /// The headings in `--columns` that no table has had so far.
     unmatched: &'r mut Vec<&'a str>,
 }
@@ -146,7 +172,7 @@ impl<'a> FileReader<'a, '_> {
         if workbook::is_workbook(bytes) {
             let limits = if settings.is_upload { WorkbookLimits::UPLOAD } else { WorkbookLimits::LOCAL };
             let wanted = settings.sheet.as_deref().filter(|name| *name != ALL_SHEETS);
-            let book = workbook::read(bytes, wanted, limits, Content::Formatted)?;
+            let book = workbook::read(bytes, wanted, limits)?;
             let reason = if wanted.is_some() { "not chosen" } else { "hidden, or a chart" };
             book.unread.iter().for_each(|name| self.note(format_args!("worksheet {name:?} is ignored: {reason}")));
             if !book.has_formatting {
@@ -231,7 +257,7 @@ impl<'a> FileReader<'a, '_> {
         let mut known = String::new();
         for header in headers {
             self.unmatched.retain(|wanted| header::find(&header.names, wanted).is_none());
-            known = unknown_columns::list(header);
+            known = header.list();
         }
         match self.unmatched.first().filter(|_| self.is_last) {
             Some(wanted) => Err(FileError::NoSuchColumn { wanted: (*wanted).to_owned(), known }),
@@ -271,7 +297,7 @@ impl<'a> FileReader<'a, '_> {
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
             self.report.tables.push(describe(&title, &columns));
             movements::check(&columns, &typical, sheet)?;
-            unknown_columns::check(&columns, &typical, sheet.settings)?;
+            self.questions.extend(of_columns(&columns, &typical, sheet.settings)?);
             sections.push(Section { sheet, columns, rows: block.rows, report: self.report.tables.len() - 1 });
             remarks.push(block.remarks);
         }
@@ -279,11 +305,14 @@ impl<'a> FileReader<'a, '_> {
             return Err(FileError::Layout(format!("has {count} tables, and --table chooses none of them")));
         }
         let are_chosen = !chosen.is_empty() || self.options.reading.sheet.as_deref() == Some(ALL_SHEETS);
-        let lists = interpret(&sections, &mut remarks, self.options, are_chosen);
+        let lists = interpret(&sections, &mut remarks, self.options, are_chosen, &mut self.questions);
         for (section, remarks) in sections.iter().zip(remarks) {
             self.report.tables[section.report].remarks.extend(remarks.finish());
         }
-        if count > 0 && lists.as_ref().is_ok_and(|lists| lists.iter().all(|list| list.facts.is_empty())) {
+        if count > 0
+            && self.questions.is_empty()
+            && lists.as_ref().is_ok_and(|lists| lists.iter().all(|list| list.facts.is_empty()))
+        {
             if sections.iter().any(|section| !section.rows.is_empty()) {
                 return Err(FileError::Layout("has no parts, because all its rows are ignored".to_owned()));
             }
@@ -320,20 +349,22 @@ fn interpret(
     remarks: &mut [LineRemarks],
     options: &Options,
     are_chosen: bool,
+    questions: &mut Vec<Question>,
 ) -> Result<Vec<List>, FileError> {
     let readers: Vec<Reader<'_>> =
         sections.iter().map(|it| Reader::new(&it.columns, it.sheet, &it.rows, &options.currency)).collect();
     let mut entries: Vec<Vec<Entry<'_>>> = Vec::new();
-    let mut problems = Vec::new();
-    for (index, section) in sections.iter().enumerate() {
-        entries.push(rows::read(&readers[index], &section.rows, &mut remarks[index], &mut problems)?);
-        if sections.get(index + 1).is_none_or(|next| !std::ptr::eq(next.sheet, section.sheet)) {
-            check_problems(&problems, section.sheet)?;
-        }
+    for (index, (section, reader)) in sections.iter().zip(&readers).enumerate() {
+        let mut problems = Vec::new();
+        let (mut table, totals) = rows::read(reader, &section.rows, &mut remarks[index], &mut problems)?;
+        questions.extend(row_questions(&problems, section.sheet));
+        bills::arrange(&section.columns, &mut table, index, &mut remarks[index])?;
+        bills::divide_totals(reader, &mut table)?;
+        questions.extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
+        entries.push(table);
     }
     let mut members = Vec::new();
     for (table, (section, entries)) in sections.iter().zip(&mut entries).enumerate() {
-        bills::arrange(&section.columns, entries, table, &mut remarks[table])?;
         // The index of each entry's member.
         let mut indexes: Vec<Option<usize>> = Vec::with_capacity(entries.len());
         for Entry { row, fact, group, quantity, parent, .. } in entries {
@@ -368,26 +399,4 @@ fn interpret(
         lists.push(List { kind, bills: bills.finish(options.product.as_deref())?, facts });
     }
     Ok(lists)
-}
-
-/// Fails if there are problems. The error describes the first problem and the others that have the same remedy, and
-/// suggests the option that resolves them all.
-fn check_problems(problems: &[Problem], sheet: &Sheet<'_>) -> Result<(), FileError> {
-    /// The maximum number of rows whose problems are described.
-    const DESCRIBED_MAX: usize = 10;
-    let Some(first) = problems.first() else { return Ok(()) };
-    let alike: Vec<&Problem> = problems.iter().filter(|problem| problem.remedy == first.remedy).collect();
-    let lines = report::ranges(&alike.iter().map(|problem| problem.line).collect::<Vec<_>>());
-    let mut reasons: Vec<String> = alike.iter().take(DESCRIBED_MAX).map(|problem| problem.reason.clone()).collect();
-    reasons.extend((alike.len() > DESCRIBED_MAX).then(|| format!("and {} more", alike.len() - DESCRIBED_MAX)));
-    let (skip, rows) = (sheet.option("--skip-rows", &lines), if alike.len() > 1 { "these rows" } else { "this row" });
-    let remedy = match &first.remedy {
-        Remedy::SkipOr(option) => format!("Correct the file, or specify {option}, or ignore {rows} with {skip}"),
-        Remedy::Skip => format!("Correct the file, or ignore {rows} with {skip}"),
-        Remedy::SkipOrKeep => {
-            format!("Ignore {rows} with {skip}, or import with {}", sheet.option("--keep-rows", &lines))
-        }
-        Remedy::SkipOrQuantity => format!("Ignore {rows} with {skip}, or specify --missing-quantity N"),
-    };
-    Err(FileError::Layout(format!("{}. {remedy}", reasons.join("; "))))
 }

@@ -2,13 +2,14 @@
 //! people maintain by hand. Start with [`PreparedImport`]. The [`books`] module imports accounts and transactions with
 //! the same file readers.
 //!
-//! An import runs in these stages:
-//! 1. `files` reads each file into `lists`, and fills the `report`.
-//!    `exports` reads the lists that `counterfoil ctl` exports.
-//! 2. `merge` combines the contents of all files in a `catalogue`.
-//! 3. `identity` matches the parts to assets. `ledger` compares them with the ledger and builds commands for whatever
-//!    is missing or different, using `locations`, `suppliers`, `items`, `recipe` and `stock`.
-//! 4. `preflight` checks permissions and account states, and `work` sends the commands.
+//! Parts, stock and books pass through the same stages. Each stage uses only those before it:
+//! 1. `read` decodes a file into rows of cells.
+//! 2. `map` finds the tables. Each populated column is used, harmless, ignored by the user, or a [`Question`].
+//! 3. `interpret` turns the rows into parts or transactions.
+//! 4. `reconcile` compares these with the file's own totals and balances, and with earlier imports.
+//! 5. `apply` builds the commands for whatever the ledger is missing, predicts rejections, and sends the commands.
+//!
+//! The headings, words and export layouts are data, in the crate's `vocabulary` directory.
 //!
 //! Imports are idempotent. Asset ids are derived from each part's number or name, so importing the same files again
 //! changes nothing. Only a stock count cannot be recognized from the ledger's state, so its idempotency key is derived
@@ -20,103 +21,40 @@
 //!
 //! Error messages refer to the fields of [`Options`] by the names of the `counterfoil ctl production import` options.
 
-mod accounts;
-mod assemblies;
-mod bills;
+mod apply;
+mod base;
 pub mod books;
-mod catalogue;
-mod cells;
-mod check;
-mod codes;
-mod columns;
-mod currencies;
-mod delimited;
-mod designators;
-mod duplicates;
-mod encoding;
-mod error;
-mod evidence;
-mod exports;
 mod files;
-mod formatting;
-mod header;
-mod headings;
-mod identity;
-mod ids;
-mod items;
-mod known;
-mod layout;
-mod ledger;
-mod limits;
-mod lists;
-mod locations;
-mod mapping;
-mod merge;
-mod movements;
-mod naming;
-mod numbers;
-mod options;
-mod part;
-mod preflight;
-mod preview;
-mod prices;
-mod products;
-mod programs;
-mod recipe;
-mod report;
-mod rows;
-mod settings;
-mod side_by_side;
-mod source;
-mod stock;
-mod stock_units;
-mod suppliers;
-mod table;
+mod interpret;
+mod map;
+mod notation;
+mod read;
+mod reconcile;
 #[cfg(test)]
 mod tests;
-mod tree;
-mod units;
-mod unknown;
-mod unknown_columns;
-mod vocabulary;
-mod words;
-mod work;
-mod workbook;
 
 pub use encoding_rs::Encoding;
 
 use counterfoil_client::Client;
 
-use crate::catalogue::Catalogue;
-pub use crate::encoding::by_name as encoding_by_name;
-pub use crate::error::{FileError, ImportError};
-use crate::headings::Kind;
-use crate::identity::Parts;
-use crate::known::LedgerState;
-pub use crate::lists::DEFAULT_PRODUCT;
-use crate::locations::Site;
-pub use crate::locations::UnknownLocations;
-pub use crate::mapping::ColumnMapping;
-pub use crate::numbers::DecimalMark;
-pub use crate::options::Options;
-pub use crate::preview::{Action, Entry};
-pub use crate::report::{ColumnReport, Report, TableReport};
-pub use crate::settings::{READ_SETTINGS, ReadSettings};
-pub use crate::source::InputFile;
-pub use crate::stock::UnlistedLots;
-pub use crate::unknown::UnknownParts;
-pub use crate::work::Counts;
-use crate::work::Work;
-
-/// An import that has been read, validated and compared with the ledger, but not yet sent.
-#[derive(Debug)]
-pub struct PreparedImport {
-    catalogue: Catalogue,
-    parts: Parts,
-    known: LedgerState,
-    site: Site,
-    work: Work,
-}
+pub use crate::apply::prepared::PreparedImport;
+pub use crate::apply::preview::{Action, Entry};
+use crate::apply::totals::Expectation;
+pub use crate::apply::work::Counts;
+use crate::apply::{ledger, preflight, preview};
+use crate::base::error::after_completion;
+pub use crate::base::error::{FileError, ImportError};
+pub use crate::base::question::{Answer, Question, split_option};
+pub use crate::base::report::{ColumnReport, ControlTotal, Report, TableReport};
+pub use crate::interpret::lists::DEFAULT_PRODUCT;
+use crate::interpret::merge;
+use crate::map::headings::Kind;
+pub use crate::map::mapping::{Answers, ColumnMapping};
+pub use crate::map::options::{Options, UnknownLocations, UnknownParts, UnlistedLots};
+pub use crate::map::settings::{READ_SETTINGS, ReadSettings};
+pub use crate::notation::numbers::DecimalMark;
+pub use crate::read::encoding::by_name as encoding_by_name;
+pub use crate::read::source::InputFile;
 
 impl PreparedImport {
     /// Reads the files and determines which commands are needed. Does not change the ledger. `report` receives how the
@@ -147,13 +85,15 @@ impl PreparedImport {
         Ok((self.work.dry_run_counts(), preview::entries(self)))
     }
 
-    /// Sends the commands.
+    /// Sends the commands, and reads the files' totals back from the ledger.
     ///
     /// # Errors
     /// Returns the errors of [`Self::dry_run`] before anything is sent. Returns an error that reports the progress so
     /// far if a command fails or is rejected.
-    pub async fn execute(self, client: &Client) -> Result<Counts, ImportError> {
+    pub async fn execute(self, client: &Client) -> Result<(Counts, Vec<ControlTotal>), ImportError> {
         preflight::check(client, &self).await?;
-        self.work.execute(client).await
+        let expectation = Expectation::of(&self);
+        let counts = self.work.execute(client).await?;
+        Ok((counts, expectation.compare(client).await.map_err(|error| after_completion(&error))?))
     }
 }

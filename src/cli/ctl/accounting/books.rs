@@ -2,10 +2,11 @@
 
 use std::path::PathBuf;
 
-use counterfoil_import::books::{BooksOptions, DateOrder, InputFile, NewAccount, PreparedBooks, Summary};
-use counterfoil_import::{Encoding, encoding_by_name};
+use counterfoil_import::books::{BooksOptions, InputFile, NewAccount, PreparedBooks, Summary, account_type};
+use counterfoil_import::{Answers, Encoding, encoding_by_name};
 use serde_json::{Value, json};
 
+use crate::cli::ctl::base::import_answers::{AnswerArgs, ask, choice_name};
 use crate::cli::ctl::base::{CliError, Context, DecimalSeparator, print, warn};
 use crate::cli::table::{Table, list, word};
 use crate::cli::terminal::{progress_bar, spinner};
@@ -39,10 +40,10 @@ pub struct Import {
     currency: Option<String>,
     /// Asset that a currency symbol means, such as '$=CAD' (repeatable)
     #[arg(long = "symbol", value_name = "SYMBOL=CODE", value_parser = pair)]
-    symbols: Vec<(String, String)>,
+    symbols: Vec<String>,
     /// Create a currency with this code and number of decimal places, such as CHF=2, unless it exists (repeatable)
     #[arg(long = "new-asset", value_name = "CODE=DECIMALS", value_parser = new_asset)]
-    new_assets: Vec<(String, u32)>,
+    new_assets: Vec<String>,
     /// Account to which the difference in each currency is posted when a currency exchange does not balance. It is
     /// opened as an issuer, so it may go below zero
     #[arg(long, value_name = "NAME")]
@@ -53,8 +54,8 @@ pub struct Import {
     issuers: Vec<String>,
     /// Map a word to an account type, such as customers=liability. The word is a value in the type column or the first
     /// segment of an account name (repeatable)
-    #[arg(long = "type", value_name = "WORD=TYPE", value_parser = account_type)]
-    types: Vec<(String, AccountType)>,
+    #[arg(long = "type", value_name = "WORD=TYPE", value_parser = type_pair)]
+    types: Vec<String>,
     /// Store this column of either file as metadata (repeatable)
     #[arg(long, value_name = "HEADING")]
     metadata: Vec<String>,
@@ -64,16 +65,16 @@ pub struct Import {
     /// Decimal separator, if the file is ambiguous
     #[arg(long, value_enum, ignore_case = true, value_name = "MARK")]
     decimal: Option<DecimalSeparator>,
-    /// Round amounts half up if they have more decimal places than their asset [default: report an error]
+    /// Round the amounts that have more decimal places than their asset [default: report an error]
     #[arg(long)]
     round: bool,
     /// Column mapping for the journal, such as date=Datum,amount=Betrag. With an empty heading, as in side=, the field
     /// is not read
     #[arg(long, value_name = "FIELD=HEADING", value_delimiter = ',', value_parser = pair, requires = "transactions")]
-    columns: Vec<(String, String)>,
+    columns: Vec<String>,
     /// Column mapping for the chart of accounts, such as name=Konto,type=Art
     #[arg(long, value_name = "FIELD=HEADING", value_delimiter = ',', value_parser = pair, requires = "accounts")]
-    account_columns: Vec<(String, String)>,
+    account_columns: Vec<String>,
     /// Worksheet that contains the journal; required if several worksheets look like a journal
     #[arg(long, value_name = "NAME", requires = "transactions")]
     sheet: Option<String>,
@@ -83,6 +84,11 @@ pub struct Import {
     /// Character encoding of text files that are not UTF-8, such as windows-1251
     #[arg(long, value_parser = encoding_by_name, value_name = "NAME")]
     encoding: Option<&'static Encoding>,
+    /// Open the accounts that the journal uses but the chart of accounts does not list [default: stop the import]
+    #[arg(long, value_parser = ["add"], value_name = "CHOICE")]
+    unknown_accounts: Option<String>,
+    #[command(flatten)]
+    answers: AnswerArgs,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
@@ -95,65 +101,82 @@ enum Order {
     Ymd,
 }
 
-fn pair(text: &str) -> Result<(String, String), String> {
-    let (name, value) = text.split_once('=').ok_or("expected two values separated by =")?;
-    Ok((name.trim().to_owned(), value.trim().to_owned()))
+fn pair(text: &str) -> Result<String, &'static str> {
+    text.contains('=').then(|| text.to_owned()).ok_or("expected two values separated by =")
 }
 
-fn new_asset(text: &str) -> Result<(String, u32), String> {
-    let (code, scale) = pair(text)?;
-    Ok((code, scale.parse().map_err(|_| "expected a number of decimal places, as in CHF=2")?))
+fn new_asset(text: &str) -> Result<String, &'static str> {
+    let scale = text.split_once('=').and_then(|(_, scale)| scale.trim().parse::<u32>().ok());
+    scale.map(|_| text.to_owned()).ok_or("expected a number of decimal places, as in CHF=2")
 }
 
-fn account_type(text: &str) -> Result<(String, AccountType), String> {
-    let (word, kind) = pair(text)?;
-    let kind = AccountType::from_str_name(&format!("ACCOUNT_TYPE_{}", kind.to_uppercase()));
-    let kind = kind.filter(|kind| *kind != AccountType::Unspecified);
-    Ok((word, kind.ok_or("the type must be asset, liability, equity, revenue or expense")?))
+fn type_pair(text: &str) -> Result<String, &'static str> {
+    let kind = text.split_once('=').and_then(|(_, kind)| account_type(kind.trim()));
+    kind.map(|_| text.to_owned()).ok_or("the type must be asset, liability, equity, revenue or expense")
 }
 
 impl Import {
-    fn into_options(self) -> BooksOptions {
-        let file = |path: Option<PathBuf>, sheet, columns| path.map(|path| InputFile { path, sheet, columns });
-        BooksOptions {
-            accounts: file(self.accounts, self.account_sheet, self.account_columns),
-            transactions: file(self.transactions, self.sheet, self.columns),
-            label: self.label,
-            encoding: self.encoding,
-            decimal: self.decimal.map(Into::into),
-            date_order: self.date_order.map(|order| match order {
-                Order::Dmy => DateOrder::DayFirst,
-                Order::Mdy => DateOrder::MonthFirst,
-                Order::Ymd => DateOrder::YearFirst,
-            }),
-            currency: self.currency,
-            symbols: self.symbols,
-            new_assets: self.new_assets,
+    fn answers(&self) -> Result<Answers, CliError> {
+        Ok(self.answers.load(&[
+            ("columns", &self.columns),
+            ("account-columns", &self.account_columns),
+            ("sheet", self.sheet.as_slice()),
+            ("account-sheet", self.account_sheet.as_slice()),
+            ("encoding", self.encoding.map(|it| it.name().to_owned()).as_slice()),
+            ("decimal", choice_name(self.decimal).as_slice()),
+            ("date-order", choice_name(self.date_order).as_slice()),
+            ("currency", self.currency.as_slice()),
+            ("symbol", &self.symbols),
+            ("new-asset", &self.new_assets),
+            ("conversion-account", self.conversion_account.as_slice()),
+            ("type", &self.types),
+            ("metadata", &self.metadata),
+            ("unknown-accounts", self.unknown_accounts.as_slice()),
+        ])?)
+    }
+
+    fn options(&self, answers: &Answers) -> Result<BooksOptions, CliError> {
+        let file = |path| InputFile { path, ..InputFile::default() };
+        let mut options = BooksOptions {
+            accounts: self.accounts.clone().map(file),
+            transactions: self.transactions.clone().map(file),
+            label: self.label.clone(),
             round: self.round,
-            conversion_account: self.conversion_account,
-            types: self.types,
-            issuers: self.issuers,
-            metadata: self.metadata,
-        }
+            issuers: self.issuers.clone(),
+            ..BooksOptions::default()
+        };
+        answers.pairs().try_for_each(|(name, value)| options.set(name, value))?;
+        Ok(options)
     }
 }
 
 pub async fn run(context: &mut Context, Verb::Import(import): Verb) -> Result<(), CliError> {
     context.require_non_spreadsheet()?;
-    let (is_dry_run, mut notes) = (import.dry_run, Vec::new());
-    let reading = spinner("{spinner} reading and checking the files, {elapsed}");
-    let books = PreparedBooks::new(&context.client, &import.into_options(), &mut notes).await;
-    reading.finish_and_clear();
-    for note in notes {
-        warn(&format!("note: {note}"));
-    }
-    let books = books?;
+    let is_dry_run = import.dry_run;
+    let mut answers = import.answers()?;
+    let books = loop {
+        let options = import.options(&answers)?;
+        import.answers.save(&answers)?;
+        let mut notes = Vec::new();
+        let reading = spinner("{spinner} reading and checking the files, {elapsed}");
+        let books = PreparedBooks::new(&context.client, &options, &mut notes).await;
+        reading.finish_and_clear();
+        for note in notes {
+            warn(&format!("note: {note}"));
+        }
+        match books {
+            Ok(books) => break books,
+            Err(error) => ask(error, &mut answers)?,
+        }
+    };
     if !is_dry_run {
         let bar = progress_bar("{wide_bar} {human_pos} of {human_len} commands, {eta} left");
         bar.set_length(books.command_count() as u64);
         let outcome = books.execute(&context.client, &|done| bar.set_position(done as u64)).await;
         bar.finish_and_clear();
-        outcome?;
+        for total in outcome? {
+            warn(&total);
+        }
     }
     let summary = books.summary();
     if context.prints_json() {

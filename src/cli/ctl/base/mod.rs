@@ -2,6 +2,7 @@
 
 pub mod account_names;
 mod context;
+pub mod import_answers;
 mod json_pages;
 pub mod keys;
 pub mod lot_notes;

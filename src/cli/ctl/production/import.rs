@@ -4,12 +4,13 @@ use std::io::{BufWriter, Write as _};
 use std::path::PathBuf;
 
 use counterfoil_import::{
-    ColumnMapping, Counts, DEFAULT_PRODUCT, Encoding, Entry, ImportError, InputFile, Options, PreparedImport,
+    Answers, ColumnMapping, Counts, DEFAULT_PRODUCT, Encoding, Entry, ImportError, InputFile, Options, PreparedImport,
     ReadSettings, Report, UnknownLocations, UnknownParts, UnlistedLots, encoding_by_name,
 };
 use serde_json::{Value, json};
 
 use crate::cli::args::choices;
+use crate::cli::ctl::base::import_answers::{AnswerArgs, ask, choice_name};
 use crate::cli::ctl::base::{Account, CliError, Context, DecimalSeparator, print, rejection, warn};
 use crate::cli::json::to_json;
 use crate::cli::profiles;
@@ -60,19 +61,11 @@ pub struct Import {
     /// It is saved even with --dry-run
     #[arg(long, value_name = "NAME", requires = "columns")]
     remember_columns: Option<String>,
-    /// Columns to ignore, by heading or position, such as Checked,#7 (#7 is the seventh column) (repeatable)
-    #[arg(long, value_name = "COLUMNS")]
-    ignore_columns: Vec<String>,
+    #[command(flatten)]
+    answers: AnswerArgs,
     /// Columns whose empty cells repeat the cell above (repeatable)
     #[arg(long, value_name = "COLUMNS")]
     fill_down: Vec<String>,
-    /// Lines to ignore, such as 7,12-15, or bom.csv:7 if there are several files (repeatable)
-    #[arg(long, value_name = "LINES")]
-    skip_rows: Vec<String>,
-    /// Lines to import although they are hidden or struck out, look like a total, or are marked do-not-place (DNP);
-    /// same format as --skip-rows (repeatable)
-    #[arg(long, value_name = "LINES")]
-    keep_rows: Vec<String>,
     /// Quantity to use for rows without a quantity [default: such rows stop the import]
     #[arg(long, value_name = "QUANTITY")]
     missing_quantity: Option<String>,
@@ -176,9 +169,9 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
         let reason = "specify at least one file with --bom, --stock, --suppliers or --items".to_owned();
         return Err(CliError::usage("--bom", reason));
     }
-    let reading = read_settings(&import)?;
+    let mut answers = answers(&import)?;
     let files = |paths: &[PathBuf]| paths.iter().map(|path| InputFile::read(path)).collect::<Result<Vec<_>, _>>();
-    let options = Options {
+    let mut options = Options {
         plant: import.plant,
         location: context.optional_account(import.location.as_ref()).await?,
         currency: import.currency,
@@ -187,7 +180,7 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
         suppliers: files(&import.suppliers)?,
         items: files(&import.items)?,
         product: Some(import.product).filter(|name| name != DEFAULT_PRODUCT),
-        reading,
+        reading: ReadSettings::default(),
         unknown_parts: import.unknown_parts.map(Into::into),
         location_map: import.map_location,
         unknown_locations: import.unknown_locations.map(Into::into),
@@ -198,40 +191,44 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
         from_day: import.from,
         label: import.label,
     };
-    let mut understood = Report::default();
-    let prepared = PreparedImport::new(&context.client, &options, &mut understood).await;
-    understood.to_string().lines().for_each(|line| warn(&line));
-    let prepared = prepared?;
+    let prepared = loop {
+        answers.pairs().try_for_each(|(name, value)| options.set(name, value))?;
+        import.answers.save(&answers)?;
+        let mut understood = Report::default();
+        let prepared = PreparedImport::new(&context.client, &options, &mut understood).await;
+        understood.to_string().lines().for_each(|line| warn(&line));
+        match prepared {
+            Ok(prepared) => break prepared,
+            Err(error) => ask(error, &mut answers)?,
+        }
+    };
     if import.dry_run {
         let (counts, entries) = prepared.dry_run(&context.client).await?;
         return report(context, &counts, Some(entries.as_slice()));
     }
-    let counts = prepared.execute(&context.client).await?;
+    let (counts, totals) = prepared.execute(&context.client).await?;
+    for total in totals {
+        warn(&total);
+    }
     if let Some(warning) = counts.warning() {
         warn(&warning);
     }
     report(context, &counts, None)
 }
 
-fn read_settings(import: &Import) -> Result<ReadSettings, CliError> {
-    let mut settings = ReadSettings::default();
-    settings.columns = column_mapping(import)?;
-    settings.decimal = import.decimal.map(Into::into);
-    settings.encoding = import.encoding;
-    for (name, values) in [
-        ("ignore-columns", import.ignore_columns.as_slice()),
+fn answers(import: &Import) -> Result<Answers, CliError> {
+    let columns: Vec<String> = column_mapping(import)?.assignments().collect();
+    Ok(import.answers.load(&[
+        ("columns", &columns),
+        ("decimal", choice_name(import.decimal).as_slice()),
+        ("encoding", import.encoding.map(|it| it.name().to_owned()).as_slice()),
         ("fill-down", &import.fill_down),
-        ("skip-rows", &import.skip_rows),
-        ("keep-rows", &import.keep_rows),
         ("table", &import.tables),
         ("missing-quantity", import.missing_quantity.as_slice()),
         ("similar-rows", import.similar_rows.as_slice()),
         ("date-order", import.date_order.as_slice()),
         ("sheet", import.sheet.as_slice()),
-    ] {
-        values.iter().try_for_each(|value| settings.set(name, value))?;
-    }
-    Ok(settings)
+    ])?)
 }
 
 /// Returns the column mapping that `--columns` gives, either directly or as the name of a saved mapping. Saves the

@@ -140,7 +140,7 @@ fn errors_name_the_option_that_keeps_the_parts() {
         "BOARD = 1 Wine + 2 Wine",
     );
     assert_eq!(read_with("MPN,Qty,Offer,Offer\n,,Digi-Key,Mouser\nX1,2,,", &[]).0, "BOARD = 2 X1");
-    assert_settled("Material,Qty,Shop\nFir,1,a\nOak,2,b", ("columns", "part=Material"), "BOARD = 1 Fir + 2 Oak");
+    assert_eq!(read_with("Material,Qty,Shop\nFir,1,a\nOak,2,b", &[]).0, "BOARD = 1 Fir + 2 Oak");
     assert_settled("Part,Qty\n-,1\nNut,2", ("skip-rows", "2"), "BOARD = 2 Nut");
     assert!(error("Part,Qty\nA,1", &[("skip-rows", "2")]).contains("has no parts"));
     assert!(error("Thing,Qty\nA,1", &[]).contains("no recognized part column in line 1"));
@@ -154,7 +154,7 @@ fn prices_keep_their_currency_and_their_column() {
     assert_eq!(read_with("Part,Qty,Price,MOQ\nA,2,1.55555555555556,ask", &[]).0, "BOARD = 2 A");
     let (_, report) = read_with("Nom,Qté,Prix unitaire,Prix\nA,2,1,50", &[("ignore-columns", "Prix unitaire")]);
     assert!(report.contains("ignored columns: \"Prix unitaire\", \"Prix\""), "{report}");
-    assert_eq!(crate::codes::written("0.1\u{3bc}F"), "0.1uF");
+    assert_eq!(crate::notation::words::written("0.1\u{3bc}F"), "0.1uF");
 }
 
 #[test]

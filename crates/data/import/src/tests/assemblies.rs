@@ -69,13 +69,19 @@ fn parts_with_default_names_are_added_up_only_on_request() {
 fn a_product_column_can_name_the_assemblies() {
     let rows = "\nTable,Wood,4\nTable,Glue,1\nChair,Cloth,1\nChair,Foam,2";
     let expected = "Chair = 1 Cloth + 2 Foam; Table = 4 Wood + 1 Glue";
-    for (product, part) in [("Product", "Component"), ("Product", "Material"), ("Finished Good", "Raw Material")] {
-        let columns = format!("assembly={product},part={part}");
-        assert_settled(format!("{product},{part},Qty{rows}"), ("columns", &columns), expected);
+    for (product, part) in [
+        ("Product", "Component"),
+        ("Finished Good", "Raw Material"),
+        ("product_id", "material_id"),
+        ("parent_id", "component_id"),
+        ("parent_id", "child_id"),
+    ] {
+        assert_eq!(read_with(format!("{product},{part},Qty{rows}"), &[]).0, expected);
     }
-    assert_settled(
-        "Product_ID,Component_ID,Component_Name,Qty\nP-1,C-1,Leg,4\nP-1,C-2,Top,1",
-        ("columns", "assembly-number=Product_ID,number=Component_ID,part=Component_Name"),
+    assert_settled(format!("Product,Material,Qty{rows}"), ("columns", "assembly=Product,part=Material"), expected);
+    assert_settled(format!("Material,Component,Qty{rows}"), ("columns", "assembly=Material,part=Component"), expected);
+    assert_eq!(
+        read_with("Product_ID,Component_ID,Component_Name,Qty\nP-1,C-1,Leg,4\nP-1,C-2,Top,1", &[]).0,
         "P-1 = 4 Leg + 1 Top",
     );
     let variants = "Product,Material,Qty\nBolt,steel,4\nBolt,brass,1";

@@ -2,14 +2,19 @@
 
 mod ambiguities;
 mod assemblies;
+mod books;
+mod columns;
+mod journals;
 mod manual_lists;
 mod movements;
+mod mutations;
 mod programs;
 mod stock_and_suppliers;
+mod totals;
 mod workbooks;
 
-use crate::catalogue::{Catalogue, PartKey};
-use crate::merge::merge;
+use crate::interpret::catalogue::{Catalogue, PartKey};
+use crate::interpret::merge::merge;
 use crate::{InputFile, Options, Report, files};
 
 /// Pairs of a setting's name and its value.
@@ -48,7 +53,7 @@ fn catalogue(boms: &[&[u8]], stocks: &[&[u8]], product: Option<&str>) -> Catalog
 /// Formats each bill of materials as one line: `PUMP = 2 Bearing + 1 Seal`.
 fn bills(catalogue: &Catalogue) -> Vec<String> {
     let name = |key: &PartKey| catalogue.parts[key].name.clone();
-    let bill = |(key, recipe): (&PartKey, &super::catalogue::Recipe)| {
+    let bill = |(key, recipe): (&PartKey, &crate::interpret::catalogue::Recipe)| {
         let needs = recipe.lines.iter().map(|line| format!("{} {}", line.quantity, name(&line.component)));
         format!("{} = {}", name(key), needs.collect::<Vec<_>>().join(" + "))
     };
@@ -76,7 +81,7 @@ fn error(file: impl AsRef<[u8]>, settings: Settings<'_>) -> String {
 /// Asserts that a file stops the import with an error that names the option, and that the option settles it.
 fn assert_settled(file: impl AsRef<[u8]>, (name, value): (&str, &str), expected: &str) {
     let error = error(&file, &[]);
-    let named = if name == "missing-quantity" { String::new() } else { crate::report::argument(value) };
+    let named = if name == "missing-quantity" { String::new() } else { crate::base::report::argument(value) };
     assert!(error.contains(&format!("--{name} {named}")), "--{name} {value}: {error}");
     assert_eq!(read_with(&file, &[(name, value)]).0, expected, "{error}");
 }

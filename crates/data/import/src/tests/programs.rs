@@ -1,7 +1,7 @@
 //! The exports of EDA, CAD and ERP programs.
 
 use super::{bills, catalogue, error, import, options, read};
-use crate::catalogue::Catalogue;
+use crate::interpret::catalogue::Catalogue;
 
 #[test]
 fn eda_exports_are_read() {

@@ -3,8 +3,8 @@
 use counterfoil_client::dates;
 
 use super::{Settings, file, options, with};
-use crate::lists::PartRow;
-use crate::numbers::Decimal;
+use crate::interpret::lists::PartRow;
+use crate::notation::numbers::Decimal;
 use crate::{Options, Report, files};
 
 fn rows(options: Options, settings: Settings<'_>) -> Result<Vec<PartRow>, String> {

@@ -19,12 +19,13 @@ fn archive(files: impl IntoIterator<Item = (String, String)>) -> Vec<u8> {
 
 /// Builds an XLSX workbook from sheets with a row on each line and commas between the cells. A cell's first character
 /// can make it a number (`=`), a percentage (`%`), a date (`@`), an error (`#`) or struck out (`~`). A row that starts
-/// with `!` is hidden, and a line such as `&A2:A3` merges cells.
+/// with `!` is hidden, and a line such as `&A2:A3` merges cells. `^` formats a number as euros.
 fn xlsx(sheets: &[(&str, &str)]) -> Vec<u8> {
     let cell = |text: &str| match text.split_at_checked(1).unwrap_or_default() {
         ("=", number) => format!("<c><v>{number}</v></c>"),
         ("%", number) => format!("<c s=\"1\"><v>{number}</v></c>"),
         ("@", number) => format!("<c s=\"2\"><v>{number}</v></c>"),
+        ("^", number) => format!("<c s=\"4\"><v>{number}</v></c>"),
         ("#", _) => format!("<c t=\"e\"><v>{text}</v></c>"),
         ("~", text) => format!("<c s=\"3\" t=\"inlineStr\"><is><t>{text}</t></is></c>"),
         _ => format!("<c t=\"inlineStr\"><is><t>{text}</t></is></c>"),
@@ -47,8 +48,9 @@ fn xlsx(sheets: &[(&str, &str)]) -> Vec<u8> {
             format!("<worksheet xmlns=\"{MAIN}\">{content}</worksheet>"),
         ));
     }
-    let styles = "<fonts><font></font><font><strike/></font></fonts><cellXfs><xf numFmtId=\"0\"/><xf numFmtId=\"9\"/>\
-                  <xf numFmtId=\"16\"/><xf numFmtId=\"0\" fontId=\"1\"/></cellXfs>";
+    let styles = "<numFmts><numFmt numFmtId=\"164\" formatCode=\"0.00 [$€-407]\"/></numFmts>\
+                  <fonts><font></font><font><strike/></font></fonts><cellXfs><xf numFmtId=\"0\"/><xf numFmtId=\"9\"/>\
+                  <xf numFmtId=\"16\"/><xf numFmtId=\"0\" fontId=\"1\"/><xf numFmtId=\"164\"/></cellXfs>";
     let book = format!("<Relationship Id=\"b\" Type=\"{RELATIONS}/officeDocument\" Target=\"xl/workbook.xml\"/>");
     let parts = [
         (
@@ -62,7 +64,7 @@ fn xlsx(sheets: &[(&str, &str)]) -> Vec<u8> {
     archive(files.into_iter().chain(parts.map(|(name, text)| (name.to_owned(), text))))
 }
 
-fn sheet(text: &str) -> Vec<u8> {
+pub fn sheet(text: &str) -> Vec<u8> {
     xlsx(&[("Parts", text)])
 }
 

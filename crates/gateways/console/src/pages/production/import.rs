@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use counterfoil_client::{ClientError, derived_id};
 use counterfoil_http::Body;
-use counterfoil_import::{Action, Counts, Entry, ImportError, PreparedImport, Report};
+use counterfoil_import::{Action, ControlTotal, Counts, Entry, ImportError, PreparedImport, Report};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
@@ -117,7 +117,12 @@ async fn outcome(client: &ApiClient, viewer: &Viewer, upload: &Upload) -> (Statu
                 _ => StatusCode::BAD_REQUEST,
             };
             let message = error.to_string();
-            let page = titled("The import stopped").part("error", html! { p.alert role="alert" { (message) } });
+            let (headline, questions) = message.split_once('\n').unwrap_or((&message, ""));
+            let alert = html! {
+                p.alert role="alert" { (headline) }
+                @if !questions.is_empty() { pre.report { (questions) } }
+            };
+            let page = titled("The import stopped").part("error", alert);
             (status, page.part("form", upload.form(&message, None)))
         }
     };
@@ -144,7 +149,8 @@ async fn run(client: &ApiClient, viewer: &Viewer, upload: &Upload, report: &mut 
     let has_changes = entries.iter().any(|entry| entry.change != Action::Keep);
     let may_confirm = has_changes && viewer.caller.enabled;
     if may_confirm && confirmed == digest {
-        return Ok(done(&import.execute(&client.node).await?));
+        let (counts, totals) = import.execute(&client.node).await?;
+        return Ok(done(&counts, &totals));
     }
     let message = if !has_changes {
         "The ledger already matches this file. There is nothing to import."
@@ -217,9 +223,10 @@ fn preview(counts: &Counts, mut entries: Vec<Entry<'_>>) -> Markup {
     }
 }
 
-fn done(counts: &Counts) -> Page {
+fn done(counts: &Counts, totals: &[ControlTotal]) -> Page {
     let body = html! {
         (summary(counts))
+        @for total in totals { p { (total.to_string()) } }
         @if let Some(warning) = counts.warning() { p.alert { (warning) } }
         p {
             a href=(format!("/plants/{}", counts.plant_id)) { "Show the plant" }

@@ -1,0 +1,155 @@
+//! Loads the accounts of an import that the ledger already has, and compares them with the accounts file.
+
+use std::collections::{BTreeMap, HashMap};
+
+use counterfoil_client::api::right::Over;
+use counterfoil_client::api::{self, AccountType};
+use counterfoil_client::format::enum_name;
+use counterfoil_client::{Client, ClientError};
+use futures::{StreamExt as _, TryStreamExt as _};
+
+use crate::apply::accounts;
+use crate::apply::known::QUERIES_IN_FLIGHT;
+use crate::base::error::ImportError;
+use crate::base::report::{list, listed};
+use crate::interpret::books::chart::{Account, CODE_KEY, Chart};
+use crate::map::books::headings::Field;
+use crate::map::books::sheet::{Sheet, identifier};
+
+/// The maximum number of names in one `GetAccountNames` request.
+const NAMES_MAX: usize = 1_000;
+
+/// The length of the longest text that is looked up as a code.
+const CODE_BYTES_MAX: usize = 32;
+
+/// An account that the ledger has.
+#[derive(Debug)]
+pub struct ExistingAccount {
+    pub number: u64,
+    /// `None` if the caller may not read the account.
+    pub account: Option<api::Account>,
+    pub balances: Vec<api::Balance>,
+}
+
+/// Returns the ledger's account, if it has one, for each account of the chart.
+pub async fn load(
+    client: &Client,
+    chart: &Chart,
+    caller: &api::GetCallerResponse,
+) -> Result<Vec<Option<ExistingAccount>>, ImportError> {
+    let mut numbers = Vec::with_capacity(chart.accounts.len());
+    for accounts in chart.accounts.chunks(NAMES_MAX) {
+        let names = accounts.iter().map(|account| account.name.to_string()).collect();
+        let response = client.get_account_names(api::GetAccountNamesRequest { names, ..Default::default() }).await?;
+        if response.accounts.len() != accounts.len() {
+            return Err(ClientError::Protocol("the number of accounts does not match the request".to_owned()).into());
+        }
+        numbers.extend(response.accounts.iter().map(|label| label.account_id));
+    }
+    let query = async |(wanted, number): (&Account, u64)| {
+        if number == 0 {
+            return check_number_is_free(client, wanted, caller).await.map(|()| None);
+        }
+        let mut response = api::GetAccountResponse::default();
+        if caller.may_account(api::Role::Reader, number, wanted.name.as_str()) {
+            response = client.get_account(api::GetAccountRequest { account_id: number, consistency: None }).await?;
+        }
+        Ok(Some(ExistingAccount { number, account: response.account, balances: response.balances }))
+    };
+    futures::stream::iter(chart.accounts.iter().zip(numbers)).map(query).buffered(QUERIES_IN_FLIGHT).try_collect().await
+}
+
+async fn check_number_is_free(
+    client: &Client,
+    new: &Account,
+    caller: &api::GetCallerResponse,
+) -> Result<(), ImportError> {
+    let account_id = new.open.account_id;
+    if account_id == 0 || !caller.may(api::Role::Operator, Over::Everything(true)) {
+        return Ok(());
+    }
+    match accounts::get(client, account_id).await? {
+        None => Ok(()),
+        Some(_) => Err(ImportError::Invalid(format!(
+            "{} cannot have the number {account_id}, because another account has it. Nothing was changed",
+            new.name
+        ))),
+    }
+}
+
+/// Fails if the accounts file contradicts an existing account. An import never changes an account, so smaller
+/// differences are only noted.
+pub fn compare(
+    chart: &Chart,
+    existing: &[Option<ExistingAccount>],
+    notes: &mut Vec<String>,
+) -> Result<(), ImportError> {
+    let (mut conflicts, mut incomplete) = (Vec::new(), Vec::new());
+    for (wanted, existing) in chart.accounts.iter().zip(existing) {
+        let actual = existing.as_ref().and_then(|existing| existing.account.as_ref());
+        let (Some(line), Some(actual), open) = (wanted.line, actual, &wanted.open) else { continue };
+        if let Some(conflict) = conflict(open, actual) {
+            conflicts.push(format!("{} (line {line}) {conflict}", wanted.name));
+        }
+        let has_type = open.r#type() == AccountType::Unspecified || open.r#type == actual.r#type;
+        if !has_type || !open.metadata.iter().all(|entry| actual.metadata.contains(entry)) {
+            incomplete.push(&wanted.name);
+        }
+    }
+    if !conflicts.is_empty() {
+        let conflicts = listed(conflicts, "; ");
+        return Err(ImportError::Invalid(format!(
+            "the accounts file conflicts with existing accounts: {conflicts}. Nothing was changed"
+        )));
+    }
+    if !incomplete.is_empty() {
+        notes.push(format!("existing accounts do not get the file's type or metadata: {}", listed(incomplete, ", ")));
+    }
+    Ok(())
+}
+
+fn conflict(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> {
+    let code = |entries: &[api::MetadataEntry]| entries.iter().find(|it| it.key == CODE_KEY).map(|it| it.value.clone());
+    let types = [wanted.r#type(), actual.r#type()];
+    if types[0] != types[1] && !types.contains(&AccountType::Unspecified) {
+        return Some(format!("has the type {}", enum_name(types[1].as_str_name(), "ACCOUNT_TYPE")));
+    }
+    if wanted.account_id != 0 && wanted.account_id != actual.account_id {
+        return Some(format!("has the number {}", actual.account_id));
+    }
+    if wanted.issuer && !actual.issuer {
+        return Some("is not an issuer, and cannot become one".to_owned());
+    }
+    let (wanted, actual) = code(&wanted.metadata).zip(code(&actual.metadata))?;
+    (wanted != actual).then(|| format!("has the code {actual}"))
+}
+
+/// Returns the names of the ledger's accounts whose codes a journal uses.
+pub async fn stored_codes(client: &Client, sheet: &Sheet) -> Result<HashMap<String, String>, ImportError> {
+    let mut codes = BTreeMap::new();
+    for row in &sheet.rows {
+        for field in [Field::Account, Field::DebitAccount, Field::CreditAccount] {
+            codes.insert(identifier(sheet.cell(row, field)), "");
+        }
+        codes.entry(identifier(sheet.cell(row, Field::Code))).or_insert(&sheet.cell(row, Field::Account).text);
+    }
+    codes.retain(|code, _| !code.is_empty() && code.len() <= CODE_BYTES_MAX && !code.contains(':'));
+    let query = async |(code, name): (&str, &str)| {
+        let request = api::ListNamedAccountsRequest {
+            metadata_key: CODE_KEY.to_owned(),
+            metadata_value: code.to_owned(),
+            ..Default::default()
+        };
+        let accounts = client.list(request).await?.into_iter().filter_map(|it| it.account);
+        // Other books can use the same code, so a name next to the code must match too.
+        let names: Vec<String> = accounts.map(|it| it.name).filter(|it| !it.is_empty() && it.ends_with(name)).collect();
+        if names.len() > 1 {
+            return Err(ImportError::Invalid(format!(
+                "several accounts have the code {code} ({}): specify --accounts",
+                list(names)
+            )));
+        }
+        Ok(names.into_iter().map(|name| (code.to_owned(), name)).collect::<HashMap<_, _>>())
+    };
+    futures::stream::iter(codes).map(query).buffered(QUERIES_IN_FLIGHT).try_concat().await
+}

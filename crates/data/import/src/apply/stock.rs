@@ -1,0 +1,432 @@
+//! Builds the commands that count stock by location and lot.
+//!
+//! A count takes up to three steps. The lot gets its expiry date and quarantine first, so that blocked stock is never
+//! available. If the row has a price, the units that are missing in the ledger are then received at that price. The
+//! count itself comes last, and its idempotency key records that all three are done.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use counterfoil_client::api::command::Body;
+use counterfoil_client::api::right::Over;
+use counterfoil_client::api::set_lot::Change;
+use counterfoil_client::{Client, DerivedIds, amounts, api, dates};
+use futures::{StreamExt as _, TryStreamExt as _};
+use prost::Message as _;
+
+use crate::apply::codes::lot_number;
+use crate::apply::identity::was_applied;
+use crate::apply::items::Item;
+use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
+use crate::apply::locations::Site;
+use crate::apply::work::{Count, Step};
+use crate::base::error::ImportError;
+use crate::base::report::list;
+use crate::interpret::part::Holding;
+use crate::interpret::prices;
+use crate::map::options::UnlistedLots;
+
+/// The reason code of counts and quarantines.
+const REASON: &str = "IMPORT";
+/// The number of lots that the ledger keeps apart in one location's balance, below feature level 4.
+const LOTS_MAX: usize = 1 << 12;
+
+/// The rows of one item, location and lot.
+#[derive(Debug, Default)]
+struct Total {
+    counted: u64,
+    /// The part of `counted` that is in blocked lots. The file does not identify those lots.
+    blocked: u64,
+    prices: Vec<(u64, api::ExactPrice)>,
+}
+
+/// The stock of one item in the files.
+#[derive(Debug, Default)]
+struct Listed<'a> {
+    /// The totals by location and lot number.
+    totals: BTreeMap<u64, BTreeMap<String, Total>>,
+    /// By lot number: the lot as the files write it, and its terms.
+    lots: BTreeMap<String, (&'a str, api::LotTerms)>,
+}
+
+/// Plans the counts of an import.
+pub struct Counter<'a> {
+    pub client: &'a Client,
+    pub known: &'a LedgerState,
+    pub site: &'a Site,
+    /// The source of the counts' idempotency keys.
+    pub ids: DerivedIds,
+    pub unlisted: Option<UnlistedLots>,
+}
+
+/// The stock before the import, by item and location.
+type Levels = BTreeMap<(u32, u64), api::LocationStock>;
+
+impl Counter<'_> {
+    /// Returns the counts of all items.
+    pub async fn plan(&self, items: &[Item<'_>], notes: &mut Vec<String>) -> Result<Vec<Count>, ImportError> {
+        let items: Vec<&Item<'_>> = items.iter().filter(|item| !item.part.stock.is_empty()).collect();
+        let mut levels = Levels::new();
+        if !items.is_empty() && !self.site.is_new() {
+            let request = api::ListStockRequest { plant_id: self.site.plant.plant_id, ..Default::default() };
+            for level in self.client.list(request).await? {
+                levels.extend(level.locations.iter().map(|at| ((level.asset_id, at.location_id), *at)));
+            }
+        }
+        notes.extend(self.notes(&items, &levels));
+        let counts = futures::stream::iter(items).map(|item| self.of_item(item, &levels)).buffered(QUERIES_IN_FLIGHT);
+        counts.try_concat().await
+    }
+
+    /// Returns notes on what the counts merge or leave out.
+    fn notes(&self, items: &[&Item<'_>], levels: &Levels) -> Vec<String> {
+        let mut notes = Vec::new();
+        let untracked: Vec<_> = items.iter().filter(|it| it.part.has_lots() && !it.is_lot_tracked).collect();
+        if !untracked.is_empty() {
+            let names = list(untracked.iter().map(|item| &item.part.name));
+            notes.push(format!("ignored the lots of items that are not lot-tracked, and added up their rows: {names}"));
+        }
+        // The reader reports the identical rows within a file.
+        let is_merged = |item: &&&Item<'_>| {
+            let mut sources = BTreeMap::new();
+            item.part.stock.iter().any(|it| {
+                let (key, source) =
+                    ((self.site.location_of(&it.location), &it.lot, it.expiry), (it.file, &it.location));
+                *sources.entry(key).or_insert(source) != source
+            })
+        };
+        let merged: Vec<_> = items.iter().filter(is_merged).map(|item| &item.part.name).collect();
+        if !merged.is_empty() {
+            let names = list(merged.iter());
+            notes
+                .push(format!("added up rows from different files, or with different names for one location: {names}"));
+        }
+        let is_elsewhere = |item: &&&Item<'_>| {
+            let listed: BTreeSet<u64> = item.part.stock.iter().map(|it| self.site.location_of(&it.location)).collect();
+            let mut held = levels.range((item.asset.asset_id, 0)..=(item.asset.asset_id, u64::MAX));
+            self.site.is_by_location() && held.any(|((_, id), level)| level.on_hand != 0 && !listed.contains(id))
+        };
+        let elsewhere: Vec<_> = items.iter().filter(is_elsewhere).map(|item| &item.part.name).collect();
+        if !elsewhere.is_empty() {
+            let names = list(elsewhere.iter());
+            notes.push(format!("these items keep their stock in locations where the files do not list them: {names}"));
+        }
+        let has_prices = items.iter().flat_map(|item| &item.part.stock).any(|holding| holding.price.is_some());
+        if has_prices && self.known.supports_updates && !self.may_price() {
+            notes.push(format!(
+                "stock is valued at its average cost: the file's prices require the planner role over account {}",
+                self.site.plant.adjustment_account_id
+            ));
+        }
+        notes
+    }
+
+    /// Returns whether stock can be received at a price, which the ledger books against the adjustment account.
+    fn may_price(&self) -> bool {
+        let adjustment = Over::AccountId(self.site.plant.adjustment_account_id);
+        self.known.supports_updates && self.known.caller.may(api::Role::Planner, adjustment)
+    }
+
+    async fn of_item(&self, item: &Item<'_>, levels: &Levels) -> Result<Vec<Count>, ImportError> {
+        let Listed { totals, mut lots } = self.add_up(item).map_err(|reason| item.invalid(&reason))?;
+        let (asset_id, mut counts) = (item.asset.asset_id, Vec::new());
+        let stocked = levels.range((asset_id, 0)..=(asset_id, u64::MAX)).filter(|(_, level)| level.on_hand > 0);
+        let stocked: BTreeMap<u64, u64> = stocked.map(|((_, id), level)| (*id, level.on_hand.unsigned_abs())).collect();
+        let mut held: BTreeMap<u64, BTreeMap<String, api::Lot>> = BTreeMap::new();
+        for location_id in stocked.keys().copied().collect::<Vec<u64>>() {
+            if !lots.is_empty() {
+                let of = Some(api::list_lots_request::Of::AccountId(location_id));
+                let all = self.client.list(api::ListLotsRequest { asset_id, of, ..Default::default() }).await?;
+                held.insert(location_id, all.into_iter().map(|lot| (lot.lot.clone(), lot)).collect());
+            }
+        }
+        if !is_export(item) {
+            let known = held.values().flat_map(BTreeMap::keys).collect();
+            check_spellings(lots.keys().collect(), &known).map_err(|reason| item.invalid(&reason))?;
+        }
+        self.check_counted_elsewhere(item, &totals, &stocked).await?;
+        for (location_id, totals) in totals {
+            let level = levels.get(&(asset_id, location_id)).copied().unwrap_or_default();
+            let mut held = held.remove(&location_id).unwrap_or_default();
+            let mut has_pending_count = false;
+            for (lot, total) in totals {
+                let stored = held.remove(&lot);
+                let (mut count, step) = self.count(item, location_id, &lot, total.counted);
+                // A part that does not exist yet cannot have been counted.
+                let exists = self.known.assets.contains_key(&asset_id);
+                if exists && was_applied(self.client, api::CommandScope::Production, step.id).await? {
+                    count.summary.insert_str(0, "already counted");
+                    counts.push(count);
+                    continue;
+                }
+                has_pending_count = true;
+                if i128::from(total.blocked) > level.blocked.into() {
+                    let reason = "has blocked stock in lots that the file does not name, and that stock would become \
+                                  available: import the output of `inventory lots --plant` instead";
+                    return Err(item.invalid(reason));
+                }
+                let on_hand = match &stored {
+                    _ if lot.is_empty() => level.on_hand.into(),
+                    stored => stored.as_ref().map_or(0, |lot| i128::from(lot.quantity)),
+                };
+                // A lot's expiry date and quarantine apply in all locations, so only the lot's first count sets them.
+                if let Some((_, terms)) = lots.get_mut(&lot) {
+                    self.set_terms(item, std::mem::take(terms), stored.as_ref(), &mut count).await?;
+                }
+                self.receive(item, &lot, &total, on_hand, &mut count);
+                counts.push(count.finish(item, step, total.counted, on_hand));
+            }
+            if has_pending_count {
+                counts.extend(self.unlisted(item, location_id, &held)?);
+            }
+        }
+        Ok(counts)
+    }
+
+    /// Fails if an earlier import of the same files, with other options, counted the item at a location that this
+    /// import does not use. Counting it again would double its stock.
+    ///
+    /// A count's idempotency key includes its location, lot and quantity. This function therefore derives the keys that
+    /// other options would have produced, and checks whether any was applied. `stocked` is the stock on hand by
+    /// location.
+    async fn check_counted_elsewhere(
+        &self,
+        item: &Item<'_>,
+        totals: &BTreeMap<u64, BTreeMap<String, Total>>,
+        stocked: &BTreeMap<u64, u64>,
+    ) -> Result<(), ImportError> {
+        // A file that names no locations may be imported several times, each with a different `--location`.
+        if item.part.stock.iter().all(|holding| holding.location == Default::default()) {
+            return Ok(());
+        }
+        let (mut candidates, mut sums) = (BTreeSet::new(), BTreeMap::<String, u64>::new());
+        for (lot, total) in totals.values().flatten() {
+            candidates.insert((lot.clone(), total.counted));
+            for lot in BTreeSet::from([lot.clone(), String::new()]) {
+                let sum = sums.entry(lot).or_default();
+                *sum = sum.saturating_add(total.counted);
+            }
+        }
+        candidates.extend(sums);
+        for (location_id, on_hand) in stocked.clone() {
+            let tried = if totals.contains_key(&location_id) {
+                BTreeSet::new()
+            } else {
+                &candidates | &BTreeSet::from([(String::new(), on_hand)])
+            };
+            for (lot, counted) in tried {
+                let (_, step) = self.count(item, location_id, &lot, counted);
+                if was_applied(self.client, api::CommandScope::Production, step.id).await? {
+                    return Err(item.invalid(&format!(
+                        "was already counted from these files at location {}, so counting it elsewhere would double its \
+                         stock. Move that stock with `inventory move`, or specify a new --label to count it in addition",
+                        self.site.locations.label(location_id)
+                    )));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds up an item's rows by location and lot.
+    fn add_up<'a>(&self, item: &Item<'a>) -> Result<Listed<'a>, String> {
+        let mut listed = Listed::default();
+        let is_by_lot = item.part.has_lots() && item.is_lot_tracked;
+        for holding in &item.part.stock {
+            let in_line = |reason: String| format!("{reason} (line {})", holding.line);
+            if !item.is_lot_tracked && (holding.expiry.is_some() || holding.is_quarantined) {
+                return Err(in_line(
+                    "is not lot-tracked, so its stock cannot expire or be blocked. Remove the row, or import its stock as \
+                     available with --columns expiry=,blocked=,status="
+                        .to_owned(),
+                ));
+            }
+            let lot = if is_by_lot { listed.lot_of(holding).map_err(in_line)? } else { String::new() };
+            let lots = listed.totals.entry(self.site.location_of(&holding.location)).or_default();
+            let total = lots.entry(lot).or_default();
+            let quantity = item.units(holding.quantity).map_err(in_line)?;
+            let sum = total.counted.checked_add(quantity).filter(|sum| i64::try_from(*sum).is_ok());
+            total.counted = sum.ok_or_else(|| in_line("has too large a total quantity".to_owned()))?;
+            total.blocked = total.blocked.saturating_add(item.units(holding.blocked).map_err(in_line)?);
+            if let Some(price) = &holding.price {
+                total.prices.push((quantity, price.exact(item.asset.scale, item.currency.scale).map_err(in_line)?));
+            }
+            if lots.len() > LOTS_MAX && self.known.merges_lots {
+                return Err(format!(
+                    "has more than {LOTS_MAX} lots in one location: ignore the lots with --columns lot="
+                ));
+            }
+        }
+        Ok(listed)
+    }
+
+    /// Returns a count without steps, and the step that books it.
+    fn count(&self, item: &Item<'_>, location_id: u64, lot: &str, counted: u64) -> (Count, Step) {
+        let asset_id = item.asset.asset_id;
+        let count = api::CountStock { location_id, asset_id, counted, lot: lot.to_owned(), reason: REASON.to_owned() };
+        let id = self.ids.id(&[&count.encode_to_vec()]);
+        let mut summary = String::new();
+        if self.site.is_by_location() {
+            summary += &format!(", at {}", self.site.locations.label(location_id));
+        }
+        if !lot.is_empty() {
+            summary += &format!(", lot {lot}");
+        }
+        let step = Step { about: item.part.name.clone(), id, body: Body::CountStock(count) };
+        (Count { asset_id, location_id, counted, steps: Vec::new(), moves: false, summary }, step)
+    }
+
+    /// Adds the steps that give a lot the expiry date and the quarantine in the files. An import never releases a lot
+    /// or changes its date.
+    async fn set_terms(
+        &self,
+        item: &Item<'_>,
+        wanted: api::LotTerms,
+        stored: Option<&api::Lot>,
+        count: &mut Count,
+    ) -> Result<(), ImportError> {
+        let (asset_id, lot) = (item.asset.asset_id, &wanted.lot);
+        if wanted.expires_day.is_none() && !wanted.quarantined {
+            return Ok(());
+        }
+        if !self.known.supports_details {
+            return Err(item.invalid("has an expiry date or a quarantine, which requires feature level 2"));
+        }
+        let (expires_day, quarantined) = match stored {
+            Some(stored) => (stored.expires_day, stored.quarantined),
+            // The lot may be elsewhere or used up, so a recall query finds its terms. A user who may not run that query
+            // may not set the terms either.
+            None if item.before.is_some() && self.known.caller.reads(Over::Everything(true)) => {
+                let request = api::GetRecallRequest { asset_id, lot: lot.clone(), consistency: None };
+                let recall = found(self.client.get_recall(request).await)?.unwrap_or_default();
+                let terms = recall.lots.into_iter().next().and_then(|lot| lot.terms).unwrap_or_default();
+                (terms.expires_day, terms.quarantined)
+            }
+            None => (None, false),
+        };
+        let mut set = |change, summary: &str| {
+            let body = Body::SetLot(api::SetLot { asset_id, lot: lot.clone(), change: Some(change) });
+            count.steps.push(Step::new(&item.part.name, body));
+            count.summary += summary;
+        };
+        match (wanted.expires_day, expires_day) {
+            (Some(day), None) => set(Change::ExpiresDay(day), &format!(", last day {}", dates::format(day))),
+            (Some(day), Some(known)) if day != known => {
+                let (day, known) = (dates::format(day), dates::format(known));
+                let reason = format!(
+                    "has lot {lot} with the expiry date {day} in the file but {known} in the ledger: correct the file, \
+                     or change the date with `inventory expiry`"
+                );
+                return Err(item.invalid(&reason));
+            }
+            _ => {}
+        }
+        if wanted.quarantined && !quarantined {
+            set(Change::Quarantine(REASON.to_owned()), ", quarantined");
+        }
+        Ok(())
+    }
+
+    /// Adds the receipt that gives the missing units their price. Units that are already on hand keep their value.
+    fn receive(&self, item: &Item<'_>, lot: &str, total: &Total, on_hand: i128, count: &mut Count) {
+        let missing = u64::try_from(i128::from(total.counted) - on_hand).ok().filter(|missing| *missing > 0);
+        let (Some(quantity), Some(price), true) = (missing, prices::average(&total.prices), self.may_price()) else {
+            return;
+        };
+        let receipt = api::ReceiveStock {
+            location_id: count.location_id,
+            asset_id: count.asset_id,
+            quantity,
+            from_account_id: self.site.plant.adjustment_account_id,
+            lot: lot.to_owned(),
+        };
+        let terms = Some(api::ReceiptTerms { price: Some(price), ..Default::default() });
+        let receive = api::ReceiveGoods { receipt: Some(api::receive_goods::Receipt::Stock(receipt)), terms };
+        let id = self.ids.id(&[b"receipt", &receive.encode_to_vec()]);
+        count.steps.push(Step { about: item.part.name.clone(), id, body: Body::ReceiveGoods(Box::new(receive)) });
+        let value = amounts::format(counterfoil_client::prices::total(price, quantity), item.currency.scale);
+        count.summary += &format!(", adds {value} {}", item.currency.code);
+    }
+
+    /// Handles the lots in a location that the files do not list.
+    fn unlisted(
+        &self,
+        item: &Item<'_>,
+        location_id: u64,
+        held: &BTreeMap<String, api::Lot>,
+    ) -> Result<Vec<Count>, ImportError> {
+        // An export of `counterfoil ctl` may list only some of the lots, so keep the others by default.
+        let implied = (held.is_empty() || is_export(item)).then_some(UnlistedLots::Keep);
+        let zero = |lot: &api::Lot| {
+            let (count, step) = self.count(item, location_id, &lot.lot, 0);
+            count.finish(item, step, 0, lot.quantity.into())
+        };
+        match self.unlisted.or(implied) {
+            Some(UnlistedLots::Keep) => Ok(Vec::new()),
+            Some(UnlistedLots::Zero) => Ok(held.values().map(zero).collect()),
+            None => {
+                let reason = format!(
+                    "location {} also holds lots of {} that the files do not list: {}. Use \"keep\" to leave them in \
+                     stock, or \"zero\" if the files list all of the stock",
+                    self.site.locations.label(location_id),
+                    item.part.name,
+                    list(held.keys())
+                );
+                Err(ImportError::InvalidOption { option: "--unlisted-lots", reason })
+            }
+        }
+    }
+}
+
+fn is_export(item: &Item<'_>) -> bool {
+    item.part.stock.iter().all(|holding| holding.location.exported_name.is_some())
+}
+
+/// Fails if a new lot differs from another lot only in case. It would not have that lot's expiry date or quarantine.
+fn check_spellings(listed: BTreeSet<&String>, known: &BTreeSet<&String>) -> Result<(), String> {
+    let mut spellings: BTreeMap<String, &String> = known.iter().map(|lot| (lot.to_lowercase(), *lot)).collect();
+    for lot in listed.difference(known) {
+        if let Some(other) = spellings.insert(lot.to_lowercase(), lot) {
+            return Err(format!("has the lots {other} and {lot}, which differ only in case: correct the file"));
+        }
+    }
+    Ok(())
+}
+
+impl Count {
+    fn finish(mut self, item: &Item<'_>, step: Step, counted: u64, on_hand: i128) -> Self {
+        self.steps.push(step);
+        self.moves = i128::from(counted) != on_hand;
+        let [counted, on_hand] = [counted.into(), on_hand].map(|units| amounts::format(units, item.asset.scale));
+        self.summary.insert_str(0, &format!("{counted} counted, {on_hand} on hand"));
+        self
+    }
+}
+
+impl<'a> Listed<'a> {
+    /// Returns a row's lot number, and records the lot's terms (its expiry date and quarantine). A row without a lot
+    /// number gets one that is derived from its terms, so that stock with different terms stays separate.
+    fn lot_of(&mut self, holding: &'a Holding) -> Result<String, String> {
+        let lot = match (holding.lot.as_str(), holding.expiry, holding.is_quarantined) {
+            ("", None, false) => "NO-LOT".to_owned(),
+            ("", None, true) => "HOLD".to_owned(),
+            ("", Some(day), false) => format!("EXP-{}", dates::format(day)),
+            ("", Some(day), true) => format!("HOLD-{}", dates::format(day)),
+            (text, ..) => lot_number(text),
+        };
+        let (written, terms) = self.lots.entry(lot.clone()).or_insert_with(|| (&holding.lot, api::LotTerms::default()));
+        if *written != holding.lot {
+            return Err(format!(
+                "has the lots {written:?} and {:?}, which would both be {lot}: rename one",
+                holding.lot
+            ));
+        }
+        if let Some((known, day)) = terms.expires_day.zip(holding.expiry).filter(|(known, day)| known != day) {
+            let (known, day) = (dates::format(known), dates::format(day));
+            return Err(format!("has lot {lot} with the expiry date {day}, but {known} in an earlier row"));
+        }
+        terms.lot.clone_from(&lot);
+        terms.expires_day = terms.expires_day.or(holding.expiry);
+        terms.quarantined |= holding.is_quarantined;
+        Ok(lot)
+    }
+}

@@ -1,0 +1,228 @@
+//! Imports existing books: a chart of accounts, and a journal with its original dates. Start with [`PreparedBooks`].
+//!
+//! Error messages refer to the fields of [`BooksOptions`] by the names of the `counterfoil ctl books import` options.
+
+use std::collections::BTreeMap;
+
+use counterfoil_client::{Client, api, dates};
+use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
+
+use crate::apply::books::existing::{self, ExistingAccount};
+pub use crate::apply::books::prepared::PreparedBooks;
+use crate::apply::books::prepared::net_debits;
+use crate::apply::books::{preflight, send};
+use crate::base::error::{ImportError, after_completion, unless_open};
+use crate::base::question::Question;
+use crate::base::report::{ControlTotal, LineNotes, list, listed};
+use crate::interpret::books::assets::Assets;
+use crate::interpret::books::chart::{Account, Chart};
+use crate::interpret::books::money::MoneyReader;
+use crate::interpret::books::transactions::{self, Transaction};
+use crate::interpret::books::{journal, keys};
+use crate::map::books::headings::{CHART, JOURNAL};
+pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
+use crate::map::books::questions::{of_chart, of_journal};
+use crate::map::books::sheet::Sheet;
+pub use crate::notation::dates::DateOrder;
+use crate::notation::dates::today;
+use crate::notation::words::plain;
+use crate::reconcile::earlier;
+use crate::reconcile::journal::{Opening, check_balances, check_overlap, check_totals};
+
+/// What an import adds to the ledger, and what the ledger already has.
+#[derive(Debug)]
+pub struct Summary<'a> {
+    /// The assets to create.
+    pub new_assets: &'a [api::CreateAsset],
+    /// The accounts to open, in name order.
+    pub new_accounts: Vec<NewAccount<'a>>,
+    /// The number of the files' accounts that exist.
+    pub existing_accounts: usize,
+    /// The number of transactions to record.
+    pub new_transactions: usize,
+    /// Their first and last effective date, in days since 1970-01-01.
+    pub days: Option<(i32, i32)>,
+    /// The number of the file's transactions that an earlier import recorded.
+    pub already_imported: usize,
+}
+
+/// An account that an import opens.
+#[derive(Debug)]
+pub struct NewAccount<'a> {
+    /// The command that opens it.
+    pub open: &'a api::OpenAccount,
+    /// Whether the accounts file lists it. Otherwise only transactions mention it.
+    pub is_listed: bool,
+}
+
+impl PreparedBooks {
+    /// Reads the files, determines what the ledger is missing, and checks that it would accept the commands. Does not
+    /// change the ledger. Adds notes about ignored columns, skipped rows and inferred settings to `notes`, even if it
+    /// fails.
+    ///
+    /// # Errors
+    /// Returns an error if a file is unreadable or invalid, if it conflicts with the ledger, if the ledger would reject a
+    /// command, or if a query fails.
+    pub async fn new(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
+        keys::check_label(&options.label)?;
+        let level = preflight::check_feature_level(client).await?;
+        let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
+        let mut files = Files::open(options, notes)?;
+        if let Some(sheet) = files.journal.as_ref().filter(|_| options.accounts.is_none()) {
+            files.chart.stored_codes = existing::stored_codes(client, sheet).await?;
+        }
+        let mut transactions = files.transactions(options, &assets, today(), notes)?;
+        let Files { chart, mut questions, openings, .. } = files;
+        let path = options.transactions.as_ref().map(|file| file.path.clone()).unwrap_or_default();
+        let caller = client.get_caller(api::GetCallerRequest {}).await?;
+        let existing = existing::load(client, &chart, &caller).await?;
+        let first_day = transactions.first().map_or_else(today, |first| first.day);
+        let unopened = earlier::check_openings(client, &openings, first_day, &assets).await?;
+        let unlisted = unlisted_accounts(&chart, &existing).filter(|_| !options.adds_unknown_accounts);
+        questions.extend(unopened.into_iter().chain(unlisted).map(|question| question.in_file(path.display())));
+        unless_open(existing::compare(&chart, &existing, notes), questions)?;
+
+        let label = options.label.clone();
+        let file_balances = net_debits(&transactions);
+        let in_file = transactions.iter().filter(|it| !it.legs.is_empty()).count();
+        if !transactions.is_empty() {
+            transactions = earlier::remove_imported(client, transactions, &path, &label).await?;
+        }
+        let already_imported = in_file - transactions.len();
+        let mut books = Self {
+            label,
+            caller,
+            path,
+            assets,
+            chart,
+            existing,
+            transactions,
+            order: Vec::new(),
+            already_imported,
+            credit_limits: BTreeMap::new(),
+            file_balances,
+        };
+        books.note_new_accounts(notes);
+        books.check_permissions(&books.caller)?;
+        books.check_account_states()?;
+        books.check_periods(client).await?;
+        let items = books.stock_items(client, &books.caller).await?;
+        books.order = books.funded_order(level, &items, notes)?;
+        books.check_maxima(client).await?;
+        if level >= SEPARATE_ISSUERS_SINCE {
+            books.check_outflows(client, notes).await?;
+        }
+        Ok(books)
+    }
+
+    /// Returns what [`Self::execute`] adds to the ledger.
+    #[must_use]
+    pub fn summary(&self) -> Summary<'_> {
+        let mut accounts: Vec<&Account> = self.new_accounts().collect();
+        accounts.sort_by_key(|account| &account.name);
+        Summary {
+            new_assets: &self.assets.new,
+            existing_accounts: self.chart.accounts.len() - accounts.len(),
+            new_accounts: accounts
+                .iter()
+                .map(|it| NewAccount { open: &it.open, is_listed: it.line.is_some() })
+                .collect(),
+            new_transactions: self.transactions.len(),
+            days: self.transactions.first().zip(self.transactions.last()).map(|(first, last)| (first.day, last.day)),
+            already_imported: self.already_imported,
+        }
+    }
+
+    /// Sends the commands, and calls `progress` with the number that have completed. Returns the totals.
+    ///
+    /// # Errors
+    /// Returns an error that reports the progress so far if a request fails or a command is rejected.
+    pub async fn execute(&self, client: &Client, progress: &dyn Fn(usize)) -> Result<Vec<ControlTotal>, ImportError> {
+        send::send(client, self, progress).await?;
+        self.totals(client).await.map_err(|error| after_completion(&error))
+    }
+
+    fn note_new_accounts(&self, notes: &mut Vec<String>) {
+        use api::AccountType::Unspecified;
+        let mut note = |remark: &str, applies: fn(&Account) -> bool| {
+            let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
+            notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
+        };
+        note("new accounts found only in transactions, with the type inferred from the name's first segment", |it| {
+            it.line.is_none() && it.open.r#type() != Unspecified
+        });
+        note("new accounts without a type (--type SEGMENT=TYPE sets one)", |it| it.open.r#type() == Unspecified);
+        note("new issuers, which may permanently go below zero", |it| it.open.issuer);
+    }
+}
+
+fn unlisted_accounts(chart: &Chart, existing: &[Option<ExistingAccount>]) -> Option<Question> {
+    let names = list(chart.unlisted().into_iter().filter(|it| existing[*it].is_none()).map(|it| chart.name(it)));
+    (!names.is_empty()).then(|| {
+        Question::new(format!("the chart of accounts does not list {names}"))
+            .answer("--unknown-accounts add", "if these are further accounts, and not misspelled")
+    })
+}
+
+/// The stages that do not depend on the ledger's state.
+pub(crate) struct Files {
+    pub chart: Chart,
+    journal: Option<Sheet>,
+    pub questions: Vec<Question>,
+    pub openings: Vec<Opening>,
+}
+
+impl Files {
+    /// Reads and maps both files, and interprets the chart of accounts.
+    pub fn open(options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
+        let accounts = options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes)).transpose()?;
+        let journal =
+            options.transactions.as_ref().map(|file| Sheet::read(file, &JOURNAL, options, notes)).transpose()?;
+        let keys: Vec<String> = accounts.iter().chain(&journal).flat_map(Sheet::metadata_keys).map(plain).collect();
+        if let Some(heading) = options.metadata.iter().find(|heading| !keys.contains(&plain(heading))) {
+            return Err(ImportError::InvalidOption {
+                option: "--metadata",
+                reason: format!("no file has a column {heading:?}"),
+            });
+        }
+        let mut chart = Chart::new(options)?;
+        let mut questions = Vec::new();
+        if let Some(sheet) = accounts {
+            questions = of_chart(&sheet, &options.reading);
+            questions.extend(chart.unknown_types(&sheet));
+            chart.read(&sheet, notes)?;
+        }
+        questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, &options.reading)));
+        Ok(Self { chart, journal, questions, openings: Vec::new() })
+    }
+
+    /// Interprets and reconciles the journal. `today` is in days since 1970-01-01.
+    pub fn transactions(
+        &mut self,
+        options: &BooksOptions,
+        assets: &Assets,
+        today: i32,
+        notes: &mut Vec<String>,
+    ) -> Result<Vec<Transaction>, ImportError> {
+        let Some(sheet) = self.journal.take() else { return Ok(Vec::new()) };
+        let mut lines = LineNotes::default();
+        let money = MoneyReader::new(&sheet, assets, options);
+        let result = journal::read(&money, &mut self.chart, options, today, &mut lines).and_then(|journal| {
+            self.questions.extend(check_totals(&money, &journal.roles));
+            match check_balances(&money, &journal, &self.chart) {
+                Ok(openings) => self.openings = openings,
+                Err(question) => self.questions.push(question),
+            }
+            transactions::build(&sheet, journal.entries, &mut self.chart, assets, options, &mut lines)
+        });
+        let future = format!("dated after today ({} UTC), but the money moves at once", dates::format(today));
+        for transaction in result.iter().flatten().filter(|it| it.day > today && !it.legs.is_empty()) {
+            lines.add(&future, transaction.line);
+        }
+        // A skipped row can be the cause of an error, so the notes are reported in either case.
+        lines.report(&sheet.path, notes);
+        let Ok(transactions) = result else { return unless_open(result, std::mem::take(&mut self.questions)) };
+        self.questions.extend(check_overlap(&sheet, &transactions));
+        Ok(transactions)
+    }
+}

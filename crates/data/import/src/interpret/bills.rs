@@ -1,0 +1,321 @@
+//! Groups a table's parts into bills of materials.
+
+use std::collections::btree_map::Entry as Slot;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
+
+use crate::base::error::FileError;
+use crate::base::report::{LineRemarks, argument};
+use crate::interpret::cells::Reader;
+use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
+use crate::interpret::naming::{self, PartName};
+use crate::interpret::rows::Entry;
+use crate::interpret::tree;
+use crate::map::columns::Columns;
+use crate::map::headings::{Field, Kind, PARENTS};
+use crate::notation::numbers::Decimal;
+use crate::notation::words::plain;
+use crate::read::table::Row;
+
+/// Odoo's names for a product that is never stocked.
+const KITS: &[&str] = &["phantom", "kit"];
+
+fn hash(value: impl Hash) -> u64 {
+    BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
+}
+
+/// Sets each entry's parent and group. `table` distinguishes the groups of this table from those of other tables.
+pub fn arrange(
+    columns: &Columns,
+    entries: &mut [Entry<'_>],
+    table: usize,
+    remarks: &mut LineRemarks,
+) -> Result<(), FileError> {
+    if columns.kind != Kind::Bill {
+        for entry in entries {
+            let fact = entry.fact.as_ref().filter(|_| columns.kind == Kind::Stock);
+            entry.group = fact.map(|it| hash((&it.location, &it.lot, it.expiry, it.is_blocked)));
+        }
+        return Ok(());
+    }
+    let parents = tree::parents(columns, &entries.iter().map(|entry| entry.row).collect::<Vec<_>>());
+    if columns.has_any(PARENTS) {
+        arrange_by_assembly(columns, entries, &parents.unwrap_or_default(), remarks);
+        return Ok(());
+    }
+    for (index, parent) in parents?.into_iter().enumerate() {
+        let is_orphan = parent.is_some_and(|parent| entries[parent].fact.is_none());
+        let entry = &mut entries[index];
+        if is_orphan && entry.fact.take().is_some() {
+            remarks.ignore(entry.row.line, "part of an assembly that is ignored");
+        }
+        let assembly = parent.map(|parent| (table, parent));
+        (entry.parent, entry.group) = (parent, entry.quantity.map(|_| hash((assembly, entry.optional))));
+    }
+    Ok(())
+}
+
+/// Groups the entries by their assembly column, and ignores repeated rows. A multi-level export lists an assembly's
+/// parts again wherever the assembly is used. A repeated row has the same row id as an earlier row or, without row ids,
+/// the same assembly and part under a different parent row.
+fn arrange_by_assembly(
+    columns: &Columns,
+    entries: &mut [Entry<'_>],
+    parents: &[Option<usize>],
+    remarks: &mut LineRemarks,
+) {
+    let (mut row_ids, mut listed) = (BTreeSet::new(), BTreeMap::new());
+    let mut assembly = 0;
+    for (index, entry) in entries.iter_mut().enumerate() {
+        let own: Vec<&str> = PARENTS.iter().map(|field| columns.text(entry.row, *field)).collect();
+        if !columns.continues || own.iter().any(|text| !text.is_empty()) {
+            assembly = hash(own);
+        }
+        let Some(fact) = &entry.fact else { continue };
+        let is_repeated = match columns.text(entry.row, Field::RowId) {
+            "" => {
+                let parent = parents.get(index).copied().flatten();
+                *listed.entry((assembly, fact.part.clone())).or_insert(parent) != parent
+            }
+            row_id => !row_ids.insert((row_id, fact.part.clone())),
+        };
+        if is_repeated {
+            remarks.ignore(entry.row.line, "repeats a line of an assembly that is used more than once");
+        }
+        entry.group = entry.quantity.filter(|_| !is_repeated).map(|_| hash((assembly, entry.optional)));
+    }
+}
+
+fn usage(entry: &Entry<'_>) -> Option<Usage> {
+    let fact = entry.fact.as_ref().filter(|_| entry.group.is_some())?;
+    let (part, unit) = (fact.part.clone(), fact.unit.clone());
+    Some(Usage { line: fact.line, part, quantity: entry.quantity?, unit, optional: entry.optional, loss: entry.loss })
+}
+
+/// The bills of materials of one file.
+#[derive(Debug, Default)]
+pub struct Bills {
+    /// The parts of the product that `--product` names, from all tables.
+    top: Vec<Usage>,
+    /// Whether the file has an assembly multiplier column (`Field::Times`), in which case the product may have the
+    /// default name.
+    has_times: bool,
+    bills: Vec<Bill>,
+    /// The indexes of the bills whose assemblies are named in a column.
+    named: BTreeMap<PartName, usize>,
+}
+
+impl Bills {
+    /// Adds a table's entries, after [`arrange`].
+    pub fn add(
+        &mut self,
+        reader: &Reader<'_>,
+        entries: &mut [Entry<'_>],
+        product: Option<&str>,
+        remarks: &mut LineRemarks,
+    ) -> Result<(), FileError> {
+        if reader.columns.has_any(PARENTS) {
+            return self.add_by_assembly(reader, entries, remarks);
+        }
+        if reader.columns.has(Field::Output) {
+            let (name, ignore) = (reader.columns.name(Field::Output), reader.columns.ignore_option(Field::Output));
+            return Err(FileError::Layout(format!(
+                "has batch sizes in column {name:?} but no assembly column: specify --columns assembly=HEADING, or \
+                 {ignore} instead of makes= if the quantities are for one unit"
+            )));
+        }
+        let mut needs: BTreeMap<Option<usize>, Vec<Usage>> = BTreeMap::new();
+        for entry in entries.iter() {
+            usage(entry).into_iter().for_each(|usage| needs.entry(entry.parent).or_default().push(usage));
+        }
+        // A single top-level part is the product itself, unless the user named another product.
+        let mut tops =
+            (0..entries.len()).filter(|index| entries[*index].parent.is_none() && entries[*index].fact.is_some());
+        if let (Some(root), None) = (tops.next(), tops.next())
+            && needs.contains_key(&Some(root))
+        {
+            let entry = &mut entries[root];
+            if product.is_none_or(|product| entry.fact.as_ref().is_some_and(|it| it.part.is_called(product))) {
+                needs.remove(&None);
+                remarks.add(entry.row.line, "is the product; the quantities below it are for one unit");
+            } else if entry.quantity.is_none() {
+                self.top.extend(needs.remove(&Some(root)).unwrap_or_default());
+                entry.fact = None;
+                remarks.add(entry.row.line, "is the product, which gets its name from --product");
+            }
+        }
+        for (parent, needs) in needs {
+            match parent.and_then(|parent| entries[parent].fact.as_ref()) {
+                Some(fact) => {
+                    self.bills.push(Bill { product: fact.part.clone(), output: Decimal::ONE, kit: false, needs })
+                }
+                None => self.top.extend(needs),
+            }
+        }
+        Ok(())
+    }
+
+    /// Groups rows that have an assembly column.
+    fn add_by_assembly(
+        &mut self,
+        reader: &Reader<'_>,
+        entries: &[Entry<'_>],
+        remarks: &mut LineRemarks,
+    ) -> Result<(), FileError> {
+        let columns = reader.columns;
+        let field = PARENTS.iter().copied().find(|field| columns.has(*field)).unwrap_or(Field::ParentName);
+        let entries: Vec<&Entry<'_>> =
+            entries.iter().filter(|entry| entry.fact.is_some() || columns.continues).collect();
+        let parent = |entry: &&Entry<'_>| {
+            naming::parent(columns, entry.row).map_err(|(field, reason)| columns.invalid(entry.row, field, reason))
+        };
+        let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
+        let assemblies: BTreeSet<&str> = products
+            .iter()
+            .flatten()
+            .flat_map(|it| [it.number.as_str(), it.name.as_str()])
+            .filter(|it| !it.is_empty())
+            .collect();
+        // Some files name each assembly only in its first row. In such a file, a second row that names the same
+        // assembly would start a second bill of materials for it, which is an error.
+        let begins = columns.continues && products.iter().any(Option::is_none);
+        let mut times: BTreeMap<&PartName, Decimal> = BTreeMap::new();
+        // The batch sizes in the rows of products, by part number and by name.
+        let mut outputs: BTreeMap<&str, Decimal> = BTreeMap::new();
+        for (entry, _) in entries.iter().zip(&products).filter(|(_, product)| product.is_none() && !begins) {
+            if let (Some(fact), Some(output)) = (&entry.fact, positive(reader, entry.row, Field::Output)?) {
+                let names = [fact.part.number.as_str(), fact.part.name.as_str()];
+                outputs.extend(names.into_iter().filter(|name| !name.is_empty()).map(|name| (name, output)));
+            }
+        }
+        for (entry, product) in entries.iter().zip(&products) {
+            let row = entry.row;
+            let Some(product) = product else {
+                let is_assembly = entry.fact.as_ref().is_some_and(|it| {
+                    [&it.part.number, &it.part.name].iter().any(|text| assemblies.contains(text.as_str()))
+                });
+                match self.bills.last_mut().filter(|_| begins) {
+                    Some(bill) => bill.needs.extend(usage(entry)),
+                    None if is_assembly => {
+                        let batch = if columns.text(row, Field::Output).is_empty() { "unit" } else { "batch" };
+                        remarks.add(row.line, format!("is a product; the quantities of its parts are for one {batch}"))
+                    }
+                    None => return Err(no_assembly(columns, row, field)),
+                }
+                continue;
+            };
+            let is_itself = |usage: Usage| {
+                let own = if product.number.is_empty() { &product.name } else { &product.number };
+                let identifier = if usage.part.number.is_empty() { &usage.part.name } else { &usage.part.number };
+                product.id.is_empty() && own == identifier
+            };
+            if usage(entry).is_some_and(is_itself) {
+                let skip = reader.sheet.option("--skip-rows", &row.line.to_string());
+                let reason =
+                    format!("makes the part its own assembly, which is a cycle: rename one of them, or specify {skip}");
+                return Err(columns.invalid(row, field, reason));
+            }
+            if columns.has(Field::Times) {
+                let quantity =
+                    positive(reader, row, Field::Times)?.ok_or_else(|| no_assembly(columns, row, Field::Times))?;
+                match times.insert(product, quantity) {
+                    Some(known) if known != quantity => {
+                        return Err(columns.invalid(
+                            row,
+                            Field::Times,
+                            format!("differs from an earlier row for {}", product.name),
+                        ));
+                    }
+                    Some(_) => {}
+                    None => self.top.push(Usage {
+                        line: 0,
+                        part: product.clone(),
+                        unit: String::new(),
+                        quantity,
+                        optional: false,
+                        loss: None,
+                    }),
+                }
+                self.has_times = true;
+            }
+            let index = match self.named.entry(product.clone()) {
+                Slot::Occupied(_) if begins => {
+                    let reason = format!("{} has a second bill of materials here: remove one of them", product.name);
+                    return Err(columns.invalid(row, field, reason));
+                }
+                Slot::Occupied(slot) => *slot.get(),
+                Slot::Vacant(slot) => {
+                    let own =
+                        [&product.number, &product.name].into_iter().find_map(|it| outputs.get(it.as_str()).copied());
+                    let output = positive(reader, row, Field::Output)?.or(own).unwrap_or(Decimal::ONE);
+                    let kit = KITS.contains(&plain(&columns.cell(row, Field::Kit).text).as_str());
+                    self.bills.push(Bill { product: product.clone(), output, kit, needs: Vec::new() });
+                    *slot.insert(self.bills.len() - 1)
+                }
+            };
+            if positive(reader, row, Field::Output)?.is_some_and(|output| output != self.bills[index].output) {
+                return Err(columns.invalid(row, Field::Output, "differs from an earlier row of the same assembly"));
+            }
+            self.bills[index].needs.extend(usage(entry));
+        }
+        Ok(())
+    }
+
+    /// Returns the bills of materials: first the product's, and then the others in file order.
+    pub fn finish(mut self, product: Option<&str>) -> Result<Vec<Bill>, FileError> {
+        self.bills.retain(|bill| !bill.needs.is_empty());
+        if !self.top.is_empty() {
+            let name = product.or(self.has_times.then_some(DEFAULT_PRODUCT)).ok_or(FileError::NoProduct)?;
+            let mut usages = self.top.iter().chain(self.bills.iter().flat_map(|bill| &bill.needs));
+            if let Some(usage) = usages.find(|usage| usage.part.is_called(name)) {
+                let reason = "is also the name of the product, which is a cycle: specify another --product".to_owned();
+                return Err(FileError::Part { line: usage.line, part: name.to_owned(), reason });
+            }
+            self.bills
+                .insert(0, Bill { product: PartName::of(name), output: Decimal::ONE, kit: false, needs: self.top });
+        }
+        Ok(self.bills)
+    }
+}
+
+fn positive(reader: &Reader<'_>, row: &Row, field: Field) -> Result<Option<Decimal>, FileError> {
+    match reader.number(row, field, "") {
+        Ok(Some(number)) if number.is_zero() => Err(reader.columns.invalid(row, field, "must be above 0")),
+        result => result.map_err(|(field, reason)| reader.columns.invalid(row, field, reason)),
+    }
+}
+
+fn no_assembly(columns: &Columns, row: &Row, field: Field) -> FileError {
+    let (heading, ignore) =
+        (columns.header.reference(columns.column(field).unwrap_or_default()), columns.ignore_option(field));
+    let reason = format!("is empty: specify --fill-down {} to repeat the cell above, or {ignore}", argument(&heading));
+    columns.invalid(row, field, reason)
+}
+
+/// Derives each quantity per assembly from the quantities in the whole product, if the user assigned those.
+pub fn divide_totals(reader: &Reader<'_>, entries: &mut [Entry<'_>]) -> Result<(), FileError> {
+    if !reader.columns.is_chosen(Field::TotalQuantity) {
+        return Ok(());
+    }
+    if reader.columns.has_any(PARENTS) {
+        return Err(FileError::Layout("has an assembly column, so --columns total-quantity does not apply".to_owned()));
+    }
+    let total = |entry: &Entry<'_>| reader.figure(entry.row, Field::TotalQuantity);
+    for index in 0..entries.len() {
+        let entry = &entries[index];
+        if entry.quantity.is_none() {
+            continue;
+        }
+        let assemblies = entry.parent.and_then(|parent| total(&entries[parent])).unwrap_or(Decimal::ONE);
+        let quantity = total(entry).and_then(|total| total.divided_by(assemblies));
+        let inexact = || {
+            reader.columns.invalid(
+                entry.row,
+                Field::TotalQuantity,
+                format!("cannot be divided among {assemblies} assemblies"),
+            )
+        };
+        entries[index].quantity = Some(quantity.ok_or_else(inexact)?);
+    }
+    Ok(())
+}

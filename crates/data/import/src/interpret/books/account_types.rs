@@ -1,0 +1,74 @@
+//! The words that accounting programs use for account types, normalized like headings.
+
+use counterfoil_client::api::AccountType;
+
+use crate::map::books::options::account_type;
+use crate::notation::vocabulary::{BOOKS, TYPE_QUALIFIERS, entries, groups};
+use crate::notation::words::{plain, words};
+
+/// The built-in words, and those that the user defined.
+#[derive(Debug)]
+pub struct TypeWords(Vec<(String, AccountType)>);
+
+impl TypeWords {
+    pub fn new(defined: &[(String, AccountType)]) -> Self {
+        Self(defined.iter().map(|(word, kind)| (plain(word), *kind)).collect())
+    }
+
+    /// Returns the type that the first segment of a name implies.
+    pub fn of_name(&self, name: &str) -> Option<AccountType> {
+        self.of_segment(&plain(name.split(':').next()?))
+    }
+
+    /// Returns the type for a value of the type column. Every word must be known, as in "Other Current Assets".
+    pub fn of_value(&self, text: &str) -> Option<AccountType> {
+        let whole = plain(text);
+        let unqualified: String = words(text).filter(|word| !TYPE_QUALIFIERS.contains(word)).collect();
+        self.of_segment(&whole).or_else(|| built_in(&whole, 2)).or_else(|| self.of_segment(&unqualified))
+    }
+
+    fn of_segment(&self, word: &str) -> Option<AccountType> {
+        let defined = self.0.iter().find(|(defined, _)| defined == word).map(|(_, kind)| *kind);
+        defined.or_else(|| built_in(word, 1))
+    }
+}
+
+/// Returns the type that has a word in one of its first `group_count` groups of the vocabulary.
+fn built_in(word: &str, group_count: usize) -> Option<AccountType> {
+    let has_word = |words| groups(words).take(group_count).flat_map(str::split_whitespace).any(|known| known == word);
+    entries(&BOOKS["types"]).iter().find(|(_, words)| has_word(words)).and_then(|(name, _)| account_type(name))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn types_are_recognized_by_their_usual_words() {
+        let words = TypeWords::new(&[("Wallets".to_owned(), AccountType::Liability)]);
+        for (value, kind) in [
+            ("BANK", Some(AccountType::Asset)),
+            ("Accounts receivable (A/R)", Some(AccountType::Asset)),
+            ("Long Term Liabilities", Some(AccountType::Liability)),
+            ("Other Income", Some(AccountType::Revenue)),
+            ("Cost of Goods Sold", Some(AccountType::Expense)),
+            ("wallets", Some(AccountType::Liability)),
+            ("Accrued Expenses", Some(AccountType::Liability)),
+            ("Accrued Liabilities", Some(AccountType::Liability)),
+            ("Accrued Income", Some(AccountType::Asset)),
+            ("Cost of Revenue", Some(AccountType::Expense)),
+            ("Bad Debts", Some(AccountType::Expense)),
+            ("Bad Debt Expense", Some(AccountType::Expense)),
+            ("Other Accrued Expenses", None),
+            ("Cost of Service Revenue", None),
+            ("Allowance for Doubtful Debts", None),
+            ("Deferred Revenue", None),
+            ("Prepaid Expenses", None),
+            ("Non-Posting", None),
+        ] {
+            assert_eq!(words.of_value(value), kind, "{value}");
+        }
+        let kinds = ["Income:Fees", "wallets:ann", "bank:fees"].map(|name| words.of_name(name));
+        assert_eq!(kinds, [Some(AccountType::Revenue), Some(AccountType::Liability), None]);
+    }
+}

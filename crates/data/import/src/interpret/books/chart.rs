@@ -1,0 +1,272 @@
+//! The accounts of an import: those in the accounts file, and those that only transactions mention.
+
+use std::collections::{HashMap, HashSet};
+
+use counterfoil_client::api::{self, AccountType};
+use counterfoil_client::{id_to_bytes, random_id};
+use counterfoil_core::types::AccountName;
+use counterfoil_proto::convert::accounting::{name_prefix, new_account_name};
+use counterfoil_proto::convert::command::command;
+
+use crate::base::error::ImportError;
+use crate::base::question::Question;
+use crate::base::report::{LineNotes, argument};
+use crate::interpret::books::account_types::TypeWords;
+use crate::map::books::headings::Field;
+use crate::map::books::options::BooksOptions;
+use crate::map::books::sheet::{Sheet, identifier, is_total};
+use crate::notation::vocabulary::{BOOKS, entries};
+use crate::notation::words::plain;
+use crate::read::table::Row;
+
+/// The metadata key for an account's code in the old books.
+pub const CODE_KEY: &str = "code";
+
+/// An account's position in a [`Chart`].
+pub type AccountIndex = usize;
+
+/// An account that the files define or use.
+#[derive(Debug)]
+pub struct Account {
+    pub name: AccountName,
+    /// The command that opens the account if it does not exist.
+    pub open: api::OpenAccount,
+    /// The line in the accounts file, or `None` if only transactions mention the account.
+    pub line: Option<usize>,
+}
+
+/// The accounts of an import, and the texts by which transactions can refer to them.
+#[derive(Debug)]
+pub struct Chart {
+    pub accounts: Vec<Account>,
+    by_name: HashMap<String, AccountIndex>,
+    /// Codes, alone and combined with names.
+    by_code: HashMap<String, AccountIndex>,
+    /// The names of the ledger's accounts, by the codes that the journal uses.
+    pub stored_codes: HashMap<String, String>,
+    /// The code next to each name in the journal.
+    journal_codes: HashMap<AccountIndex, String>,
+    types: TypeWords,
+    issuers: Vec<AccountName>,
+}
+
+impl Chart {
+    pub fn new(options: &BooksOptions) -> Result<Self, ImportError> {
+        let prefix = |text: &String| {
+            let reason = format!("{text:?} is not an account name or a prefix of names");
+            name_prefix(text, "").ok().flatten().ok_or(ImportError::InvalidOption { option: "--issuer", reason })
+        };
+        Ok(Self {
+            accounts: Vec::new(),
+            by_name: HashMap::new(),
+            by_code: HashMap::new(),
+            stored_codes: HashMap::new(),
+            journal_codes: HashMap::new(),
+            types: TypeWords::new(&options.types),
+            issuers: options.issuers.iter().map(prefix).collect::<Result<_, _>>()?,
+        })
+    }
+
+    pub fn name(&self, index: AccountIndex) -> &str {
+        self.accounts[index].name.as_str()
+    }
+
+    /// Returns a question for each unknown value in the type column.
+    pub fn unknown_types(&self, sheet: &Sheet) -> Vec<Question> {
+        let mut seen = HashSet::new();
+        let mut questions = Vec::new();
+        for row in sheet.rows.iter().filter(|row| self.reason_to_skip(sheet, row).is_none()) {
+            let word = identifier(sheet.cell(row, Field::Type));
+            if word.is_empty() || !seen.insert(word) || self.types.of_value(word).is_some() {
+                continue;
+            }
+            let question =
+                Question::new(sheet.invalid(row, Field::Type, format!("unknown account type {word:?}")).to_string());
+            questions.push(entries(&BOOKS["types"]).keys().fold(question, |question, kind| {
+                question
+                    .answer(format!("--type {}", argument(&format!("{word}={kind}"))), format!("for {kind} accounts"))
+            }));
+        }
+        questions
+    }
+
+    /// Adds the accounts of an accounts file.
+    pub fn read(&mut self, sheet: &Sheet, notes: &mut Vec<String>) -> Result<(), ImportError> {
+        let (mut skipped, mut numbers) = (LineNotes::default(), HashSet::new());
+        for row in &sheet.rows {
+            if let Some(remark) = self.reason_to_skip(sheet, row) {
+                skipped.add(remark, row.line);
+                continue;
+            }
+            let account = self.parse(sheet, row)?;
+            if let Some(first) = self.by_name.get(account.name.as_str()).map(|index| &self.accounts[*index]) {
+                if first.open != account.open {
+                    let reason = format!("{} is defined differently on line {}", first.name, first.line.unwrap_or(0));
+                    return Err(sheet.invalid(row, Field::Account, reason));
+                }
+                skipped.add("skipped as a repeated account", row.line);
+                continue;
+            }
+            if account.open.account_id != 0 && !numbers.insert(account.open.account_id) {
+                return Err(sheet.invalid(row, Field::Number, "another account has the same number"));
+            }
+            let index = self.push(account);
+            let code = identifier(sheet.cell(row, Field::Code));
+            self.index_code(code, index).map_err(|reason| sheet.invalid(row, Field::Code, reason))?;
+        }
+        skipped.report(&sheet.path, notes);
+        Ok(())
+    }
+
+    /// Returns the account that a transaction refers to by name or by code, and adds it if it is new.
+    pub fn resolve(&mut self, text: &str) -> Result<AccountIndex, String> {
+        if let Some(index) = self.by_name.get(text).or_else(|| self.by_code.get(text)) {
+            return Ok(*index);
+        }
+        if let Some(name) = self.stored_codes.remove(text) {
+            let index = self.resolve(&name)?;
+            self.by_code.insert(text.to_owned(), index);
+            return Ok(index);
+        }
+        if text.parse::<u64>().is_ok() {
+            return Err(format!("no account has the code {text}: specify --accounts with a file of codes and names"));
+        }
+        let account = self.account(text, None)?;
+        Ok(self.push(account))
+    }
+
+    /// Like [`Self::resolve`], for a row that may also give the account's code and type.
+    pub fn resolve_described(&mut self, name: &str, code: &str, kind: &str) -> Result<AccountIndex, String> {
+        if self.stored_codes.contains_key(code) {
+            self.resolve(code)?;
+        }
+        if let Some(&index) = self.by_code.get(code) {
+            return match self.by_name.get(name) {
+                Some(other) if *other != index && !self.name(index).ends_with(name) => {
+                    Err(format!("the code {code} belongs to {}, not to {name}", self.name(index)))
+                }
+                _ => Ok(index),
+            };
+        }
+        let index = self.resolve(name)?;
+        if !code.is_empty() {
+            let first = self.journal_codes.entry(index).or_insert_with(|| code.to_owned());
+            if first != code {
+                return Err(format!(
+                    "{name} has the codes {first} and {code}: specify --accounts with a name for each code, or \
+                     --columns account-code= if they are one account"
+                ));
+            }
+        }
+        let open = &mut self.accounts[index].open;
+        if !kind.is_empty() && open.r#type() == AccountType::Unspecified {
+            open.set_type(self.types.of_value(kind).unwrap_or_default());
+        }
+        Ok(index)
+    }
+
+    /// Returns the accounts that a supplied chart should list but does not. A chart need not cover a branch whose name
+    /// gives its type, such as `expenses`, if it lists nothing in that branch.
+    pub fn unlisted(&self) -> Vec<AccountIndex> {
+        let branch = |index| self.name(index).split(':').next().unwrap_or_default();
+        let (known, mut others): (Vec<_>, Vec<_>) =
+            (0..self.accounts.len()).partition(|it| self.accounts[*it].line.is_some());
+        let branches: HashSet<&str> = known.into_iter().map(branch).collect();
+        others.retain(|index| {
+            !branches.is_empty()
+                && !self.accounts[*index].open.issuer
+                && (branches.contains(branch(*index)) || self.types.of_name(self.name(*index)).is_none())
+        });
+        others
+    }
+
+    /// Like [`Self::resolve`], for the account that balances currency exchanges. The account is made an issuer, because
+    /// it goes below zero in every asset that is sold.
+    pub fn resolve_conversion(&mut self, text: &str) -> Result<AccountIndex, String> {
+        let index = self.resolve(text)?;
+        let open = &mut self.accounts[index].open;
+        open.issuer = true;
+        if open.r#type() == AccountType::Unspecified {
+            open.set_type(AccountType::Equity);
+        }
+        Ok(index)
+    }
+
+    fn reason_to_skip(&self, sheet: &Sheet, row: &Row) -> Option<&'static str> {
+        let has_type = !sheet.cell(row, Field::Type).is_blank();
+        if !has_type && row.cells.iter().find(|cell| !cell.is_blank()).is_some_and(is_total) {
+            return Some("skipped as a total");
+        }
+        let is_alone = row.cells.iter().filter(|cell| !cell.is_blank()).count() == 1;
+        let name = &sheet.cell(row, Field::Account).text;
+        let could_be_account = !sheet.columns.has(Field::Type) || self.types.of_name(name).is_some();
+        (is_alone && (name.is_empty() || !could_be_account)).then_some("skipped as a title or comment")
+    }
+
+    fn parse(&self, sheet: &Sheet, row: &Row) -> Result<Account, ImportError> {
+        if sheet.cell(row, Field::Account).is_multiline {
+            return Err(sheet.invalid(row, Field::Account, "the name has a line break: check for a misplaced quote"));
+        }
+        let text = |field| identifier(sheet.cell(row, field));
+        let kind = self.types.of_value(text(Field::Type));
+        let account = self.account(text(Field::Account), kind);
+        let mut account = account.map_err(|reason| sheet.invalid(row, Field::Account, reason))?;
+        let open = &mut account.open;
+        match plain(text(Field::Issuer)).as_str() {
+            "yes" | "y" | "true" | "t" | "1" | "x" => open.issuer = true,
+            "" | "no" | "n" | "false" | "f" | "0" => {}
+            _ => return Err(sheet.invalid(row, Field::Issuer, "expected yes or no")),
+        }
+        if !text(Field::Number).is_empty() {
+            let number = text(Field::Number).parse().ok().filter(|number| *number != 0);
+            open.account_id = number.ok_or_else(|| sheet.invalid(row, Field::Number, "expected a positive integer"))?;
+        }
+        let values = sheet.metadata_cells(row).map(|cell| cell.text.as_str());
+        let entries = sheet.metadata_keys().zip(values).chain([(CODE_KEY, text(Field::Code))]);
+        open.metadata = metadata(entries);
+        open.metadata.dedup();
+        let body = Some(api::command::Body::OpenAccount(open.clone()));
+        command(&api::Command { id: id_to_bytes(random_id()), linked: false, body })
+            .map_err(|invalid| sheet.invalid_line(row.line, invalid.to_string()))?;
+        Ok(Account { line: Some(row.line), ..account })
+    }
+
+    fn account(&self, text: &str, kind: Option<AccountType>) -> Result<Account, String> {
+        let name =
+            new_account_name(text, "name").map_err(|invalid| format!("the name {text:?} {}", invalid.message))?;
+        let kind = kind.or_else(|| self.types.of_name(text)).unwrap_or_default();
+        let issuer = self.issuers.iter().any(|prefix| name.is_within(prefix));
+        let open = api::OpenAccount { name: name.to_string(), r#type: kind.into(), issuer, ..Default::default() };
+        Ok(Account { name, open, line: None })
+    }
+
+    fn push(&mut self, account: Account) -> AccountIndex {
+        self.by_name.insert(account.name.to_string(), self.accounts.len());
+        self.accounts.push(account);
+        self.accounts.len() - 1
+    }
+
+    /// Registers a code, and the combinations of code and name that the reports of QuickBooks and Xero show.
+    fn index_code(&mut self, code: &str, index: AccountIndex) -> Result<(), String> {
+        if code.is_empty() {
+            return Ok(());
+        }
+        if let Some(other) = self.by_code.insert(code.to_owned(), index) {
+            return Err(format!("{} has the same code", self.name(other)));
+        }
+        let name = self.accounts[index].name.as_str();
+        let combinations = [" ", " · ", " - "].map(|separator| format!("{code}{separator}{name}"));
+        self.by_code.extend(combinations.into_iter().chain([format!("{name} ({code})")]).map(|text| (text, index)));
+        Ok(())
+    }
+}
+
+/// Returns the entries that have a value, in key order.
+pub fn metadata<'a>(entries: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<api::MetadataEntry> {
+    let mut entries: Vec<(&str, &str)> = entries.filter(|(_, value)| !value.is_empty()).collect();
+    entries.sort_unstable();
+    entries
+        .into_iter()
+        .map(|(key, value)| api::MetadataEntry { key: key.to_owned(), value: value.to_owned() })
+        .collect()
+}

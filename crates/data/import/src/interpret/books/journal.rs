@@ -1,0 +1,366 @@
+//! Reads the rows of a transactions file, and groups them into journal entries.
+//!
+//! Rows with the same id form one entry, wherever they are. A row without an id and a date continues the previous row's
+//! entry. In a file that has a date on every row but no ids, an entry ends as soon as it balances.
+
+use std::collections::{HashMap, HashSet};
+
+use counterfoil_client::dates;
+use counterfoil_core::types::Memo;
+
+use crate::base::error::ImportError;
+use crate::base::report::LineNotes;
+use crate::interpret::books::amounts;
+use crate::interpret::books::chart::{AccountIndex, Chart};
+use crate::interpret::books::legs::{Imbalance, Posting};
+use crate::interpret::books::money::MoneyReader;
+use crate::interpret::books::roles::{RowRole, classify};
+use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::options::BooksOptions;
+use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger};
+use crate::map::values::SIDE;
+use crate::notation::dates::{DateStyle, has_two_digit_year};
+use crate::read::table::{Cell, Row};
+
+/// The number of postings that most entries have.
+const POSTINGS_USUAL: usize = 2;
+
+/// The rows of one transaction.
+#[derive(Debug, Default)]
+pub struct Entry<'a> {
+    /// The line of the first row.
+    pub line: usize,
+    /// The id in the file, or empty.
+    pub id: &'a str,
+    pub day: i32,
+    /// In a file of movements: a debit and a credit for each row.
+    pub postings: Vec<Posting>,
+    pub memo: Texts<'a>,
+    pub reference: Texts<'a>,
+    /// The values of each metadata column.
+    pub metadata: Vec<Texts<'a>>,
+    /// Whether the entry ends as soon as its postings balance, because no id or date marks its end.
+    pub ends_by_balance: bool,
+}
+
+/// The distinct values that the rows of an entry have for one field.
+#[derive(Debug, Default, Clone)]
+pub struct Texts<'a> {
+    values: Vec<&'a str>,
+    bytes: usize,
+}
+
+impl<'a> Texts<'a> {
+    fn add(&mut self, cell: &'a Cell, notes: &mut LineNotes, line: usize) {
+        if cell.is_multiline {
+            notes.add("joined text of several lines into one line", line);
+        }
+        // Stop collecting values at the length of a memo, which is the longest field: further text would be cut off
+        // anyway. This limit also bounds the search for duplicates.
+        if !cell.is_blank() && self.bytes <= Memo::LEN_MAX && !self.values.contains(&cell.text.as_str()) {
+            self.values.push(&cell.text);
+            self.bytes += cell.text.len();
+        }
+    }
+
+    /// Joins the values. Runs of spaces become one, because programs store line breaks in different ways.
+    pub fn joined(&self) -> String {
+        self.values.join("; ").split_whitespace().collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// The interpreted rows of a journal.
+pub struct Journal<'a> {
+    /// The entries, in the order of their first rows.
+    pub entries: Vec<Entry<'a>>,
+    /// The role of each row.
+    pub roles: Vec<RowRole>,
+    /// If the file has a balance column: each row that has postings, with their sum.
+    pub changes: Vec<(&'a Row, Posting)>,
+}
+
+pub fn read<'a>(
+    money: &MoneyReader<'a>,
+    chart: &mut Chart,
+    options: &BooksOptions,
+    today: i32,
+    notes: &mut LineNotes,
+) -> Result<Journal<'a>, ImportError> {
+    let sheet = money.sheet;
+    let roles = classify(sheet, &options.reading);
+    let mut rows = Vec::with_capacity(sheet.rows.len());
+    for (row, role) in sheet.rows.iter().zip(&roles) {
+        match role {
+            RowRole::Entry => rows.push(row),
+            RowRole::Unposted => notes.add("skipped as not posted, by its status", row.line),
+            RowRole::Total => notes.add("read as a total", row.line),
+            RowRole::Title => notes.add("skipped as a title or comment", row.line),
+        }
+    }
+    let cells = |field| rows.iter().map(move |row| sheet.cell(row, field));
+    let date_texts = rows.iter().map(|row| (row.line, sheet.cell(row, Field::Date).text.as_str()));
+    let dates = DateStyle::of(options.reading.date_order, today, date_texts.clone());
+    let dates = dates.map_err(|(line, reason)| sheet.invalid_line(line, reason))?;
+    let century = dates.century_remark();
+    date_texts.filter(|(_, text)| has_two_digit_year(text)).for_each(|(line, _)| notes.add(&century, line));
+    let mut reader = Reader {
+        dates,
+        money,
+        changes: Vec::new(),
+        previous_line: 0,
+        has_continuations: cells(Field::Date).any(Cell::is_blank),
+        is_from_hledger: is_from_hledger(sheet),
+        sheet,
+        chart,
+        options,
+        notes,
+        entries: Vec::new(),
+        by_id: HashMap::new(),
+        current: None,
+        resumed: HashMap::new(),
+    };
+    rows.into_iter().try_for_each(|row| reader.add(row))?;
+    Ok(Journal { entries: reader.entries, roles, changes: reader.changes })
+}
+
+/// Returns why the amounts of a column cannot end with CR or DR, or `None` if they can.
+fn reason_against_suffix(sheet: &Sheet, field: Field) -> Option<&'static str> {
+    if has_movements(sheet) {
+        Some("the row already names its debit account and its credit account: remove the suffix")
+    } else if field != Field::Amount {
+        Some("its column already shows the side: remove the suffix")
+    } else {
+        sheet.columns.has(Field::Side).then_some("the file has a side column: ignore that column with --columns side=")
+    }
+}
+
+/// The postings that an entry had when its id last reappeared after other entries.
+#[derive(Debug, Default)]
+struct EarlierPostings {
+    count: usize,
+    distinct: HashSet<Posting>,
+    imbalance: Imbalance,
+}
+
+impl EarlierPostings {
+    /// Adds the postings that the entry has gained since the last call.
+    fn update(&mut self, postings: &[Posting]) {
+        for posting in &postings[self.count..] {
+            self.distinct.insert(*posting);
+            self.imbalance.add(posting);
+        }
+        self.count = postings.len();
+    }
+
+    /// Returns whether the entry was already complete (balanced, or a currency exchange) and contained all postings of
+    /// `row`.
+    fn is_repeated_by(&self, row: &[Posting]) -> bool {
+        let is_complete = self.imbalance.0.is_empty() || self.imbalance.is_exchange();
+        is_complete && !row.is_empty() && row.iter().all(|posting| self.distinct.contains(posting))
+    }
+}
+
+struct Reader<'a, 'b> {
+    sheet: &'a Sheet,
+    chart: &'b mut Chart,
+
+    options: &'b BooksOptions,
+    notes: &'b mut LineNotes,
+    dates: DateStyle,
+    money: &'b MoneyReader<'a>,
+    changes: Vec<(&'a Row, Posting)>,
+    previous_line: usize,
+    /// Whether some rows have no date. A row that has one then starts an entry.
+    has_continuations: bool,
+    is_from_hledger: bool,
+    entries: Vec<Entry<'a>>,
+    by_id: HashMap<&'a str, usize>,
+    /// The entry of the previous row, and the imbalance of its latest run of rows.
+    current: Option<(usize, Imbalance)>,
+    /// The entries whose rows are not adjacent, by index.
+    resumed: HashMap<usize, EarlierPostings>,
+}
+
+impl<'a> Reader<'a, '_> {
+    fn add(&mut self, row: &'a Row) -> Result<(), ImportError> {
+        let sheet = self.sheet;
+        let index = self.entry_of(row)?;
+        let postings = self.postings(row)?;
+        if postings.is_empty() {
+            self.notes.add("no posting, because the amount is blank or zero", row.line);
+        }
+        self.check_not_repeated(row, index, &postings)?;
+        self.check_posting_date(row)?;
+        self.previous_line = row.line;
+        if let Some(first) = postings.first().filter(|_| sheet.columns.has(Field::Balance)) {
+            let amount = postings.iter().filter(|it| it.account == first.account).map(|it| it.amount).sum();
+            self.changes.push((row, Posting { amount, ..*first }));
+        }
+        let previous = self.current.take().filter(|(current, _)| *current == index);
+        let (_, imbalance) = self.current.insert(previous.unwrap_or((index, Imbalance::default())));
+        postings.iter().for_each(|posting| imbalance.add(posting));
+
+        let entry = &mut self.entries[index];
+        if entry.postings.is_empty() {
+            entry.postings.reserve_exact(POSTINGS_USUAL);
+        }
+        entry.postings.extend(postings);
+        sheet.columns.of(Field::Memo).for_each(|column| entry.memo.add(row.cell(column), self.notes, row.line));
+        entry.reference.add(sheet.cell(row, Field::Reference), self.notes, row.line);
+        for (texts, cell) in entry.metadata.iter_mut().zip(sheet.metadata_cells(row)) {
+            texts.add(cell, self.notes, row.line);
+        }
+        Ok(())
+    }
+
+    /// Fails if an hledger posting has a date of its own, as `date:2024-02-02` or `[2024-02-02]` in its comment.
+    fn check_posting_date(&self, row: &Row) -> Result<(), ImportError> {
+        let sheet = self.sheet;
+        let column = sheet.columns.of(Field::Memo).find(|it| sheet.header.cell(*it).text == "posting-comment");
+        let Some(comment) = column.map(|column| &row.cell(column).text) else { return Ok(()) };
+        let is_date = |text: &str| {
+            text.starts_with(char::is_numeric) && text.contains(['-', '/', '.']) && !text.contains(char::is_alphabetic)
+        };
+        let has_date = comment.split([' ', ',']).any(|word| word.starts_with("date:"))
+            || comment.split('[').skip(1).filter_map(|rest| rest.split_once(']')).any(|it| is_date(it.0));
+        if !has_date || comment.contains(&sheet.cell(row, Field::Date).text) || sheet.kept.contains(row.line) {
+            return Ok(());
+        }
+        Err(sheet.invalid_line(
+            row.line,
+            format!(
+                "the posting has its own date ({comment}), but a transaction has one date. Split the transaction in \
+             two through a clearing account, or specify --keep-rows {} to use the transaction's date",
+                row.line
+            ),
+        ))
+    }
+
+    /// Fails if a row repeats part of a complete entry after other entries, as it does where two exports overlap.
+    fn check_not_repeated(&mut self, row: &Row, index: usize, postings: &[Posting]) -> Result<(), ImportError> {
+        let entry = &self.entries[index];
+        let is_resumed = self.current.as_ref().is_some_and(|(current, _)| *current != index)
+            || self.sheet.export_of(self.previous_line) != self.sheet.export_of(row.line);
+        if !entry.postings.is_empty() && is_resumed {
+            self.resumed.entry(index).or_default().update(&entry.postings);
+        }
+        if self.resumed.get(&index).is_some_and(|earlier| earlier.is_repeated_by(postings)) {
+            let reason = format!(
+                "the row repeats a posting of transaction {}, which starts on line {} and is already complete. Remove \
+                 the duplicate rows or, if the posting does occur twice, make the transaction's rows adjacent",
+                entry.id, entry.line
+            );
+            return Err(self.sheet.invalid_line(row.line, reason));
+        }
+        Ok(())
+    }
+
+    /// Returns the index of the entry that a row belongs to, and adds the entry if the row starts it.
+    fn entry_of(&mut self, row: &'a Row) -> Result<usize, ImportError> {
+        let sheet = self.sheet;
+        let (id, date) = (identifier(sheet.cell(row, Field::Id)), sheet.cell(row, Field::Date));
+        let day = (!date.is_blank()).then(|| self.dates.read(&date.text)).transpose();
+        let day = day.map_err(|reason| sheet.invalid(row, Field::Date, reason))?;
+        if let Some(&index) = self.by_id.get(id) {
+            let first = &self.entries[index];
+            if day.is_some_and(|day| day != first.day) {
+                let reason = format!(
+                    "transaction {id} has the date {} on line {}. If the column does not hold unique ids, ignore it \
+                     with --columns id=",
+                    dates::format(first.day),
+                    first.line
+                );
+                return Err(sheet.invalid(row, Field::Date, reason));
+            }
+            return Ok(index);
+        }
+        let can_continue = id.is_empty() && !has_movements(sheet);
+        if let Some((index, imbalance)) = self.current.as_ref().filter(|_| can_continue) {
+            let is_open = !self.has_continuations && !imbalance.0.is_empty();
+            if day.is_none_or(|day| is_open && day == self.entries[*index].day) {
+                return Ok(*index);
+            }
+        }
+        let day = day.ok_or_else(|| sheet.invalid(row, Field::Date, "the date is missing"))?;
+        if !id.is_empty() {
+            self.by_id.insert(id, self.entries.len());
+        }
+        let metadata = vec![Texts::default(); sheet.metadata_keys().count()];
+        let ends_by_balance = can_continue && !self.has_continuations;
+        self.entries.push(Entry { line: row.line, id, day, metadata, ends_by_balance, ..Entry::default() });
+        Ok(self.entries.len() - 1)
+    }
+
+    fn postings(&mut self, row: &'a Row) -> Result<Vec<Posting>, ImportError> {
+        let mut postings = Vec::new();
+        for field in AMOUNT_FIELDS {
+            let Some((asset, amount)) = self.amount(row, field)? else { continue };
+            let amount = if field == Field::Credit || self.is_credit(row, amount)? { -amount } else { amount };
+            if has_movements(self.sheet) {
+                postings.push(Posting { account: self.account(row, Field::DebitAccount)?, asset, amount });
+                postings.push(Posting { account: self.account(row, Field::CreditAccount)?, asset, amount: -amount });
+            } else {
+                postings.push(Posting { account: self.account(row, Field::Account)?, asset, amount });
+            }
+        }
+        Ok(postings)
+    }
+
+    /// Returns whether the side column marks a row's amount as a credit.
+    fn is_credit(&self, row: &Row, amount: i128) -> Result<bool, ImportError> {
+        if !self.sheet.columns.has(Field::Side) {
+            return Ok(false);
+        }
+        let reason = match SIDE.read(&self.sheet.cell(row, Field::Side).text, &self.options.reading) {
+            _ if amount < 0 => "the amount has both a sign and a side. To use only signs, specify --columns side=",
+            Some(is_debit) => return Ok(!is_debit),
+            None => "expected debit or credit",
+        };
+        Err(self.sheet.invalid(row, Field::Side, reason))
+    }
+
+    /// Returns the asset and the signed amount in a cell, or `None` if it is blank or zero.
+    fn amount(&mut self, row: &'a Row, field: Field) -> Result<Option<(u32, i128)>, ImportError> {
+        let (sheet, cell) = (self.sheet, self.sheet.cell(row, field));
+        if amounts::is_empty(cell) {
+            return Ok(None);
+        }
+        let invalid = |reason| sheet.invalid(row, field, reason);
+        let money = self.money.read(row, field).map_err(invalid)?;
+        if money.value.is_zero() {
+            return Ok(None);
+        }
+        if let Some(reason) = reason_against_suffix(sheet, field).filter(|_| money.has_side) {
+            return Err(invalid(format!("{:?} ends with CR or DR, but {reason}", cell.text)));
+        }
+        let asset = self.money.asset(row, field, money.symbol).map_err(invalid)?;
+        if money.value.places() > asset.scale {
+            if !self.options.round {
+                let (text, code, scale) = (&cell.text, &asset.code, asset.scale);
+                return Err(invalid(format!(
+                    "{text:?} has more than the {scale} decimal places of {code}: specify --round"
+                )));
+            }
+            self.notes.add("rounded", row.line);
+        }
+        Ok(Some((asset.asset_id, money.signed())))
+    }
+
+    fn account(&mut self, row: &Row, field: Field) -> Result<AccountIndex, ImportError> {
+        let cell = self.sheet.cell(row, field);
+        let enclosed = |open, close| cell.text.strip_prefix(open)?.strip_suffix(close).filter(|_| self.is_from_hledger);
+        let account = if cell.is_blank() {
+            Err("the account is missing".to_owned())
+        } else if cell.is_multiline {
+            Err("the account has a line break: check for a misplaced quote".to_owned())
+        } else if enclosed('(', ')').is_some() {
+            Err("unbalanced virtual postings cannot be imported: export with hledger print --real".to_owned())
+        } else {
+            // hledger puts balanced virtual postings in brackets, which are not part of the name.
+            let name = enclosed('[', ']').unwrap_or(identifier(cell));
+            let detail = |other| if field == Field::Account { identifier(self.sheet.cell(row, other)) } else { "" };
+            self.chart.resolve_described(name, detail(Field::Code), detail(Field::Type))
+        };
+        account.map_err(|reason| self.sheet.invalid(row, field, reason))
+    }
+}

@@ -1,0 +1,117 @@
+//! Reads the amounts of a journal, each with the decimal separator of its own currency.
+
+use std::collections::HashMap;
+
+use counterfoil_client::api;
+
+use crate::interpret::books::amounts::{self, Money};
+use crate::interpret::books::assets::Assets;
+use crate::map::books::columns::split_currency;
+use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::options::BooksOptions;
+use crate::map::books::sheet::{Sheet, is_from_hledger};
+use crate::notation::numbers::{DecimalMark, Style};
+use crate::read::table::{Cell, Row};
+
+/// An asset with fewer decimal places than this cannot have the amount 1.234.
+const GROUP_DIGITS: u32 = 3;
+
+pub struct MoneyReader<'a> {
+    pub sheet: &'a Sheet,
+    assets: &'a Assets,
+    options: &'a BooksOptions,
+    /// The format of each asset's amounts, and of all amounts together.
+    styles: HashMap<u32, Style>,
+    shared: Style,
+    is_ungrouped: bool,
+}
+
+impl<'a> MoneyReader<'a> {
+    pub fn new(sheet: &'a Sheet, assets: &'a Assets, options: &'a BooksOptions) -> Self {
+        let places = || {
+            sheet
+                .rows
+                .iter()
+                .flat_map(|row| AMOUNT_FIELDS.map(|field| (row, field)))
+                .filter(|it| sheet.cell(it.0, it.1).has_digit())
+        };
+        let specified = options.reading.decimal;
+        let shared = amounts::style(specified, places().map(|(row, field)| sheet.cell(row, field)));
+        let mut reader = Self {
+            sheet,
+            assets,
+            options,
+            styles: HashMap::new(),
+            shared,
+            is_ungrouped: is_from_hledger(sheet) && specified.is_none(),
+        };
+        let mut cells: HashMap<u32, Vec<&Cell>> = HashMap::new();
+        for (row, field) in places() {
+            let cell = sheet.cell(row, field);
+            if let Ok(asset) = reader.asset(row, field, amounts::symbol(cell)) {
+                cells.entry(asset.asset_id).or_default().push(cell);
+            }
+        }
+        for (id, cells) in cells {
+            let mark = match options.reading.meaning(&assets.get(id).code) {
+                Some("point") => Some(DecimalMark::Point),
+                Some("comma") => Some(DecimalMark::Comma),
+                _ => specified,
+            };
+            reader.styles.insert(id, amounts::style(mark, cells.into_iter()));
+        }
+        reader
+    }
+
+    pub fn read(&self, row: &'a Row, field: Field) -> Result<Money<'a>, String> {
+        let cell = self.sheet.cell(row, field);
+        let read = |style| amounts::read(cell, style, |text| self.assets.has(text));
+        let Ok(asset) = self.asset(row, field, amounts::symbol(cell)) else { return read(self.shared) };
+        let reason = match read(self.styles.get(&asset.asset_id).copied().unwrap_or(self.shared)) {
+            Ok(money) => return Ok(money),
+            Err(reason) => reason,
+        };
+        let mark = if cell.text.contains(',') { DecimalMark::Comma } else { DecimalMark::Point };
+        match (read(amounts::style(Some(mark), std::iter::empty())), read(self.shared)) {
+            // hledger writes no thousands separators in CSV.
+            (Ok(money), _) if self.is_ungrouped => Ok(money),
+            (_, Ok(money)) if asset.scale < GROUP_DIGITS && money.value.approximate() >= 1e3 => Ok(money),
+            (Ok(_), _) if self.styles.len() > 1 => Err(format!(
+                "{reason}. For this currency alone, specify --value {0}=point or --value {0}=comma",
+                asset.code
+            )),
+            _ => Err(reason),
+        }
+    }
+
+    /// Returns the signed number in a cell, if it has one.
+    pub fn figure(&self, row: &'a Row, field: Field) -> Option<i128> {
+        self.sheet
+            .cell(row, field)
+            .has_digit()
+            .then(|| self.read(row, field).ok())
+            .flatten()
+            .map(|money| money.signed())
+    }
+
+    /// Returns the asset of an amount that has this symbol.
+    pub fn asset(&self, row: &Row, field: Field, symbol: &str) -> Result<&'a api::Asset, String> {
+        let default = self.options.currency.as_deref().unwrap_or_default();
+        let of_row = self.sheet.cell(row, Field::Currency).text.as_str();
+        let size = |field| amounts::read(self.sheet.cell(row, field), self.shared, |_| false).map(|it| it.value).ok();
+        let is_converted = self.sheet.cell(row, Field::ForeignAmount).text.contains(|it| matches!(it, '1'..='9'))
+            && size(Field::ForeignAmount) != size(field);
+        // A column such as "Debit (USD)" holds converted amounts, whatever the row's original currency was.
+        let stated = match split_currency(self.sheet.heading(field)) {
+            Some((_, code)) => code,
+            None if !is_converted => of_row,
+            None if symbol.is_empty() && (default.is_empty() || default == of_row) => {
+                return Err(format!(
+                    "the amount was converted from {of_row}: specify --currency with the currency of the books"
+                ));
+            }
+            None => "",
+        };
+        self.assets.of_amount(symbol, stated, default)
+    }
+}

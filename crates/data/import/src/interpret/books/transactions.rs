@@ -1,0 +1,189 @@
+//! Turns journal entries into validated transactions, each with a key that stays the same when the file is saved again.
+
+use std::collections::{BTreeMap, HashMap};
+
+use counterfoil_client::{DerivedIds, api, dates};
+use counterfoil_core::types::{CommandId, Memo};
+use counterfoil_proto::convert::command::command;
+
+use crate::base::error::ImportError;
+use crate::base::report::LineNotes;
+use crate::interpret::books::assets::Assets;
+use crate::interpret::books::chart::{self, Chart};
+use crate::interpret::books::journal::{self, Entry};
+use crate::interpret::books::keys::{Identity, LABEL_KEY};
+use crate::interpret::books::legs::{self, Imbalance, Leg, Posting};
+use crate::map::books::options::BooksOptions;
+use crate::map::books::sheet::{Sheet, has_movements, is_from_hledger};
+use crate::notation::numbers::format_finest;
+
+/// A transaction of the file.
+#[derive(Debug)]
+pub struct Transaction {
+    /// The line of its first row.
+    pub line: usize,
+    pub identity: Identity,
+    /// The result of [`digest`].
+    pub digest: CommandId,
+    pub day: i32,
+    /// Empty if the transaction changes no balance. It is then only compared with earlier imports, and never sent.
+    pub legs: Box<[Leg]>,
+    memo: String,
+    reference: String,
+    metadata: Vec<api::MetadataEntry>,
+}
+
+impl Transaction {
+    /// Returns the command for an attempt to import the transaction. The first attempt is number 0.
+    pub fn command(&self, chart: &Chart, label: &str, attempt: u32) -> api::Command {
+        let mut transaction = self.message(chart);
+        transaction.metadata.push(api::MetadataEntry { key: LABEL_KEY.to_owned(), value: label.to_owned() });
+        let body = Some(api::command::Body::Transaction(transaction));
+        api::Command { id: self.identity.key(label, attempt).into(), linked: false, body }
+    }
+
+    fn message(&self, chart: &Chart) -> api::Transaction {
+        let leg = |leg: &Leg| api::Leg {
+            debit_account: chart.name(leg.debit).to_owned(),
+            credit_account: chart.name(leg.credit).to_owned(),
+            asset_id: leg.asset,
+            amount: leg.amount,
+            ..api::Leg::default()
+        };
+        api::Transaction {
+            legs: self.legs.iter().map(leg).collect(),
+            memo: self.memo.clone(),
+            reference: self.reference.clone(),
+            metadata: self.metadata.clone(),
+            effective_date: dates::format(self.day),
+            ..api::Transaction::default()
+        }
+    }
+}
+
+/// Hashes a transaction's date, memo and reference, and its effect on each account. Each leg is a debit account, a
+/// credit account, an asset and an amount. Keys contain the hash, so its inputs must never change.
+pub fn digest<'a>(texts: [&str; 3], legs: impl Iterator<Item = (&'a str, &'a str, u32, u64)>) -> CommandId {
+    let mut effects: BTreeMap<(&str, u32), i128> = BTreeMap::new();
+    for (debit, credit, asset, amount) in legs {
+        *effects.entry((debit, asset)).or_default() -= i128::from(amount);
+        *effects.entry((credit, asset)).or_default() += i128::from(amount);
+    }
+    let mut bytes = Vec::new();
+    for ((account, asset), amount) in effects {
+        // A name has no control characters, so a zero byte ends it.
+        bytes.extend_from_slice(&[account.as_bytes(), &[0], &asset.to_le_bytes(), &amount.to_le_bytes()].concat());
+    }
+    DerivedIds::after(&texts.map(str::as_bytes)).id(&[&bytes])
+}
+
+/// Returns the transactions of a file in date order.
+pub fn build(
+    sheet: &Sheet,
+    entries: Vec<Entry<'_>>,
+    chart: &mut Chart,
+    assets: &Assets,
+    options: &BooksOptions,
+    notes: &mut LineNotes,
+) -> Result<Vec<Transaction>, ImportError> {
+    let has_stable_ids = !is_from_hledger(sheet);
+    let mut builder = Builder { sheet, chart, assets, options, notes, has_stable_ids, occurrences: HashMap::new() };
+    let mut transactions = Vec::with_capacity(entries.len());
+    for entry in entries {
+        let line = entry.line;
+        transactions.extend(builder.build(entry).map_err(|reason| sheet.invalid_line(line, reason))?);
+    }
+    transactions.sort_unstable_by_key(|transaction| (transaction.day, transaction.line));
+    Ok(transactions)
+}
+
+struct Builder<'a> {
+    sheet: &'a Sheet,
+    chart: &'a mut Chart,
+    assets: &'a Assets,
+    options: &'a BooksOptions,
+    notes: &'a mut LineNotes,
+    has_stable_ids: bool,
+    /// The number of transactions without an id so far, by digest.
+    occurrences: HashMap<CommandId, usize>,
+}
+
+impl Builder<'_> {
+    /// Builds the transaction for an entry. Returns `None` if the entry changes no balance and has no id. An entry with
+    /// an id is kept even then, because it must be compared with what an earlier import recorded under that id.
+    fn build(&mut self, mut entry: Entry<'_>) -> Result<Option<Transaction>, String> {
+        let (line, day, legs) = (entry.line, entry.day, self.legs(&mut entry)?);
+        let has_id = self.has_stable_ids && !entry.id.is_empty();
+        if legs.is_empty() {
+            self.notes.add("skipped as a transaction that changes no balance", line);
+            if !has_id {
+                return Ok(None);
+            }
+        }
+        let (mut memo, reference) = (entry.memo.joined(), entry.reference.joined());
+        if memo.len() > Memo::LEN_MAX {
+            memo.truncate(memo.floor_char_boundary(Memo::LEN_MAX));
+            self.notes.add("shortened the memo to the maximum length", line);
+        }
+        let values: Vec<String> = entry.metadata.iter().map(journal::Texts::joined).collect();
+        let metadata = chart::metadata(self.sheet.metadata_keys().zip(values.iter().map(String::as_str)));
+
+        let named = |leg: &Leg| (self.chart.name(leg.debit), self.chart.name(leg.credit), leg.asset, leg.amount);
+        let digest = digest([&dates::format(day), &memo, &reference], legs.iter().map(named));
+        let identity = if has_id {
+            Identity::of_id(entry.id)?
+        } else {
+            let occurrence = self.occurrences.entry(digest).or_default();
+            *occurrence += 1;
+            Identity::of_content(digest, *occurrence)
+        };
+        let transaction = Transaction { line, identity, digest, day, legs, memo, reference, metadata };
+        if !transaction.legs.is_empty() {
+            command(&transaction.command(self.chart, &self.options.label, 0)).map_err(|invalid| invalid.to_string())?;
+        }
+        Ok(Some(transaction))
+    }
+
+    fn legs(&mut self, entry: &mut Entry<'_>) -> Result<Box<[Leg]>, String> {
+        let assets = self.assets;
+        let pair = |postings: &[Posting]| legs::pair(postings, |asset| assets.get(asset).scale);
+        let exact = if has_movements(self.sheet) {
+            entry.postings.chunks(2).flat_map(pair).collect()
+        } else {
+            self.balance(entry)?;
+            pair(&entry.postings)
+        };
+        let scaled = exact.into_iter().map(|leg| leg.at_scale(self.assets.get(leg.asset).scale));
+        let legs = scaled.filter(|leg| leg.is_none_or(|leg| leg.amount > 0)).collect::<Option<_>>();
+        legs.ok_or_else(|| "an amount exceeds the ledger's maximum".to_owned())
+    }
+
+    /// Checks that an entry balances in each asset, and adds the conversion postings of an exchange.
+    fn balance(&mut self, entry: &mut Entry<'_>) -> Result<(), String> {
+        let imbalance = Imbalance::of(&entry.postings);
+        if imbalance.0.is_empty() {
+            return Ok(());
+        }
+        let advice = match (imbalance.is_exchange(), &self.options.conversion_account) {
+            (false, _) if entry.postings.len() == 1 && !entry.id.is_empty() => {
+                ". If the id column only numbers the rows, specify --columns id="
+            }
+            (false, _) => "",
+            (true, _) if entry.ends_by_balance => ". If it is a currency exchange, give its rows a transaction id",
+            (true, None) => ". If it is a currency exchange, specify --conversion-account, such as equity:conversion",
+            (true, Some(name)) => {
+                let account = self.chart.resolve_conversion(name)?;
+                entry.postings.extend(imbalance.0.iter().map(|(&asset, sum)| Posting { account, asset, amount: -sum }));
+                self.notes.add("balanced through the conversion account", entry.line);
+                return Ok(());
+            }
+        };
+        let excess = |(asset, sum): (&u32, &i128)| {
+            let amount = format_finest(sum.abs());
+            let sides = if *sum > 0 { "debits exceed credits" } else { "credits exceed debits" };
+            format!("{sides} by {amount} {}", self.assets.get(*asset).code)
+        };
+        let excesses: Vec<String> = imbalance.0.iter().map(excess).collect();
+        Err(format!("the transaction does not balance: {}{advice}", excesses.join(", and ")))
+    }
+}

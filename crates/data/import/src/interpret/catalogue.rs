@@ -1,0 +1,309 @@
+//! The merged contents of all files: parts and bills of materials.
+//!
+//! A part is identified by its `InvenTree` id, or else its part number, or else its name. Assemblies, stock rows and
+//! supplier rows can refer to a part by any of these. The exports of `counterfoil ctl` identify a part by its asset
+//! code. Quantities remain decimals until each part's scale is known.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::base::error::FileError;
+use crate::interpret::conversion::Converter;
+use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
+use crate::interpret::naming::{self, PartName};
+pub use crate::interpret::part::Part;
+use crate::map::headings::Kind;
+use crate::notation::numbers::Decimal;
+use crate::notation::words::{alike, written};
+
+/// A part's identity: the kind of identifier and its value. Both are inputs to derived ids.
+pub type PartKey = (&'static str, String);
+
+/// The key kind of a part identified by its `InvenTree` id.
+pub const INVENTREE: &str = "inventree";
+/// The key kind of a part identified by its part number.
+pub const BY_NUMBER: &str = "part number";
+/// The key kind of a part identified by its name.
+pub const BY_NAME: &str = "name";
+/// The key kind of a part identified by its asset code.
+pub const BY_CODE: &str = "code";
+
+/// A component line of an assembly.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Line {
+    /// The component.
+    pub component: PartKey,
+    /// The quantity required.
+    pub quantity: Decimal,
+    /// Whether the component is optional.
+    pub optional: bool,
+    /// The component's losses; `None` if no file specifies them.
+    pub loss: Option<Loss>,
+}
+
+/// An assembly's bill of materials, as read from the files.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Recipe {
+    /// The number of units that the lines' quantities produce.
+    pub output: Decimal,
+    /// The lines in file order, with rows for the same part merged.
+    pub lines: Vec<Line>,
+}
+
+/// The merged contents of all files.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Catalogue {
+    /// The parts, by key.
+    pub parts: BTreeMap<PartKey, Part>,
+    /// The bills of materials, by assembly.
+    pub boms: BTreeMap<PartKey, Recipe>,
+    /// Notes for the user.
+    pub notes: Vec<String>,
+    /// Indexes of the parts by part number and by name. Complete once all bills of materials are added.
+    numbers: BTreeMap<String, Vec<PartKey>>,
+    names: BTreeMap<String, Vec<PartKey>>,
+    /// The parts that exports list, by asset code.
+    codes: BTreeMap<String, PartKey>,
+}
+
+/// Returns the key for `naming` without matching it against other parts.
+fn own_key(naming: &PartName) -> PartKey {
+    match (naming.id.as_str(), naming.number.as_str()) {
+        ("", "") => (BY_NAME, naming.name.clone()),
+        ("", number) => (BY_NUMBER, number.to_owned()),
+        (id, _) => (INVENTREE, id.to_owned()),
+    }
+}
+
+fn differs(line: usize, part: &str, reason: String) -> FileError {
+    FileError::Part { line, part: part.to_owned(), reason }
+}
+
+/// Parts by their normalized names and numbers.
+type Index = BTreeMap<String, BTreeSet<PartKey>>;
+
+impl Catalogue {
+    /// Creates a catalogue for tests.
+    #[cfg(test)]
+    pub fn of(parts: impl IntoIterator<Item = (PartKey, Part)>, boms: BTreeMap<PartKey, Recipe>) -> Self {
+        Self { parts: parts.into_iter().collect(), boms, ..Self::default() }
+    }
+
+    /// Adds the parts of a file's bills of materials.
+    pub fn add_parts(&mut self, list: &List, file: usize) -> Result<(), FileError> {
+        for fact in &list.facts {
+            let key = own_key(&fact.part);
+            self.part(&key, &fact.part, fact.line)?;
+            self.learn(&key, fact, list, file)?;
+        }
+        Ok(())
+    }
+
+    /// Adds bills of materials. Add the parts of all files first, because an assembly is often used in one file and
+    /// defined in another. Two different bills for one assembly are merged if they have the same output and no
+    /// component in common, and are an error otherwise.
+    pub fn add_bills(&mut self, bills: Vec<Bill>) -> Result<(), FileError> {
+        for Bill { product, output, kit, needs } in bills {
+            let key = match self.find(&product)? {
+                Some(key) => key,
+                None => {
+                    let key = own_key(&product);
+                    self.part(&key, &product, 0)?;
+                    key
+                }
+            };
+            let name = product.name;
+            let lines = self.lines(needs)?;
+            if let Some(part) = self.parts.get_mut(&key) {
+                part.kit |= kit;
+            }
+            let new = Recipe { output, lines };
+            match self.boms.get_mut(&key) {
+                None => {
+                    self.boms.insert(key, new);
+                }
+                // An assembly shared by several products is repeated in each product's file.
+                Some(known) if known.output == new.output && known.lines == new.lines => {}
+                Some(known) => {
+                    let there: BTreeSet<&PartKey> = known.lines.iter().map(|line| &line.component).collect();
+                    let is_there = |line: &Line| there.contains(&line.component);
+                    if known.output != new.output || new.lines.iter().any(is_there) {
+                        return Err(FileError::TwoBills(name));
+                    }
+                    known.lines.extend(new.lines);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Builds the lines of a bill of materials, summing rows for the same part.
+    fn lines(&mut self, needs: Vec<Usage>) -> Result<Vec<Line>, FileError> {
+        let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
+        let mut places: BTreeMap<(PartKey, bool), usize> = BTreeMap::new();
+        for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
+            let component = match self.parts.contains_key(&own_key(&part)) {
+                true => own_key(&part),
+                // A component is missing under its own key only if it is an assembly from a list that has an assembly
+                // multiplier column (`Field::Times`).
+                false => self.find(&part)?.unwrap_or_else(|| own_key(&part)),
+            };
+            self.part(&component, &part, 0)?;
+            if let Some(to) = Converter::to_first(&unit, &self.parts[&component].unit) {
+                to.need(&mut quantity, &mut loss).map_err(|reason| differs(line, &part.name, reason))?;
+            }
+            let set_up = loss.map_or(0, |loss| loss.set_up.places().max(loss.multiple.places()));
+            if let Some(part) = self.parts.get_mut(&component) {
+                part.places = part.places.max(quantity.places()).max(set_up);
+            }
+            let index = places.get(&(component.clone(), optional)).copied();
+            match index.map(|index| &mut lines[index]) {
+                Some(line) if line.loss == loss => {
+                    let too_many = || FileError::TooMany(part.name.clone());
+                    line.quantity = line.quantity.plus(quantity).ok_or_else(too_many)?;
+                }
+                _ => {
+                    places.insert((component.clone(), optional), lines.len());
+                    lines.push(Line { component, quantity, optional, loss });
+                }
+            }
+        }
+        Ok(lines)
+    }
+
+    /// Adds a list of stock, suppliers or items. A row can refer to a part by any identifier that an earlier list uses
+    /// for it.
+    pub fn add_rows(&mut self, list: &List, file: usize) -> Result<(), FileError> {
+        let mut nearly = Index::new();
+        let mut codes = Index::new();
+        for (key, part) in &self.parts {
+            for text in [&part.number, &part.name].into_iter().filter(|_| part.only_in_stock.is_none()) {
+                nearly.entry(alike(text)).or_default().insert(key.clone());
+            }
+            codes.entry(written(&part.name)).or_default().insert(key.clone());
+        }
+        for fact in &list.facts {
+            let key = match &fact.export {
+                Some(export) => self.of_code(&export.code, &fact.part, &codes),
+                None => self.of_row(fact, &nearly)?,
+            };
+            let is_new = !self.parts.contains_key(&key);
+            self.part(&key, &fact.part, fact.line)?;
+            self.learn(&key, fact, list, file)?;
+            let Some(part) = self.parts.get_mut(&key) else { continue };
+            if is_new && list.kind != Kind::Item {
+                part.only_in_stock = Some(fact.line);
+            }
+            // From now on, a row with the same name and another number is another part.
+            if part.number.is_empty() && !fact.part.number.is_empty() {
+                part.number.clone_from(&fact.part.number);
+                self.numbers.entry(part.number.clone()).or_default().push(key.clone());
+            }
+            if let Some(export) = fact.export.as_ref().filter(|_| part.code.is_empty()) {
+                part.code.clone_from(&export.code);
+                self.codes.insert(export.code.clone(), key);
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the key for a row of a `counterfoil ctl` export. `codes` indexes the parts from the other files by the
+    /// asset code that is derived from each part's name.
+    fn of_code(&self, code: &str, naming: &PartName, codes: &Index) -> PartKey {
+        let is_free = |key: &&PartKey| self.parts[*key].code.is_empty() && self.may_be(key, naming);
+        let numbered = self.numbers.get(&naming.number).into_iter().flatten();
+        let others: BTreeSet<&PartKey> =
+            codes.get(code).into_iter().flatten().chain(numbered).filter(is_free).collect();
+        let only = others.first().copied().filter(|_| others.len() == 1);
+        self.codes.get(code).or(only).cloned().unwrap_or_else(|| (BY_CODE, code.to_owned()))
+    }
+
+    /// Returns the key for a row of a stock or supplier list.
+    fn of_row(&mut self, fact: &PartRow, nearly: &Index) -> Result<PartKey, FileError> {
+        let mut displayed = fact.part.clone();
+        naming::display_name(&mut displayed);
+        let known = self.find(&fact.part)?;
+        if let Some(key) = known.map_or_else(|| self.find(&displayed), |key| Ok(Some(key)))? {
+            return Ok(key);
+        }
+        // An InvenTree id identifies a part exactly, so names are not matched.
+        let texts = [&fact.part.number, &fact.part.name].map(|text| alike(text));
+        let texts = texts.iter().filter(|text| !text.is_empty() && fact.part.id.is_empty());
+        let found: BTreeSet<&PartKey> =
+            texts.filter_map(|text| nearly.get(text)).flatten().filter(|key| self.may_be(key, &fact.part)).collect();
+        let (Some(&key), 1) = (found.first(), found.len()) else { return Ok(own_key(&fact.part)) };
+        let (written, name) = (&fact.part.name, &self.parts[key].name);
+        self.notes.push(format!("line {}: {written} was matched to {name}", fact.line));
+        Ok(key.clone())
+    }
+
+    /// Returns false if the part and `naming` have different part numbers. They are then different parts, even if their
+    /// names match.
+    fn may_be(&self, key: &PartKey, naming: &PartName) -> bool {
+        let number = &self.parts[key].number;
+        naming.number.is_empty() || number.is_empty() || alike(number) == alike(&naming.number)
+    }
+
+    /// Adds the part if it is new. Otherwise completes its name, and checks that all rows with the same `InvenTree` id
+    /// agree on the name.
+    fn part(&mut self, key: &PartKey, naming: &PartName, line: usize) -> Result<(), FileError> {
+        if let Some(part) = self.parts.get_mut(key) {
+            if part.name.is_empty() || part.name == part.number && !naming.name.is_empty() {
+                part.name.clone_from(&naming.name);
+            }
+            // Some InvenTree exports prefix the name with the part number.
+            let same = part.name.contains(&naming.name) || naming.name.contains(&part.name);
+            let other =
+                || differs(line, &naming.name, format!("has id {}, which is named {} elsewhere", key.1, part.name));
+            return if key.0 != INVENTREE || same { Ok(()) } else { Err(other()) };
+        }
+        let (mut name, number) = (naming.name.clone(), naming.number.clone());
+        if name.is_empty() {
+            name.clone_from(&number);
+        }
+        for (index, text) in [(&mut self.numbers, &number), (&mut self.names, &name)] {
+            if !text.is_empty() {
+                index.entry(text.clone()).or_default().push(key.clone());
+            }
+        }
+        self.parts.insert(key.clone(), Part { name, number, ..Part::default() });
+        Ok(())
+    }
+
+    /// Finds the part that `naming` refers to. Fails if several parts match.
+    fn find(&self, naming: &PartName) -> Result<Option<PartKey>, FileError> {
+        let own = own_key(naming);
+        if self.parts.contains_key(&own) || own.0 == INVENTREE {
+            return Ok(Some(own).filter(|own| self.parts.contains_key(own)));
+        }
+        let text = &own.1;
+        let named = |name: &String| self.names.get(name).into_iter().flatten().filter(|key| self.may_be(key, naming));
+        let candidates: [Vec<&PartKey>; 4] = [
+            self.numbers.get(text).into_iter().flatten().collect(),
+            self.codes.get(text).into_iter().collect(),
+            named(text).collect(),
+            named(&naming.name).collect(),
+        ];
+        let found = candidates.into_iter().find(|keys| !keys.is_empty()).unwrap_or_default();
+        match found[..] {
+            [] => Ok(None),
+            [key] => Ok(Some(key.clone())),
+            _ => Err(FileError::SeveralParts(text.clone())),
+        }
+    }
+
+    /// Records what a row says about a part.
+    fn learn(&mut self, key: &PartKey, fact: &PartRow, list: &List, file: usize) -> Result<(), FileError> {
+        let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
+        part.learn(fact, list.kind, file).map_err(|reason| differs(fact.line, &part.name, reason))
+    }
+
+    /// Gives a name to each part that has none. An InvenTree export identifies an assembly only by its id.
+    pub fn name_the_rest(&mut self, product: Option<&str>) {
+        let mut unnamed: Vec<(&PartKey, &mut Part)> =
+            self.parts.iter_mut().filter(|(_, part)| part.name.is_empty()).collect();
+        match (&mut unnamed[..], product) {
+            ([(_, part)], Some(product)) => part.name = product.to_owned(),
+            (parts, _) => parts.iter_mut().for_each(|(key, part)| part.name = format!("Part {}", key.1)),
+        }
+    }
+}

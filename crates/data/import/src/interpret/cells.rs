@@ -1,0 +1,454 @@
+//! Parses the cells of a row: quantities, units, prices, flags and dates.
+
+use counterfoil_client::dates;
+
+use crate::base::error::FileError;
+use crate::base::report::LineRemarks;
+use crate::interpret::lists::{Loss, PartRow};
+use crate::interpret::naming;
+use crate::map::columns::Columns;
+use crate::map::evidence;
+use crate::map::headings::{Field, Heading, Kind};
+use crate::map::sheet::Sheet;
+use crate::map::values::{LINE_STATUS, STOCK_STATUS};
+use crate::notation::dates::{DateStyle, readings, today};
+use crate::notation::numbers::{Decimal, DecimalMark, Number, PLACES_MAX, Style};
+use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, folded};
+use crate::notation::{currencies, designators, units, words};
+use crate::read::table::{self, Row};
+
+/// The number of decimal places at which a percentage is parsed to give millionths: 5% becomes 50,000.
+const PER_CENT: u32 = 4;
+/// Added to today's date when a two-digit year is expanded, so that an expiry date can be 40 years further in the
+/// future than other dates.
+const EXPIRY_DAYS_AHEAD: i32 = 40 * 365;
+/// The `InvenTree` status codes of usable stock: OK, attention needed and returned.
+const INVENTREE_USABLE: [&str; 3] = ["10", "50", "85"];
+/// The fields whose numbers show the file's decimal separator.
+const NUMERIC: &[Field] = &[
+    Field::Quantity,
+    Field::Price,
+    Field::LineTotal,
+    Field::Minimum,
+    Field::Times,
+    Field::Output,
+    Field::Loss,
+    Field::LossFraction,
+    Field::Overage,
+    Field::SetUp,
+    Field::Multiple,
+];
+
+/// The field of an invalid cell, and the cause.
+pub type Invalid = (Field, String);
+
+/// Reads the cells of one table.
+#[derive(Debug)]
+pub struct Reader<'a> {
+    pub columns: &'a Columns,
+    pub sheet: &'a Sheet<'a>,
+    currency: &'a str,
+    /// The currencies in the headings of other amounts, such as `Total (CAD)`.
+    other_currencies: Vec<&'static str>,
+    /// Each line that names a currency, with the currency codes that its text can mean. A row without a currency uses
+    /// that of the nearest such line above it.
+    listed_currencies: Vec<(usize, String)>,
+    style: Style,
+    dates: Result<DateStyle, (usize, String)>,
+}
+
+impl<'a> Reader<'a> {
+    pub fn new(columns: &'a Columns, sheet: &'a Sheet<'a>, rows: &[Row], currency: &'a str) -> Self {
+        let listed = |row: &Row| Some((row.line, currencies::of_price(columns.text(row, Field::Currency))?.to_owned()));
+        // If a row inherits its assembly from the rows above, read the currency from skipped rows too. A skipped row
+        // may be the only one that names the assembly's currency.
+        let is_read = |row: &&Row| columns.continues || !sheet.skipped.contains(row.line);
+        let listed_currencies = rows.iter().filter(is_read).filter_map(listed).collect();
+        let rows = || rows.iter().filter(|row| !sheet.skipped.contains(row.line));
+        let cells = rows().flat_map(|row| NUMERIC.iter().map(|field| columns.cell(row, *field)));
+        let texts = cells.filter(|cell| cell.kind == table::Kind::Text).map(|cell| split_price(&cell.text).0);
+        let style = Style::of(sheet.settings.decimal, sheet.separator, texts);
+        let expiries = rows().map(|row| (row.line, columns.text(row, Field::Expiry)));
+        let dates = DateStyle::of(sheet.settings.date_order, today() + EXPIRY_DAYS_AHEAD, expiries);
+        let amounts = columns.header.names.iter().filter(|name| words::mentions(name, &MONEY));
+        let other_currencies = amounts.filter_map(|name| currencies::in_heading(name)).collect();
+        Self { columns, sheet, currency, other_currencies, listed_currencies, style, dates }
+    }
+
+    fn heading(&self, field: Field) -> Option<&Heading> {
+        self.columns.header.headings.get(self.columns.column(field)?)
+    }
+
+    /// Parses `text`, which is all or a part of a field's cell.
+    fn parse(&self, row: &Row, field: Field, text: &str) -> Result<Number, Invalid> {
+        let cell = self.columns.cell(row, field);
+        let style = match cell.kind {
+            _ if words::is_formula_error(&cell.text) => Err(format!("contains the error {}", cell.text)),
+            table::Kind::Date => {
+                Err(format!("is the date {}; a spreadsheet may have converted a number to a date", cell.text))
+            }
+            table::Kind::Number => Ok(Style::of(Some(DecimalMark::Point), None, std::iter::empty())),
+            table::Kind::Text => Ok(self.style),
+        };
+        let text = if field == self.price_field() { without_excess_places(text) } else { text.to_owned() };
+        style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))
+    }
+
+    /// Parses a cell that may be empty. It must be a plain number, or have one of the given suffixes.
+    fn number_with(&self, row: &Row, field: Field, is_valid: impl Fn(&str) -> bool) -> Result<Option<Number>, Invalid> {
+        let text = self.columns.text(row, field);
+        let number = (!text.is_empty()).then(|| self.parse(row, field, text)).transpose()?;
+        match number {
+            Some(number) if !number.unit.is_empty() && !is_valid(&number.unit) => {
+                Err((field, format!("{text:?} has a unit that does not fit this column")))
+            }
+            number => Ok(number),
+        }
+    }
+
+    /// Parses a quantity that may be empty. If it has a unit, it must be `unit`.
+    pub fn number(&self, row: &Row, field: Field, unit: &str) -> Result<Option<Decimal>, Invalid> {
+        Ok(self.number_with(row, field, |own| units::canonical(own) == unit)?.map(|number| number.value))
+    }
+
+    /// Returns the field that gives the quantity. Without a quantity column, the designators are counted.
+    pub fn quantity_field(&self) -> Field {
+        let is_counted = self.columns.has(Field::Designators) && !self.columns.has(Field::Quantity);
+        if is_counted { Field::Designators } else { Field::Quantity }
+    }
+
+    /// Returns the row's quantity and the unit in the same cell, or `None` if the cell is empty.
+    pub fn quantity(&self, row: &Row) -> Result<Option<Number>, Invalid> {
+        let field = self.quantity_field();
+        let text = self.columns.text(row, field);
+        if text.is_empty() {
+            return Ok(None);
+        }
+        if self.columns.cell(row, field).is_merged {
+            return Err((field, "is merged with the row above, so it is unclear which part it belongs to".to_owned()));
+        }
+        if field == Field::Designators {
+            return Ok(
+                designators::count(text).map(|count| Number { value: Decimal::whole(count), unit: String::new() })
+            );
+        }
+        let times = text.strip_prefix(['x', 'X', '×']).map(str::trim).filter(|rest| rest.starts_with(char::is_numeric));
+        let number = self.parse(row, field, times.unwrap_or(text))?;
+        let (unit, word) = (number.unit.trim_end_matches('.'), folded(&number.unit));
+        let is_word = unit.chars().all(char::is_alphabetic) && word != "k" && !MONTHS.contains(&word);
+        let is_unit = unit == "×"
+            || units::is_known(unit) && unit.starts_with(char::is_alphabetic)
+            || is_word && currencies::in_heading(unit).is_none();
+        if is_unit { Ok(Some(number)) } else { Err((field, format!("{text:?} is not a quantity"))) }
+    }
+
+    /// Returns the unit from the quantity's cell, the unit column or the quantity's heading, and whether it is
+    /// explicitly pieces.
+    fn unit(&self, row: &Row, own: &str) -> Result<(String, bool), Invalid> {
+        let column = self.columns.text(row, Field::Unit);
+        let column = self.sheet.settings.meaning(column).unwrap_or(column);
+        if !column.is_empty() && !units::is_known(column) && !column.starts_with(char::is_alphabetic) {
+            return Err((Field::Unit, format!("{column:?} is not a unit")));
+        }
+        let heading = self.heading(Field::Quantity).map_or("", |heading| &heading.unit);
+        let mut given = [own, column].into_iter().filter(|unit| !unit.is_empty());
+        let first = given.next().unwrap_or(heading);
+        let unit = units::canonical(first);
+        match given.find(|other| units::canonical(other) != unit) {
+            Some(other) => Err((Field::Unit, format!("is {other}, but the quantity is in {first}"))),
+            None => Ok((unit.clone(), unit.is_empty() && !first.is_empty())),
+        }
+    }
+
+    /// Returns whether the row's flags say that the part is placed.
+    pub fn is_placed(&self, row: &Row) -> Result<bool, Invalid> {
+        let flags = self.columns.used(row).filter(|(field, _)| [Field::NotPlaced, Field::Placed].contains(field));
+        for (field, cell) in flags.filter(|(_, cell)| !words::is_placeholder(&cell.text)) {
+            let word = folded(&cell.text);
+            let is_placed = match words::flag(&cell.text) {
+                Some(flag) => flag == (field == Field::Placed),
+                None if PLACED.contains(&word) => true,
+                None if NOT_PLACED.contains(&word) || word.starts_with("not") || word.starts_with("exclude") => false,
+                None => return Err((field, format!("{:?} is neither yes nor no", cell.text))),
+            };
+            if !is_placed {
+                return Ok(false);
+            }
+        }
+        Ok(true)
+    }
+
+    pub fn flag(&self, row: &Row, field: Field) -> Result<bool, Invalid> {
+        let text = self.columns.text(row, field);
+        // Some lists repeat the heading instead of "yes".
+        let by_word =
+            || Some(!text.is_empty()).filter(|_| text.is_empty() || folded(text) == folded(&self.columns.name(field)));
+        words::flag(text).or_else(by_word).ok_or_else(|| (field, format!("{text:?} is neither yes nor no")))
+    }
+
+    /// Returns the number in a cell, whatever its unit, if it has one.
+    pub fn figure(&self, row: &Row, field: Field) -> Option<Decimal> {
+        let text = self.columns.text(row, field);
+        if text.is_empty() {
+            return None;
+        }
+        self.parse(row, field, &without_excess_places(split_price(text).0)).ok().map(|number| number.value)
+    }
+
+    /// Returns the reason why a line's own cells exclude it from its bill of materials.
+    pub fn exclusion(&self, row: &Row) -> Option<&'static str> {
+        let columns = self.columns;
+        if columns
+            .cells(row, Field::Status)
+            .any(|cell| LINE_STATUS.read(&cell.text, self.sheet.settings) == Some(false))
+        {
+            Some("excluded by its status")
+        } else if !columns.text(row, Field::AlternateFor).is_empty() {
+            Some("alternate for another part")
+        } else {
+            REFERENCE_PARTS.contains(&folded(columns.text(row, Field::Structure))).then_some("reference part")
+        }
+    }
+
+    /// Returns the field of a date by which a line may not apply today, in any reading of that date.
+    pub fn out_of_effect(&self, row: &Row) -> Option<Field> {
+        [Field::ValidFrom, Field::ValidTo].into_iter().filter(|field| !self.columns.text(row, *field).is_empty()).find(
+            |field| {
+                let days = readings(self.columns.text(row, *field), self.sheet.settings.date_order);
+                days.is_empty()
+                    || days.iter().any(|day| if *field == Field::ValidFrom { *day > today() } else { *day < today() })
+            },
+        )
+    }
+
+    fn price_field(&self) -> Field {
+        if self.columns.is_chosen(Field::LineTotal) { Field::LineTotal } else { Field::Price }
+    }
+
+    /// Fails if the row's price is in another currency than the import.
+    pub fn check_currency(&self, row: &Row) -> Result<(), FileError> {
+        let field = self.price_field();
+        let Ok(price) = self.parse(row, field, split_price(self.columns.text(row, field)).0) else { return Ok(()) };
+        let listed = &self.listed_currencies[..self.listed_currencies.partition_point(|(line, _)| *line <= row.line)];
+        let of_column = listed.last().map(|(_, codes)| codes.as_str());
+        let named = [currencies::of_price(&price.unit), of_column, currencies::in_heading(&self.columns.name(field))];
+        let is_foreign = |codes: &&str| !currencies::includes(codes, self.currency);
+        // A bare price, or a sign such as `$`, is in the currency of the table's other amounts.
+        let is_open = named.iter().flatten().all(|codes| codes.contains(' '));
+        let implied =
+            self.other_currencies.first().copied().filter(|_| is_open && self.other_currencies.iter().all(is_foreign));
+        let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied) else { return Ok(()) };
+        let (code, used) = (codes.split(' ').next().unwrap_or_default(), self.currency);
+        let ignore = self.columns.ignore_option(field);
+        let reason = format!("is in {code} but the import uses {used}: specify --currency {code}, or {ignore}");
+        Err(self.columns.invalid(row, field, reason))
+    }
+
+    /// Reads the price, and the quantity and unit that it is for.
+    fn price(
+        &self,
+        row: &Row,
+        quantity: Option<Decimal>,
+        fact: &mut PartRow,
+        remarks: &mut LineRemarks,
+    ) -> Result<(), Invalid> {
+        let field = self.price_field();
+        let cell = self.columns.cell(row, field);
+        if !cell.has_digit() || words::is_formula_error(&cell.text) {
+            if self.columns.has(field) {
+                remarks.add(row.line, "no price; a new part costs 0 unless another row has one");
+            }
+            return Ok(());
+        }
+        let (amount, per) = split_price(&cell.text);
+        let price = self.parse(row, field, amount)?;
+        if currencies::of_price(&price.unit).is_none() && !units::canonical(&price.unit).is_empty() {
+            return Err((field, format!("{:?} is not a price", cell.text)));
+        }
+        let heading = self.heading(field).cloned().unwrap_or_default();
+        let (per_field, per) =
+            if per.is_empty() { (Field::PricePer, self.columns.text(row, Field::PricePer)) } else { (field, per) };
+        let (count, unit) = match per {
+            "" if field == Field::LineTotal => (quantity, String::new()),
+            "" => (heading.per.map(Decimal::whole), heading.unit),
+            _ if per.starts_with(char::is_alphabetic) => (None, per.to_owned()),
+            _ => self.parse(row, per_field, per).map(|number| (Some(number.value), number.unit))?,
+        };
+        if count.is_some_and(Decimal::is_zero) {
+            return if field == Field::LineTotal {
+                Ok(())
+            } else {
+                Err((per_field, "the price is for a quantity of 0".to_owned()))
+            };
+        }
+        let is_per_piece = !unit.is_empty() && units::canonical(&unit).is_empty() && !folded(&unit).starts_with("unit");
+        if is_per_piece && !fact.unit.is_empty() {
+            return Err((field, format!("is per piece, but the quantity is in {}", fact.unit)));
+        }
+        (fact.price, fact.price_per) = (Some(price.value), count.filter(|count| *count != Decimal::ONE));
+        fact.price_unit = Some(units::canonical(&unit)).filter(|unit| *unit != fact.unit).unwrap_or_default();
+        Ok(())
+    }
+
+    /// Returns the row's losses, or `None` if the file has no columns for them.
+    pub fn loss(&self, row: &Row, unit: &str) -> Result<Option<Loss>, Invalid> {
+        if !self.columns.has_any(&[Field::Loss, Field::LossFraction, Field::Overage, Field::SetUp, Field::Multiple]) {
+            return Ok(None);
+        }
+        let attrition = |field, percent: Decimal| match percent.at(PER_CENT).map(u32::try_from) {
+            Ok(Ok(millionths)) if millionths <= 1_000_000 => Ok(millionths),
+            _ => Err((
+                field,
+                format!("{percent} is not a percentage from 0 to 100 with at most {PER_CENT} decimal places"),
+            )),
+        };
+        let mut loss = Loss {
+            attrition: 0,
+            set_up: self.number(row, Field::SetUp, unit)?.unwrap_or_default(),
+            multiple: self.number(row, Field::Multiple, unit)?.unwrap_or_default(),
+        };
+        if let Some(Number { value, unit }) = self.number_with(row, Field::Loss, |unit| unit == "%")? {
+            loss.attrition = attrition(Field::Loss, value)?;
+            let heading = self.columns.name(Field::Loss).to_lowercase();
+            let is_percent = self.sheet.shows_percentages
+                && (["%", "percent", "attrition", "loss"].iter().any(|word| heading.contains(word))
+                    || self.columns.is_chosen(Field::Loss));
+            if unit.is_empty() && !is_percent && (1..10_u32.pow(PER_CENT)).contains(&loss.attrition) {
+                return Err((Field::Loss, format!("{value} can be a fraction or a percentage")));
+            }
+        }
+        if let Some(fraction) = self.number(row, Field::LossFraction, "")? {
+            let percent =
+                fraction.times(Decimal::whole(100)).ok_or((Field::LossFraction, "is too large".to_owned()))?;
+            loss.attrition = attrition(Field::LossFraction, percent)?;
+        }
+        match self.number_with(row, Field::Overage, |unit| unit == "%")? {
+            Some(overage) if overage.unit == "%" => loss.attrition = attrition(Field::Overage, overage.value)?,
+            Some(overage) => loss.set_up = overage.value,
+            None => {}
+        }
+        Ok(Some(loss))
+    }
+
+    /// Returns the last day of use. A month without a day, as in `03/2027`, means its last day.
+    fn expiry(&self, row: &Row) -> Result<Option<i32>, Invalid> {
+        let text = self.columns.text(row, Field::Expiry).replace(['年', '月'], "-").replace('日', "");
+        if text.is_empty() {
+            return Ok(None);
+        }
+        let numbers: Vec<Option<u64>> =
+            text.trim_end_matches('-').split(['-', '/', '.']).map(evidence::whole).collect();
+        if let [Some(year @ 1900..=9999), Some(month @ 1..=12)] | [Some(month @ 1..=12), Some(year @ 1900..=9999)] =
+            numbers[..]
+        {
+            return Ok((28..=31).rev().find_map(|day| dates::parse(&format!("{year}-{month:02}-{day}")).ok()));
+        }
+        let style = self.dates.as_ref().map_err(|(line, reason)| format!("on line {line}, {reason}"));
+        style.and_then(|style| style.read(&text)).map(Some).map_err(|reason| (Field::Expiry, reason))
+    }
+
+    fn is_blocked(&self, row: &Row) -> Result<bool, Invalid> {
+        let mut is_blocked = false;
+        for (field, cell) in self.columns.used(row).filter(|it| [Field::Status, Field::Blocked].contains(&it.0)) {
+            let text = cell.text.as_str();
+            let is_code = field == Field::Status && self.columns.has(Field::PartId) && evidence::whole(text).is_some();
+            let flag = words::flag(text).filter(|_| field == Field::Blocked);
+            let known = flag
+                .or(is_code.then(|| !INVENTREE_USABLE.contains(&text)))
+                .or_else(|| STOCK_STATUS.read(text, self.sheet.settings).map(|is_usable| !is_usable));
+            // An unknown status is already a question about its column.
+            if known.is_none() && field == Field::Blocked {
+                return Err((field, format!("{text:?} is neither yes nor no: give blocked stock a row of its own")));
+            }
+            is_blocked |= known != Some(false);
+        }
+        Ok(is_blocked)
+    }
+
+    /// Returns the lead time in working days. A text such as `2-3 weeks` or `in stock` gives none.
+    fn lead_days(&self, row: &Row, remarks: &mut LineRemarks) -> Option<u32> {
+        let text = Some(self.columns.text(row, Field::LeadTime)).filter(|text| !text.is_empty())?;
+        let days = self.parse(row, Field::LeadTime, text).ok().and_then(|number| {
+            let heading = self.heading(Field::LeadTime).map_or("", |heading| &heading.unit);
+            let unit = [number.unit.as_str(), heading].into_iter().find(|unit| !unit.is_empty());
+            u32::try_from(number.value.at(0).ok()?).ok()?.checked_mul(unit.map_or(Some(1), units::working_days)?)
+        });
+        if days.is_none() {
+            remarks.add(row.line, "the lead time is not a whole number of days or weeks, and is ignored");
+        }
+        days
+    }
+
+    /// Reads what a row says about its part.
+    pub fn part(&self, row: &Row, quantity: Option<&Number>, remarks: &mut LineRemarks) -> Result<PartRow, Invalid> {
+        let columns = self.columns;
+        let is_exact =
+            |field| ![Field::Price, Field::LineTotal, Field::TotalQuantity, Field::LeadTime].contains(&field);
+        if let Some((field, cell)) =
+            columns.used(row).find(|(field, cell)| is_exact(*field) && words::is_formula_error(&cell.text))
+        {
+            return Err((field, format!("contains the error {}", cell.text)));
+        }
+        let text = |field| columns.text(row, field).to_owned();
+        let (unit, is_pieces) = self.unit(row, quantity.map_or("", |number| &number.unit))?;
+        let value = quantity.map(|number| number.value);
+        // Use the supplier's part number only if there is one such column. With one column per supplier, it is unknown
+        // which column belongs to the row's supplier.
+        let is_single = columns.columns(Field::SupplierNumber).count() == 1;
+        // An invalid supplier term is an error only in a supplier list. In other lists, it is ignored with a remark.
+        let mut term = |field| match self.number(row, field, &unit) {
+            Err(_) if columns.kind != Kind::Supplier => {
+                remarks.add(row.line, format!("{:?} is not a quantity, and is ignored", columns.name(field)));
+                Ok(None)
+            }
+            result => result,
+        };
+        let (order_minimum, order_multiple) = (term(Field::OrderMinimum)?, term(Field::OrderMultiple)?);
+        let mut fact = PartRow {
+            line: row.line,
+            part: naming::naming(columns, row)?,
+            own_number: text(Field::Number),
+            description: columns.cell(row, Field::Description).text.clone(),
+            counted: value.filter(|_| columns.kind == Kind::Stock),
+            minimum: self.number(row, Field::Minimum, &unit)?,
+            location: text(Field::Location),
+            lot: text(Field::Lot),
+            expiry: self.expiry(row)?,
+            is_blocked: columns.kind == Kind::Stock && self.is_blocked(row)?,
+            supplier: text(Field::Supplier),
+            supplier_number: text(if is_single { Field::SupplierNumber } else { Field::CatalogNumber }),
+            lead_days: self.lead_days(row, remarks),
+            order_minimum,
+            order_multiple,
+            price_from: self.number(row, Field::PriceFrom, &unit)?,
+            attributes: naming::attributes(columns, row),
+            unit,
+            is_pieces,
+            ..PartRow::default()
+        };
+        self.price(row, value, &mut fact, remarks)?;
+        for (field, cell) in
+            columns.used(row).filter(|(field, cell)| NUMERIC.contains(field) && cell.kind == table::Kind::Text)
+        {
+            if let Some(mark) = self.style.assumed(split_price(&cell.text).0) {
+                remarks
+                    .add(row.line, format!("{:?} is read with a decimal {mark} (see --decimal)", columns.name(field)));
+            }
+        }
+        Ok(fact)
+    }
+}
+
+/// Truncates a computed price such as 1.55555555555556 to the decimal places of a [`Decimal`]. The ledger stores even
+/// fewer places.
+fn without_excess_places(text: &str) -> String {
+    let start = text.rfind(['.', ',']).map_or(text.len(), |mark| mark + 1);
+    let places = text[start..].bytes().take_while(u8::is_ascii_digit).count();
+    [&text[..start + places.min(PLACES_MAX as usize)], &text[start + places..]].concat()
+}
+
+/// Splits `21.00/reel` or `4.20 per 1000` into the amount and what it is for. Also removes the dash of `12,-`.
+fn split_price(text: &str) -> (&str, &str) {
+    let (amount, per) = text.split_once('/').or_else(|| text.split_once(" per ")).unwrap_or((text, ""));
+    (amount.trim().trim_end_matches(",-").trim_end_matches(".-"), per.trim())
+}

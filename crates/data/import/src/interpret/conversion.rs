@@ -1,0 +1,80 @@
+//! Converts a part's quantities between units, such as grams in a bill of materials and kilograms in a stock list.
+
+use counterfoil_client::amounts;
+use counterfoil_core::command::Units;
+use counterfoil_core::production::UnitError;
+use counterfoil_core::types::UnitName;
+
+use crate::interpret::lists::Loss;
+use crate::notation::numbers::Decimal;
+use crate::notation::units::canonical;
+
+/// The maximum number of decimal places of a converted quantity when the part's scale is not known yet.
+const PLACES: u8 = 6;
+
+/// A conversion from a row's unit to its part's stock unit.
+pub struct Converter<'a> {
+    pub from: &'a str,
+    pub units: Units,
+    pub scale: u8,
+}
+
+impl<'a> Converter<'a> {
+    /// Returns a converter to `to`, the first unit that the files use for the part, or `None` if no conversion is
+    /// needed.
+    pub fn to_first(from: &'a str, to: &str) -> Option<Self> {
+        let differs = !from.is_empty() && !to.is_empty() && !from.eq_ignore_ascii_case(to);
+        differs.then(|| Self {
+            from,
+            units: Units { stock: UnitName::cut(to), conversions: Vec::new() },
+            scale: PLACES,
+        })
+    }
+
+    /// Converts a quantity, or returns the reason why it cannot be converted.
+    pub fn quantity(&self, value: Decimal) -> Result<Decimal, String> {
+        let (from, to) = (self.from, self.kept_in());
+        let number = value.to_string();
+        let converted = self.units.quantity(&number, from, self.scale).or_else(|error| match error {
+            UnitError::Unknown => self.canonical_units().quantity(&number, from, self.scale),
+            error => Err(error),
+        });
+        let converted = converted.and_then(|quantity| {
+            Decimal::read(&amounts::format(quantity.0, self.scale.into())).map_err(UnitError::Number)
+        });
+        converted.map_err(|error| match error {
+            UnitError::Unknown => {
+                format!("is counted in {from} here but in {to} elsewhere, and there is no conversion")
+            }
+            UnitError::Inexact => format!("is counted in {to}, with too few decimal places for {value} {from}"),
+            UnitError::Number(error) => format!("has {value} {from}: {error}"),
+        })
+    }
+
+    /// Fails if the row has a price, because the price could be per the row's unit or per the part's stock unit.
+    pub fn price(&self, price: Option<Decimal>) -> Result<(), String> {
+        let (from, to) = (self.from, self.kept_in());
+        price.filter(|_| canonical(from) != canonical(to)).map_or(Ok(()), |price| {
+            Err(format!("costs {price}, which could be per {from} or per {to}: use {to} in this row"))
+        })
+    }
+
+    /// Converts a component's quantity and losses in place.
+    pub fn need(&self, quantity: &mut Decimal, loss: &mut Option<Loss>) -> Result<(), String> {
+        let losses = loss.iter_mut().flat_map(|loss| [&mut loss.set_up, &mut loss.multiple]);
+        losses.chain([quantity]).try_for_each(|value| self.quantity(*value).map(|converted| *value = converted))
+    }
+
+    /// Returns the part's units under their canonical names. An item can store another spelling, such as `Litre`.
+    fn canonical_units(&self) -> Units {
+        let mut units = self.units.clone();
+        for name in units.conversions.iter_mut().map(|conversion| &mut conversion.unit).chain([&mut units.stock]) {
+            *name = UnitName::cut(&canonical(name.as_str()));
+        }
+        units
+    }
+
+    fn kept_in(&self) -> &str {
+        Some(self.units.stock.as_str()).filter(|unit| !unit.is_empty()).unwrap_or("pieces")
+    }
+}

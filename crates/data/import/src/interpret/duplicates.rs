@@ -1,0 +1,315 @@
+//! Decides whether rows with the same part number or name describe the same part.
+//!
+//! Rows with the same name that differ in an attribute, such as a size or an order number, are different parts, and
+//! the attribute is added to their names. Any other difference that could matter stops the import.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::base::error::FileError;
+use crate::base::report::{LineRemarks, lines};
+use crate::interpret::member::Member;
+use crate::interpret::{assemblies, naming};
+use crate::map::columns::Columns;
+use crate::map::headings::{Field, Kind};
+use crate::map::settings::SimilarRows;
+use crate::notation::words;
+use crate::read::table;
+
+/// Selects the columns of a table that are compared.
+type Selector = fn(&Columns) -> Vec<usize>;
+
+fn of_fields(columns: &Columns, fields: &[Field]) -> Vec<usize> {
+    fields.iter().flat_map(|field| columns.columns(*field)).collect()
+}
+
+/// Returns the columns in which a difference makes rows with the same name different parts. The manufacturer and the
+/// supplier's number count only in a bill of materials, because stock of one part can come from several sources.
+fn attributes(columns: &Columns) -> Vec<usize> {
+    let all = [Field::Variant, Field::Footprint, Field::SupplierNumber, Field::Maker];
+    of_fields(columns, if columns.kind == Kind::Bill { &all } else { &all[..2] })
+}
+
+/// The columns that may make parts with the same name different.
+fn besides_name(columns: &Columns) -> Vec<usize> {
+    let all = [Field::Description, Field::Device, Field::SupplierNumber, Field::Maker];
+    let known = of_fields(columns, if columns.kind == Kind::Supplier { &all[..2] } else { &all });
+    [known, unknown(columns)].concat()
+}
+
+/// The columns that may make parts with the same number different.
+fn besides_number(columns: &Columns) -> Vec<usize> {
+    let name = if columns.has_any(&[Field::Name, Field::Value]) { Field::Name } else { Field::Description };
+    of_fields(columns, &[name, Field::Value, Field::Footprint, Field::Variant, Field::MakerNumber])
+}
+
+fn unknown(columns: &Columns) -> Vec<usize> {
+    if columns.kind == Kind::Supplier { Vec::new() } else { columns.unknown.clone() }
+}
+
+fn remarks(columns: &Columns) -> Vec<usize> {
+    columns.remarks.clone()
+}
+
+impl Member<'_> {
+    /// Returns the headings and texts of the selected cells, without empty cells and dates.
+    fn cells(&self, select: Selector) -> impl Iterator<Item = (String, &str)> {
+        select(self.columns).into_iter().filter_map(|column| {
+            let cell = self.row.cell(column);
+            let is_footprint = self.columns.column(Field::Footprint) == Some(column);
+            let text = if is_footprint { naming::footprint(&cell.text) } else { &cell.text };
+            let is_value = !words::is_placeholder(text) && cell.kind != table::Kind::Date;
+            is_value.then(|| (self.columns.header.name(column), text))
+        })
+    }
+}
+
+/// Groups the indexes by a key, and returns the groups that have more than one.
+fn groups<K: Ord>(indexes: impl IntoIterator<Item = usize>, key: impl Fn(usize) -> Option<K>) -> Vec<Vec<usize>> {
+    let mut groups: BTreeMap<K, Vec<usize>> = BTreeMap::new();
+    for (key, index) in indexes.into_iter().filter_map(|index| Some((key(index)?, index))) {
+        groups.entry(key).or_default().push(index);
+    }
+    let mut groups: Vec<Vec<usize>> = groups.into_values().filter(|group| group.len() > 1).collect();
+    groups.sort_unstable();
+    groups
+}
+
+fn comparable(text: &str) -> String {
+    text.chars().filter(|letter| !letter.is_whitespace()).flat_map(char::to_lowercase).collect()
+}
+
+struct Resolver<'a, 'r> {
+    members: &'r mut [Member<'a>],
+    /// The remarks of each table.
+    remarks: &'r mut [LineRemarks],
+    choice: Option<SimilarRows>,
+}
+
+/// Renames the parts that must stay separate, and reports the rows that are added up. Unless the user chose the
+/// tables, a part in several of them is an error, because they may be variants or list the same parts twice.
+pub fn resolve(
+    members: &mut [Member<'_>],
+    remarks: &mut [LineRemarks],
+    choice: Option<SimilarRows>,
+    are_tables_chosen: bool,
+) -> Result<(), FileError> {
+    let mut resolver = Resolver { members, remarks, choice };
+    if choice == Some(SimilarRows::Merge) {
+        resolver.members.iter_mut().for_each(|member| member.fact.attributes.clear());
+    } else {
+        for same in resolver.same_parts() {
+            let headings = resolver.differences(&same, attributes);
+            if resolver.members[same[0]].fact.part.number.is_empty()
+                && resolver.members[same[0]].fact.part.id.is_empty()
+            {
+                resolver.separate(&same, attributes, &headings);
+            }
+        }
+        for same in resolver.same_parts() {
+            resolver.check_identity(&same)?;
+        }
+    }
+    assemblies::separate(resolver.members, resolver.remarks, choice)?;
+    for same in resolver.same_parts() {
+        resolver.check_units(&same)?;
+        for added in resolver.added(&same) {
+            resolver.report(&added, are_tables_chosen)?;
+        }
+    }
+    resolver.report_spellings();
+    Ok(())
+}
+
+impl Resolver<'_, '_> {
+    fn same_parts(&self) -> Vec<Vec<usize>> {
+        groups(0..self.members.len(), |index| Some(self.members[index].key()))
+    }
+
+    /// Returns the sets of rows whose quantities are added up.
+    fn added(&self, same: &[usize]) -> Vec<Vec<usize>> {
+        groups(same.iter().copied(), |index| self.members[index].group)
+    }
+
+    /// Returns whether a cell only names the CAD file of the row's assembly. Such a cell shows where the part is used,
+    /// not which part it is. Returns false for a part with a default name such as `Body001`: that name is unique only
+    /// within one CAD file, so the file helps to identify the part.
+    fn is_assembly_file(&self, member: &Member<'_>, text: &str) -> bool {
+        member.parent.is_some_and(|parent| {
+            naming::cad_file(text).is_some()
+                && self.members[parent].row.cells.iter().any(|cell| cell.text == text)
+                && !naming::is_default(&member.fact.part.name)
+        })
+    }
+
+    /// Returns the headings of the selected columns in which the rows differ. A size that only some rows have is a
+    /// difference, but any other empty cell is just missing information.
+    fn differences(&self, same: &[usize], select: Selector) -> BTreeSet<String> {
+        let mut values: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for member in same.iter().map(|index| &self.members[*index]) {
+            for (heading, text) in member.cells(select).filter(|(_, text)| !self.is_assembly_file(member, text)) {
+                values.entry(heading).or_default().insert(comparable(text));
+            }
+            let is_blank = |column: &usize| member.row.cell(*column).is_blank() && member.fact.part.number.is_empty();
+            for column in member.columns.columns(Field::Variant).filter(is_blank) {
+                values.entry(member.columns.header.name(column)).or_default().insert(String::new());
+            }
+        }
+        values.into_iter().filter(|(_, values)| values.len() > 1).map(|(heading, _)| heading).collect()
+    }
+
+    /// Adds the cells under these headings to the names of the parts.
+    fn separate(&mut self, same: &[usize], select: Selector, headings: &BTreeSet<String>) {
+        if headings.is_empty() {
+            return;
+        }
+        // Rows that differ only in case or spacing get the same name.
+        let mut spellings: BTreeMap<String, String> = BTreeMap::new();
+        // Links and paths make poor names, so use them only if nothing else tells the rows apart.
+        let [short, full] = [false, true].map(|with_links| {
+            let is_used =
+                |(heading, text): &(String, &str)| headings.contains(heading) && (with_links || !text.contains("://"));
+            let addition = |index: &usize| {
+                let texts = self.members[*index].cells(select).filter(is_used).map(|it| it.1);
+                let shortened = texts.map(|text| naming::cad_file(text).filter(|_| !with_links).unwrap_or(text));
+                shortened.collect::<Vec<_>>().join(" ")
+            };
+            same.iter().map(addition).collect::<Vec<String>>()
+        });
+        let distinct = |additions: &[String]| additions.iter().map(|it| comparable(it)).collect::<BTreeSet<_>>().len();
+        for (index, addition) in same.iter().zip(if distinct(&short) == distinct(&full) { short } else { full }) {
+            let member = &mut self.members[*index];
+            let addition = spellings.entry(comparable(&addition)).or_insert(addition);
+            let remark = format!("kept apart from other rows of {:?} by {}", member.key().1, quoted(headings));
+            self.remarks[member.table].add(member.row.line, remark);
+            let part = &mut member.fact.part;
+            if !part.number.is_empty() {
+                part.number = format!("{} {addition}", part.number).trim_end().to_owned();
+                member.fact.own_number.clear();
+            }
+            if part.number.is_empty() || !part.name.contains(addition.as_str()) {
+                part.name = format!("{} {addition}", part.name).trim_end().to_owned();
+            }
+        }
+    }
+
+    fn check_identity(&mut self, same: &[usize]) -> Result<(), FileError> {
+        let part = &self.members[same[0]].fact.part;
+        if !part.id.is_empty() {
+            return Ok(());
+        }
+        if part.number.is_empty() {
+            return self.settle(same, besides_name);
+        }
+        self.settle(same, besides_number)?;
+        let rest = groups(same.iter().copied(), |index| Some((self.members[index].key(), self.members[index].group?)));
+        rest.iter().try_for_each(|added| self.settle(added, unknown))
+    }
+
+    /// Returns the first of `headings` under which every row in `same` has a value that looks like a part number.
+    /// Returns `None` if any of these rows is in a table that already has a part number column.
+    fn code_column<'h>(&self, same: &[usize], select: Selector, headings: &'h BTreeSet<String>) -> Option<&'h String> {
+        const CODE_BYTES_MIN: usize = 4;
+        let is_code = |text: &str| {
+            let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
+            let is_size = text.as_bytes().windows(3).any(|it| matches!(it, [b'0'..=b'9', b'x', b'0'..=b'9']));
+            is_plain && !is_size && text.len() >= CODE_BYTES_MIN && text.contains(char::is_numeric)
+        };
+        let members = || same.iter().map(|index| &self.members[*index]);
+        let holds_codes =
+            |heading: &&String| members().all(|it| it.cells(select).any(|cell| cell.0 == **heading && is_code(cell.1)));
+        headings.iter().filter(|_| members().all(|member| !member.columns.has(Field::Number))).find(holds_codes)
+    }
+
+    /// Separates rows that differ in the selected columns, if the user chose `--similar-rows separate`. Without a
+    /// choice, such a difference is an error.
+    fn settle(&mut self, same: &[usize], select: Selector) -> Result<(), FileError> {
+        let headings = self.differences(same, select);
+        let code = self.code_column(same, select, &headings);
+        let Some(heading) = code.or(headings.first()).filter(|_| self.choice.is_none()) else {
+            self.separate(same, select, &headings);
+            return Ok(());
+        };
+        let members = || same.iter().map(|index| &self.members[*index]);
+        let mut values = members().filter_map(|it| Some((it, it.cells(select).find(|cell| cell.0 == *heading)?.1)));
+        let Some((first, one)) = values.next() else { return Ok(()) };
+        let (second, other) = values.find(|(_, text)| comparable(text) != comparable(one)).unwrap_or((first, ""));
+        let stock = if first.columns.kind == Kind::Stock {
+            ". If the column is a location or a lot, assign it with --columns"
+        } else {
+            ""
+        };
+        let header = &first.columns.header;
+        let column =
+            code.and_then(|_| select(first.columns).into_iter().find(|column| header.name(*column) == *heading));
+        let number = column
+            .map(|it| format!("{} if these are part numbers; otherwise ", header.assign_option(Field::Number, it)));
+        let number = number.unwrap_or_default();
+        let reason = format!(
+            "has {other:?} under {heading:?} here but {one:?} in line {}: specify {number}--similar-rows separate if such rows \
+             are different parts, or --similar-rows merge to add them up{stock}",
+            first.row.line
+        );
+        Err(FileError::Part { line: second.row.line, part: second.key().1, reason })
+    }
+
+    /// Reports names that differ only in case or spacing. They stay separate, because `10m` is not `10M`.
+    fn report_spellings(&mut self) {
+        let key = |index: usize| self.members[index].key();
+        for alike in
+            groups(0..self.members.len(), |index| Some(key(index)).map(|(kind, text)| (kind, comparable(&text))))
+        {
+            let first = key(alike[0]).1;
+            for member in alike.iter().map(|index| &self.members[*index]).filter(|member| member.key().1 != first) {
+                self.remarks[member.table].add(member.row.line, format!("spelled differently from {first:?}"));
+            }
+        }
+    }
+
+    /// Fails if a part is counted both in pieces and in a unit. The catalogue converts between other units.
+    fn check_units(&self, same: &[usize]) -> Result<(), FileError> {
+        let members = || same.iter().map(|index| &self.members[*index]).filter(|it| it.columns.kind.has_quantities());
+        let (Some(plain), Some(measured)) =
+            (members().find(|it| it.fact.unit.is_empty()), members().find(|it| !it.fact.unit.is_empty()))
+        else {
+            return Ok(());
+        };
+        let what = if plain.fact.is_pieces { "is counted in pieces" } else { "has no unit" };
+        let skip = plain.sheet.option("--skip-rows", &plain.row.line.to_string());
+        let reason = format!(
+            "{what} here but is counted in {} in line {}: correct the unit, or specify {skip}",
+            measured.fact.unit, measured.row.line
+        );
+        Err(FileError::Part { line: plain.row.line, part: plain.key().1, reason })
+    }
+
+    fn report(&mut self, added: &[usize], are_tables_chosen: bool) -> Result<(), FileError> {
+        let members = || added.iter().map(|index| &self.members[*index]);
+        let first = &self.members[added[0]];
+        let elsewhere = members().find(|member| member.table != first.table);
+        if let Some(other) = elsewhere.filter(|_| !are_tables_chosen) {
+            let [all, one] =
+                ["all".to_owned(), (first.table + 1).to_string()].map(|it| first.sheet.option("--table", &it));
+            let reason = format!(
+                "is also in another table ({}): specify {all} to add up the tables, or choose among them, as in {one}",
+                lines(&[first.row.line])
+            );
+            return Err(FileError::Part { line: other.row.line, part: other.key().1, reason });
+        }
+        let selectors: [Selector; 4] = [attributes, besides_name, besides_number, remarks];
+        let headings: BTreeSet<String> =
+            selectors.into_iter().flat_map(|select| self.differences(added, select)).collect();
+        let place = if elsewhere.is_some() { " with rows of another table" } else { "" };
+        let although = if headings.is_empty() {
+            String::new()
+        } else {
+            format!(", although they differ in {}", quoted(&headings))
+        };
+        let remark = format!("added up{place} as {:?}{although}", first.key().1);
+        members().for_each(|member| self.remarks[member.table].add(member.row.line, remark.clone()));
+        Ok(())
+    }
+}
+
+fn quoted(headings: &BTreeSet<String>) -> String {
+    headings.iter().map(|heading| format!("{heading:?}")).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,182 @@
+//! Extracts the identifiers of a row's part and assembly.
+
+use crate::map::columns::Columns;
+use crate::map::headings::{Field, IDENTITY, Kind as ListKind};
+use crate::notation::vocabulary::{CAD_NAMES, folded};
+use crate::notation::words::is_placeholder;
+use crate::read::table::{Cell, Kind, Row};
+
+/// The identifiers of a part. Unspecified identifiers are empty.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub struct PartName {
+    /// The `InvenTree` id.
+    pub id: String,
+    /// The part number.
+    pub number: String,
+    /// The name.
+    pub name: String,
+}
+
+impl PartName {
+    /// Identifies a part by name only.
+    pub fn of(name: &str) -> Self {
+        Self { name: name.to_owned(), ..Self::default() }
+    }
+
+    /// Returns whether a text is the part's number or name.
+    pub fn is_called(&self, text: &str) -> bool {
+        !text.is_empty() && (self.number == text || self.name == text)
+    }
+
+    fn is_nothing(&self) -> bool {
+        self.id.is_empty() && self.number.is_empty() && self.name.is_empty()
+    }
+}
+
+/// The fields that hold part numbers, with the company's own number first.
+const NUMBERS: [Field; 3] = [Field::Number, Field::MakerNumber, Field::CatalogNumber];
+
+/// Returns the identifiers of a row's part, or the invalid field and the cause.
+pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)> {
+    let mut naming = PartName { id: id(columns, row, Field::PartId)?, ..PartName::default() };
+    for field in NUMBERS {
+        let cell = columns.cell(row, field);
+        check_not_mangled(cell).map_err(|reason| (field, reason))?;
+        if naming.number.is_empty() {
+            columns.text(row, field).clone_into(&mut naming.number);
+        }
+    }
+    for field in [Field::Name, Field::Value] {
+        check_not_mangled(columns.cell(row, field)).map_err(|reason| (field, reason))?;
+    }
+    naming.name = name(columns, row);
+    if columns.continues {
+        display_name(&mut naming);
+    }
+    if is_placeholder(&naming.name) && naming.id.is_empty() || naming.name.is_empty() {
+        let others = [&naming.number, columns.text(row, Field::Description), columns.text(row, Field::SupplierNumber)];
+        naming.name = others.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
+    }
+    let named = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field));
+    // An id without a name would not tell users what the part is.
+    let lacks_name = columns.has(Field::Name) && !naming.id.is_empty() && naming.name.is_empty();
+    if naming.is_nothing() || lacks_name {
+        Err((named.unwrap_or(Field::Name), "is empty".to_owned()))
+    } else {
+        Ok(naming)
+    }
+}
+
+/// Returns the identifiers of a row's assembly, if the row has any.
+pub fn parent(columns: &Columns, row: &Row) -> Result<Option<PartName>, (Field, String)> {
+    let text = |field| columns.cell(row, field).text.clone();
+    let id = id(columns, row, Field::ParentId)?;
+    let mut naming = PartName { id, number: text(Field::ParentNumber), name: text(Field::ParentName) };
+    if columns.continues {
+        display_name(&mut naming);
+    }
+    Ok(Some(naming).filter(|naming| !naming.is_nothing()))
+}
+
+/// Returns the `InvenTree` id in a field, or an empty string if the file has no such column.
+fn id(columns: &Columns, row: &Row, field: Field) -> Result<String, (Field, String)> {
+    let text = &columns.cell(row, field).text;
+    match text.parse::<u64>() {
+        _ if !columns.has(field) => Ok(String::new()),
+        Ok(_) => Ok(text.clone()),
+        Err(_) if text.is_empty() => Err((field, "is empty".to_owned())),
+        Err(_) => Err((field, format!("{text:?} is not a number"))),
+    }
+}
+
+/// Builds a part's name. An electronic part is identified by value and package: 100n C0805 differs from 100n C0402.
+fn name(columns: &Columns, row: &Row) -> String {
+    let own = columns.cell(row, Field::Name);
+    // Shopify gives this value to a product without variants.
+    let values = columns.cells(row, Field::Value).filter(|cell| cell.text != "Default Title");
+    let footprint = footprint(&columns.cell(row, Field::Footprint).text);
+    let mut words: Vec<&str> = Vec::new();
+    for cell in std::iter::once(own).chain(values) {
+        add(&mut words, &cell.text);
+    }
+    if words.is_empty() {
+        add(&mut words, &columns.cell(row, Field::Device).text);
+    }
+    if !words.is_empty() {
+        add(&mut words, footprint);
+    }
+    words.join(" ")
+}
+
+/// Returns a footprint without the library that KiCad prefixes it with.
+pub fn footprint(text: &str) -> &str {
+    text.rsplit(':').next().unwrap_or_default().trim()
+}
+
+/// Returns the name of a CAD file without its directory and extension, or `None` if the text is no such path.
+pub fn cad_file(text: &str) -> Option<&str> {
+    const EXTENSIONS: [&str; 9] = ["fcstd", "sldasm", "sldprt", "iam", "ipt", "f3d", "step", "stp", "catproduct"];
+    let (stem, extension) = text.rsplit(['/', '\\']).next()?.rsplit_once('.')?;
+    EXTENSIONS.iter().any(|known| known.eq_ignore_ascii_case(extension)).then_some(stem)
+}
+
+/// Returns whether a name is one that a CAD program generates, such as `Body001` or `Part 2`.
+pub fn is_default(name: &str) -> bool {
+    CAD_NAMES.contains(&folded(name.trim_end_matches(|letter: char| letter.is_ascii_digit())))
+}
+
+/// Returns the cells that must agree wherever another file lists the same part.
+pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
+    let is_unnumbered = NUMBERS.iter().all(|field| columns.text(row, *field).is_empty());
+    let is_identifying = |field: &Field| match field {
+        Field::SupplierNumber | Field::Description => is_unnumbered && columns.kind == ListKind::Bill,
+        Field::MakerNumber | Field::Value | Field::Variant => true,
+        _ => false,
+    };
+    let mut attributes: Vec<(&'static str, String)> = Vec::new();
+    for (field, cell) in columns.used(row).filter(|(field, cell)| is_identifying(field) && !is_placeholder(&cell.text))
+    {
+        match attributes.iter_mut().find(|(name, _)| *name == field.name()) {
+            Some((_, text)) => *text = format!("{text} {}", cell.text),
+            None => attributes.push((field.name(), cell.text.clone())),
+        }
+    }
+    attributes
+}
+
+/// Appends a word unless the name already contains it.
+fn add<'a>(words: &mut Vec<&'a str>, word: &'a str) {
+    let is_there = |other: &&str| *other == word || other.split(' ').any(|part| part == word);
+    if !word.is_empty() && !words.iter().any(is_there) {
+        words.push(word);
+    }
+}
+
+/// Splits an Odoo display name, such as `[PMA-1] Pump`, into the internal reference and the name.
+pub fn display_name(naming: &mut PartName) {
+    let shown = naming.name.strip_prefix('[').and_then(|rest| rest.split_once("] "));
+    if let Some((reference, name)) = shown.filter(|(reference, _)| naming.number.is_empty() && !reference.is_empty()) {
+        let (number, name) = (reference.to_owned(), name.trim().to_owned());
+        (naming.number, naming.name) = (number, name);
+    }
+}
+
+/// Fails if a spreadsheet has converted a part number to scientific notation (4.00638E+12) or to a date, which loses
+/// the original value.
+fn check_not_mangled(cell: &Cell) -> Result<(), String> {
+    let is_digit = |letter: char| letter.is_ascii_digit();
+    let shortened = cell.text.split_once("E+").is_some_and(|(digits, power)| {
+        digits.starts_with(is_digit)
+            && digits.contains(['.', ','])
+            && digits.chars().all(|letter| is_digit(letter) || ".,".contains(letter))
+            && !power.is_empty()
+            && power.chars().all(is_digit)
+    });
+    match (cell.kind, shortened) {
+        (Kind::Date, _) => {
+            Err(format!("a spreadsheet converted this name to a date ({}): format the cell as text", cell.text))
+        }
+        (_, true) => Err(format!("a spreadsheet shortened this number to {}: format the cell as text", cell.text)),
+        _ => Ok(()),
+    }
+}

@@ -1,0 +1,482 @@
+//! Decides what each row of a table is: a part, a total, a section heading or a note. A row that could be either a part
+//! or something else stops the import.
+
+use std::collections::BTreeSet;
+
+use crate::base::error::FileError;
+use crate::base::report::LineRemarks;
+use crate::interpret::cells::{Invalid, Reader};
+use crate::interpret::lists::{Loss, PartRow};
+use crate::interpret::problems::{Problem, Remedy, is_text, remedy};
+use crate::interpret::tree;
+use crate::map::columns::Columns;
+use crate::map::evidence::is_number;
+use crate::map::headings::{Field, IDENTITY, Kind, PARENTS};
+use crate::notation::numbers::{Decimal, Number};
+use crate::notation::vocabulary::{CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, OPTIONAL, TOTALS, folded};
+use crate::notation::words::{self, mentions};
+use crate::notation::{designators, units};
+use crate::read::table::{Cell, Row};
+
+/// A table is wide if its typical row has at least this many filled cells. In a wide table, a row with only a name is
+/// more likely to be a heading than a part.
+const WIDE_CELLS_MIN: usize = 3;
+/// If the last row's quantity equals the sum of the rows above and is at least this large, the row may be a total. A
+/// smaller sum often matches by chance.
+const UNLIKELY_SUM: u64 = 20;
+
+/// The length to which the report shortens a heading or a note.
+const QUOTE_BYTES_MAX: usize = 40;
+const HEADING: &str = "heading or note";
+
+/// A table row from which the list is built. Most entries describe a part. The others (a row that only names an
+/// assembly, or an ignored part) are kept so that the rows below them are assigned to the correct assembly.
+#[derive(Debug)]
+pub struct Entry<'a> {
+    pub row: &'a Row,
+    /// What the row says about its part; `None` if it is ignored or only names an assembly.
+    pub fact: Option<PartRow>,
+    /// The quantity; `None` for the product in a nested list, and in lists without quantities.
+    pub quantity: Option<Decimal>,
+    pub optional: bool,
+    pub loss: Option<Loss>,
+    /// The index of the entry of the enclosing assembly, in a nested list.
+    pub parent: Option<usize>,
+    /// A hash of the row's assembly, or of its location and lot. Rows with the same part and the same hash are added
+    /// up. `None` if the quantity is not used.
+    pub group: Option<u64>,
+}
+
+enum Stop {
+    Row(Remedy, String),
+    Cell(Invalid),
+    File(FileError),
+}
+
+impl From<Invalid> for Stop {
+    fn from(invalid: Invalid) -> Self {
+        Self::Cell(invalid)
+    }
+}
+
+/// The running sums of one column, over all rows so far and over the rows since the last total. They are used to
+/// recognize total rows.
+#[derive(Debug, Default)]
+struct Sums {
+    all: Decimal,
+    section: Decimal,
+    count: usize,
+}
+
+impl Sums {
+    fn add(&mut self, value: Decimal) {
+        let add = |sum: Decimal| sum.plus(value).unwrap_or_default();
+        *self = Self { all: add(self.all), section: add(self.section), count: self.count + 1 };
+    }
+
+    fn equal(&self, value: Decimal) -> bool {
+        self.count > 0 && [self.all, self.section].contains(&value)
+    }
+}
+
+struct Classifier<'a, 'r> {
+    reader: &'r Reader<'r>,
+    columns: &'r Columns,
+    rows: &'a [Row],
+    remarks: &'r mut LineRemarks,
+    entries: Vec<Entry<'a>>,
+    /// The median number of cells in the rows that have several.
+    typical_cells: usize,
+    quantities: Sums,
+    totals: BTreeSet<usize>,
+    /// The index of the last row that has a quantity.
+    last_part: usize,
+    /// Whether the previous row was a heading, a note or a total.
+    follows_text: bool,
+    /// Whether a row has been read as a part, with or without success.
+    has_begun: bool,
+}
+
+/// Returns a table's entries and the lines of its totals. The rows that stop the import are added to `problems`.
+pub fn read<'a>(
+    reader: &Reader<'_>,
+    rows: &'a [Row],
+    remarks: &mut LineRemarks,
+    problems: &mut Vec<Problem>,
+) -> Result<(Vec<Entry<'a>>, BTreeSet<usize>), FileError> {
+    let columns = reader.columns;
+    let mut counts: Vec<usize> = rows.iter().map(|row| row.filled().count()).filter(|count| *count > 1).collect();
+    counts.sort_unstable();
+    let mut classifier = Classifier {
+        reader,
+        columns,
+        rows,
+        remarks,
+        entries: Vec::with_capacity(rows.len()),
+        typical_cells: counts.get(counts.len() / 2).copied().unwrap_or(0),
+        quantities: Sums::default(),
+        totals: BTreeSet::new(),
+        last_part: rows.iter().rposition(|row| columns.cell(row, reader.quantity_field()).has_digit()).unwrap_or(0),
+        follows_text: false,
+        has_begun: false,
+    };
+    let name = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field)).unwrap_or(Field::Name);
+    let is_named = |row: &&Row| row.line > columns.header.line && !columns.cell(row, name).is_blank();
+    let first_name = rows.iter().find(is_named).map_or(usize::MAX, |row| row.line);
+    for (index, row) in rows.iter().enumerate() {
+        let (remedy, reason) = match classifier.row(index) {
+            Ok(()) => continue,
+            Err(Stop::File(error)) => return Err(error),
+            Err(Stop::Row(remedy, reason)) => (remedy, format!("line {}{reason}", row.line)),
+            Err(Stop::Cell((field, reason))) => {
+                (remedy(reader, row, field, first_name), columns.invalid(row, field, reason).to_string())
+            }
+        };
+        classifier.follows_text = false;
+        classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
+        problems.push(Problem { line: row.line, reason, remedy });
+    }
+    Ok((classifier.entries, classifier.totals))
+}
+
+fn doubt(reason: impl std::fmt::Display) -> Stop {
+    Stop::Row(Remedy::SkipOrKeep, format!(" {reason}"))
+}
+
+/// Returns whether a heading has a multiplier, as in `Leg (x4)`, `Leg x 4`, `Leg (4 pcs)` or `Leg (4)`.
+fn has_multiplier(text: &str) -> bool {
+    let letters: Vec<char> = text.chars().collect();
+    let class = |letter: &char| (letter.is_ascii_digit(), letter.is_alphabetic(), letter.is_whitespace());
+    let runs = letters.chunk_by(|one, next| class(one) == class(next)).filter(|run| !run[0].is_whitespace());
+    let tokens: Vec<String> = runs.map(|run| run.iter().collect::<String>().to_lowercase()).collect();
+    let token = |index: Option<usize>| index.and_then(|index| tokens.get(index)).map_or("", String::as_str);
+    let is_times =
+        |word: &str| word.contains(['×', '*']) || ["x", "qty", "times", "off", "mal", "fois"].contains(&word);
+    (0..tokens.len()).filter(|index| tokens[*index].parse::<u32>().is_ok_and(|times| times > 1)).any(|index| {
+        let (before, after) = (token(index.checked_sub(1)), token(Some(index + 1)));
+        let is_counted = units::is_known(after) && !units::is_measure(after);
+        is_times(before)
+            || is_times(after)
+            || is_counted
+            || before.ends_with(['(', '（']) && after.starts_with([')', '）'])
+    })
+}
+
+impl<'a> Classifier<'a, '_> {
+    fn row(&mut self, index: usize) -> Result<(), Stop> {
+        let (row, sheet) = (&self.rows[index], self.reader.sheet);
+        if sheet.skipped.contains(row.line) {
+            self.exclude(row, "--skip-rows");
+            return Ok(());
+        }
+        self.check_width(row)?;
+        let is_kept = sheet.kept.contains(row.line);
+        if let Some(reason) = self.other_than_part(index, is_kept)? {
+            let text = row.filled().next().filter(|_| reason == HEADING).map(|(_, cell)| cell.text.as_str());
+            let quote = text.map(|text| format!(" {:?}", &text[..text.floor_char_boundary(QUOTE_BYTES_MAX)]));
+            self.remarks.ignore(row.line, &format!("{reason}{}", quote.unwrap_or_default()));
+            self.follows_text = true;
+            return Ok(());
+        }
+        self.follows_text = false;
+        // Some programs name an assembly in a row of its own.
+        let parts = [Field::Number, Field::Name, Field::Quantity];
+        if self.columns.continues && parts.iter().all(|field| self.columns.cell(row, *field).is_blank()) {
+            self.entries.push(Entry::empty(row));
+            return Ok(());
+        }
+        if !is_kept && self.columns.kind == Kind::Bill && !self.is_placed(row)? {
+            let quantity = self.reader.quantity(row).ok().flatten();
+            quantity.into_iter().for_each(|quantity| self.quantities.add(quantity.value));
+            self.exclude(row, "not placed");
+            return Ok(());
+        }
+        if !is_kept
+            && self.columns.kind == Kind::Bill
+            && let Some(reason) = self.reader.exclusion(row)
+        {
+            self.exclude(row, reason);
+            return Ok(());
+        }
+        if self.columns.kind == Kind::Stock && self.columns.text(row, Field::Quantity) == "not stocked" {
+            self.exclude(row, "not stocked at this location");
+            return Ok(());
+        }
+        let quantity = self.quantity(index)?;
+        let value = quantity.as_ref().map(|quantity| quantity.value);
+        if self.columns.kind == Kind::Bill && value.is_some_and(Decimal::is_zero) {
+            self.exclude(row, "quantity 0");
+            return Ok(());
+        }
+        if !is_kept {
+            self.check_certain(index, value)?;
+        }
+        self.reader.check_currency(row).map_err(Stop::File)?;
+        let fact = self.reader.part(row, quantity.as_ref(), self.remarks)?;
+        let (optional, loss) = (self.reader.flag(row, Field::Optional)?, self.reader.loss(row, &fact.unit)?);
+        self.note(&fact, row, value);
+        value.into_iter().for_each(|value| self.quantities.add(value));
+
+        self.entries.push(Entry { fact: Some(fact), quantity: value, optional, loss, ..Entry::empty(row) });
+        Ok(())
+    }
+
+    /// Ignores a part. It keeps its place in the structure, so that its components do not move to another assembly.
+    fn exclude(&mut self, row: &'a Row, reason: &str) {
+        self.remarks.ignore(row.line, reason);
+        let is_parent =
+            self.columns.continues && PARENTS.iter().any(|field| !self.columns.cell(row, *field).is_blank());
+        self.entries.extend((is_parent || tree::has_position(self.columns, row)).then(|| Entry::empty(row)));
+    }
+
+    /// Checks for cells to the right of the header's last column. In a worksheet they can be remarks, but in a text
+    /// file they indicate a stray separator.
+    fn check_width(&self, row: &Row) -> Result<(), Stop> {
+        let header = &self.columns.header;
+        let is_known = |column: usize| {
+            column < header.names.len()
+                || header.dismissed.contains(&column)
+                || header.chosen.iter().any(|it| it.1 == column)
+        };
+        match row.filled().find(|(column, _)| !is_known(*column)) {
+            Some((column, _)) if self.reader.sheet.separator.is_some() && header.line > 0 => {
+                let error = FileError::Fields { line: row.line, found: row.cells.len(), expected: header.names.len() };
+                Err(Stop::File(FileError::Layout(format!("{error}, or specify {}", header.ignore_option(column)))))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the reason to ignore a row that is not a part, such as "total or charge". Returns `None` for a part.
+    fn other_than_part(&mut self, index: usize, is_kept: bool) -> Result<Option<&'static str>, Stop> {
+        let (row, columns) = (&self.rows[index], self.columns);
+        if !row.cells.iter().any(|cell| cell.text.contains(char::is_alphanumeric)) {
+            return Ok(Some("ruled line"));
+        }
+        let quantity = self.reader.quantity(row).ok().flatten().map(|number| number.value);
+        let is_filled = |field: &Field| !columns.text(row, *field).is_empty();
+        let is_named = IDENTITY.iter().any(is_filled) || columns.continues && PARENTS.iter().any(is_filled);
+        let is_above = row.line < columns.header.line;
+        if is_kept && is_named && !is_above {
+            return Ok(None);
+        }
+        let is_total = self.is_total(row, quantity, is_named)?;
+        let mut labels = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell)).peekable();
+        if (is_total || !is_named) && (labels.peek().is_none() || labels.any(|label| mentions(&label.text, &TOTALS))) {
+            self.totals.insert(row.line);
+        }
+        if is_total {
+            self.quantities.section = Decimal::default();
+            return Ok(Some("total or charge"));
+        }
+        let has_quantity = quantity.is_some() && (is_named || self.reader.quantity_field() == Field::Quantity);
+        let mut cells = row.filled().map(|(_, cell)| cell);
+        let (Some(first), second) = (cells.next(), cells.next()) else { return Ok(None) };
+        let is_counted =
+            quantity.is_some() && self.reader.quantity_field() == Field::Designators && second.is_some_and(is_text);
+        let has_designators = is_counted || designators::is_list(columns.text(row, Field::Designators));
+        if second.is_none()
+            && !is_number(first)
+            && (is_above || !has_quantity && !has_designators && (!is_named || self.is_heading(index, first)))
+        {
+            let changes_parts = has_multiplier(&first.text)
+                || mentions(&first.text, &OPTIONAL)
+                || mentions(&first.text, &NOT_PLACED)
+                || units::is_measure(&first.text);
+            let has_parts = self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
+            if has_parts && columns.kind == Kind::Stock && words::mentions_blocked(&first.text) {
+                let reason = format!(
+                    ": {:?} may mean that the stock below it is blocked, which requires a status column. Without this \
+                     row, that stock is available",
+                    first.text
+                );
+                return Err(Stop::Row(Remedy::Skip, reason));
+            }
+            if changes_parts && has_parts && columns.kind.has_quantities() {
+                let reason = format!(
+                    ": {:?} may change the quantities below it. If they are already correct, this row can be ignored",
+                    first.text
+                );
+                return Err(Stop::Row(Remedy::Skip, reason));
+            }
+            return Ok(Some(HEADING));
+        }
+        let is_label = first.text.ends_with([':', '：']) && cells.next().is_none() && !has_quantity;
+        let is_empty = !is_named && !has_designators && (!has_quantity || quantity.is_some_and(Decimal::is_zero));
+        Ok((is_label || is_empty).then_some("no part"))
+    }
+
+    /// Returns whether a row with only a name is a heading or a note, rather than a part whose quantity is missing.
+    fn is_heading(&self, index: usize, cell: &Cell) -> bool {
+        let row = &self.rows[index];
+        let previous = index.checked_sub(1).map_or(0, |index| self.rows[index].line).max(self.columns.header.line);
+        let is_wide = self.typical_cells >= WIDE_CELLS_MIN;
+        let is_footer = self.follows_text && index > self.last_part;
+        let is_first = previous == self.columns.header.line && is_wide;
+        let is_apart = row.line > previous + 1 || is_footer || is_first;
+        // A missing quantity suggests a heading only if other rows have a quantity or, in the kinds of list that have
+        // no quantities, fill several cells.
+        let is_exception =
+            self.columns.has(self.reader.quantity_field()) || is_wide && !self.columns.kind.has_quantities();
+        let is_plain = |other: &Row| other.filled().any(|(_, cell)| !cell.is_bold);
+        let is_emphasized = cell.text.ends_with([':', '：'])
+            || ["# ", "##", "**", "==", "--"].iter().any(|mark| cell.text.starts_with(mark))
+            || cell.is_bold && self.rows.get(index + 1).is_some_and(is_plain);
+        !self.columns.continues && (is_emphasized || is_apart && is_exception)
+    }
+
+    /// Returns whether a row is a total or a charge, such as shipping. Such a row has one label and otherwise only
+    /// numbers. A row that names no part is also a total if its quantity is the sum of the rows above.
+    fn is_total(&self, row: &Row, quantity: Option<Decimal>, is_named: bool) -> Result<bool, Stop> {
+        let mut texts = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell));
+        let is_sum = quantity.is_some_and(|quantity| self.quantities.equal(quantity));
+        let (Some(label), None) = (texts.next(), texts.next()) else {
+            return Ok(!is_named && is_sum && self.columns.text(row, Field::Designators).is_empty());
+        };
+        let (word, has_quantity) =
+            (folded(&label.text), quantity.is_some() && self.reader.quantity_field() == Field::Quantity);
+        if !mentions(&label.text, &TOTALS) {
+            let is_charge = CHARGES.contains(&word)
+                || row.filled().nth(1).is_some()
+                    && !has_quantity
+                    && self.columns.kind == Kind::Bill
+                    && mentions(&label.text, &CHARGES);
+            return Ok(!is_named && is_sum || is_charge && !has_quantity);
+        }
+        let other_name = self.columns.used(row).any(|(field, cell)| {
+            [Field::Number, Field::Name].contains(&field) && !cell.is_blank() && !std::ptr::eq(cell, label)
+        });
+        let lacks_quantity = !has_quantity && self.columns.kind.has_quantities();
+        if !other_name && (TOTALS.contains(&word) || lacks_quantity || is_sum && self.quantities.count > 1) {
+            return Ok(true);
+        }
+        if other_name || !has_quantity {
+            Ok(false)
+        } else {
+            Err(doubt(format_args!("may be a total ({:?}) or a part", label.text)))
+        }
+    }
+
+    /// Returns whether the part is placed (fitted to the product), according to the row's flag columns and to marks
+    /// such as `DNP` (do not place) in any other cell.
+    fn is_placed(&self, row: &Row) -> Result<bool, Stop> {
+        if !self.reader.is_placed(row)? {
+            return Ok(false);
+        }
+        let (columns, header) = (self.columns, &self.columns.header);
+        if header.program.is_some_and(|program| !program.is_extensible) {
+            return Ok(true);
+        }
+        let cells =
+            || row.filled().filter(|(column, cell)| !header.dismissed.contains(column) && !cell.text.contains("://"));
+        if cells().any(|(_, cell)| NOT_PLACED.contains(&folded(&cell.text))) {
+            return Ok(false);
+        }
+        let is_zero = self.reader.quantity(row).is_ok_and(|quantity| quantity.is_some_and(|it| it.value.is_zero()));
+        let is_abbreviated = |column: usize, cell: &Cell| {
+            columns.columns(Field::Value).any(|it| it == column)
+                && (cell.text == "NC" || cell.text.starts_with(char::is_numeric) && cell.text.ends_with("/NC"))
+        };
+        if let Some((_, cell)) = cells().find(|(column, cell)| {
+            !is_zero && (mentions(&cell.text, &NOT_PLACED_IN_TEXT) || is_abbreviated(*column, cell))
+        }) {
+            return Err(doubt(format_args!("may be a do-not-place (DNP) part, because it contains {:?}", cell.text)));
+        }
+        if !is_zero
+            && columns.has(Field::Placed)
+            && columns.cells(row, Field::Placed).all(|cell| words::is_placeholder(&cell.text))
+            && self.blank_means_no()
+        {
+            let reason =
+                format!("may be a do-not-place (DNP) part, because {:?} is empty", columns.name(Field::Placed));
+            return if columns.is_chosen(Field::Placed) { Ok(false) } else { Err(doubt(reason)) };
+        }
+        Ok(true)
+    }
+
+    /// Returns whether the first value in the `placed` column means "yes". An empty cell may then mean "no".
+    fn blank_means_no(&self) -> bool {
+        /// The number of rows that are searched for a value.
+        const SAMPLE_ROWS: usize = 200;
+        let mut rows = self.rows.iter().take(SAMPLE_ROWS);
+        let first = rows.find(|row| !self.columns.text(row, Field::Placed).is_empty());
+        first.is_some_and(|row| self.reader.is_placed(row).unwrap_or(true))
+    }
+
+    /// Returns the row's quantity. Only the product at the top of a nested list needs none.
+    fn quantity(&mut self, index: usize) -> Result<Option<Number>, Stop> {
+        let row = &self.rows[index];
+        if !self.columns.kind.has_quantities() {
+            return Ok(None);
+        }
+        let is_first = !std::mem::replace(&mut self.has_begun, true) && self.entries.is_empty();
+        let (field, missing) = (self.reader.quantity_field(), self.reader.sheet.settings.missing_quantity);
+        let cell = self.columns.cell(row, field);
+        let reason = match self.reader.quantity(row) {
+            Ok(None) if is_first && tree::is_root(self.columns, &self.rows[index..]) => return Ok(None),
+            Ok(None) if row.filled().nth(1).is_none() => {
+                "is empty, and the row may be a part or a section heading".to_owned()
+            }
+            Ok(None) if cell.is_blank() => "is empty".to_owned(),
+            Ok(None) => format!("{:?} is not a number", cell.text),
+            Err((_, reason)) if !cell.has_digit() && !words::is_formula_error(&cell.text) => reason,
+            other => return Ok(other?),
+        };
+        let value = missing
+            .ok_or_else(|| Stop::Row(Remedy::SkipOrQuantity, format!(", {}: {reason}", self.columns.name(field))))?;
+        self.remarks.add(row.line, format!("quantity {value} from --missing-quantity"));
+        Ok(Some(Number { value, unit: String::new() }))
+    }
+
+    /// Fails if a row looks like a part but is hidden, is struck out, or may be a total.
+    fn check_certain(&self, index: usize, quantity: Option<Decimal>) -> Result<(), Stop> {
+        let row = &self.rows[index];
+        if let Some(field) = self.reader.out_of_effect(row) {
+            return Err(doubt(format_args!(
+                "may not apply today: {:?} is {}",
+                self.columns.name(field),
+                self.columns.text(row, field)
+            )));
+        }
+        if row.is_hidden {
+            return Err(doubt("is hidden"));
+        }
+        let matters = |field: Field| IDENTITY.contains(&field) || field == self.reader.quantity_field();
+        if self.columns.used(row).any(|(field, cell)| cell.is_struck && matters(field)) {
+            return Err(doubt("is struck out"));
+        }
+        // If a total's label is in an unknown language, only its quantity identifies the row as a total.
+        let is_last = index == self.last_part && self.columns.has(Field::Quantity);
+        let Some(sum) = quantity.filter(|sum| is_last && self.quantities.count > 1 && self.quantities.all == *sum)
+        else {
+            return Ok(());
+        };
+        let is_sparse = self.entries.iter().all(|entry| entry.row.filled().count() > row.filled().count());
+        let is_unlikely = self.quantities.count > 2 && sum.rounded(0).is_ok_and(|sum| sum >= UNLIKELY_SUM);
+        let is_label = row.filled().filter(|(_, cell)| is_text(cell)).map(|(_, cell)| cell.has_digit()).eq([false]);
+        if is_label && (is_sparse || is_unlikely) {
+            Err(doubt("may be a total, because its quantity is the sum of the rows above"))
+        } else {
+            Ok(())
+        }
+    }
+
+    fn note(&mut self, fact: &PartRow, row: &Row, quantity: Option<Decimal>) {
+        if !fact.unit.is_empty() {
+            self.remarks.add(row.line, format!("unit {}", fact.unit));
+        }
+        let listed = self.columns.text(row, Field::Designators);
+        if designators::is_list(listed)
+            && quantity.is_some()
+            && designators::count(listed).map(Decimal::whole) != quantity
+        {
+            self.remarks.add(row.line, "the quantity is used, although the number of designators differs");
+        }
+    }
+}
+
+impl<'a> Entry<'a> {
+    fn empty(row: &'a Row) -> Self {
+        Self { row, fact: None, quantity: None, optional: false, loss: None, parent: None, group: None }
+    }
+}

@@ -1,0 +1,148 @@
+//! Finds the header of a table, and assigns its columns to fields.
+
+use crate::base::error::FileError;
+use crate::base::report::listed;
+use crate::map::books::headings::{Field, Layout};
+use crate::map::header;
+use crate::notation::vocabulary::{BOOKS, text};
+use crate::notation::words::plain;
+use crate::read::table::{Row, Table};
+
+/// The number of rows at the top of a table in which the header is searched for.
+const HEADER_ROWS_MAX: usize = 50;
+/// The length of an ISO 4217 currency code.
+const CURRENCY_CODE_LEN: usize = 3;
+
+/// The headings that the user assigned to fields, normalized. An empty heading excludes the field.
+pub type Mapping = Vec<(Field, String)>;
+
+/// The meaning of a table's columns.
+#[derive(Debug)]
+pub struct Columns {
+    /// The index of the header among the table's rows.
+    pub header: usize,
+    /// The fields and their columns.
+    pub fields: Vec<(Field, usize)>,
+}
+
+impl Columns {
+    /// Uses the row with the most recognized headings as the header. Returns the count of these headings, and the
+    /// columns.
+    pub fn find(
+        table: &Table,
+        layout: &Layout,
+        mapping: &Mapping,
+        ignored: &[String],
+    ) -> Result<(usize, Self), FileError> {
+        let rows = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().rev();
+        let candidates = rows.map(|(header, row)| Self { header, fields: assign(row, layout, mapping, ignored) });
+        let rank = |it: &Self| (it.fields.len(), table.rows[it.header].cells.len());
+        let mut best = candidates.max_by_key(rank).ok_or(FileError::Empty)?;
+        let header = &table.rows[best.header];
+        let headings = || listed(header.cells.iter().map(|cell| format!("{:?}", cell.text)), ", ");
+        if let Some((_, wanted)) = mapping.iter().find(|(field, heading)| !heading.is_empty() && !best.has(*field)) {
+            let option = layout.columns_option;
+            return Err(FileError::Layout(format!("has no column {wanted:?} (from {option}) among {}", headings())));
+        }
+        best.settle_shape(mapping);
+        if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
+            return Err(FileError::Layout(format!(
+                "has the headings {}, but requires {}",
+                headings(),
+                layout.requirement
+            )));
+        }
+        if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
+        {
+            return Err(FileError::Layout(format!(
+                "has debit and credit columns, so the side {heading:?} does not apply: also specify --columns amount=HEADING"
+            )));
+        }
+        let is_repeated = |pair: &&[(Field, usize)]| pair[0].0 == pair[1].0 && pair[0].0 != Field::Memo;
+        if let Some(pair) = best.fields.windows(2).find(is_repeated) {
+            let heading = &header.cell(pair[0].1).text;
+            return Err(FileError::Layout(format!("has several columns named {heading:?}: rename all but one")));
+        }
+        Ok((best.fields.len(), best))
+    }
+
+    pub fn has(&self, field: Field) -> bool {
+        self.of(field).next().is_some()
+    }
+
+    /// Returns the columns of a field.
+    pub fn of(&self, field: Field) -> impl Iterator<Item = usize> {
+        self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
+    }
+
+    /// Chooses one set of account and amount columns if the file has several, such as both `Amount` and `Debit` with
+    /// `Credit`. The other columns are then reported as ignored.
+    fn settle_shape(&mut self, mapping: &Mapping) {
+        use Field::{Account, Amount, Credit, CreditAccount, Debit, DebitAccount, Side};
+        let has_both_sides = self.has(Debit) && self.has(Credit);
+        let is_amount_mapped = self.has(Amount) && mapping.iter().any(|(field, _)| *field == Amount);
+        let unused: &[Field] = if self.has(DebitAccount) && self.has(CreditAccount) {
+            &[Account, Debit, Credit]
+        } else if has_both_sides && self.has(Amount) && !self.has(Account) {
+            // In a file with the columns Debit, Credit and Amount, the first two hold accounts.
+            self.fields.retain(|(field, _)| ![DebitAccount, CreditAccount].contains(field));
+            for (field, _) in self.fields.iter_mut().filter(|(field, _)| [Debit, Credit].contains(field)) {
+                *field = if *field == Debit { DebitAccount } else { CreditAccount };
+            }
+            &[]
+        } else if has_both_sides && !is_amount_mapped {
+            &[DebitAccount, CreditAccount, Amount, Side]
+        } else {
+            &[DebitAccount, CreditAccount, Debit, Credit]
+        };
+        self.fields.retain(|(field, _)| !unused.contains(field));
+    }
+}
+
+/// Normalizes a heading. A number sign counts as "no", so that `Account #` differs from `Account`.
+pub fn normalized(heading: &str) -> String {
+    plain(&heading.replace('#', "no"))
+}
+
+/// Splits a heading such as `Debit (EUR)` into its name and its currency code.
+pub fn split_currency(heading: &str) -> Option<(&str, &str)> {
+    let (name, code) = heading.trim_end_matches([')', ']']).rsplit_once([' ', '(', '[', '_'])?;
+    let is_code = code.len() == CURRENCY_CODE_LEN && code.bytes().all(|byte| byte.is_ascii_uppercase());
+    (is_code && !["NUM", "SYM"].contains(&code)).then_some((name, code))
+}
+
+/// Returns the fields that a row has if it is the header. The columns of a field are adjacent in the result.
+pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String]) -> Vec<(Field, usize)> {
+    let ignored = find_all(row, ignored);
+    let names: Vec<String> = row.cells.iter().map(|cell| normalized(&cell.text)).collect();
+    let without_currency: Vec<Option<String>> =
+        row.cells.iter().map(|cell| split_currency(&cell.text).map(|(name, _)| plain(name))).collect();
+    let is_mapped =
+        |column: usize| ignored.contains(&column) || mapping.iter().any(|(_, heading)| *heading == names[column]);
+    let mut fields = Vec::new();
+    for &(field, name) in layout.fields {
+        let usual = text(&BOOKS[layout.name][name]);
+        let mapped: Vec<&str> = mapping.iter().filter(|it| it.0 == field).map(|it| it.1.as_str()).collect();
+        let is_automatic = mapped.is_empty();
+        let is_money = matches!(field, Field::Debit | Field::Credit | Field::Amount | Field::Balance);
+        let headings = if is_automatic { usual.split_whitespace().collect() } else { mapped };
+        for heading in headings.into_iter().filter(|heading| !heading.is_empty()) {
+            let is_named = |column: &usize| {
+                names[*column] == heading || is_money && without_currency[*column].as_deref() == Some(heading)
+            };
+            let before = fields.len();
+            let columns = (0..names.len()).filter(is_named).filter(|column| !(is_automatic && is_mapped(*column)));
+            fields.extend(columns.map(|column| (field, column)));
+            if fields.len() > before && field != Field::Memo {
+                break;
+            }
+        }
+    }
+    fields
+}
+
+/// Returns the columns that an option gives by heading or position.
+pub fn find_all(row: &Row, wanted: &[String]) -> Vec<usize> {
+    let names: Vec<String> = row.cells.iter().map(|cell| cell.text.clone()).collect();
+    wanted.iter().filter_map(|wanted| header::find(&names, wanted)).collect()
+}

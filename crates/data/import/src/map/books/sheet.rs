@@ -1,0 +1,198 @@
+//! Reads a file into rows whose cells can be looked up by field, and reports the columns that are not used.
+
+use std::path::PathBuf;
+
+use crate::base::error::{FileError, ImportError};
+use crate::base::limits::BOOKS_BYTES_MAX;
+use crate::base::report::LineNotes;
+use crate::map::books::columns::{Columns, Mapping, assign, normalized};
+use crate::map::books::headings::{Field, JOURNAL, Layout, POSITION};
+use crate::map::books::options::{BooksOptions, InputFile};
+use crate::map::settings::Numbers;
+use crate::notation::words::plain;
+use crate::read::code_page;
+use crate::read::source::{self, ReadOptions};
+use crate::read::table::{Cell, Row};
+
+/// The normalized labels of rows that add up other rows.
+const TOTALS: [&str; 6] = ["total", "totals", "subtotal", "grandtotal", "sum", "summe"];
+
+/// Returns whether a cell holds nothing but the label of a total.
+pub fn is_total(cell: &Cell) -> bool {
+    cell.text.len() <= "Grand total:".len() && TOTALS.contains(&plain(&cell.text).as_str())
+}
+
+/// Returns an id or a code without the `.0` that data tools append to whole numbers.
+pub fn identifier(cell: &Cell) -> &str {
+    let whole = cell.text.strip_suffix(".0").filter(|whole| whole.parse::<u64>().is_ok());
+    whole.unwrap_or(&cell.text)
+}
+
+/// The data rows of a file, and the meaning of their columns.
+#[derive(Debug)]
+pub struct Sheet {
+    pub path: PathBuf,
+    pub rows: Vec<Row>,
+    pub columns: Columns,
+    pub header: Row,
+    /// The lines that repeat the header, as they do where two exports are joined.
+    pub joints: Vec<usize>,
+    /// The lines to import although they are doubtful.
+    pub kept: Numbers,
+    /// The columns whose usual field the user disabled or assigned to another column.
+    pub overridden: Vec<usize>,
+    /// The columns to store as metadata.
+    metadata: Vec<usize>,
+}
+
+impl Sheet {
+    pub fn read(
+        file: &InputFile,
+        layout: &Layout,
+        options: &BooksOptions,
+        notes: &mut Vec<String>,
+    ) -> Result<Self, ImportError> {
+        let mapping = mapping(file, layout)?;
+        let bytes = source::bytes_up_to(&file.path, BOOKS_BYTES_MAX)?;
+        let in_file = |source| {
+            let source = match source {
+                FileError::Sheets(names) => FileError::Layout(format!(
+                    "has several worksheets with the required columns ({names}): choose one with {}",
+                    layout.sheet_option
+                )),
+                other => other,
+            };
+            ImportError::File { path: file.path.clone(), source }
+        };
+        let encoding = code_page::choose(&bytes, options.reading.encoding, &file.path, notes).map_err(in_file)?;
+        let reading = ReadOptions { encoding, sheet: file.sheet.as_deref() };
+        let (table, columns) = source::read(&bytes, &reading, |table| {
+            Columns::find(table, layout, &mapping, &options.reading.ignored_columns)
+        })
+        .map_err(in_file)?;
+
+        let (mut rows, mut skipped) = (table.rows, LineNotes::default());
+        let header = rows[columns.header].clone();
+        rows[..columns.header].iter().for_each(|row| skipped.add("skipped above the header", row.line));
+        rows.drain(..=columns.header);
+        let joints: Vec<usize> = rows.extract_if(.., |row| row.cells == header.cells).map(|row| row.line).collect();
+        for line in &joints {
+            skipped.add("skipped as a repeated header", *line);
+        }
+        let name = file.path.display().to_string();
+        let unwanted = options.reading.skipped_rows.of(&name, &table.sheet);
+        let kept = options.reading.kept_rows.of(&name, &table.sheet);
+        for row in rows.extract_if(.., |row| layout.name == JOURNAL.name && unwanted.contains(row.line)) {
+            skipped.add("skipped with --skip-rows", row.line);
+        }
+        // A merged amount counts once, and a merged date or id starts only one entry.
+        rows.iter_mut()
+            .flat_map(|row| &mut row.cells)
+            .filter(|cell| cell.is_merged)
+            .for_each(|cell| *cell = Cell::default());
+        skipped.report(&file.path, notes);
+        notes.extend(rows.is_empty().then(|| format!("{}: has no rows below the header", file.path.display())));
+        if table.separator.is_some() {
+            check_widths(&rows, header.cells.len()).map_err(in_file)?;
+        }
+
+        let wanted: Vec<String> = options.metadata.iter().map(|heading| plain(heading)).collect();
+        let is_wanted = |cell: &Cell| !cell.is_blank() && wanted.contains(&plain(&cell.text));
+        let metadata = (0..header.cells.len()).filter(|column| is_wanted(header.cell(*column))).collect();
+        let usual = assign(&header, layout, &Mapping::new(), &[]).into_iter();
+        let overridden = usual.filter(|it| mapping.iter().any(|(field, _)| *field == it.0)).map(|it| it.1).collect();
+        let sheet = Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata };
+        notes.extend(sheet.ignored_columns());
+        Ok(sheet)
+    }
+
+    /// Returns a row's cell for a field, or a blank cell if no column has the field.
+    pub fn cell<'a>(&self, row: &'a Row, field: Field) -> &'a Cell {
+        row.cell(self.columns.of(field).next().unwrap_or(usize::MAX))
+    }
+
+    /// Returns the heading of a field's column, or an empty string.
+    pub fn heading(&self, field: Field) -> &str {
+        &self.cell(&self.header, field).text
+    }
+
+    /// Returns which of several joined exports a line belongs to.
+    pub fn export_of(&self, line: usize) -> usize {
+        self.joints.partition_point(|joint| *joint < line)
+    }
+
+    pub fn metadata_keys(&self) -> impl Iterator<Item = &str> {
+        self.metadata_cells(&self.header).map(|cell| cell.text.as_str())
+    }
+
+    /// Returns a row's cells in the order of [`Self::metadata_keys`].
+    pub fn metadata_cells<'a>(&self, row: &'a Row) -> impl Iterator<Item = &'a Cell> {
+        self.metadata.iter().map(|column| row.cell(*column))
+    }
+
+    /// Returns the error for an invalid cell.
+    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<String>) -> ImportError {
+        let source = FileError::Value { line: row.line, column: self.heading(field).to_owned(), reason: reason.into() };
+        ImportError::File { path: self.path.clone(), source }
+    }
+
+    /// Returns the error for a row, or for the transaction that starts in it.
+    pub fn invalid_line(&self, line: usize, reason: impl Into<String>) -> ImportError {
+        ImportError::File { path: self.path.clone(), source: FileError::Row { line, reason: reason.into() } }
+    }
+
+    /// Returns the unused columns that have a heading or a value.
+    pub fn unread_columns(&self) -> Vec<usize> {
+        let mut is_ignored = Vec::new();
+        for row in self.rows.iter().chain([&self.header]) {
+            is_ignored.resize(is_ignored.len().max(row.cells.len()), false);
+            is_ignored.iter_mut().zip(&row.cells).for_each(|(ignored, cell)| *ignored |= !cell.is_blank());
+        }
+        for column in self.columns.fields.iter().map(|(_, column)| column).chain(&self.metadata) {
+            is_ignored[*column] = false;
+        }
+        (0..is_ignored.len()).filter(|column| is_ignored[*column]).collect()
+    }
+
+    fn ignored_columns(&self) -> Option<String> {
+        let name = |column: usize| match self.header.cell(column) {
+            cell if cell.is_blank() => format!("column {} (no heading)", column + 1),
+            cell => format!("{:?}", cell.text),
+        };
+        let names: Vec<String> = self.unread_columns().into_iter().map(name).collect();
+        let path = self.path.display();
+        (!names.is_empty())
+            .then(|| format!("{path}: ignored columns: {}; use --metadata HEADING to store a column", names.join(", ")))
+    }
+}
+
+fn mapping(file: &InputFile, layout: &Layout) -> Result<Mapping, ImportError> {
+    let resolve = |(name, heading): &(String, String)| {
+        let known = layout.fields.iter().find(|(_, known)| known == name);
+        known.map(|(field, ..)| (*field, normalized(heading))).ok_or_else(|| {
+            let names: Vec<&str> = layout.fields.iter().map(|(_, name)| *name).collect();
+            let reason = format!("unknown field {name:?}; the fields are {}", names.join(", "));
+            ImportError::InvalidOption { option: layout.columns_option, reason }
+        })
+    };
+    file.columns.iter().map(resolve).collect()
+}
+
+/// Fails for a row with extra fields, because an unquoted separator, as in `1,200.00`, shifts its values. Blank extra
+/// fields are accepted if every row has them.
+fn check_widths(rows: &[Row], expected: usize) -> Result<(), FileError> {
+    let usual = rows.iter().map(|row| row.cells.len()).filter(|len| *len >= expected).min().unwrap_or(expected);
+    let is_too_wide = |row: &&Row| row.cells.len() > usual || !row.cells.iter().skip(expected).all(Cell::is_blank);
+    let error = |row: &Row| FileError::Fields { line: row.line, found: row.cells.len(), expected };
+    rows.iter().find(is_too_wide).map(error).map_or(Ok(()), Err)
+}
+
+/// Returns whether a file has one row per movement, not one per posting.
+pub fn has_movements(sheet: &Sheet) -> bool {
+    sheet.columns.has(Field::DebitAccount)
+}
+
+/// Returns whether hledger wrote a file.
+pub fn is_from_hledger(sheet: &Sheet) -> bool {
+    plain(sheet.heading(Field::Id)) == POSITION
+}

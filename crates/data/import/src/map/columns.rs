@@ -1,0 +1,578 @@
+//! Decides the meaning of each column from its heading and its values.
+
+use std::collections::BTreeSet;
+
+use crate::base::error::FileError;
+use crate::base::limits::CELLS_MAX;
+use crate::base::report::ColumnReport;
+use crate::map::evidence::{self, Values};
+use crate::map::header::{Candidate, Header};
+use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key};
+use crate::map::options::Options;
+use crate::map::{flows, products};
+use crate::notation::currencies;
+use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS, TOTALS, folded};
+use crate::notation::words::{self, mentions};
+use crate::read::table::{Cell, Row};
+
+/// The fields that must map to exactly one column. If two columns match such a field equally well and their values
+/// differ, the import fails and the user must choose.
+const ONE_ONLY: &[Field] = &[
+    Field::ParentNumber,
+    Field::ParentName,
+    Field::Number,
+    Field::Name,
+    Field::Quantity,
+    Field::Unit,
+    Field::Level,
+    Field::Price,
+    Field::Minimum,
+    Field::Lot,
+    Field::Expiry,
+];
+/// The fields that are read from every matching column.
+const SEVERAL: &[Field] = &[
+    Field::Value,
+    Field::Variant,
+    Field::SupplierNumber,
+    Field::NotPlaced,
+    Field::Placed,
+    Field::Blocked,
+    Field::Status,
+];
+/// A quantity heading with this rank or a higher (worse) one, such as `Count` or `Amount`, is ambiguous. It is accepted
+/// only if the column's values look like quantities.
+const WEAK_QUANTITY_RANK: usize = 2;
+/// A part number heading with this rank or a higher (worse) one, such as `No.` or `Code`, is ambiguous. It is accepted
+/// only if the column's values look like part numbers.
+const WEAK_NUMBER_RANK: usize = 4;
+/// The minimum length of a part number under an ambiguous heading. Shorter values are positions or quantities.
+const NUMBER_LETTERS_MIN: usize = 3;
+
+/// The maximum number of recognized headings in one table. They are compared in pairs.
+const CANDIDATES_MAX: usize = 500;
+
+/// The mapping from a table's columns to fields.
+#[derive(Debug, Clone)]
+pub struct Columns {
+    pub header: Header,
+    pub kind: Kind,
+    /// Whether a row without an assembly belongs to the assembly of the previous row.
+    pub continues: bool,
+    /// Whether the quantity's heading can also mean something else.
+    pub is_quantity_weak: bool,
+    /// The columns with values whose meaning is unknown, and which could therefore tell two parts apart.
+    pub unknown: Vec<usize>,
+    /// The columns that have values but are not read, except for those that the user excludes.
+    pub ignored: Vec<usize>,
+    /// The columns of free text.
+    pub remarks: Vec<usize>,
+    /// The columns that have a value.
+    filled: BTreeSet<usize>,
+    /// Pairs of a field and a column index. A field can have several columns.
+    fields: Vec<(Field, usize)>,
+}
+
+/// Returns the rows whose values are evidence for the meaning of the columns: not titles, totals or notes.
+pub fn typical_rows<'a>(header: &Header, rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
+    let is_total = |row: &Row| row.filled().next().is_some_and(|(_, cell)| TOTALS.contains(&folded(&cell.text)));
+    let mut rows: Vec<&Row> = rows.filter(|row| !is_total(row)).collect();
+    let fields = header.candidates.iter().map(|it| (it.field, it.column)).chain(header.chosen.iter().copied());
+    let quantities: Vec<usize> = fields.filter(|(field, _)| *field == Field::Quantity).map(|it| it.1).collect();
+    let is_typical = |row: &&Row| {
+        let has_quantity = quantities.is_empty() || quantities.iter().any(|column| row.cell(*column).has_digit());
+        has_quantity && row.filled().nth(1).is_some()
+    };
+    if rows.iter().any(is_typical) {
+        rows.retain(is_typical);
+    }
+    rows
+}
+
+impl Columns {
+    /// Maps the columns. `kind` is the kind that the user specified for the file, and `typical` is a part of `rows`.
+    pub fn resolve(
+        header: Header,
+        rows: &[Row],
+        typical: &[&Row],
+        kind: Kind,
+        options: &Options,
+    ) -> Result<Self, FileError> {
+        // Many databases have the headings of InvenTree, but its ids are numbers.
+        let is_text_id = |it: &Candidate| {
+            it.field == Field::PartId
+                && Values { rows: typical, column: it.column }.most(|cell| !evidence::is_number(cell))
+        };
+        let header = if header.candidates.iter().any(is_text_id) {
+            Header::of_program(&header.row(), None, kind, &options.reading)
+        } else {
+            header
+        };
+        let filled: BTreeSet<usize> = rows.iter().flat_map(|row| row.filled().map(|(column, _)| column)).collect();
+        if filled.len().max(header.candidates.len()).saturating_mul(rows.len()) > CELLS_MAX
+            || header.candidates.len() > CANDIDATES_MAX
+        {
+            return Err(FileError::TooManyCells);
+        }
+        let mut choice = Choice { header: &header, rows: typical, candidates: header.candidates.clone(), kind };
+        choice.drop_flags();
+        choice.settle_fallbacks();
+        if header.program.is_none() {
+            choice.settle_quantities();
+            choice.settle_positions();
+            choice.settle_designators();
+            choice.settle_products();
+            choice.settle_codes();
+        }
+        if header.program.is_none_or(|program| program.is_extensible) {
+            choice.settle_values();
+        }
+        choice.settle_kind(options.product.is_some());
+        choice.settle_prices(&options.currency);
+        let kind = choice.kind;
+        if kind == Kind::Bill && header.program.is_none() {
+            choice.settle_roles(options.product.is_some())?;
+        }
+        let is_quantity_weak = choice.best(Field::Quantity).is_some_and(|it| choice.is_weak_quantity(it));
+        let mut fields = header.chosen.clone();
+        fields.extend(choice.fields()?);
+        fields.retain(|(field, _)| field.applies_to(kind));
+
+        let (mut unknown, mut remarks) = (Vec::new(), Vec::new());
+        let is_open = header.program.is_none_or(|program| program.is_extensible);
+        let is_unused =
+            |column: &&usize| !header.dismissed.contains(column) && fields.iter().all(|it| it.1 != **column);
+        let ignored: Vec<usize> = filled.iter().filter(is_unused).copied().collect();
+        for &column in ignored.iter().filter(|_| is_open) {
+            match choice.role(column) {
+                Role::Remark => remarks.push(column),
+                Role::Unknown => unknown.push(column),
+                Role::Harmless => {}
+            }
+        }
+        let continues = header.program.is_some_and(|program| program.continues);
+        Ok(Self { header, kind, continues, is_quantity_weak, unknown, ignored, remarks, filled, fields })
+    }
+
+    pub fn has(&self, field: Field) -> bool {
+        self.column(field).is_some()
+    }
+
+    pub fn has_any(&self, fields: &[Field]) -> bool {
+        fields.iter().any(|field| self.has(*field))
+    }
+
+    /// Returns whether the user assigned the field.
+    pub fn is_chosen(&self, field: Field) -> bool {
+        self.header.chosen.iter().any(|(other, _)| *other == field)
+    }
+
+    pub fn column(&self, field: Field) -> Option<usize> {
+        self.columns(field).next()
+    }
+
+    pub fn columns(&self, field: Field) -> impl Iterator<Item = usize> {
+        self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
+    }
+
+    /// Returns a field's cell, or a blank cell if the file has no such column.
+    pub fn cell<'a>(&self, row: &'a Row, field: Field) -> &'a Cell {
+        row.cell(self.column(field).unwrap_or(usize::MAX))
+    }
+
+    /// Returns the cells of all columns mapped to a field.
+    pub fn cells<'a>(&self, row: &'a Row, field: Field) -> impl Iterator<Item = &'a Cell> {
+        self.columns(field).map(|column| row.cell(column))
+    }
+
+    /// Returns a field's text, or an empty text for a placeholder such as `n/a`.
+    pub fn text<'a>(&self, row: &'a Row, field: Field) -> &'a str {
+        Some(self.cell(row, field).text.as_str()).filter(|text| !words::is_placeholder(text)).unwrap_or_default()
+    }
+
+    /// Returns the row's cells in mapped columns.
+    pub fn used<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
+        self.fields.iter().map(|(field, column)| (*field, row.cell(*column)))
+    }
+
+    /// Returns the heading of a field's column.
+    pub fn name(&self, field: Field) -> String {
+        self.column(field).map_or_else(|| field.name().to_owned(), |column| self.header.name(column))
+    }
+
+    /// Returns the option that ignores a field's column.
+    pub fn ignore_option(&self, field: Field) -> String {
+        self.header.ignore_option(self.column(field).unwrap_or_default())
+    }
+
+    /// Returns the error for an invalid value in `field` of `row`.
+    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<String>) -> FileError {
+        FileError::Value { line: row.line, column: self.name(field), reason: reason.into() }
+    }
+
+    /// Returns the meaning of each column that has a heading or a value.
+    pub fn report(&self) -> Vec<ColumnReport> {
+        let named = self.header.names.iter().enumerate().filter(|(_, name)| !name.is_empty()).map(|(column, _)| column);
+        let all: BTreeSet<usize> = named.chain(self.filled.iter().copied()).collect();
+        let report = |column: usize| {
+            let mut meanings: Vec<_> =
+                self.fields.iter().filter(|it| it.1 == column).map(|it| Some(it.0.name())).collect();
+            meanings.resize(meanings.len().max(1), None);
+            meanings.into_iter().map(move |meaning| ColumnReport { heading: self.header.name(column), meaning })
+        };
+        all.into_iter().flat_map(report).collect()
+    }
+}
+
+/// The significance of a column that is not read.
+enum Role {
+    Unknown,
+    Remark,
+    Harmless,
+}
+
+/// The candidates that remain while the values are examined.
+struct Choice<'a> {
+    header: &'a Header,
+    rows: &'a [&'a Row],
+    candidates: Vec<Candidate>,
+    kind: Kind,
+}
+
+impl<'a> Choice<'a> {
+    fn values(&self, column: usize) -> Values<'a> {
+        Values { rows: self.rows, column }
+    }
+
+    fn key(&self, column: usize) -> String {
+        self.header.names.get(column).map(|name| key(name)).unwrap_or_default()
+    }
+
+    fn of(&self, field: Field) -> Vec<Candidate> {
+        self.candidates.iter().filter(|it| it.field == field).copied().collect()
+    }
+
+    fn best(&self, field: Field) -> Option<Candidate> {
+        self.of(field).into_iter().min_by_key(|it| (self.values(it.column).is_empty(), it.rank))
+    }
+
+    /// Returns the columns that hold or may hold one of the fields.
+    fn columns(&self, fields: &[Field]) -> Vec<usize> {
+        let all = self.header.chosen.iter().copied().chain(self.candidates.iter().map(|it| (it.field, it.column)));
+        all.filter(|(field, _)| fields.contains(field)).map(|(_, column)| column).collect()
+    }
+
+    fn has(&self, fields: &[Field]) -> bool {
+        !self.columns(fields).is_empty()
+    }
+
+    fn remove(&mut self, candidate: Candidate) {
+        self.candidates.retain(|other| *other != candidate);
+    }
+
+    /// Makes `candidate` the only possible meaning of its column.
+    fn fix(&mut self, candidate: Candidate) {
+        self.candidates.retain(|other| other.column != candidate.column);
+        self.candidates.push(candidate);
+    }
+
+    fn is_weak_quantity(&self, candidate: Candidate) -> bool {
+        let later = if self.kind == Kind::Stock { STOCK_RANKS } else { 0 };
+        self.header.program.is_none() && candidate.rank >= WEAK_QUANTITY_RANK + later
+    }
+
+    /// Discards the meanings that a column's values contradict. An `Assembly` column with yes/no values does not name a
+    /// product, and a `BOM Structure` column with numbers does not give the kind of part.
+    fn drop_flags(&mut self) {
+        for candidate in self.of(Field::Structure) {
+            if self.values(candidate.column).most(Cell::has_digit) {
+                self.remove(candidate);
+            }
+        }
+        let is_flag = |cell: &Cell| cell.text.len() > 1 && words::flag(&cell.text).is_some();
+        for candidate in IDENTITY.iter().chain([&Field::ParentName]).flat_map(|it| self.of(*it)).collect::<Vec<_>>() {
+            if self.values(candidate.column).all(is_flag) && candidate.field != Field::PartId {
+                self.remove(candidate);
+            }
+        }
+    }
+
+    /// Lets a column such as `Material` identify the part only if no other column does.
+    fn settle_fallbacks(&mut self) {
+        let fallbacks: Vec<Candidate> = self.candidates.extract_if(.., |it| it.rank == FALLBACK_RANK).collect();
+        if self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions()) {
+            fallbacks.into_iter().for_each(|candidate| self.fix(candidate));
+        }
+    }
+
+    /// Assigns the columns of a list of products and their components.
+    fn settle_roles(&mut self, has_product: bool) -> Result<(), FileError> {
+        let roles = products::roles(self.header, self.rows, has_product);
+        let has_parent = self.has(PARENTS);
+        if has_parent && roles.is_err() || self.header.chosen.iter().any(|it| PARENTS.contains(&it.0)) {
+            return Ok(());
+        }
+        let roles = roles?;
+        let is_new = |it: &(Field, usize)| PARENTS.contains(&it.0) && !self.has(&[it.0]);
+        if !roles.iter().any(is_new) || has_parent && !roles.iter().any(|it| self.columns(PARENTS).contains(&it.1)) {
+            return Ok(());
+        }
+        for (field, column) in roles {
+            if self.header.chosen.iter().all(|it| it.0 != field && it.1 != column) {
+                self.candidates.retain(|it| it.field != field);
+                self.fix(Candidate { field, rank: 0, column });
+            }
+        }
+        Ok(())
+    }
+
+    /// Decides which columns hold the quantity. Headings are ambiguous: `Amount` can be money, `Units` a unit of
+    /// measure, `Nombre` a name, and `In stock` a yes/no flag.
+    fn settle_quantities(&mut self) {
+        let is_flag = |it: &Candidate| {
+            self.key(it.column) == "instock" && self.values(it.column).all(|cell| words::flag(&cell.text).is_some())
+        };
+        let (flags, counts): (Vec<_>, Vec<_>) = self.of(Field::Quantity).into_iter().partition(is_flag);
+        if counts.iter().any(|it| !self.is_weak_quantity(*it)) {
+            flags.into_iter().for_each(|flag| self.remove(flag));
+        }
+        for candidate in self.of(Field::Quantity) {
+            let values = self.values(candidate.column);
+            let is_money = currencies::in_heading(&self.header.name(candidate.column)).is_some()
+                || values.cells().any(|cell| currencies::in_heading(&cell.text).is_some())
+                || self.key(candidate.column).starts_with("am") && self.has(&[Field::Price]) && !values.are_counts();
+            // Two kinds of column hold some other quantity: a stock list's opening, incoming or outgoing quantity, and
+            // a circuit board's order quantity, which may be for several boards.
+            let is_other = flows::is_term(self.header, self.kind, candidate.column)
+                || self.key(candidate.column).contains("order") && self.has(&[Field::Designators]);
+            let is_line_total = self.key(candidate.column).starts_with("am")
+                && self.has(&[Field::Price])
+                && counts.iter().any(|it| !self.is_weak_quantity(*it));
+            if is_line_total && !self.has(&[Field::LineTotal]) {
+                self.fix(Candidate { field: Field::LineTotal, ..candidate });
+            } else if is_other {
+                self.remove(candidate);
+            } else if !self.is_weak_quantity(candidate)
+                || !is_money && values.most(|it| it.text.starts_with(char::is_numeric))
+            {
+                self.fix(candidate);
+            } else {
+                self.remove(candidate);
+            }
+        }
+    }
+
+    /// Decides whether a column such as `Item`, `No.` or `Component` identifies the part or gives its position in the
+    /// list. A column is never used for both.
+    fn settle_positions(&mut self) {
+        let is_short = |cell: &Cell| cell.text.chars().count() < NUMBER_LETTERS_MIN;
+        for name in self.of(Field::Name).into_iter().filter(|_| self.kind == Kind::Bill) {
+            let is_position = self.columns(&[Field::ItemNumber]).contains(&name.column);
+            if !is_position && self.values(name.column).are_row_numbers() && !self.has(PARENTS) {
+                self.candidates.push(Candidate { field: Field::ItemNumber, ..name });
+            }
+        }
+        let mut positions = self.of(Field::ItemNumber);
+        // Only one position column is used, so prefer one with nested positions such as 1.1.
+        positions.sort_by_key(|candidate| !self.values(candidate.column).are_nested_positions());
+        let mut is_found = false;
+        for candidate in positions {
+            let mut others = self.columns(IDENTITY);
+            others.retain(|column| *column != candidate.column);
+            let is_named = |row: &&Row| others.iter().any(|other| !row.cell(*other).is_blank());
+            let values = self.values(candidate.column);
+            if !values.are_positions() || !self.rows.iter().any(is_named) {
+                self.remove(candidate);
+            } else if std::mem::replace(&mut is_found, true) {
+                self.candidates.retain(|other| other.column != candidate.column);
+            } else {
+                self.fix(candidate);
+            }
+        }
+        for candidate in self.of(Field::Number).into_iter().filter(|candidate| candidate.rank == WEAK_NUMBER_RANK) {
+            let is_alone = self.columns(IDENTITY).iter().all(|column| *column == candidate.column);
+            if !is_alone
+                && self.values(candidate.column).cells().any(|cell| is_short(cell) && evidence::is_number(cell))
+            {
+                self.remove(candidate);
+            }
+        }
+    }
+
+    /// Decides which column holds reference designators. `Reference` can hold designators or a part number, and
+    /// designators also appear under many other headings.
+    fn settle_designators(&mut self) {
+        let quantity = self.columns(&[Field::Quantity]).first().copied();
+        let is_counted = |values: Values<'_>| quantity.is_some_and(|quantity| values.are_designators_of(quantity));
+        for candidate in self.of(Field::Designators).into_iter().filter(|candidate| candidate.rank > 0) {
+            let (values, names) = (self.values(candidate.column), self.columns(IDENTITY));
+            let is_electronic = self.has(&[Field::Footprint, Field::Value]) || quantity.is_none();
+            let has_list = values.cells().any(|cell| cell.text.contains([',', ' ']));
+            if values.is_empty() || values.are_designators() && (is_electronic || has_list) && !names.is_empty() {
+                continue;
+            }
+            self.remove(candidate);
+            let is_code = values.most(Cell::has_digit) && names.first().is_some_and(|name| values.determine(*name));
+            // In French and Russian lists, this heading is the usual one for a part number.
+            let is_code = is_code || !self.header.name(candidate.column).is_ascii();
+            if names.is_empty() || is_code && !self.has(&[Field::Number, Field::Footprint]) {
+                self.fix(Candidate { field: Field::Number, rank: WEAK_NUMBER_RANK, column: candidate.column });
+            }
+        }
+        let is_free = |column: &usize| {
+            let is_vague =
+                |it: &Candidate| it.field == Field::Name && it.rank > 0 || self.key(it.column) == "designation";
+            self.candidates.iter().filter(|it| it.column == *column).all(is_vague)
+                && !self.header.dismissed.contains(column)
+                && self.header.chosen.iter().all(|(_, other)| other != column)
+                && self.columns(IDENTITY).iter().any(|other| other != column)
+        };
+        let width = if self.has(&[Field::Designators]) { 0 } else { self.header.names.len() };
+        if let Some(column) = (0..width).find(|column| is_counted(self.values(*column)) && is_free(column)) {
+            self.fix(Candidate { field: Field::Designators, rank: 0, column });
+        }
+    }
+
+    /// Stops a `Product` column from naming the part if a list that is not a bill of materials also has a material
+    /// column. `Product` is then the product that the material is used for.
+    fn settle_products(&mut self) {
+        let names = self.of(Field::Name);
+        let find =
+            |nouns| names.iter().find(|it| products::is_number_of(&self.header.name(it.column), nouns).is_some());
+        if let (Some(product), Some(material)) = (find(&PRODUCTS), find(&COMPONENTS))
+            && self.kind != Kind::Bill
+            && !self.values(product.column).determine(material.column)
+        {
+            self.remove(*product);
+        }
+    }
+
+    /// Finds a part number under a general heading. If there is an `Item name` column, `Item` is the part number.
+    /// Likewise, `Material` is the part number if there is SAP's `Material description`.
+    fn settle_codes(&mut self) {
+        let names = self.of(Field::Name);
+        let is_sap = |it: &&Candidate| it.rank > 1 && self.key(it.column).starts_with("material");
+        let (name, code) = match names.iter().find(is_sap) {
+            Some(name) => {
+                (Some(name), self.of(Field::Variant).into_iter().find(|it| self.key(it.column) == "material"))
+            }
+            None => (names.iter().find(|it| it.rank == 0), names.iter().find(|it| it.rank == 1).copied()),
+        };
+        if let (Some(name), Some(code)) = (name, code)
+            && !self.has(&[Field::Number])
+            && self.values(code.column).determine(name.column)
+        {
+            self.fix(Candidate { field: Field::Number, ..code });
+        }
+    }
+
+    /// Decides which columns hold a component's value, such as `100n`. `Comment` does so only in the exports of
+    /// electronic design (EDA) programs, and `Value` can be an amount of money.
+    fn settle_values(&mut self) {
+        let is_electronic = self.has(&[Field::Footprint, Field::Designators]);
+        for candidate in self.of(Field::Value) {
+            let (key, values) = (self.key(candidate.column), self.values(candidate.column));
+            let is_alone = |fields| self.columns(fields).iter().all(|column| *column == candidate.column);
+            let is_altium = self.best(Field::Designators).is_some_and(|it| self.key(it.column) == "designator");
+            let is_value = is_alone(IDENTITY)
+                || is_electronic && !self.has(&[Field::Name]) && (is_altium || is_alone(&[Field::Value]));
+            let is_money = currencies::in_heading(&self.header.name(candidate.column)).is_some()
+                || values.all(|cell| cell.has_digit() && currencies::in_heading(&cell.text).is_some())
+                || self.kind != Kind::Bill && !is_electronic && key.is_ascii() && values.all(evidence::is_number);
+            if key == "comment" && !is_value || is_money && !is_alone(IDENTITY) {
+                self.remove(candidate);
+                if is_money && key != "comment" && self.has(&[Field::Price]) && !self.has(&[Field::LineTotal]) {
+                    self.fix(Candidate { field: Field::LineTotal, ..candidate });
+                }
+            }
+        }
+    }
+
+    /// Overrides the specified kind: a minimum stock column indicates a stock list, unless the list has assemblies or
+    /// describes a product. An assembly id or multiplier column indicates a bill of materials.
+    fn settle_kind(&mut self, has_product: bool) {
+        let is_of_product = self.has(PARENTS) || has_product && self.header.program.is_none();
+        self.kind = match self.kind {
+            Kind::Bill if self.has(&[Field::Minimum]) && !is_of_product => Kind::Stock,
+            Kind::Stock if self.has(&[Field::ParentId, Field::Times]) => Kind::Bill,
+            kind => kind,
+        };
+        let kind = self.kind;
+        self.candidates.retain(|candidate| candidate.field.applies_to(kind));
+        for candidate in self.of(Field::CatalogNumber).into_iter().filter(|_| kind == Kind::Supplier) {
+            self.fix(Candidate { field: Field::SupplierNumber, ..candidate });
+        }
+    }
+
+    /// Discards the price columns in other currencies, unless the import's currency would be left without one.
+    fn settle_prices(&mut self, currency: &str) {
+        let is_foreign = |it: &Candidate| {
+            currencies::in_heading(&self.header.name(it.column))
+                .is_some_and(|codes| !currencies::includes(codes, currency))
+        };
+        let (foreign, own): (Vec<Candidate>, Vec<Candidate>) = self.of(Field::Price).into_iter().partition(is_foreign);
+        foreign.into_iter().filter(|_| !own.is_empty()).for_each(|candidate| self.remove(candidate));
+    }
+
+    /// Returns the best columns of each field.
+    fn fields(&self) -> Result<Vec<(Field, usize)>, FileError> {
+        let mut fields = Vec::new();
+        for field in self.candidates.iter().map(|candidate| candidate.field).collect::<BTreeSet<Field>>() {
+            let Some(best) = self.best(field) else { continue };
+            let mut columns: Vec<usize> =
+                self.of(field).iter().filter(|it| it.rank == best.rank).map(|it| it.column).collect();
+            columns.sort_unstable();
+            if SEVERAL.contains(&field) {
+                fields.extend(columns.into_iter().map(|column| (field, column)));
+                continue;
+            }
+            columns.retain(|column| *column == best.column || !self.values(*column).is_empty());
+            if ONE_ONLY.contains(&field) && !columns.iter().all(|column| self.values(*column).equal(best.column)) {
+                let names: Vec<String> = columns.iter().map(|column| self.header.name(*column)).collect();
+                let options: Vec<String> = columns.iter().map(|it| self.header.assign_option(field, *it)).collect();
+                let (field, names, options) = (field.name(), names.join(", "), options.join(" or "));
+                return Err(FileError::Layout(format!(
+                    "has several {field} columns ({names}): choose one with {options}"
+                )));
+            }
+            fields.push((field, columns[0]));
+        }
+        Ok(fields)
+    }
+
+    fn role(&self, column: usize) -> Role {
+        let name = self.header.names.get(column).map_or("", String::as_str);
+        let meanings = self.header.headings.get(column).map_or(&[][..], |heading| &heading.meanings);
+        let values = self.values(column);
+        let is_harmless = |(field, _): &(Field, usize)| match field {
+            Field::ItemNumber | Field::Number if meanings.iter().any(|it| it.0 == Field::ItemNumber) => {
+                !values.are_nested_positions() && (self.kind == Kind::Bill || values.are_consecutive())
+            }
+            Field::Name if self.kind == Kind::Bill => values.are_row_numbers(),
+            Field::ParentName => self.kind != Kind::Bill || !self.has(PARENTS),
+            Field::Quantity => self.has(&[Field::Quantity]),
+            Field::LineTotal
+            | Field::Price
+            | Field::Minimum
+            | Field::Location
+            | Field::Status
+            | Field::Supplier
+            | Field::Maker => true,
+            Field::Designators => values.are_designators() || self.has(&[Field::Designators]),
+            field => !field.applies_to(self.kind),
+        };
+        if flows::is_term(self.header, self.kind, column) {
+            return Role::Harmless;
+        }
+        if !meanings.is_empty() {
+            return if meanings.iter().all(is_harmless) { Role::Harmless } else { Role::Unknown };
+        }
+        match hints(name, self.kind).first() {
+            Some(Field::Expiry | Field::Lot | Field::Blocked | Field::ParentName) => Role::Unknown,
+            Some(Field::Quantity) if !self.has(&[Field::Quantity]) => Role::Unknown,
+            _ if mentions(name, &REMARKS) => Role::Remark,
+            _ if mentions(name, &NOT_IDENTIFYING) || values.is_empty() || values.are_consecutive() => Role::Harmless,
+            _ => Role::Unknown,
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Recognizes a header row by its headings.
+
+use crate::base::report;
+use crate::map::evidence;
+use crate::map::headings::{FALLBACK_RANK, Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind, key, lookup};
+use crate::map::programs::{self, Program};
+use crate::map::settings::ReadSettings;
+use crate::notation::words::plain;
+use crate::read::table::{Cell, Row};
+
+/// A field that a column may hold. Rank 0 is the best match.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Candidate {
+    pub field: Field,
+    pub rank: usize,
+    pub column: usize,
+}
+
+/// A row that is read as headings.
+#[derive(Debug, Clone)]
+pub struct Header {
+    /// The row's line, or 0 for a table without a header.
+    pub line: usize,
+    /// The headings as written in the file.
+    pub names: Vec<String>,
+    pub headings: Vec<Heading>,
+    pub program: Option<&'static Program>,
+    /// The columns that the user assigned.
+    pub chosen: Vec<(Field, usize)>,
+    /// The columns that the user excluded.
+    pub dismissed: Vec<usize>,
+    pub candidates: Vec<Candidate>,
+    /// The number of columns that were recognized or assigned by their headings.
+    pub known: usize,
+    /// Whether the row has the headings that a list requires.
+    pub is_complete: bool,
+}
+
+/// Returns the column that an option gives by position, such as `#3`.
+pub fn position(wanted: &str) -> Option<usize> {
+    let number: usize = wanted.strip_prefix('#')?.parse().ok()?;
+    number.checked_sub(1).filter(|column| *column < crate::base::limits::COLUMNS_MAX)
+}
+
+/// Returns the column that an option gives by heading or position.
+pub fn find(names: &[String], wanted: &str) -> Option<usize> {
+    let letters = plain(wanted);
+    let nearly = || names.iter().position(|name| !letters.is_empty() && plain(name) == letters);
+    position(wanted).or_else(|| names.iter().position(|name| name == wanted && !name.is_empty())).or_else(nearly)
+}
+
+impl Header {
+    pub fn read(row: &Row, kind: Kind, settings: &ReadSettings) -> Self {
+        let names: Vec<String> = row.cells.iter().map(|cell| plain(&cell.text)).collect();
+        Self::of_program(row, programs::find(&names), kind, settings)
+    }
+
+    /// Returns the headings as a row.
+    pub fn row(&self) -> Row {
+        Row { line: self.line, cells: self.names.iter().map(|name| Cell::text(name)).collect(), is_hidden: false }
+    }
+
+    /// Lists the headings for an error message.
+    pub fn list(&self) -> String {
+        report::list(self.names.iter().filter(|name| !name.is_empty()))
+    }
+
+    pub fn of_program(row: &Row, program: Option<&'static Program>, kind: Kind, settings: &ReadSettings) -> Self {
+        let names: Vec<String> = row.cells.iter().map(|cell| cell.text.clone()).collect();
+        let plain_names: Vec<String> = names.iter().map(|name| plain(name)).collect();
+        let headings: Vec<Heading> = names.iter().map(|name| Heading::parse(name, kind)).collect();
+        let mut candidates = Vec::new();
+        for (column, name) in plain_names.iter().enumerate() {
+            let own = program.iter().flat_map(|program| program.columns.iter().enumerate());
+            // Every `Field::Value` column is added to the part's name, so they all get the same rank.
+            let ranked = |(rank, it): (usize, &(&str, Field))| (it.1, if it.1 == Field::Value { 0 } else { rank });
+            let mut meanings: Vec<_> = own.filter(|(_, it)| it.0 == name).map(ranked).collect();
+            if meanings.is_empty() && program.is_none_or(|program| program.is_extensible) {
+                let later = program.map_or(0, |program| program.columns.len());
+                meanings.extend(headings[column].meanings.iter().map(|(field, rank)| (*field, rank + later)));
+                meanings.extend(lookup("fallback", name).into_iter().flatten().map(|it| (it.0, FALLBACK_RANK)));
+                // Altium and EasyEDA put a part's value under `Comment`. The `columns` module decides later whether
+                // this column holds values or remarks.
+                meanings.extend((name == "comment").then_some((Field::Value, later)));
+            }
+            candidates.extend(meanings.into_iter().map(|(field, rank)| Candidate { field, rank, column }));
+        }
+        let assignments = &settings.columns.0;
+        let chosen: Vec<(Field, usize)> =
+            assignments.iter().filter_map(|(field, wanted)| Some((*field, find(&names, wanted)?))).collect();
+        let is_unwanted =
+            |it: &&Candidate| assignments.iter().any(|(field, wanted)| *field == it.field && wanted.is_empty());
+        let mut dismissed: Vec<usize> = candidates.iter().filter(is_unwanted).map(|it| it.column).collect();
+        dismissed.extend(settings.ignored_columns.iter().filter_map(|wanted| find(&names, wanted)));
+        // If the user excluded a price column, also exclude the price columns whose headings match less well. They may
+        // hold the prices of packs or of whole lines, so they must not take its place.
+        let prices = || candidates.iter().filter(|it| it.field == Field::Price);
+        let ignored = prices().filter(|it| dismissed.contains(&it.column)).map(|it| it.rank).min();
+        dismissed.extend(prices().filter(|it| ignored.is_some_and(|rank| it.rank > rank)).map(|it| it.column));
+        let mut known: Vec<usize> = candidates.iter().map(|candidate| candidate.column).collect();
+        let by_heading = assignments.iter().filter(|(_, wanted)| position(wanted).is_none());
+        known.extend(by_heading.filter_map(|(_, wanted)| find(&names, wanted)));
+        known.sort_unstable();
+        known.dedup();
+        // A column whose indentation gives the level still names the part.
+        let is_taken = |it: &Candidate| {
+            let is_indented =
+                |field| field == Field::Level && IDENTITY.contains(&it.field) && key(&names[it.column]) != "no";
+            chosen.iter().any(|(field, column)| {
+                *field == it.field && !field.is_condition() || *column == it.column && !is_indented(*field)
+            })
+        };
+        candidates.retain(|candidate| !is_taken(candidate) && !dismissed.contains(&candidate.column));
+
+        let fields = || candidates.iter().map(|it| (it.field, it.column)).chain(chosen.iter().copied());
+        // A heading followed by a number is a label, not a column heading, as in the title row
+        // `Product, Lamp, Quantity, 10`.
+        let is_label = |column: usize| evidence::is_number(row.cell(column + 1));
+        let has_quantity = fields().any(|(field, column)| field == Field::Quantity && !is_label(column));
+        let has_references = fields().any(|(field, _)| field == Field::Designators);
+        let needs_quantity = kind.has_quantities() && settings.missing_quantity.is_none();
+        let is_complete = match fields().any(|(field, _)| IDENTITY.contains(&field)) {
+            true => has_quantity || has_references || !needs_quantity,
+            false => has_quantity && has_references,
+        };
+        Self {
+            line: row.line,
+            names,
+            headings,
+            program,
+            chosen,
+            dismissed,
+            candidates,
+            known: known.len(),
+            is_complete,
+        }
+    }
+
+    /// Returns whether a row repeats the header, as happens at the top of each printed page.
+    pub fn is_repeated_by(&self, row: &Row) -> bool {
+        let names = self.names.iter().enumerate().filter(|(_, name)| !name.is_empty());
+        row.filled().map(|(column, cell)| (column, &cell.text)).eq(names)
+    }
+
+    /// Returns a column's heading, or its position if it has none.
+    pub fn name(&self, column: usize) -> String {
+        match self.names.get(column).filter(|name| !name.is_empty()) {
+            Some(name) => name[..name.floor_char_boundary(HEADING_BYTES_MAX)].to_owned(),
+            None => format!("#{}", column + 1),
+        }
+    }
+
+    /// Returns the text by which an option can refer to a column.
+    pub fn reference(&self, column: usize) -> String {
+        let name = self.name(column);
+        if find(&self.names, &name) == Some(column) && !name.contains([',', '=']) {
+            name
+        } else {
+            format!("#{}", column + 1)
+        }
+    }
+
+    /// Returns the option that assigns a column to a field.
+    pub fn assign_option(&self, field: Field, column: usize) -> String {
+        format!("--columns {}", report::argument(&format!("{}={}", field.name(), self.reference(column))))
+    }
+
+    /// Returns the option that ignores a column.
+    pub fn ignore_option(&self, column: usize) -> String {
+        format!("--ignore-columns {}", report::argument(&self.reference(column)))
+    }
+}

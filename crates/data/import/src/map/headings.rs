@@ -1,0 +1,406 @@
+//! The meanings of columns, and how a heading is matched to them.
+
+use std::collections::{HashMap, HashSet};
+use std::sync::LazyLock;
+
+use crate::notation::vocabulary::{FILLERS, HEADINGS, entries, folded, groups, set};
+use crate::notation::words::{is_east_asian, mentions};
+use crate::notation::{currencies, units};
+
+/// The meaning of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Field {
+    /// The row's assembly, by `InvenTree` id, part number or name.
+    ParentId,
+    ParentNumber,
+    ParentName,
+    /// The quantity of the assembly in the product.
+    Times,
+    /// The number of units that the quantities produce.
+    Output,
+    /// The part, by `InvenTree` id, the firm's own number or the manufacturer's number.
+    PartId,
+    Number,
+    MakerNumber,
+    /// A supplier's number that identifies a part without another number, as in EDA exports.
+    CatalogNumber,
+    /// A supplier's number that only distinguishes parts with the same name.
+    SupplierNumber,
+    Name,
+    /// Attributes that are part of the name, such as `100n`, `C_0805` and `C-EUC0805K`.
+    Value,
+    Footprint,
+    Device,
+    Description,
+    /// Attributes that distinguish parts with the same name, such as a size or a colour.
+    Variant,
+    Maker,
+    Quantity,
+    /// Reference designators such as `C1, C2`, one per placed part.
+    Designators,
+    /// The position in the parts tree, such as 1, 1.1 or 1.2.
+    ItemNumber,
+    Level,
+    /// A row's id, used to recognize repeated rows.
+    RowId,
+    Price,
+    /// The quantity that the price is for.
+    PricePer,
+    /// The price of the row's whole quantity.
+    LineTotal,
+    /// The quantity in the whole product, over all levels.
+    TotalQuantity,
+    /// The part that the row's part can replace.
+    AlternateFor,
+    /// The first and the last day on which a line applies.
+    ValidFrom,
+    ValidTo,
+    /// A loss where 0.05 means 5%.
+    LossFraction,
+    Currency,
+    Minimum,
+    Unit,
+    Optional,
+    /// Flags that mark a part as not placed, or as placed.
+    NotPlaced,
+    Placed,
+    /// Inventor's BOM structure, such as `Purchased` or `Reference`.
+    Structure,
+    /// Whether the product is a kit (phantom), which is never stocked.
+    Kit,
+    /// Extra quantities. `Loss` is a percentage, `Overage` a percentage or units per order, `SetUp` units per order,
+    /// and `Multiple` a pack size.
+    Loss,
+    Overage,
+    SetUp,
+    Multiple,
+    Location,
+    Lot,
+    Expiry,
+    /// Whether stock is blocked, as a flag or as one of several states.
+    Blocked,
+    Status,
+    Supplier,
+    LeadTime,
+    OrderMinimum,
+    OrderMultiple,
+    /// The quantity from which a supplier's price applies.
+    PriceFrom,
+}
+
+/// The kind of a list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+pub enum Kind {
+    #[default]
+    Bill,
+    Stock,
+    Supplier,
+    /// Items without quantities.
+    Item,
+}
+
+impl Kind {
+    pub fn has_quantities(self) -> bool {
+        matches!(self, Self::Bill | Self::Stock)
+    }
+}
+
+/// The fields that identify a row's part.
+pub const IDENTITY: &[Field] = &[
+    Field::PartId,
+    Field::Number,
+    Field::MakerNumber,
+    Field::CatalogNumber,
+    Field::SupplierNumber,
+    Field::Name,
+    Field::Value,
+    Field::Device,
+    Field::Description,
+];
+/// The fields that identify a row's assembly.
+pub const PARENTS: &[Field] = &[Field::ParentName, Field::ParentNumber, Field::ParentId];
+
+/// The field names used in a column mapping and in reports.
+pub const NAMED: &[(&str, Field)] = &[
+    ("part", Field::Name),
+    ("number", Field::Number),
+    ("manufacturer-number", Field::MakerNumber),
+    ("manufacturer", Field::Maker),
+    ("value", Field::Value),
+    ("footprint", Field::Footprint),
+    ("variant", Field::Variant),
+    ("description", Field::Description),
+    ("quantity", Field::Quantity),
+    ("designators", Field::Designators),
+    ("unit", Field::Unit),
+    ("assembly", Field::ParentName),
+    ("assembly-number", Field::ParentNumber),
+    ("times", Field::Times),
+    ("makes", Field::Output),
+    ("item", Field::ItemNumber),
+    ("level", Field::Level),
+    ("optional", Field::Optional),
+    ("not-placed", Field::NotPlaced),
+    ("placed", Field::Placed),
+    ("bom-structure", Field::Structure),
+    ("loss", Field::Loss),
+    ("loss-fraction", Field::LossFraction),
+    ("total-quantity", Field::TotalQuantity),
+    ("alternate-for", Field::AlternateFor),
+    ("valid-from", Field::ValidFrom),
+    ("valid-to", Field::ValidTo),
+    ("set-up", Field::SetUp),
+    ("multiple", Field::Multiple),
+    ("price", Field::Price),
+    ("price-per", Field::PricePer),
+    ("line-total", Field::LineTotal),
+    ("currency", Field::Currency),
+    ("minimum", Field::Minimum),
+    ("location", Field::Location),
+    ("lot", Field::Lot),
+    ("expiry", Field::Expiry),
+    ("blocked", Field::Blocked),
+    ("status", Field::Status),
+    ("supplier", Field::Supplier),
+    ("supplier-number", Field::SupplierNumber),
+    ("lead-time", Field::LeadTime),
+    ("order-minimum", Field::OrderMinimum),
+    ("order-multiple", Field::OrderMultiple),
+    ("price-from", Field::PriceFrom),
+];
+
+/// The fields that only the vocabulary can assign.
+const INTERNAL: &[(&str, Field)] = &[
+    ("assembly id", Field::ParentId),
+    ("part id", Field::PartId),
+    ("row id", Field::RowId),
+    ("catalog number", Field::CatalogNumber),
+    ("device", Field::Device),
+    ("kit", Field::Kit),
+    ("overage", Field::Overage),
+];
+
+impl Field {
+    pub fn of_vocabulary(name: &str) -> Self {
+        NAMED.iter().chain(INTERNAL).find(|it| it.0 == name).expect("the vocabulary names only known fields").1
+    }
+
+    /// Returns the field's name in a column mapping and in reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::CatalogNumber => "supplier-number",
+            _ => NAMED.iter().chain(INTERNAL).find(|(_, field)| *field == self).map_or("", |(name, _)| name),
+        }
+    }
+
+    /// Returns whether the field has a meaning in a list of this kind.
+    pub fn applies_to(self, kind: Kind) -> bool {
+        use Field::*;
+        match self {
+            ParentId | ParentNumber | ParentName | Times | Output | Designators | Level | RowId | Optional
+            | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
+            | TotalQuantity | AlternateFor | ValidFrom | ValidTo => kind == Kind::Bill,
+            Location | Lot | Expiry | Blocked => kind == Kind::Stock,
+            Quantity | LineTotal | Status => kind.has_quantities(),
+            _ => true,
+        }
+    }
+
+    /// Returns whether the field can exclude or block a row. All columns with such a field apply together.
+    pub fn is_condition(self) -> bool {
+        matches!(self, Self::Status | Self::Blocked | Self::Placed | Self::NotPlaced)
+    }
+
+    /// Returns whether the field is plain text, so that an addition to its heading cannot change how it is read.
+    pub fn is_text(self) -> bool {
+        use Field::*;
+        IDENTITY.contains(&self) || matches!(self, Footprint | Variant | Maker | Designators | Supplier | Lot)
+    }
+}
+
+/// A field that a heading can mean, and the rank of the match. Rank 0 is the best.
+pub type Meaning = (Field, usize);
+
+/// The length of the longest heading. Longer texts are titles or notes.
+pub const HEADING_BYTES_MAX: usize = 120;
+/// The penalty that is added to a match's rank if only a part of the heading is recognized.
+const PARTIAL_RANK: usize = 10;
+/// The smallest number in a heading such as `Price per 100` that is a quantity and does not just number the column.
+const PRICE_PER_MIN: u64 = 10;
+
+const PER: [&str; 4] = ["per", "pro", "par", "je"];
+
+/// The number of ranks by which the quantity headings of a stock list precede the general ones.
+pub const STOCK_RANKS: usize = 2;
+
+/// The rank of a heading that identifies the part only if no other does, such as `Material`.
+pub const FALLBACK_RANK: usize = 100;
+
+/// Returns the meanings of a heading in one table of `vocabulary/headings.toml`.
+pub fn lookup(table: &str, heading: &str) -> Option<&'static Vec<Meaning>> {
+    static TABLES: LazyLock<HashMap<&str, HashMap<String, Vec<Meaning>>>> =
+        LazyLock::new(|| HEADINGS.iter().map(|(name, table)| (name.as_str(), index(table))).collect());
+    TABLES[table].get(heading)
+}
+
+fn index(table: &toml::Value) -> HashMap<String, Vec<Meaning>> {
+    let mut meanings: HashMap<String, Vec<Meaning>> = HashMap::new();
+    for (name, headings) in entries(table) {
+        for (rank, group) in groups(headings).enumerate() {
+            for heading in group.split_whitespace() {
+                meanings.entry(key(heading)).or_default().push((Field::of_vocabulary(name), rank));
+            }
+        }
+    }
+    meanings.values_mut().for_each(|meanings| meanings.sort_unstable());
+    meanings
+}
+
+/// Returns the fields that the keywords in an unknown heading suggest.
+pub fn hints(heading: &str, kind: Kind) -> Vec<Field> {
+    static KEYWORDS: LazyLock<Vec<(Field, HashSet<String>)>> = LazyLock::new(|| {
+        let fields = entries(&HEADINGS["keywords"]).iter();
+        fields.map(|(name, words)| (Field::of_vocabulary(name), groups(words).flat_map(set).collect())).collect()
+    });
+    KEYWORDS.iter().filter(|(field, words)| field.applies_to(kind) && mentions(heading, words)).map(|it| it.0).collect()
+}
+
+/// Returns the form in which a heading is looked up.
+pub fn key(heading: &str) -> String {
+    let word = folded(&heading.replace('#', "no").replace("N°", "no").replace("n°", "no"));
+    let stem = ["number", "nummer", "num", "nr"].iter().find_map(|suffix| word.strip_suffix(suffix));
+    stem.map_or_else(|| word.clone(), |stem| format!("{stem}no"))
+}
+
+/// What a heading says about its column.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Heading {
+    pub meanings: Vec<Meaning>,
+    /// The unit in a heading such as `Qty (kg)` or `Lead time in weeks`, or empty.
+    pub unit: String,
+    /// The quantity in a heading such as `Price per 100`.
+    pub per: Option<u64>,
+}
+
+impl Heading {
+    pub fn parse(text: &str, kind: Kind) -> Self {
+        if text.is_empty() || text.len() > HEADING_BYTES_MAX {
+            return Self::default();
+        }
+        let mut heading = Self::qualified(text, kind);
+        if heading.meanings.is_empty() {
+            heading.meanings = of_parts(text, kind);
+        }
+        heading
+    }
+
+    /// Removes units, currencies and fillers from the end of a heading until it is known.
+    fn qualified(text: &str, kind: Kind) -> Self {
+        let mut heading = Self { meanings: exact(text, kind), ..Self::default() };
+        let mut words: Vec<&str> =
+            text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+        let (count, mut is_numbered, mut has_currency) = (words.len(), false, false);
+        // `Qty per pack` is not a quantity in packs.
+        let is_ratio = text.contains('/') || words.iter().any(|word| PER.contains(&folded(word).as_str()));
+        while heading.meanings.is_empty()
+            && let Some(word) = words.pop()
+        {
+            let is_inch = word == "in" && words.len() + 1 == count;
+            match word.parse::<u64>() {
+                Ok(number) if number >= PRICE_PER_MIN => heading.per = Some(number),
+                Ok(_) => is_numbered = true,
+                Err(_) if FILLERS.contains(&folded(word)) && !is_inch => {}
+                Err(_) if currencies::in_heading(word).is_some() => has_currency = true,
+                Err(_) if units::is_known(word) || units::working_days(word).is_some() => {
+                    heading.unit = word.to_owned()
+                }
+                Err(_) => break,
+            }
+            let is_piece = ["unit", "units"].contains(&folded(&heading.unit).as_str());
+            let fits = |field: Field| match field {
+                Field::Price => !is_numbered,
+                Field::LineTotal => !is_numbered && heading.per.is_none() && heading.unit.is_empty() && !is_ratio,
+                _ if heading.per.is_some() || has_currency || is_piece => false,
+                Field::Quantity | Field::LeadTime => !is_numbered && !is_ratio,
+                Field::Variant => true,
+                _ => heading.unit.is_empty() && (!is_numbered || field.is_text()),
+            };
+            let meanings = exact(&words.join(" "), kind).into_iter().filter(|(field, _)| fits(*field)).collect();
+            heading.meanings = meanings;
+        }
+        heading
+    }
+}
+
+/// Returns the meanings of a heading that is in the vocabulary.
+fn exact(text: &str, kind: Kind) -> Vec<Meaning> {
+    let word = key(text);
+    let tables: &[(&str, usize)] = match kind {
+        Kind::Bill => &[("bill-otherwise", PARTIAL_RANK)],
+        Kind::Stock => &[("stock", 0), ("stock-otherwise", PARTIAL_RANK)],
+        Kind::Supplier => &[("supplier", 0)],
+        Kind::Item => &[],
+    };
+    for (table, penalty) in tables {
+        if let Some(meanings) = lookup(table, &word) {
+            return meanings.iter().map(|(field, rank)| (*field, rank + penalty)).collect();
+        }
+    }
+    let is_money = |meaning: &Meaning| matches!(meaning.0, Field::Price | Field::LineTotal);
+    let price = || lookup("any", currencies::without_code(&word)?).filter(|it| it.iter().all(is_money));
+    let known = lookup("any", &word).or_else(|| lookup("any", &folded(text))).or_else(price);
+    let later = if kind == Kind::Stock { STOCK_RANKS } else { 0 };
+    let ranked = |(field, rank): &Meaning| (*field, if *field == Field::Quantity { rank + later } else { *rank });
+    known.into_iter().flatten().map(ranked).collect()
+}
+
+/// Returns the meaning of a heading that has several parts, such as `Menge / Quantity`, `数量Qty` or `Name (English)`.
+/// The parts of a numeric column's heading must all agree, because `Qty (10 boards)` is not the quantity.
+fn of_parts(text: &str, kind: Kind) -> Vec<Meaning> {
+    let mut parts: Vec<&str> = Vec::new();
+    for part in text.split(['(', ')', '[', ']', '/', '|', '（', '）']).flat_map(|part| part.split("  ")) {
+        let is_first_east_asian = part.trim_start().starts_with(is_east_asian);
+        let change = part.find(|letter: char| letter.is_alphabetic() && is_east_asian(letter) != is_first_east_asian);
+        let (first, second) = part.split_at(change.unwrap_or(0));
+        parts.extend([first, second].into_iter().filter(|part| part.contains(char::is_alphanumeric)));
+    }
+    let meanings: Vec<Vec<Meaning>> = parts.iter().map(|part| exact(part, kind)).collect();
+    let is_shared = |(field, _): &&Meaning| meanings.iter().all(|of_part| of_part.iter().any(|it| it.0 == *field));
+    let shared: Vec<Meaning> = meanings.iter().take(1).flatten().filter(is_shared).copied().collect();
+    let is_text = meanings.first().is_some_and(|first| !first.is_empty())
+        && meanings.iter().all(|of_part| of_part.is_empty() || of_part.iter().any(|(field, _)| field.is_text()));
+    if !shared.is_empty() || !is_text {
+        return shared;
+    }
+    let best = meanings.iter().flatten().filter(|(field, _)| field.is_text()).min();
+    best.map(|(field, rank)| (*field, rank + PARTIAL_RANK)).into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn headings_are_matched_with_their_qualifiers() {
+        for (text, field, unit) in [
+            ("QTÉ.", Some(Field::Quantity), ""),
+            ("Menge [kg]", Some(Field::Quantity), "kg"),
+            ("数量 Qty", Some(Field::Quantity), ""),
+            ("Qty (10 boards)", None, "boards"),
+            ("Qty/Pack", None, "Pack"),
+            ("Price / Item in USD", Some(Field::Price), ""),
+            ("单价（元）", Some(Field::Price), ""),
+            ("Lead time (weeks)", Some(Field::LeadTime), "weeks"),
+            ("Art.-Nr.", Some(Field::Number), ""),
+            ("Part #", Some(Field::Number), ""),
+            ("Order No. / URL", Some(Field::SupplierNumber), ""),
+            ("Manufacturer 1", Some(Field::Maker), ""),
+            ("Value (USD)", Some(Field::Value), ""),
+        ] {
+            let heading = Heading::parse(text, Kind::Bill);
+            assert_eq!(heading.meanings.first().map(|(field, _)| *field), field, "{text}");
+            assert!(field.is_none() || heading.unit == unit, "{text}: {heading:?}");
+        }
+        assert_eq!(Heading::parse("Price per 100", Kind::Supplier).per, Some(100));
+    }
+}

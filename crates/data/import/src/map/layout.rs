@@ -1,0 +1,215 @@
+//! Splits a worksheet or text file into its tables.
+
+use crate::base::error::FileError;
+use crate::map::evidence::is_number;
+use crate::map::header::{self, Candidate, Header};
+use crate::map::headings::{Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind};
+use crate::map::missing::incomplete;
+use crate::map::programs::SHOPIFY;
+use crate::map::sheet::{Block, Sheet};
+use crate::map::{columns, side_by_side};
+use crate::notation::words;
+use crate::read::table::{Cell, Row};
+
+/// The number of rows searched for the first header, which may be preceded by titles.
+const ROWS_BEFORE: usize = 100;
+/// The title of the second section in the output of a `KiCad` script, which first lists every part individually and
+/// then lists the same parts again in groups.
+const LISTED_AGAIN: &str = "Collated Components";
+
+/// The length of the longest text that `--fill-down` repeats. It bounds the memory that the copies use.
+const FILL_BYTES_MAX: usize = 256;
+
+fn is_title(row: &Row) -> bool {
+    let mut cells = row.filled();
+    cells.next().is_some_and(|(_, cell)| !is_number(cell)) && cells.next().is_none()
+}
+
+fn has_number(row: &Row) -> bool {
+    row.cells.iter().any(|cell| cell.text.starts_with(|letter: char| letter.is_ascii_digit()))
+}
+
+impl Sheet<'_> {
+    fn header(&self, row: &Row) -> Header {
+        Header::read(row, self.kind, self.settings)
+    }
+
+    /// Returns the first header and the index of the row after it. If the user assigned enough columns by position, the
+    /// table needs no header.
+    pub fn first_header(&self, rows: &[Row]) -> Option<(usize, Header)> {
+        let begin = rows.iter().position(|row| row.cell(0).text.starts_with(LISTED_AGAIN)).unwrap_or_default();
+        let searched = rows.iter().enumerate().skip(begin).filter(|(_, row)| !self.skipped.contains(row.line));
+        let is_usable = |header: &Header| header.is_complete && header.known > 0;
+        let usable = |(index, row): (usize, &Row)| {
+            let header = self.header(row);
+            let next = rows.get(index + 1).filter(|next| !self.skipped.contains(next.line));
+            match next.and_then(|next| self.two_row_header(&header, next)) {
+                Some(both) if is_usable(&header) || is_usable(&both) => Some((index + 2, both)),
+                _ => is_usable(&header).then_some((index + 1, header)),
+            }
+        };
+        let none = || Some((0, self.header(&NO_HEADER))).filter(|(_, header)| header.is_complete && !rows.is_empty());
+        searched.take(ROWS_BEFORE).find_map(usable).or_else(none)
+    }
+
+    /// Joins a header with the next row if that row subdivides a heading, as `In` and `Out` subdivide `Stock`.
+    fn two_row_header(&self, upper: &Header, lower: &Row) -> Option<Header> {
+        let above = |column: usize| upper.names.get(column).map_or("", String::as_str);
+        let below = |column: usize| Some(lower.cell(column)).filter(|it| !it.is_merged).map_or("", |it| &it.text);
+        let is_continued = |column: usize| above(column).is_empty() && !below(column).is_empty();
+        let has_part = upper.candidates.iter().any(|it| IDENTITY.contains(&it.field) && below(it.column).is_empty());
+        let is_subdivided = (1..lower.cells.len()).any(|column| is_continued(column) && !below(column - 1).is_empty());
+        if lower.line != upper.line + 1 || !has_part || !is_subdivided || has_number(lower) {
+            return None;
+        }
+        let is_known = |text: &str| !Heading::parse(text, self.kind).meanings.is_empty();
+        let mut group = "";
+        let name = |column: usize| {
+            if !is_continued(column) {
+                group = above(column);
+                if below(column).is_empty() || !is_continued(column + 1) {
+                    return Cell::text(group);
+                }
+            }
+            let both = format!("{} {}", &group[..group.floor_char_boundary(HEADING_BYTES_MAX)], below(column));
+            let is_own = is_known(below(column)) && !is_known(group) && !is_known(&both);
+            Cell::text(if is_own { below(column) } else { &both })
+        };
+        let cells = (0..upper.names.len().max(lower.cells.len())).map(name).collect();
+        (!self.header(lower).is_complete).then(|| self.header(&Row { line: lower.line, cells, is_hidden: false }))
+    }
+
+    /// Returns whether rows without a complete header still have a heading for quantities above some numbers.
+    pub fn has_quantities(&self, rows: &[Row]) -> bool {
+        rows.iter().zip(rows.iter().skip(1)).take(ROWS_BEFORE).any(|(row, next)| {
+            let is_quantity = |it: &Candidate| it.field == Field::Quantity && is_number(next.cell(it.column));
+            !has_number(row) && self.header(row).candidates.iter().any(is_quantity)
+        })
+    }
+
+    /// Returns the error for rows in which no header was recognized.
+    pub fn unrecognized(&self, rows: &[Row]) -> FileError {
+        let searched = || rows.iter().filter(|row| !self.skipped.contains(row.line)).take(ROWS_BEFORE);
+        let texts = searched().filter(|row| row.filled().nth(1).is_some() && !has_number(row));
+        // If several rows tie, use the first, because the header precedes the data.
+        let rank = |row: &&Row| (self.header(row).known, row.filled().count(), std::cmp::Reverse(row.line));
+        let is_first =
+            |row: &&Row| searched().all(|other| other.line >= row.line || !other.cells.iter().any(is_number));
+        let best = texts
+            .max_by_key(rank)
+            .filter(|row| self.header(row).known > 0 || is_first(row) && !row.cells.iter().any(Cell::has_digit));
+        let header = self.header(best.unwrap_or(&NO_HEADER));
+        let body = columns::typical_rows(&header, rows.iter().filter(|row| row.line > header.line));
+        let fields = || header.candidates.iter().map(|it| it.field).chain(header.chosen.iter().map(|it| it.0));
+        incomplete(&header, &body, self.kind, |field| fields().any(|other| other == field))
+    }
+
+    /// Splits the rows into tables. `first` is the result of [`Self::first_header`].
+    pub fn split(&self, mut rows: Vec<Row>, (start, header): (usize, Header)) -> Result<Vec<Block>, FileError> {
+        let body = rows.split_off(start);
+        rows.truncate(start.saturating_sub(1));
+        if !rows.iter().any(|row| row.cell(0).text.starts_with(LISTED_AGAIN)) {
+            self.check_titles(&rows)?;
+        }
+        let mut above = rows;
+        let (mut blocks, mut block) = (Vec::new(), Block::new(header, Vec::new()));
+        let mut body = body.into_iter();
+        while let Some(row) = body.next() {
+            let is_repeated = block.header.is_repeated_by(&row);
+            if is_repeated && !block.rows.last().is_some_and(is_title) {
+                block.remarks.ignore(row.line, "repeated header");
+                continue;
+            }
+            let could_be_header = is_repeated || !has_number(&row) && row.filled().nth(1).is_some();
+            let is_decided = self.skipped.contains(row.line) || self.kept.contains(row.line);
+            let header = (could_be_header && !is_decided).then(|| self.header(&row));
+            let is_mostly_known = |header: &Header| header.is_complete || header.known * 2 >= row.filled().count();
+            match header.filter(|header| is_repeated || header.known > 1 && is_mostly_known(header)) {
+                Some(header) if header.is_complete => {
+                    let title = block.rows.pop_if(|row| is_title(row));
+                    let mut previous = std::mem::replace(&mut block, Block::new(header, Vec::from_iter(title)));
+                    // A header without parts was a title, or the first row of a header with two rows.
+                    if previous.rows.iter().any(|row| row.line > previous.header.line && !is_title(row)) {
+                        blocks.push(previous);
+                    } else {
+                        let lines = previous.rows.iter().map(|row| row.line).chain([previous.header.line]);
+                        lines
+                            .filter(|line| *line > 0)
+                            .for_each(|line| previous.remarks.ignore(line, "above the header"));
+                        block.remarks = previous.remarks;
+                    }
+                }
+                Some(_) if block.rows.is_empty() => block.remarks.ignore(row.line, "second row of the header"),
+                Some(_) => {
+                    let is_inside = |next: &Row| has_number(next) || !self.header(next).is_complete;
+                    return Err(
+                        self.other_table(&[row].into_iter().chain(body.take_while(is_inside)).collect::<Vec<_>>())
+                    );
+                }
+                None => block.rows.push(row),
+            }
+        }
+        blocks.push(block);
+        // The title of one table among several may matter, so it is checked like a section heading.
+        let has_several = blocks.len() > 1;
+        let is_about_blocked_stock =
+            |row: &Row| self.kind == Kind::Stock && row.filled().any(|(_, cell)| words::mentions_blocked(&cell.text));
+        let first = &mut blocks[0];
+        if let Some(title) = above.pop_if(|row| is_title(row) && (has_several || is_about_blocked_stock(row))) {
+            first.rows.insert(0, title);
+        }
+        above.iter().for_each(|row| first.remarks.ignore(row.line, "above the header"));
+        let mut tables = Vec::new();
+        for block in blocks {
+            tables.extend(side_by_side::split(self, block)?);
+        }
+        tables.iter_mut().for_each(|block| self.fill_down(block));
+        Ok(tables)
+    }
+
+    /// Fails if the rows above the first recognized header contain a table: headings, and then rows with a number in
+    /// the same column.
+    fn check_titles(&self, rows: &[Row]) -> Result<(), FileError> {
+        let rows: Vec<&Row> = rows.iter().filter(|row| !self.skipped.contains(row.line)).collect();
+        let is_table = |three: &[&Row]| {
+            let is_data = |row: &Row, column| is_number(row.cell(column)) && row.filled().any(|it| !is_number(it.1));
+            let has_numbers = three[0].filled().any(|(column, _)| three[1..].iter().all(|row| is_data(row, column)));
+            let has_label = three.iter().any(|row| row.filled().any(|(_, cell)| cell.text.ends_with([':', '：'])));
+            !has_number(three[0]) && !is_title(three[0]) && has_numbers && !has_label
+        };
+        match rows.windows(3).position(is_table) {
+            Some(start) => Err(self.other_table(&rows[start..].iter().copied().cloned().collect::<Vec<_>>())),
+            None => Ok(()),
+        }
+    }
+
+    fn other_table(&self, rows: &[Row]) -> FileError {
+        let (first, last) = (rows.first().map_or(0, |row| row.line), rows.last().map_or(0, |row| row.line));
+        let skip = self.option("--skip-rows", &format!("{first}-{last}"));
+        FileError::Layout(format!("has another table, which {}; or ignore it with {skip}", self.unrecognized(rows)))
+    }
+
+    fn fill_down(&self, block: &mut Block) {
+        let is_shopify = block.header.program.is_some_and(|program| program.name == SHOPIFY);
+        // In a Shopify export, a row with an empty `Option1 Value` is not a variant. It only adds an image.
+        let option = header::find(&block.header.names, "Option1 Value").filter(|_| is_shopify);
+        let is_part = |row: &Row| !is_title(row) && option.is_none_or(|column| !row.cell(column).is_blank());
+        let wanted = self.settings.filled_columns.iter().map(String::as_str).chain(is_shopify.then_some("Title"));
+        for column in wanted.filter_map(|wanted| header::find(&block.header.names, wanted)) {
+            let mut above = None;
+            for row in
+                block.rows.iter_mut().filter(|row| column < block.header.names.len() && row.line > block.header.line)
+            {
+                if !row.cell(column).is_blank() {
+                    above = Some(row.cell(column)).filter(|cell| cell.text.len() <= FILL_BYTES_MAX).cloned();
+                } else if let Some(cell) = above.clone().filter(|_| is_part(row)) {
+                    row.cells.resize(row.cells.len().max(column + 1), Cell::default());
+                    row.cells[column] = cell;
+                    block.remarks.add(row.line, format!("{:?} is filled from above", block.header.name(column)));
+                }
+            }
+        }
+    }
+}
+
+static NO_HEADER: Row = Row { line: 0, cells: Vec::new(), is_hidden: false };

@@ -1,0 +1,179 @@
+//! Column mappings that the user specifies, and can save under a name in a TOML file:
+//!
+//! ```toml
+//! [workshop]
+//! part = "Article"
+//! quantity = "Pieces"
+//! ```
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use crate::base::error::ImportError;
+use crate::map::headings::{Field, NAMED};
+
+/// Pairs of a field and its column's heading or position. An empty heading means that no column has the field.
+type ColumnChoices = Vec<(Field, String)>;
+
+/// The saved mappings by name. Each maps field names to column headings.
+type SavedMappings = BTreeMap<String, BTreeMap<String, String>>;
+
+fn wrong(reason: String) -> ImportError {
+    ImportError::InvalidOption { option: "--columns", reason }
+}
+
+/// Explicit assignments of fields to column headings. The default mapping is empty, so all columns are detected.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct ColumnMapping(pub(crate) ColumnChoices);
+
+impl ColumnMapping {
+    /// Parses a mapping such as `part=Article,quantity=Pieces`. A heading may contain commas, because only a known
+    /// field name starts a new pair.
+    ///
+    /// # Errors
+    /// Returns [`ImportError::InvalidOption`] if the first field is unknown or a field is assigned twice.
+    pub fn parse(text: &str) -> Result<Self, ImportError> {
+        let mut chosen: ColumnChoices = Vec::new();
+        for part in text.split(',') {
+            let known = part.split_once('=').and_then(|(name, column)| {
+                let field = NAMED.iter().find(|(known, _)| *known == name.trim())?;
+                Some((field.1, column.trim().to_owned()))
+            });
+            let is_second = known.as_ref().is_some_and(|(field, _)| chosen.iter().any(|(other, _)| other == field));
+            match (known, chosen.last_mut()) {
+                _ if is_second => return Err(wrong(format!("{part:?} assigns a second column to the same field"))),
+                (Some(known), _) => chosen.push(known),
+                (None, Some((_, column))) => *column = format!("{column},{part}"),
+                (None, None) => {
+                    let known = NAMED.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
+                    return Err(wrong(format!(
+                        "{part:?} is not FIELD=COLUMN, such as part=Article. The fields are {known}"
+                    )));
+                }
+            }
+        }
+        Ok(Self(chosen))
+    }
+
+    /// Returns each assignment as `FIELD=COLUMN`.
+    pub fn assignments(&self) -> impl Iterator<Item = String> {
+        self.0.iter().map(|(field, column)| format!("{}={column}", field.name()))
+    }
+
+    /// Adds the assignments of another mapping. They replace earlier assignments of the same fields.
+    pub fn extend(&mut self, other: Self) {
+        self.0.retain(|(field, _)| other.0.iter().all(|(new, _)| new != field));
+        self.0.extend(other.0);
+    }
+
+    /// Loads the mapping that was saved under `name` in the TOML file at `path`.
+    ///
+    /// # Errors
+    /// Returns an error if the file is unreadable or invalid, or has no such mapping.
+    pub fn load(path: &Path, name: &str) -> Result<Self, ImportError> {
+        let saved = read(path)?;
+        let Some(columns) = saved.get(name) else {
+            let known = saved.keys().cloned().collect::<Vec<_>>().join(", ");
+            let reason = format!(
+                "{} has no mapping {name:?}; it has: {known}. Specify a new one as in part=Article",
+                path.display()
+            );
+            return Err(wrong(reason));
+        };
+        let text = columns.iter().map(|(field, column)| format!("{field}={column}")).collect::<Vec<_>>().join(",");
+        Self::parse(&text)
+    }
+
+    /// Saves the mapping under `name` in the TOML file at `path`, and keeps the file's other mappings.
+    ///
+    /// # Errors
+    /// Returns an error if the file is invalid or cannot be read or written.
+    pub fn save(&self, path: &Path, name: &str) -> Result<(), ImportError> {
+        let mut saved = read(path)?;
+        let column = |(field, column): &(Field, String)| (field.name().to_owned(), column.clone());
+        saved.insert(name.to_owned(), self.0.iter().map(column).collect());
+        let text = toml::to_string(&saved).map_err(|error| wrong(error.to_string()))?;
+        let file = |source| ImportError::Io { path: path.to_owned(), source };
+        if let Some(directory) = path.parent() {
+            std::fs::create_dir_all(directory).map_err(file)?;
+        }
+        std::fs::write(path, text).map_err(file)
+    }
+}
+
+fn read(path: &Path) -> Result<SavedMappings, ImportError> {
+    match std::fs::read_to_string(path) {
+        Ok(text) => toml::from_str(&text).map_err(|error| wrong(format!("{}: {error}", path.display()))),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(SavedMappings::new()),
+        Err(source) => Err(ImportError::Io { path: path.to_owned(), source }),
+    }
+}
+
+/// The answers to an import's questions, as a mapping file stores them: the values of each option, by its name.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Answers(BTreeMap<String, Vec<String>>);
+
+impl Answers {
+    /// Reads a mapping file.
+    ///
+    /// # Errors
+    /// Returns an error if the file is unreadable or invalid.
+    pub fn load(path: &Path) -> Result<Self, ImportError> {
+        let text = std::fs::read_to_string(path).map_err(|source| ImportError::Io { path: path.to_owned(), source })?;
+        toml::from_str(&text).map(Self).map_err(|error| ImportError::InvalidOption {
+            option: "--mapping",
+            reason: format!("{}: {error}", path.display()),
+        })
+    }
+
+    /// Writes a mapping file. Line numbers and the product are left out, because the next file has others.
+    ///
+    /// # Errors
+    /// Returns an error if the file cannot be written, or exists and is not a mapping file.
+    pub fn save(&self, path: &Path) -> Result<(), ImportError> {
+        let invalid = |reason| ImportError::InvalidOption { option: "--save-mapping", reason };
+        if path.exists() && Self::load(path).is_err() {
+            return Err(invalid(format!("{} exists and is not a mapping file", path.display())));
+        }
+        let reusable: BTreeMap<_, _> =
+            self.0.iter().filter(|(name, _)| !["skip-rows", "keep-rows", "product"].contains(&name.as_str())).collect();
+        let text = toml::to_string(&reusable).map_err(|error| invalid(error.to_string()))?;
+        std::fs::write(path, text).map_err(|source| ImportError::Io { path: path.to_owned(), source })
+    }
+
+    /// Adds a value after the option's other values.
+    pub fn add(&mut self, name: &str, value: &str) {
+        let values = self.0.entry(name.to_owned()).or_default();
+        values.retain(|other| other != value);
+        values.push(value.to_owned());
+    }
+
+    /// Returns the names and values of the options.
+    pub fn pairs(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.0.iter().flat_map(|(name, values)| values.iter().map(move |value| (name.as_str(), value.as_str())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn mappings_are_parsed_saved_and_loaded() {
+        let chosen = ColumnMapping::parse("part=Article, A-Z,quantity=Pieces").expect("columns");
+        assert_eq!(chosen.0, [(Field::Name, "Article, A-Z".to_owned()), (Field::Quantity, "Pieces".to_owned())]);
+        let directory = tempfile::tempdir().expect("a temporary directory");
+        let path = directory.path().join("new/columns.toml");
+        chosen.save(&path, "workshop").expect("written");
+        ColumnMapping::parse("part=Name").expect("a column").save(&path, "office").expect("written");
+        assert_eq!(ColumnMapping::load(&path, "workshop").expect("remembered"), chosen);
+        let unknown = ColumnMapping::load(&path, "shop").expect_err("the mapping was not saved").to_string();
+        assert!(unknown.contains("it has: office, workshop"), "{unknown}");
+    }
+
+    #[test]
+    fn invalid_mappings_are_errors() {
+        assert!(ColumnMapping::parse("Article=part").is_err_and(|error| error.to_string().contains("The fields are")));
+        assert!(ColumnMapping::parse("part=A,part=B").is_err());
+    }
+}

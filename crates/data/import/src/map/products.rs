@@ -1,0 +1,93 @@
+//! Recognizes lists in which `Product` is not the row's part but the product that contains it.
+
+use crate::base::error::FileError;
+use crate::base::question::Question;
+use crate::base::report::{argument, listed};
+use crate::map::evidence::Values;
+use crate::map::header::Header;
+use crate::map::headings::{Field, IDENTITY, key};
+use crate::notation::vocabulary::{ASSEMBLIES, COMPONENTS, PRODUCTS, VAGUE_COMPONENTS, Words};
+use crate::notation::words;
+use crate::read::table::Row;
+
+/// Returns whether a heading is one of `nouns`, and if so, whether it names a number rather than a name.
+pub fn is_number_of(heading: &str, nouns: &Words) -> Option<bool> {
+    let word = key(heading);
+    let ends_in =
+        |suffixes: &[&str]| suffixes.iter().filter_map(|it| word.strip_suffix(it)).any(|it| nouns.contains(it));
+    if ends_in(&["id", "no", "ref", "code", "sku", "编码", "编号"]) {
+        Some(true)
+    } else {
+        ends_in(&["", "name", "名称"]).then_some(false)
+    }
+}
+
+/// Returns the fields of a list with a product column and a component column, or nothing for any other list. Fails if
+/// the product column may also name the row's own part.
+pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(Field, usize)>, FileError> {
+    let values = |column| Values { rows, column };
+    let is_part = |column| header.candidates.iter().any(|it| it.column == column && IDENTITY.contains(&it.field));
+    let assemblies = find(header, rows, &ASSEMBLIES);
+    let is_explicit = !assemblies.is_empty();
+    let mut products = if is_explicit { assemblies } else { find(header, rows, &PRODUCTS) };
+    let mut components = find(header, rows, &COMPONENTS);
+    components.retain(|it| key(&header.name(it.0)).ends_with("id") || !values(it.0).are_positions());
+    let is_vague = |it: &(usize, bool)| is_number_of(&header.name(it.0), &VAGUE_COMPONENTS).is_some();
+    // SAP calls the product "Material" if the list also has a component.
+    let is_sap = products.is_empty()
+        && matches!(&components[..], [first, second, ..] if key(&header.name(first.0)).starts_with("material") && !is_vague(second));
+    if is_sap {
+        products.push(components.remove(0));
+    }
+    components.sort_by_key(is_vague);
+    products.retain(|it| header.chosen.iter().all(|chosen| chosen.1 != it.0));
+    let (Some(&(product, _)), Some(component)) = (products.first(), components.first()) else { return Ok(Vec::new()) };
+
+    let count = values(product).distinct();
+    let is_numbered = |columns: &[(usize, bool)]| columns.iter().any(|it| it.1);
+    let groups_rows = count * 2 <= rows.len() && components.iter().any(|it| values(it.0).distinct() > 1);
+    // A product's number cannot be matched with a component that has only a name.
+    let is_comparable = is_numbered(&components) || products.iter().any(|it| !it.1);
+    let is_distinct = !is_vague(component) && (count < rows.len() || product < component.0);
+    let is_certain =
+        !is_sap && is_comparable && (is_explicit || is_distinct || groups_rows && is_numbered(&components));
+    if count == 1 && has_product && !is_part(product) || !is_certain && !groups_rows {
+        return Ok(Vec::new());
+    }
+    // Next to a component, a bare `Material` is what the component is made of.
+    let first = component.0;
+    components.retain(|it| it.0 == first || key(&header.name(it.0)) != "material");
+    let wanted = [
+        (Field::ParentNumber, &products, true),
+        (Field::ParentName, &products, false),
+        (Field::Number, &components, true),
+        (Field::Name, &components, false),
+    ];
+    let fields: Vec<(Field, usize)> = wanted
+        .into_iter()
+        .filter_map(|(field, columns, is_number)| Some((field, columns.iter().find(|it| it.1 == is_number)?.0)))
+        .collect();
+    if is_certain {
+        return Ok(fields);
+    }
+    let pairs =
+        listed(fields.iter().map(|(field, column)| format!("{}={}", field.name(), header.reference(*column))), ",");
+    let otherwise = if is_part(product) && !is_sap {
+        header.assign_option(Field::Name, product)
+    } else {
+        header.ignore_option(product)
+    };
+    Err(FileError::Question(
+        Question::new(format!("column {:?} may name each part's assembly", header.name(product)))
+            .answer(format!("--columns {}", argument(&pairs)), "if it does")
+            .answer(otherwise, "if it does not"),
+    ))
+}
+
+/// Returns the populated columns that one of `nouns` heads, and whether each holds numbers rather than names.
+fn find(header: &Header, rows: &[&Row], nouns: &Words) -> Vec<(usize, bool)> {
+    let named = header.names.iter().enumerate().filter_map(|(column, it)| Some((column, is_number_of(it, nouns)?)));
+    let has_names =
+        |column| Values { rows, column }.cells().any(|it| it.has_digit() || words::flag(&it.text).is_none());
+    named.filter(|(column, _)| !header.dismissed.contains(column) && has_names(*column)).collect()
+}

@@ -1,0 +1,257 @@
+//! Accounts for every populated column of a parts list, and returns the questions that remain.
+
+use std::collections::BTreeMap;
+
+use crate::base::error::FileError;
+use crate::base::question::Question;
+use crate::map::columns::Columns;
+use crate::map::evidence::{Values, is_number};
+use crate::map::flows;
+use crate::map::header::Header;
+use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
+use crate::map::missing::incomplete;
+use crate::map::products::is_number_of;
+use crate::map::settings::ReadSettings;
+use crate::map::shape::{Shape, column_question, is_harmless_heading};
+use crate::map::side_by_side::by_values;
+use crate::map::values::{LINE_STATUS, STOCK_STATUS, unit_questions};
+use crate::notation::vocabulary::{
+    BLOCKED, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK, HARMLESS_PARTS,
+    OFFERS, PRODUCTS, Words, folded, groups,
+};
+use crate::notation::words;
+use crate::read::table::{Cell, Row};
+
+/// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
+const INDENT_MIN: u8 = 2;
+
+/// Checks the columns against the typical rows of their table. Fails if the rows cannot be read at all.
+pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Result<Vec<Question>, FileError> {
+    let has_quantity = columns.has_any(&[Field::Quantity, Field::Designators]) || settings.missing_quantity.is_some();
+    if !columns.has_any(IDENTITY) || columns.kind.has_quantities() && !has_quantity {
+        return Err(incomplete(&columns.header, rows, columns.kind, |field| columns.has(field)));
+    }
+    let table = Audit { columns, header: &columns.header, rows };
+    // By assigning the part and the quantity, the user can choose one of several tables without headers.
+    let chosen = |field| columns.column(field).filter(|_| columns.is_chosen(field));
+    let span = chosen(Field::Name).zip(chosen(Field::Quantity)).filter(|_| columns.header.line == 0).and_then(
+        |(part, quantity)| {
+            by_values(&columns.header, rows).into_iter().find(|span| span.contains(&part) && span.contains(&quantity))
+        },
+    );
+    let own = columns.ignored.iter().filter(|column| span.as_ref().is_none_or(|span| span.contains(column)));
+    let mut questions: Vec<Question> = own.filter_map(|column| table.unread(*column)).collect();
+    for column in columns.columns(Field::Variant).filter(|_| !columns.is_chosen(Field::Variant)) {
+        if table.may_exclude_rows(column) {
+            questions.push(table.question(column, Shape::Labels));
+        }
+    }
+    for column in columns
+        .columns(Field::Status)
+        .filter(|column| !columns.has(Field::PartId) || !table.values(*column).all(is_number))
+    {
+        let status = if columns.kind == Kind::Stock { &STOCK_STATUS } else { &LINE_STATUS };
+        let unknown = status.questions(&table.header.name(column), table.values(column), settings);
+        questions.extend(
+            unknown.into_iter().map(|it| {
+                it.answer(table.header.ignore_option(column), "if all rows can be used, whatever their status")
+            }),
+        );
+    }
+    for column in columns.columns(Field::Unit) {
+        questions.extend(unit_questions(&table.header.name(column), table.values(column), settings));
+    }
+    questions
+        .extend([table.counted_designators(), table.row_numbers(), table.indentation(settings)].into_iter().flatten());
+    Ok(questions)
+}
+
+struct Audit<'a> {
+    columns: &'a Columns,
+    header: &'a Header,
+    rows: &'a [&'a Row],
+}
+
+impl<'a> Audit<'a> {
+    fn values(&self, column: usize) -> Values<'a> {
+        Values { rows: self.rows, column }
+    }
+
+    /// Returns the question about a column that is not read, unless the column is harmless.
+    fn unread(&self, column: usize) -> Option<Question> {
+        let columns = self.columns;
+        let name = self.header.name(column);
+        let values = self.values(column);
+        let is_copy = [Field::Quantity, Field::Unit, Field::Name, Field::Number]
+            .iter()
+            .filter_map(|it| columns.column(*it))
+            .any(|it| values.equal(it));
+        if values.is_empty() || is_copy || self.header.program.is_some_and(|program| program.is_harmless(&name)) {
+            return None;
+        }
+        if self.may_exclude_rows(column) {
+            return Some(self.question(column, Shape::Labels));
+        }
+        let is_flat = columns.kind == Kind::Bill && !columns.has_any(PARENTS) && !columns.has(Field::Level);
+        let names_products = is_number_of(&name, &PRODUCTS).is_some() || key(&name) == "bomid";
+        if is_flat && names_products && (2..=values.cells().count() / 2).contains(&values.distinct()) {
+            return Some(self.question(column, Shape::References));
+        }
+        let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
+        let is_reference = columns.kind == Kind::Bill && parts.any(|part| values.refer_to(part));
+        let shape = if is_reference { Shape::References } else { Shape::of(&name, values) };
+        let is_hinted =
+            hints(&name, columns.kind).iter().any(|field| !columns.has(*field) && *field != Field::PricePer);
+        let matters = match shape {
+            Shape::Units if !columns.has(Field::Unit) => true,
+            Shape::Numbers
+                if !columns.has(Field::Quantity)
+                    && self.meanings(column).contains(&Field::Quantity)
+                    && columns.kind.has_quantities() =>
+            {
+                true
+            }
+            _ if self.has_harmless_heading(column) => false,
+            Shape::Numbers | Shape::Units => true,
+            _ if !columns.kind.has_quantities() => false,
+            Shape::Codes if columns.kind == Kind::Stock && !columns.has(Field::Lot) => true,
+            Shape::Inert => is_hinted && !values.all(is_number),
+            Shape::Text | Shape::Codes => is_hinted,
+            Shape::Labels | Shape::References | Shape::Dates | Shape::Flags => true,
+        };
+        matters.then(|| self.question(column, shape))
+    }
+
+    fn may_exclude_rows(&self, column: usize) -> bool {
+        self.values(column).cells().any(|cell| {
+            let word = folded(&cell.text);
+            match self.columns.kind {
+                Kind::Stock => BLOCKED.contains(&word) || words::mentions_blocked(&cell.text),
+                Kind::Bill => EXCLUDED.contains(&word) || DOUBTFUL.contains(&word),
+                Kind::Supplier | Kind::Item => false,
+            }
+        })
+    }
+
+    fn has_harmless_heading(&self, column: usize) -> bool {
+        let kind = self.columns.kind;
+        let name = self.header.name(column);
+        let meanings = self.meanings(column);
+        let lists: &[&Words] = match kind {
+            Kind::Bill => &[&HARMLESS, &HARMLESS_PARTS, &HARMLESS_IN_BILLS],
+            _ => &[&HARMLESS, &HARMLESS_PARTS, &HARMLESS_IN_STOCK, &FLOW_QUALIFIERS],
+        };
+        // `Stock` and `Qty` are harmless only as a part of a heading such as `Reserved Qty`.
+        let is_quantity = kind != Kind::Bill && is_harmless_heading(&name, &[&FLOW_QUALIFIERS]);
+        let has_heading = self.header.names.get(column).is_some_and(|name| !name.is_empty());
+        flows::is_term(self.header, kind, column)
+            || has_heading && !is_quantity && is_harmless_heading(&name, lists)
+            || !meanings.is_empty() && meanings.iter().all(|field| self.is_dispensable(*field))
+    }
+
+    fn meanings(&self, column: usize) -> Vec<Field> {
+        self.header.headings.get(column).iter().flat_map(|it| &it.meanings).map(|it| it.0).collect()
+    }
+
+    /// Returns whether a recognized column can stay unread.
+    fn is_dispensable(&self, field: Field) -> bool {
+        let columns = self.columns;
+        match field {
+            _ if columns.is_chosen(field) || field.is_text() && field != Field::Lot => true,
+            Field::Quantity => columns.kind == Kind::Stock,
+            Field::Price
+            | Field::LineTotal
+            | Field::Minimum
+            | Field::ItemNumber
+            | Field::LeadTime
+            | Field::Structure => true,
+            Field::Location | Field::Lot | Field::ParentName if columns.has(field) => true,
+            Field::Expiry | Field::ValidTo | Field::Blocked | Field::TotalQuantity => !columns.kind.has_quantities(),
+            _ => !field.applies_to(columns.kind),
+        }
+    }
+
+    /// Offers the fields that the heading suggests, and those that fit the values.
+    fn question(&self, column: usize, shape: Shape) -> Question {
+        let name = self.header.name(column);
+        let kind = self.columns.kind;
+        let offers = match shape {
+            Shape::Numbers => "numbers",
+            Shape::Dates => "dates",
+            Shape::Flags => "flags",
+            Shape::Units => "units",
+            Shape::References => "references",
+            _ => "labels",
+        };
+        let mut suggested = [self.meanings(column), hints(&name, kind)].concat();
+        suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
+        let mut fields: BTreeMap<Field, &str> = suggested.iter().map(|field| (*field, "that field")).collect();
+        for (field, contents) in groups(&OFFERS["parts"][offers]).filter_map(|offer| offer.split_once(": ")) {
+            let field = Field::of_vocabulary(field);
+            let is_open = !self.columns.has(field)
+                || field.is_condition()
+                || field == Field::Quantity && self.columns.is_quantity_weak;
+            if is_open || suggested.contains(&field) {
+                fields.insert(field, contents);
+            }
+        }
+        let mut fields: Vec<_> = fields.into_iter().filter(|(field, _)| field.applies_to(kind)).collect();
+        fields.sort_by_key(|(field, _)| !suggested.contains(field));
+        let mut question = column_question(&name, self.values(column));
+        for (field, contents) in fields {
+            question = question.answer(self.header.assign_option(field, column), format!("if it holds {contents}"));
+        }
+        question.answer(self.header.ignore_option(column), "if every row is correct without it")
+    }
+
+    /// Asks before it counts the entries of a column that may not hold designators.
+    fn counted_designators(&self) -> Option<Question> {
+        let columns = self.columns;
+        let column = columns.column(Field::Designators)?;
+        let is_electronic = columns.has_any(&[Field::Value, Field::Footprint])
+            || self.header.candidates.iter().any(|it| it.column == column && it.rank == 0);
+        let is_certain = is_electronic && (self.rows.is_empty() || self.values(column).are_designators());
+        if is_certain || columns.has(Field::Quantity) || columns.is_chosen(Field::Designators) {
+            return None;
+        }
+        Some(
+            Question::new("has no quantity column: specify --columns quantity=HEADING").answer(
+                self.header.assign_option(Field::Designators, column),
+                "if each entry in that column is one piece",
+            ),
+        )
+    }
+
+    /// Asks about part numbers that just count the rows. They would match the parts of every other such list.
+    fn row_numbers(&self) -> Option<Question> {
+        let columns = self.columns;
+        let is_doubtful = columns.kind == Kind::Bill && !columns.is_chosen(Field::Number) && !columns.has_any(PARENTS);
+        let column = columns.column(Field::Number).filter(|it| is_doubtful && self.values(*it).are_consecutive())?;
+        Some(
+            Question::new(format!("column {:?} holds consecutive numbers", self.header.name(column)))
+                .answer(self.header.assign_option(Field::Number, column), "if they are part numbers")
+                .answer(self.header.assign_option(Field::ItemNumber, column), "if they are positions in the list"),
+        )
+    }
+
+    /// Asks about indented parts in a list without any other structure.
+    fn indentation(&self, settings: &ReadSettings) -> Option<Question> {
+        let columns = self.columns;
+        let is_nested = columns.column(Field::ItemNumber).is_some_and(|it| self.values(it).are_nested_positions());
+        let has_structure = is_nested || columns.has_any(PARENTS) || columns.has(Field::Level);
+        if columns.kind != Kind::Bill || has_structure || settings.columns.0.iter().any(|it| it.0 == Field::Level) {
+            return None;
+        }
+        let named = [Field::Number, Field::Name, Field::Description].into_iter().filter_map(|it| columns.column(it));
+        named.take(2).find_map(|column| {
+            let first = self.values(column).cells().next()?.indent;
+            let is_deeper = |cell: &Cell| cell.indent.saturating_sub(first) >= INDENT_MIN && !cell.is_blank();
+            let row = self.rows.iter().find(|row| is_deeper(row.cell(column)))?;
+            Some(
+                Question::new(format!("line {}, {}: is indented", row.line, self.header.name(column)))
+                    .answer(self.header.assign_option(Field::Level, column), "if it belongs to the part above")
+                    .answer("--columns level=", "if the list is flat"),
+            )
+        })
+    }
+}

@@ -1,0 +1,122 @@
+//! The rule for a column that is not read, in parts lists and in books: it must be harmless by its whole heading, or
+//! hold only free text. Any other column is a question.
+
+use std::collections::HashSet;
+
+use crate::base::question::Question;
+use crate::base::report::list;
+use crate::map::evidence::Values;
+use crate::map::headings::key;
+use crate::notation::vocabulary::{QUALIFIERS, REMARKS, TEXT_HEADINGS, Words, folded};
+use crate::notation::words::{self, mentions};
+use crate::notation::{currencies, units};
+use crate::read::table::Cell;
+
+/// The number of values that a question shows, and their maximum length.
+const SAMPLES_MAX: usize = 4;
+const SAMPLE_BYTES_MAX: usize = 30;
+
+/// A whole number with at least this many digits is an identifier, such as a barcode or an order number.
+const IDENTIFIER_DIGITS_MIN: usize = 6;
+
+/// A column with at least this many different texts, which rarely repeat, is not a set of statuses.
+const NAMES_MIN: usize = 5;
+
+/// A text with at least this many words is a note.
+const NOTE_WORDS_MIN: usize = 3;
+
+/// What a column's values look like.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Shape {
+    /// No values, row numbers, or the same neutral value in all rows.
+    Inert,
+    /// Notes, names and links.
+    Text,
+    /// Identifiers that rarely repeat, such as a supplier's.
+    Codes,
+    /// Words or codes that sort the rows into groups.
+    Labels,
+    /// The parts of other rows.
+    References,
+    Numbers,
+    Dates,
+    Flags,
+    Units,
+}
+
+fn is_figure(cell: &Cell) -> bool {
+    let is_identifier = cell.text.len() >= IDENTIFIER_DIGITS_MIN
+        && !cell.text.ends_with("000")
+        && !cell.text.starts_with('-')
+        && cell.text.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-');
+    let letters = cell.text.trim_matches(|letter: char| !letter.is_alphabetic());
+    // `M3` and `L7` are codes, although `m` and `l` are units.
+    let has_unit = units::is_known(letters) && cell.text.starts_with(|it: char| it.is_numeric() || it == 'x');
+    let has_currency = letters.len() <= "USD".len() && currencies::in_heading(letters).is_some();
+    cell.has_digit() && !is_identifier && (letters.is_empty() || has_unit || has_currency)
+}
+
+impl Shape {
+    pub fn of(heading: &str, values: Values<'_>) -> Self {
+        let count = values.cells().count();
+        let distinct = values.distinct();
+        let is_constant = distinct == 1 && count == values.rows.len();
+        let is_varied = distinct * 3 > count * 2;
+        let is_neutral = |cell: &Cell| cell.text.parse::<f64>().is_ok_and(|it| [0.0, 1.0].contains(&it));
+        let is_note = |cell: &Cell| cell.text.split_whitespace().count() >= NOTE_WORDS_MIN;
+        match () {
+            () if count == 0 || is_constant && values.all(is_neutral) => Self::Inert,
+            () if count >= NAMES_MIN && values.are_consecutive() => Self::Inert,
+            () if count > 1 && values.are_row_letters() => Self::Inert,
+            () if values.all(|cell| words::flag(&cell.text).is_some()) => Self::Flags,
+            () if values.are_dates() => Self::Dates,
+            () if values.are_units() => Self::Units,
+            () if mentions(heading, &REMARKS) && is_harmless_heading(heading, &[&REMARKS]) => Self::Text,
+            () if values.cells().filter(|cell| is_figure(cell)).count() * 2 >= count => Self::Numbers,
+            () if values.all(|cell| cell.text.len() <= "USD".len() && currencies::in_heading(&cell.text).is_some()) => {
+                Self::Labels
+            }
+            () if mentions(heading, &REMARKS) || mentions(heading, &TEXT_HEADINGS) => Self::Text,
+            () if values.most(|cell| cell.text.contains("://") || cell.text.starts_with("www.")) => Self::Text,
+            () if is_constant && count > 1 => Self::Inert,
+            () if is_varied && values.cells().filter(|cell| is_note(cell)).count() * 2 >= count => Self::Text,
+            () if is_varied && values.most(Cell::has_digit) => Self::Codes,
+            () if is_varied && distinct >= NAMES_MIN => Self::Text,
+            () => Self::Labels,
+        }
+    }
+}
+
+/// Returns whether the lists account for a whole heading. One harmless word is not enough: `SMT Populate` matters.
+pub fn is_harmless_heading(heading: &str, lists: &[&Words]) -> bool {
+    let is_listed = |word: &String| lists.iter().any(|list| list.contains(word));
+    let is_qualifier = |word: &String| {
+        QUALIFIERS.contains(word)
+            || word.parse::<u32>().is_ok()
+            || units::is_measure(word)
+            || currencies::in_heading(word).is_some()
+    };
+    let words: Vec<String> = words::words(&split_camel_case(heading)).collect();
+    is_listed(&key(heading))
+        || is_listed(&folded(heading))
+        || words.iter().any(is_listed) && words.iter().all(|word| is_listed(word) || is_qualifier(word))
+}
+
+fn split_camel_case(heading: &str) -> String {
+    let mut text = String::new();
+    for letter in heading.chars() {
+        if letter.is_uppercase() && text.ends_with(char::is_lowercase) {
+            text.push(' ');
+        }
+        text.push(letter);
+    }
+    text
+}
+
+/// Returns the question about a column, with sample values and without answers.
+pub fn column_question(heading: &str, values: Values<'_>) -> Question {
+    let mut seen = HashSet::new();
+    let samples = values.cells().map(|cell| &cell.text).filter(|text| seen.insert(*text)).take(SAMPLES_MAX);
+    let samples = list(samples.map(|text| format!("{:?}", &text[..text.floor_char_boundary(SAMPLE_BYTES_MAX)])));
+    Question::new(format!("column {heading:?} is not read, but could change the result. It holds {samples}"))
+}

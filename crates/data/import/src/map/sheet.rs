@@ -1,0 +1,45 @@
+//! A worksheet or text file, and the tables in it.
+
+use crate::base::report::{LineRemarks, argument};
+use crate::map::header::Header;
+use crate::map::headings::Kind;
+use crate::map::settings::{Numbers, ReadSettings};
+use crate::read::table::Row;
+
+/// The settings for one worksheet or text file.
+#[derive(Debug, Clone)]
+pub struct Sheet<'a> {
+    pub name: String,
+    pub kind: Kind,
+    pub settings: &'a ReadSettings,
+    pub separator: Option<char>,
+    /// Whether the file shows which numbers are percentages.
+    pub shows_percentages: bool,
+    /// The prefix that limits line numbers in an option to this sheet, if the import has others.
+    pub scope: String,
+    pub skipped: Numbers,
+    pub kept: Numbers,
+}
+
+/// A header and the rows below it. The first row can be the table's title.
+#[derive(Debug)]
+pub struct Block {
+    pub header: Header,
+    pub rows: Vec<Row>,
+    pub remarks: LineRemarks,
+    /// Whether another table has the same lines.
+    pub is_side_by_side: bool,
+}
+
+impl Sheet<'_> {
+    /// Returns an option with line or table numbers of this sheet.
+    pub fn option(&self, name: &str, numbers: &str) -> String {
+        format!("{name} {}", argument(&format!("{}{numbers}", self.scope)))
+    }
+}
+
+impl Block {
+    pub fn new(header: Header, rows: Vec<Row>) -> Self {
+        Self { header, rows, remarks: LineRemarks::default(), is_side_by_side: false }
+    }
+}

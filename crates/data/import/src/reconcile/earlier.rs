@@ -1,0 +1,159 @@
+//! Compares a file's transactions with those that earlier imports with the same label recorded.
+
+use std::collections::{HashMap, HashSet};
+use std::path::Path;
+
+use counterfoil_client::{Client, api, dates};
+use counterfoil_core::types::CommandId;
+
+use crate::base::error::ImportError;
+use crate::base::question::Question;
+use crate::base::report::{list, listed};
+use crate::interpret::books::assets::Assets;
+use crate::interpret::books::keys::{Identity, LABEL_KEY};
+use crate::interpret::books::legs::unit;
+use crate::interpret::books::transactions::{Transaction, digest};
+use crate::reconcile::journal::Opening;
+
+/// The result of the comparison.
+#[derive(Debug, Default)]
+struct Comparison {
+    /// Whether the ledger has each of the file's transactions.
+    is_imported: Vec<bool>,
+    /// The file's transactions whose id the ledger has with other content.
+    changed: Vec<usize>,
+    /// Descriptions of the ledger's transactions that the file may have in a changed form.
+    missing: Vec<String>,
+    /// The digests of the ledger's transactions whose ids the file does not have.
+    others: HashSet<CommandId>,
+    /// The dates and keys of those transactions, unless they are reversed.
+    absent: Vec<(String, String)>,
+}
+
+/// Returns the transactions that have legs and that the ledger does not have yet. Fails if a transaction may be a changed
+/// version of one that the ledger has.
+pub async fn remove_imported(
+    client: &Client,
+    transactions: Vec<Transaction>,
+    path: &Path,
+    label: &str,
+) -> Result<Vec<Transaction>, ImportError> {
+    let Comparison { is_imported, mut changed, missing, others, absent } =
+        compare(client, &transactions, label).await?;
+    // A file that overlaps an earlier import is complete between its first and its last day.
+    let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
+    let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
+    let advice = "The ledger cannot change a transaction: restore its rows, and add a correcting transaction. If the \
+                  file holds only other transactions, give it its own --label. Nothing was changed";
+    let path = path.display();
+    if !changed.is_empty() {
+        changed.sort_unstable();
+        let describe = |it: &Transaction| format!("{} (line {})", it.identity.id().unwrap_or_default(), it.line);
+        let changed = listed(changed.into_iter().map(|index| describe(&transactions[index])), ", ");
+        return Err(ImportError::Invalid(format!(
+            "{path}: these transactions differ from those imported with the same ids and the label {label:?}: \
+             {changed}. {advice}"
+        )));
+    }
+    let new: Vec<Transaction> = transactions
+        .into_iter()
+        .zip(is_imported)
+        .filter_map(|(it, is_imported)| (!is_imported && !it.legs.is_empty()).then_some(it))
+        .collect();
+    if !missing.is_empty() && !new.is_empty() {
+        return Err(ImportError::Invalid(format!(
+            "{path}: these transactions were imported with the label {label:?}, but are changed or missing in this \
+             file: {}. Without ids, they cannot be distinguished from the new transactions (lines {}). {advice}",
+            listed(missing, ", "),
+            listed(new.iter().map(|it| it.line), ", "),
+        )));
+    }
+    let renumbered = listed(new.iter().filter(|it| others.contains(&it.digest)).map(|it| it.line), ", ");
+    if !renumbered.is_empty() {
+        return Err(ImportError::Invalid(format!(
+            "{path}: the transactions on lines {renumbered} were imported with the label {label:?} and other ids. \
+             Restore their ids or, if they are new, give the file its own --label. Nothing was changed"
+        )));
+    }
+    let new_days: HashSet<String> = new.iter().map(|it| dates::format(it.day)).collect();
+    let is_covered = |date: &String| {
+        span.as_ref().is_some_and(|(first, last)| first < date && date < last || new_days.contains(date))
+    };
+    let removed = list(absent.iter().filter(|(date, _)| is_covered(date)).map(|(date, key)| format!("{key} ({date})")));
+    if !removed.is_empty() {
+        return Err(ImportError::Invalid(format!(
+            "{path}: these imported transactions are within the file's dates, but the file no longer has them: \
+             {removed}. If they were deleted or voided, reverse them with `transaction reverse` first. Otherwise \
+             restore their rows. Nothing was changed"
+        )));
+    }
+    Ok(new)
+}
+
+async fn compare(client: &Client, transactions: &[Transaction], label: &str) -> Result<Comparison, ImportError> {
+    let indexes: HashMap<&Identity, usize> = transactions.iter().map(|it| &it.identity).zip(0..).collect();
+    let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
+    let mut comparison = Comparison { is_imported: vec![false; transactions.len()], ..Comparison::default() };
+    let request = api::ListTransactionsRequest {
+        metadata_key: LABEL_KEY.to_owned(),
+        metadata_value: label.to_owned(),
+        ..api::ListTransactionsRequest::default()
+    };
+    let mut pages = client.pages(request);
+    while let Some(response) = pages.next().await? {
+        for earlier in response.transactions.iter().filter(|it| it.state() == api::TransactionState::Posted) {
+            let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
+            match indexes.get(&identity) {
+                Some(&index) if digest_of(earlier) == transactions[index].digest => {
+                    comparison.is_imported[index] = true
+                }
+                Some(&index) => comparison.changed.push(index),
+                None if all_have_ids && identity.id().is_some() => {
+                    if earlier.legs.iter().any(|leg| leg.reversed < leg.posted) {
+                        comparison.others.insert(digest_of(earlier));
+                        comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
+                    }
+                }
+                None => comparison.missing.push(format!("{} {:?}", earlier.effective_date, earlier.memo)),
+            }
+        }
+    }
+    Ok(comparison)
+}
+
+fn digest_of(earlier: &api::TransactionDetails) -> CommandId {
+    let legs = earlier.legs.iter().map(|leg| (&*leg.debit_account, &*leg.credit_account, leg.asset_id, leg.posted));
+    digest([&earlier.effective_date, &earlier.memo, &earlier.reference], legs)
+}
+
+/// Asks about the opening balances that the ledger does not have on the day before `first_day`.
+pub async fn check_openings(
+    client: &Client,
+    openings: &[Opening],
+    first_day: i32,
+    assets: &Assets,
+) -> Result<Option<Question>, ImportError> {
+    let mut missing = Vec::new();
+    for opening in openings {
+        let request = api::GetTrialBalanceRequest {
+            name_prefix: opening.account.clone(),
+            through_date: dates::format(first_day - 1),
+            ..Default::default()
+        };
+        let rows = client.get_trial_balance(request).await?.rows;
+        let row = rows.iter().find(|row| row.name == opening.account && row.asset_id == opening.asset);
+        let balance =
+            row.map(|row| (i128::from(row.debit) - i128::from(row.credit)) * unit(assets.get(row.asset_id).scale));
+        if !balance.is_some_and(|balance| opening.amounts.contains(&balance)) {
+            missing.push(format!("{} (line {})", opening.account, opening.line));
+        }
+    }
+    let text = format!(
+        "the balances of {} imply opening balances that neither the amounts nor the ledger have. Add them to the \
+         file as the debits and credits of one transaction",
+        list(&missing)
+    );
+    Ok((!missing.is_empty()).then(|| {
+        Question::new(text).answer("--columns balance=", "only if you record the opening balances separately")
+    }))
+}

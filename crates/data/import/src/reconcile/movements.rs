@@ -1,0 +1,191 @@
+//! Stops the import of a stock list that records movements, or the balances of several days. Adding up its rows would
+//! not give the stock.
+
+use std::collections::BTreeMap;
+
+use crate::base::error::FileError;
+use crate::base::question::Question;
+use crate::base::report;
+use crate::map::columns::Columns;
+use crate::map::evidence::Values;
+use crate::map::flows::{Flow, error, flow, flows};
+use crate::map::headings::{Field, IDENTITY, Kind, hints};
+use crate::map::sheet::Sheet;
+use crate::notation::numbers::{DecimalMark, Style};
+use crate::notation::vocabulary::{COUNT_DATES, OTHER_DATES, PERIODS, folded};
+use crate::notation::words::{self, mentions};
+use crate::read::table::Row;
+
+/// The length of the longest list of lines that an error message suggests.
+const LINES_BYTES_MAX: usize = 300;
+
+/// Reads a cell as a number for comparisons only. An empty cell is 0.
+fn amount(row: &Row, column: usize) -> Option<f64> {
+    let text = &row.cell(column).text;
+    if words::is_placeholder(text) {
+        return Some(0.0);
+    }
+    let read = |mark| Style::of(Some(mark), None, std::iter::empty()).read(text.trim_start_matches(['-', '+'])).ok();
+    let size = read(DecimalMark::Point).or_else(|| read(DecimalMark::Comma))?.value.approximate();
+    Some(if text.starts_with('-') { -size } else { size })
+}
+
+/// Returns whether `end` is `start` plus the incoming and less the outgoing quantity in a row.
+fn adds_up(start: Option<f64>, row: &Row, [inward, outward]: [usize; 2], end: Option<f64>) -> bool {
+    let rest = || Some(start? + amount(row, inward)? - amount(row, outward)?.abs() - end?);
+    rest().is_some_and(|rest| rest.abs() < 1e-6)
+}
+
+/// Checks the typical rows of a table.
+pub fn check(columns: &Columns, rows: &[&Row], sheet: &Sheet<'_>) -> Result<(), FileError> {
+    let Some(quantity) =
+        columns.column(Field::Quantity).filter(|_| columns.kind == Kind::Stock && columns.header.program.is_none())
+    else {
+        return Ok(());
+    };
+    let list = StockList { columns, rows, quantity };
+    list.check_directions()?;
+    list.check_closing_balance()?;
+    list.check_opening_balance()?;
+    if columns.has_any(IDENTITY) { list.check_repeated_parts(sheet) } else { Ok(()) }
+}
+
+struct StockList<'a> {
+    columns: &'a Columns,
+    rows: &'a [&'a Row],
+    quantity: usize,
+}
+
+impl<'a> StockList<'a> {
+    fn values(&self, column: usize) -> Values<'a> {
+        Values { rows: self.rows, column }
+    }
+
+    fn name(&self, column: usize) -> String {
+        self.columns.header.name(column)
+    }
+
+    /// Fails if a column marks some rows as incoming and others as outgoing.
+    fn check_directions(&self) -> Result<(), FileError> {
+        for column in self.columns.ignored.iter().copied().chain(self.columns.columns(Field::Variant)) {
+            let moves = |row: &&&Row| amount(row, self.quantity) != Some(0.0);
+            let find = |wanted| self.rows.iter().filter(moves).find(|row| flow(&row.cell(column).text) == Some(wanted));
+            if self.values(column).most(|cell| flow(&cell.text).is_some())
+                && let (Some(inward), Some(outward)) = (find(Flow::In), find(Flow::Out))
+            {
+                let (name, inward, outward) =
+                    (self.name(column), &inward.cell(column).text, &outward.cell(column).text);
+                return Err(error(
+                    &format!("column {name:?} marks rows as {inward:?} and {outward:?} (incoming and outgoing)"),
+                    "",
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    /// Fails if the quantity is the opening balance of another column.
+    fn check_closing_balance(&self) -> Result<(), FileError> {
+        let (columns, header) = (self.columns, &self.columns.header);
+        let Some(terms) = flows(header, columns.kind).filter(|_| !columns.is_chosen(Field::Quantity)) else {
+            return Ok(());
+        };
+        let is_closing = |column: &&usize| {
+            let is_sum = |row: &&&Row| adds_up(amount(row, self.quantity), row, terms, amount(row, **column));
+            let moved = || self.rows.iter().filter(|row| amount(row, self.quantity) != amount(row, **column));
+            !self.values(**column).is_empty() && moved().filter(is_sum).count() * 2 > moved().count()
+        };
+        let Some(&closing) = columns.ignored.iter().filter(|it| !terms.contains(it)).find(is_closing) else {
+            return Ok(());
+        };
+        let (opening, option) = (self.name(self.quantity), header.assign_option(Field::Quantity, closing));
+        let closing = self.name(closing);
+        Err(FileError::Layout(format!(
+            "has the opening balance in {opening:?} and the closing balance in {closing:?}: specify {option}"
+        )))
+    }
+
+    /// Returns each row with the previous row of the same part, location and lot.
+    fn successions(&self) -> Vec<[&'a Row; 2]> {
+        let others = [Field::Variant, Field::Footprint, Field::Location, Field::Lot, Field::Expiry];
+        // In a movement log, the description may differ in each row. It therefore identifies the part only if there is
+        // no name or part number column.
+        let is_named = self.columns.has_any(&[Field::Name, Field::Number]);
+        let fields = IDENTITY.iter().chain(&others).filter(|field| **field != Field::Description || !is_named);
+        let identifying: Vec<usize> = fields.flat_map(|field| self.columns.columns(*field)).collect();
+        let mut last: BTreeMap<Vec<&str>, &Row> = BTreeMap::new();
+        let pair = |row: &&'a Row| {
+            let key = identifying.iter().map(|column| row.cell(*column).text.as_str()).collect();
+            Some([last.insert(key, row)?, *row])
+        };
+        self.rows.iter().filter_map(pair).collect()
+    }
+
+    /// Returns the first unread column whose heading names a flow. A missing column has the amount 0 in every row.
+    fn term(&self, wanted: Flow) -> usize {
+        self.columns.ignored.iter().copied().find(|it| flow(&self.name(*it)) == Some(wanted)).unwrap_or(usize::MAX)
+    }
+
+    /// Returns whether the incoming and outgoing quantities explain every change between a part's rows.
+    fn is_running_balance(&self, pairs: &[[&Row; 2]]) -> bool {
+        let terms = [self.term(Flow::In), self.term(Flow::Out)];
+        let balance = |row: &Row| amount(row, self.quantity);
+        pairs.iter().any(|[one, next]| balance(one) != balance(next))
+            && pairs.iter().all(|[one, next]| adds_up(balance(one), next, terms, balance(next)))
+    }
+
+    /// Fails if a row's opening balance and movements do not give its quantity.
+    fn check_opening_balance(&self) -> Result<(), FileError> {
+        let [opening, inward, outward] = [Flow::Opening, Flow::In, Flow::Out].map(|flow| self.term(flow));
+        if [opening, inward, outward].contains(&usize::MAX) {
+            return Ok(());
+        }
+        let differs = |row: &&&Row| !adds_up(amount(row, opening), row, [inward, outward], amount(row, self.quantity));
+        let Some(row) = self.rows.iter().find(differs) else { return Ok(()) };
+        let reason =
+            format!("is not {:?} plus {:?} minus {:?}", self.name(opening), self.name(inward), self.name(outward));
+        Err(FileError::Question(
+            Question::new(self.columns.invalid(row, Field::Quantity, reason).to_string())
+                .answer(self.columns.header.ignore_option(opening), "if the quantities are the current stock"),
+        ))
+    }
+
+    fn is_period(&self, column: usize) -> bool {
+        let name = self.name(column);
+        let is_of_goods = mentions(&name, &OTHER_DATES) && !mentions(&name, &COUNT_DATES)
+            || hints(&name, Kind::Stock).contains(&Field::Expiry);
+        PERIODS.contains(&folded(&name)) || mentions(&name, &PERIODS) && !is_of_goods && self.values(column).are_dates()
+    }
+
+    /// Fails if several rows of a part are its balances at different times.
+    fn check_repeated_parts(&self, sheet: &Sheet<'_>) -> Result<(), FileError> {
+        let (header, pairs) = (&self.columns.header, self.successions());
+        if pairs.is_empty() {
+            return Ok(());
+        }
+        if self.is_running_balance(&pairs) {
+            let mut earlier: Vec<usize> = pairs.iter().map(|[one, _]| one.line).collect();
+            earlier.sort_unstable();
+            let lines = Some(report::ranges(&earlier)).filter(|lines| lines.len() <= LINES_BYTES_MAX);
+            let skip =
+                |lines: String| format!(", or keep only the last rows with {}", sheet.option("--skip-rows", &lines));
+            let evidence = format!("{:?} is a running balance", self.name(self.quantity));
+            return Err(error(&evidence, &lines.map(skip).unwrap_or_default()));
+        }
+        for column in self.columns.ignored.iter().copied().filter(|column| self.is_period(*column)) {
+            let differ = |[one, next]: &&[&Row; 2]| one.cell(column).text != next.cell(column).text;
+            let Some([one, next]) = pairs.iter().find(differ) else { continue };
+            let (name, one, next) = (self.name(column), one.line, next.line);
+            let evidence = format!("lines {one} and {next} list the same part but differ in {name:?}");
+            if flows(header, Kind::Stock).is_some() {
+                return Err(error(&evidence, ""));
+            }
+            return Err(FileError::Layout(format!(
+                "may list the stock of several days: {evidence}. Keep only the latest row of each part. If the rows \
+                 are separate deliveries that are all in stock, specify {} to add them up",
+                header.ignore_option(column)
+            )));
+        }
+        Ok(())
+    }
+}

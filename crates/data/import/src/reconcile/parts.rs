@@ -1,0 +1,207 @@
+//! Checks a parts list against its own line totals, extended quantities and total rows.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::base::error::FileError;
+use crate::base::question::Question;
+use crate::base::report::{listed, ranges};
+use crate::interpret::cells::Reader;
+use crate::interpret::rows::Entry;
+use crate::interpret::tree;
+use crate::map::headings::{Field, Kind, PARENTS};
+use crate::notation::numbers::{Decimal, PLACES_MAX, format_finest};
+use crate::read::table::Row;
+use crate::reconcile::sums::RunningSum;
+
+/// The number of decimal places to which a file is assumed to round money, unless it shows more.
+const MONEY_PLACES: u32 = 2;
+
+/// A table whose rows have been interpreted.
+pub struct PartsTable<'a> {
+    pub reader: &'a Reader<'a>,
+    pub rows: &'a [Row],
+    pub entries: &'a [Entry<'a>],
+    /// The lines of the total rows.
+    pub totals: &'a BTreeSet<usize>,
+}
+
+/// Returns the largest error of a number that was rounded for display.
+fn rounding_error(number: Decimal) -> f64 {
+    0.501 / 10_f64.powf(number.places().max(MONEY_PLACES).into())
+}
+
+impl PartsTable<'_> {
+    /// Returns a question for each figure that the rows do not explain.
+    pub fn differences(&self) -> Vec<Question> {
+        let multipliers = self.multipliers();
+        let mut questions = Vec::from_iter(self.line_totals(&multipliers));
+        questions.extend(self.extended_quantities(&multipliers));
+        questions.extend(self.summed_prices());
+        let mut differences = Vec::new();
+        for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal] {
+            for (row, sum) in self.unexplained_totals(field) {
+                let reason = format!(
+                    "the total is {}, but the rows add up to {}",
+                    self.reader.columns.text(row, field),
+                    format_finest(sum)
+                );
+                differences.push((row.line, self.reader.columns.invalid(row, field, reason)));
+            }
+        }
+        differences.sort_by_key(|(line, _)| *line);
+        let (lines, reasons): (Vec<_>, Vec<_>) = differences.into_iter().unzip();
+        if !lines.is_empty() {
+            questions.push(Question::new(listed(reasons, "; ") + ". Check for a missing or changed row").answer(
+                self.reader.sheet.option("--skip-rows", &ranges(&lines)),
+                "only if the rows are complete and correct",
+            ));
+        }
+        questions
+    }
+
+    /// Returns for each entry how many of its assembly the product contains.
+    fn multipliers(&self) -> Vec<f64> {
+        let rows: Vec<&Row> = self.entries.iter().map(|entry| entry.row).collect();
+        let parents = tree::parents(self.reader.columns, &rows).unwrap_or_else(|_| vec![None; rows.len()]);
+        let mut multipliers: Vec<f64> = Vec::with_capacity(rows.len());
+        for (row, parent) in rows.into_iter().zip(parents) {
+            multipliers.push(match parent {
+                Some(parent) => multipliers[parent] * self.entries[parent].quantity.map_or(1.0, Decimal::approximate),
+                None => self.reader.figure(row, Field::Times).map_or(1.0, Decimal::approximate),
+            });
+        }
+        multipliers
+    }
+
+    fn line_totals(&self, multipliers: &[f64]) -> Option<Question> {
+        let columns = self.reader.columns;
+        let column = columns.column(Field::LineTotal).filter(|_| !columns.is_chosen(Field::LineTotal))?;
+        let reasons = listed(
+            self.entries.iter().zip(multipliers).filter_map(|(entry, times)| self.line_total(entry, *times)),
+            "; ",
+        );
+        (!reasons.is_empty()).then(|| {
+            Question::new(reasons + ". If a quantity is wrong, correct the file")
+                .answer(
+                    columns.header.assign_option(Field::LineTotal, column),
+                    "if the quantities and totals are correct, to derive the prices",
+                )
+                .answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct")
+        })
+    }
+
+    fn line_total(&self, entry: &Entry<'_>, multiplier: f64) -> Option<FileError> {
+        let fact = entry.fact.as_ref().filter(|fact| fact.price_unit.is_empty())?;
+        let price = fact.price?;
+        let quantity = entry.quantity?;
+        let total = self.reader.figure(entry.row, Field::LineTotal)?;
+        let with_loss = 1.0 + entry.loss.map_or(0.0, |loss| f64::from(loss.attrition) / 1e6);
+        let extended = self.reader.figure(entry.row, Field::TotalQuantity).map(Decimal::approximate);
+        let mut counts = [1.0, multiplier, with_loss].into_iter().map(|it| it * quantity.approximate()).chain(extended);
+        let agrees = counts.any(|count| {
+            let packs = count / fact.price_per.map_or(1.0, Decimal::approximate);
+            (packs * price.approximate() - total.approximate()).abs()
+                <= packs * rounding_error(price) + rounding_error(total)
+        });
+        (!agrees).then(|| {
+            self.reader.columns.invalid(entry.row, Field::LineTotal, format!("{total} is not {quantity} at {price}"))
+        })
+    }
+
+    /// Checks that all extended quantities are for the same number of products.
+    fn extended_quantities(&self, multipliers: &[f64]) -> Option<Question> {
+        let columns = self.reader.columns;
+        let column = columns.column(Field::TotalQuantity)?;
+        let mut products = None;
+        let difference = |(entry, multiplier): (&Entry<'_>, &f64)| {
+            let total = self.reader.figure(entry.row, Field::TotalQuantity).filter(|_| entry.fact.is_some())?;
+            let in_product = entry.quantity?.approximate() * multiplier;
+            let expected = in_product * *products.get_or_insert((total.approximate() / in_product).round().max(1.0));
+            ((expected - total.approximate()).abs() > rounding_error(total)).then(|| {
+                columns.invalid(
+                    entry.row,
+                    Field::TotalQuantity,
+                    format!("is {total}, but the quantities give {expected}"),
+                )
+            })
+        };
+        let reasons = listed(self.entries.iter().zip(multipliers).filter_map(difference), "; ");
+        let mut question = (!reasons.is_empty()).then(|| Question::new(reasons))?;
+        if !columns.has_any(PARENTS) {
+            question = question.answer(
+                columns.header.assign_option(Field::TotalQuantity, column),
+                "if one product contains these totals",
+            );
+        }
+        Some(
+            question.answer(
+                columns.header.ignore_option(column),
+                "if each quantity is correct for one unit of its assembly",
+            ),
+        )
+    }
+
+    /// Asks if a total adds up the price column, which then may hold the price of each whole line.
+    fn summed_prices(&self) -> Option<Question> {
+        let columns = self.reader.columns;
+        let is_open = columns.kind == Kind::Bill && !columns.is_chosen(Field::Price) && !columns.has(Field::LineTotal);
+        let column = columns.column(Field::Price).filter(|_| is_open)?;
+        let unexplained: BTreeSet<usize> = self.unexplained_totals(Field::Price).iter().map(|it| it.0.line).collect();
+        let mut totals =
+            self.rows.iter().filter(|it| self.totals.contains(&it.line) && !unexplained.contains(&it.line));
+        let row = totals.find(|row| self.reader.figure(row, Field::Price).is_some_and(|sum| !sum.is_zero()))?;
+        self.entries.iter().any(|entry| entry.quantity.is_some_and(|it| it != Decimal::ONE)).then(|| {
+            Question::new(columns.invalid(row, Field::Price, "adds up the prices").to_string())
+                .answer(columns.header.assign_option(Field::LineTotal, column), "if they are the prices of whole lines")
+                .answer(columns.header.assign_option(Field::Price, column), "if they are unit prices")
+        })
+    }
+
+    /// Returns the total rows that match no sum of a column, each with the sum of all imported rows. A total may cover
+    /// the imported rows, all rows, the top level or the lowest level.
+    fn unexplained_totals(&self, field: Field) -> Vec<(&Row, i128)> {
+        if self.totals.is_empty() {
+            return Vec::new();
+        }
+        let parts: BTreeMap<usize, &Entry<'_>> =
+            self.entries.iter().filter(|it| it.fact.is_some()).map(|it| (it.row.line, it)).collect();
+        let assemblies: BTreeSet<usize> =
+            parts.values().filter_map(|it| Some(self.entries[it.parent?].row.line)).collect();
+        let is_money = matches!(field, Field::Price | Field::LineTotal);
+        let half_cent = if is_money { 10_i128.pow(PLACES_MAX - MONEY_PLACES) / 2 } else { 0 };
+        let mut tolerance = 0;
+        let mut sums: [RunningSum; 4] = Default::default();
+        let mut unexplained = Vec::new();
+        for row in self.rows {
+            let part = parts.get(&row.line);
+            let value = self
+                .reader
+                .figure(row, field)
+                .or(part.and_then(|it| it.quantity).filter(|_| field == Field::Quantity))
+                .map(Decimal::at_finest_scale);
+            match value {
+                Some(total) if self.totals.contains(&row.line) => {
+                    if !sums.iter().any(|sum| sum.explains(total, tolerance)) {
+                        unexplained.push((row, total));
+                    }
+                    sums.iter_mut().for_each(RunningSum::start_section);
+                }
+                Some(value) => {
+                    let covers = [
+                        part.is_some(),
+                        true,
+                        part.is_some_and(|it| it.parent.is_none()),
+                        !assemblies.contains(&row.line),
+                    ];
+                    sums.iter_mut().zip(covers).filter(|it| it.1).for_each(|(sum, _)| sum.add(value));
+                    tolerance += half_cent;
+                }
+                None if part.is_none() => sums.iter_mut().for_each(RunningSum::start_section),
+                None => {}
+            }
+        }
+        // A total can also be above its rows.
+        unexplained.retain(|(_, total)| sums[1].sum() != 0 && (total - sums[0].sum()).abs() > tolerance);
+        unexplained.into_iter().map(|(row, _)| (row, sums[0].sum())).collect()
+    }
+}

@@ -1,0 +1,83 @@
+//! Journals whose statuses, currencies, codes or balances change what is posted.
+
+use super::Settings;
+use super::books::{assert_contains, options, read_with};
+use crate::base::report::list;
+use crate::books::InputFile;
+use crate::map::books::options::BooksOptions;
+
+const HLEDGER: &str = "txnidx,date,account,amount,commodity,posting-comment\n";
+
+/// Returns the legs of all transactions, or the error.
+fn legs(accounts: &str, journal: impl AsRef<[u8]>, settings: Settings<'_>) -> String {
+    let mut options = BooksOptions { transactions: Some(InputFile::default()), round: true, ..options() };
+    for (name, value) in settings {
+        options.set(name, value).expect("a valid option");
+    }
+    read_with(accounts, &journal, options)
+        .map_or_else(|error| error, |books| list(books.transactions.iter().filter_map(|it| it.rsplit("] ").next())))
+}
+
+#[test]
+fn only_posted_entries_count() {
+    let journal = "Id,Date,Status,Account,Amount\n1,2024-03-01,Voided,a,9\n,,,b,-9\n2,2024-03-01,Posted,a,5\n,,,b,-5\n3,2024-03-01,Parked,a,7\n3,2024-03-01,,b,-7";
+    assert_contains(&legs("", journal, &[]), &["line 6, Status", "--value Parked=exclude"]);
+    assert_eq!(legs("", journal, &[("value", "Parked=exclude")]), "a > b 500 USD");
+}
+
+#[test]
+fn a_code_identifies_the_account_next_to_a_name() {
+    let chart = "Code,Name,Type\n4,Income:Interest,Revenue\n6,Expenses:Interest,Expense\n3,Fund,Net Assets";
+    let journal = "Date,Account Code,Account Name,Amount\n2024-03-01,6,Interest,3\n2024-03-01,4,Interest,-3";
+    assert_eq!(legs(chart, journal, &[]), "Expenses:Interest > Income:Interest 300 USD");
+    assert_contains(&legs("", journal, &[]), &["has the codes 6 and 4"]);
+    assert_eq!(read_with(chart, "", options()).expect("a chart").accounts[2], "Fund Equity false");
+}
+
+#[test]
+fn each_currency_has_its_own_decimal_separator() {
+    let journal =
+        format!("{HLEDGER}1,2024-01-02,a,\"9,50\",EUR,\n1,,b,\"-9,50\",EUR,\n2,2024-01-03,a,1.250,F,\n2,,b,-1.250,F,");
+    let fund = ("new-asset", "F=3");
+    let expected = "a > b 950 EUR, a > b 1250 F";
+    assert_eq!(legs("", &journal, &[fund]), expected);
+    let manual = journal.replace("txnidx", "id");
+    assert_contains(&legs("", &manual, &[fund]), &["--value F=point"]);
+    assert_eq!(legs("", &manual, &[fund, ("value", "F=point")]), expected);
+}
+
+#[test]
+fn amounts_keep_their_currency_their_side_and_their_exact_value() {
+    let odoo =
+        "Date,Account,Amount in Currency,Currency,Debit,Credit\n2024-03-05,a,10,EUR,11,0\n2024-03-05,b,-10,EUR,0,11";
+    assert_eq!(legs("", odoo, &[]), "a > b 1100 USD");
+    let workbook = super::workbooks::sheet("Date,Debit,Credit,Amount\n2024-03-01,a,b,^3");
+    assert_eq!(legs("", workbook, &[]), "a > b 300 EUR");
+    let flagged = "Date,Debit,Credit,Amount,Flag\n2024-03-01,a,b,3,C";
+    assert_contains(&legs("", flagged, &[]), &["--columns side=Flag"]);
+    assert_eq!(legs("", flagged, &[("columns", "side=Flag")]), "b > a 300 USD");
+    let thirds = "Date,Account,Amount\n2024-03-01,a,0.333\n,b,0.333\n,c,0.334\n,bank,-1.00";
+    assert_eq!(legs("", thirds, &[]), "a > bank 33 USD, b > bank 33 USD, c > bank 34 USD");
+}
+
+#[test]
+fn lost_repeated_and_redated_rows_stop_the_import() {
+    for (journal, cause) in [
+        ("Date,Debit,Credit,Amount,Memo\n2024-03-02,a,b,2,\"\n2024-03-03,a,b,3,\"\n".to_owned(), "line 2: unclosed"),
+        ("Id,Date,Account,Amount\n2,2024-01-31,a,4\n2,2024-01-31,b,-4\n".repeat(2), "line 5: the row repeats"),
+        ("Date,Debit,Credit,Amount\n2024-01-31,a,b,4\n".repeat(2), "lines 4 also appear"),
+        (
+            format!("{HLEDGER}1,2024-01-30,a,4,USD,\n1,2024-01-30,b,-4,USD,date:2024-02-02"),
+            "line 3: the posting has its own date",
+        ),
+    ] {
+        assert_contains(&legs("", journal, &[]), &[cause]);
+    }
+}
+
+#[test]
+fn running_balances_reveal_opening_balances_and_missing_rows() {
+    let journal = "Date,Account,Amount,Balance\n2024-01-01,capital,,-50\n2024-01-10,bank,-4,46\n2024-01-10,rent,4,4\n2024-01-11,bank,-1,45\n2024-01-11,rent,1,5";
+    assert_eq!(read_with("", journal, options()).expect("consistent balances").openings, ["capital", "bank"]);
+    assert_contains(&legs("", journal.replace("45", "30"), &[]), &["line 5 (bank)"]);
+}

@@ -1,0 +1,33 @@
+//! A parts list must agree with its own totals.
+
+use super::stock_and_suppliers::stock;
+use super::{assert_settled, error, read_with};
+
+#[test]
+fn line_totals_are_checked_within_their_rounding() {
+    assert_eq!(read_with("Part,Qty,Unit Price,Total\nA,3,0.33,1.00\nShipping,,,5\nTotal,,,6", &[]).0, "BOARD = 3 A");
+    assert!(error("Part,Qty,Unit Price,Total\nA,4,0.50,20.00", &[]).contains("line 2, Total: 20 is not 4 at 0.5"));
+    let per_100 = "Part,Qty,Unit Cost,Total Value\nA,400,5.00,20.00\nB,200,3.00,6.00\nTotal,600,,26.00";
+    assert!(stock(per_100, &[]).is_err_and(|error| error.contains("line-total=Total Value")));
+    assert_eq!(stock(per_100, &[("columns", "line-total=Total Value")]).as_deref(), Ok("400 A; 200 B"));
+}
+
+#[test]
+fn extended_quantities_are_not_multiplied_again() {
+    let list = |bolts| format!("Level,Part,Qty,Total Qty\n1,Leg,4,4\n2,Bolt,{bolts},8\n1,Top,1,1");
+    let expected = "BOARD = 4 Leg + 1 Top; Leg = 2 Bolt";
+    assert_eq!(read_with(list(2), &[]).0, expected);
+    assert_settled(list(8), ("columns", "total-quantity=Total Qty"), expected);
+}
+
+#[test]
+fn a_lost_row_is_found_by_the_totals() {
+    let list = "Part,Qty\nA,400\nB,200\nSubtotal,600\nC,50\nSubtotal,50\nTotal,650";
+    assert_eq!(stock(list, &[]).as_deref(), Ok("400 A; 200 B; 50 C"));
+    assert!(
+        stock(&list.replace("650", "1150"), &[]).is_err_and(|error| error.contains("line 7, Qty: the total is 1150"))
+    );
+    assert!(
+        stock("Part,Opening,In,Out,Balance\nA,5,10,3,21", &[]).is_err_and(|error| error.contains("line 2, Balance"))
+    );
+}
