@@ -10,6 +10,7 @@ use crate::apply::identity::{nth_number, was_applied};
 use crate::apply::known::{LedgerState, found};
 use crate::apply::work::Step;
 use crate::base::error::ImportError;
+use crate::base::report::list;
 use crate::interpret::part::AccountRef;
 use crate::notation::words::alike;
 
@@ -62,7 +63,7 @@ impl Directory {
         }
         let Some(ids) = self.endings.get(&alike(account.label())) else { return Ok(None) };
         if ids.len() > 1 {
-            let (label, names) = (account.label(), crate::base::report::list(ids.iter().map(|id| self.label(*id))));
+            let (label, names) = (account.label(), list(ids.iter().map(|id| self.label(*id))));
             return Err(ImportError::Invalid(format!("{label} matches several accounts ({names}): use the full name")));
         }
         Ok(ids.first().copied())

@@ -157,6 +157,11 @@ impl<'a> Values<'a> {
         })
     }
 
+    /// Returns whether every row has the same value.
+    pub fn is_constant(self) -> bool {
+        self.distinct() == 1 && self.cells().count() == self.rows.len()
+    }
+
     pub fn distinct(self) -> usize {
         self.texts().collect::<BTreeSet<_>>().len()
     }

@@ -34,8 +34,9 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     components.retain(|it| key(&header.name(it.0)).ends_with("id") || !values(it.0).are_positions());
     let is_vague = |it: &(usize, bool)| is_number_of(&header.name(it.0), &VAGUE_COMPONENTS).is_some();
     // SAP calls the product "Material" if the list also has a component.
-    let is_sap = products.is_empty()
-        && matches!(&components[..], [first, second, ..] if key(&header.name(first.0)).starts_with("material") && !is_vague(second));
+    let is_material = |it: &(usize, bool)| key(&header.name(it.0)).starts_with("material");
+    let is_sap =
+        products.is_empty() && components.len() > 1 && is_material(&components[0]) && !is_vague(&components[1]);
     if is_sap {
         products.push(components.remove(0));
     }
@@ -45,12 +46,15 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
 
     let count = values(product).distinct();
     let is_numbered = |columns: &[(usize, bool)]| columns.iter().any(|it| it.1);
-    let groups_rows = count * 2 <= rows.len() && components.iter().any(|it| values(it.0).distinct() > 1);
+    let are_both_numbered = is_numbered(&products) && is_numbered(&components);
+    let repeats = if is_sap || are_both_numbered { count < rows.len() } else { count * 2 <= rows.len() };
+    let groups_rows = repeats && components.iter().any(|it| values(it.0).distinct() > 1);
     // A product's number cannot be matched with a component that has only a name.
     let is_comparable = is_numbered(&components) || products.iter().any(|it| !it.1);
     let is_distinct = !is_vague(component) && (count < rows.len() || product < component.0);
-    let is_certain =
-        !is_sap && is_comparable && (is_explicit || is_distinct || groups_rows && is_numbered(&components));
+    let is_certain = !is_sap
+        && is_comparable
+        && (is_explicit || is_distinct || groups_rows && are_both_numbered && product < component.0);
     if count == 1 && has_product && !is_part(product) || !is_certain && !groups_rows {
         return Ok(Vec::new());
     }

@@ -13,13 +13,12 @@ use crate::map::missing::incomplete;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, column_question, is_harmless_heading};
-use crate::map::side_by_side::by_values;
 use crate::map::values::{LINE_STATUS, STOCK_STATUS, unit_questions};
 use crate::notation::vocabulary::{
     BLOCKED, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK, HARMLESS_PARTS,
     OFFERS, PRODUCTS, Words, folded, groups,
 };
-use crate::notation::words;
+use crate::notation::{currencies, words};
 use crate::read::table::{Cell, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
@@ -32,15 +31,7 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
         return Err(incomplete(&columns.header, rows, columns.kind, |field| columns.has(field)));
     }
     let table = Audit { columns, header: &columns.header, rows };
-    // By assigning the part and the quantity, the user can choose one of several tables without headers.
-    let chosen = |field| columns.column(field).filter(|_| columns.is_chosen(field));
-    let span = chosen(Field::Name).zip(chosen(Field::Quantity)).filter(|_| columns.header.line == 0).and_then(
-        |(part, quantity)| {
-            by_values(&columns.header, rows).into_iter().find(|span| span.contains(&part) && span.contains(&quantity))
-        },
-    );
-    let own = columns.ignored.iter().filter(|column| span.as_ref().is_none_or(|span| span.contains(column)));
-    let mut questions: Vec<Question> = own.filter_map(|column| table.unread(*column)).collect();
+    let mut questions: Vec<Question> = columns.ignored.iter().filter_map(|column| table.unread(*column)).collect();
     for column in columns.columns(Field::Variant).filter(|_| !columns.is_chosen(Field::Variant)) {
         if table.may_exclude_rows(column) {
             questions.push(table.question(column, Shape::Labels));
@@ -94,7 +85,7 @@ impl<'a> Audit<'a> {
         }
         let is_flat = columns.kind == Kind::Bill && !columns.has_any(PARENTS) && !columns.has(Field::Level);
         let names_products = is_number_of(&name, &PRODUCTS).is_some() || key(&name) == "bomid";
-        if is_flat && names_products && (2..=values.cells().count() / 2).contains(&values.distinct()) {
+        if is_flat && names_products && (2..values.cells().count()).contains(&values.distinct()) {
             return Some(self.question(column, Shape::References));
         }
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
@@ -117,6 +108,15 @@ impl<'a> Audit<'a> {
             Shape::Codes if columns.kind == Kind::Stock && !columns.has(Field::Lot) => true,
             Shape::Inert => is_hinted && !values.all(is_number),
             Shape::Text | Shape::Codes => is_hinted,
+            // A label that all lines share does not single out any of them.
+            Shape::Labels
+                if columns.kind == Kind::Bill
+                    && values.is_constant()
+                    && self.rows.len() > 1
+                    && !values.all(|cell| currencies::of_price(&cell.text).is_some()) =>
+            {
+                is_hinted
+            }
             Shape::Labels | Shape::References | Shape::Dates | Shape::Flags => true,
         };
         matters.then(|| self.question(column, shape))

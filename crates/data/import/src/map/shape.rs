@@ -60,12 +60,12 @@ impl Shape {
     pub fn of(heading: &str, values: Values<'_>) -> Self {
         let count = values.cells().count();
         let distinct = values.distinct();
-        let is_constant = distinct == 1 && count == values.rows.len();
+
         let is_varied = distinct * 3 > count * 2;
         let is_neutral = |cell: &Cell| cell.text.parse::<f64>().is_ok_and(|it| [0.0, 1.0].contains(&it));
         let is_note = |cell: &Cell| cell.text.split_whitespace().count() >= NOTE_WORDS_MIN;
         match () {
-            () if count == 0 || is_constant && values.all(is_neutral) => Self::Inert,
+            () if count == 0 || values.is_constant() && values.all(is_neutral) => Self::Inert,
             () if count >= NAMES_MIN && values.are_consecutive() => Self::Inert,
             () if count > 1 && values.are_row_letters() => Self::Inert,
             () if values.all(|cell| words::flag(&cell.text).is_some()) => Self::Flags,
@@ -78,7 +78,10 @@ impl Shape {
             }
             () if mentions(heading, &REMARKS) || mentions(heading, &TEXT_HEADINGS) => Self::Text,
             () if values.most(|cell| cell.text.contains("://") || cell.text.starts_with("www.")) => Self::Text,
-            () if is_constant && count > 1 => Self::Inert,
+            // A text such as "Not for this build" may be a status.
+            () if values.cells().any(|cell| words::with_negations(&cell.text).nth(1).is_some_and(|it| it.0)) => {
+                Self::Labels
+            }
             () if is_varied && values.cells().filter(|cell| is_note(cell)).count() * 2 >= count => Self::Text,
             () if is_varied && values.most(Cell::has_digit) => Self::Codes,
             () if is_varied && distinct >= NAMES_MIN => Self::Text,

@@ -51,7 +51,10 @@ fn slice(row: &Row, span: &Range<usize>) -> Row {
 
 /// Splits a block whose header has several sets of part and quantity headings. The block stays whole if the user
 /// assigned a part or quantity column by position.
-pub fn split(sheet: &Sheet<'_>, block: Block) -> Result<Vec<Block>, FileError> {
+pub fn split(sheet: &Sheet<'_>, mut block: Block) -> Result<Vec<Block>, FileError> {
+    if block.header.line == 0 {
+        dismiss_other_tables(&mut block);
+    }
     let header = &block.header;
     let is_fixed = sheet.settings.columns.0.iter().any(|(field, wanted)| {
         (IDENTITY.contains(field) || *field == Field::Quantity) && header::position(wanted).is_some()
@@ -114,4 +117,14 @@ pub fn by_values(header: &Header, rows: &[&Row]) -> Vec<Range<usize>> {
         (names[column] || counts[column]) && (is_apart || repeats_first_heading(header, column))
     });
     spans(width, starts, |span| names[span.clone()].contains(&true) && counts[span].contains(&true))
+}
+
+/// Without headers, the user chooses among tables that are side by side by assigning the columns of one.
+fn dismiss_other_tables(block: &mut Block) {
+    let rows: Vec<&Row> = block.rows.iter().collect();
+    for span in by_values(&block.header, &rows) {
+        if !block.header.chosen.iter().any(|(_, column)| span.contains(column)) {
+            block.header.dismissed.extend(span);
+        }
+    }
 }

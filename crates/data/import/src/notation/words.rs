@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use deunicode::deunicode_with_tofu;
 
-use crate::notation::vocabulary::{BLOCKED, NO, NOT_PLACED, TOTALS, YES, folded};
+use crate::notation::vocabulary::{BLOCKED, NO, YES, folded};
 
 /// Splits a text into folded words.
 pub fn words(text: &str) -> impl Iterator<Item = String> {
@@ -58,7 +58,7 @@ pub fn is_formula_error(text: &str) -> bool {
 }
 
 /// Returns whether each word is negated, and the word. A negation applies only to the word after it.
-fn with_negations(text: &str) -> impl Iterator<Item = (bool, String)> {
+pub fn with_negations(text: &str) -> impl Iterator<Item = (bool, String)> {
     const NEGATIONS: [&str; 6] = ["not", "no", "non", "nicht", "pas", "never"];
     words(text)
         .scan(false, |is_negated, word| Some((std::mem::replace(is_negated, NEGATIONS.contains(&word.as_str())), word)))
@@ -105,6 +105,7 @@ pub fn ascii(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::notation::vocabulary::{NOT_PLACED, TOTALS};
 
     #[test]
     fn keywords_match_whole_words_unless_they_are_long() {

@@ -55,7 +55,8 @@ impl Columns {
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
         {
             return Err(FileError::Layout(format!(
-                "has debit and credit columns, so the side {heading:?} does not apply: also specify --columns amount=HEADING"
+                "has debit and credit columns, so the side {heading:?} does not apply: also specify \
+                 --columns amount=HEADING"
             )));
         }
         let is_repeated = |pair: &&[(Field, usize)]| pair[0].0 == pair[1].0 && pair[0].0 != Field::Memo;
