@@ -10,7 +10,7 @@ mod status;
 mod verify;
 mod worker;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -201,23 +201,10 @@ impl BackupManager {
 
     /// Refreshes the cached contents of the target. Blocks.
     fn refresh(&self) -> Result<(), BackupError> {
-        let vault = self.shared.options.vault.as_ref();
         let mut refreshing = machine::lock(&self.shared.refreshing);
         let inventory = self.read_inventory()?;
         let (catalogue, problems) = self.own_backups(&inventory);
-        let mut findings = self.manager_state().findings.clone();
-        let ids: BTreeSet<&str> = catalogue.backups.iter().map(|manifest| manifest.id.as_str()).collect();
-        findings.retain(|id, _| ids.contains(id.as_str()));
-        for listed in vault.list(CHECKS)? {
-            let Some(id) = listed.name.strip_prefix(CHECKS).and_then(|rest| rest.strip_prefix('/')) else { continue };
-            let old = findings.get(id).is_some_and(|(written, _)| *written == listed.written_ms);
-            if ids.contains(id)
-                && !old
-                && let Some(finding) = Finding::load(vault, id)?
-            {
-                findings.insert(id.to_owned(), (listed.written_ms, finding));
-            }
-        }
+        let findings = self.read_findings(&catalogue)?;
         self.clear_abandoned(&catalogue);
         let ancestors = Ancestor::all(&inventory, &self.shared.readers.timelines.forks());
         let BackupManagerOptions { disk, data_dir, target, .. } = &self.shared.options;
@@ -298,6 +285,25 @@ impl BackupManager {
         self.manager_state().follow_timeline(&self.lineage());
         self.manager_state().compare(&catalogue);
         Ok(catalogue)
+    }
+
+    /// Returns the current check results, each with the time at which it was written. Reads only those that have changed.
+    fn read_findings(&self, catalogue: &Catalogue) -> Result<BTreeMap<String, (u64, Finding)>, BackupError> {
+        let vault = self.shared.options.vault.as_ref();
+        let mut findings = self.manager_state().findings.clone();
+        let ids: BTreeSet<&str> = catalogue.backups.iter().map(|manifest| manifest.id.as_str()).collect();
+        findings.retain(|id, _| ids.contains(id.as_str()));
+        for listed in vault.list(CHECKS)? {
+            let Some(id) = listed.name.strip_prefix(CHECKS).and_then(|rest| rest.strip_prefix('/')) else { continue };
+            let old = findings.get(id).is_some_and(|(written, _)| *written == listed.written_ms);
+            if ids.contains(id)
+                && !old
+                && let Some(finding) = Finding::load(vault, id)?
+            {
+                findings.insert(id.to_owned(), (listed.written_ms, finding));
+            }
+        }
+        Ok(findings)
     }
 
     /// Returns the points that can be restored, as of the last read of the target.

@@ -24,8 +24,10 @@ impl BackupManager {
     pub(super) fn verified_backups(&self, lane: Lane, control: &Control) -> Result<Catalogue, BackupError> {
         let catalogue = self.read_catalogue()?;
         let mut excluded = self.incomplete_backups(&catalogue, control)?;
+        // Another node may just have found a backup corrupt.
+        let findings = self.read_findings(&catalogue)?;
         for Manifest { id, kind, .. } in &catalogue.backups {
-            let cached = self.manager_state().finding(id).cloned();
+            let cached = findings.get(id).map(|(_, finding)| finding.clone());
             let load = || Finding::load(self.shared.options.vault.as_ref(), id);
             let is_intact = match cached.map_or_else(load, |finding| Ok(Some(finding)))? {
                 Some(finding) => finding.problem.is_none(),
