@@ -285,12 +285,13 @@ fn an_import_is_reconciled_with_the_ledger() {
     let replaced = journal.replace("2,2024-01-10,Drawings,Bank,20", "4,2024-01-10,3-1,1-1,30");
     books.assert_fails(&replaced, &[], 1, &["import:books:id:2", "transaction reverse"]);
     books.dev.ctl(&["transaction", "reverse", "import:books:id:2", "--date", "2024-01-10"]);
-    assert_eq!(books.import(&replaced, &[]), [1, 2]);
+    books.assert_fails(&replaced, &[], 3, &["Drawings (existing) is 10.00 USD short", "--grant-credit"]);
+    assert_eq!(books.import(&replaced, &["--grant-credit", "Drawings"]), [1, 2]);
     assert_eq!(books.balance("Drawings", ""), 3_000);
 
     let february = "Id,Date,Account,Amount,Balance\n5,2024-02-01,Bank,-10,65\n5,2024-02-01,Drawings,10,40\n";
     books.assert_fails(&february.replace("65", "99"), &[], 1, &["Bank (line 2) imply opening balances"]);
-    assert_eq!(books.import(february, &[]), [1, 0]);
+    assert_eq!(books.import(february, &["--grant-credit", "Drawings"]), [1, 0]);
 
     let asset_id = books.transaction("import:books:id:1").expect("the transaction").legs[0].asset_id;
     let [bank, sales] = ["Bank", "Sales"].map(|name| books.account(name).account_id);
@@ -306,5 +307,23 @@ fn an_import_is_reconciled_with_the_ledger() {
     for body in [Body::SetAccountAsset(maximum), Body::Transfer(hold)] {
         assert_eq!(books.execute(None, body).rejection, 0);
     }
-    books.assert_fails(&format!("{NUMBERED}6,2024-03-01,Drawings,Bank,6\n"), &[], 3, &["BALANCE_ABOVE_MAX", "line 2"]);
+    books.assert_fails(
+        &format!("{NUMBERED}6,2024-03-01,Drawings,Bank,6\n"),
+        &["--grant-credit", "Drawings"],
+        3,
+        &["BALANCE_ABOVE_MAX", "line 2"],
+    );
+}
+
+#[test]
+fn all_questions_come_in_one_round_and_later_exports_are_checked() {
+    let books = Books::start();
+    let open = "Id,Date,Account,Amount,Currency\n1,01/02/2024,Till,5,SEK\n1,01/02/2024,Safe,-1,CAD\n";
+    books.assert_fails(open, &[], 1, &["--date-order", "SEK=", "CAD=", "--conversion-account", "no type: Till, Safe"]);
+
+    let journal = "Id,Date,Debit,Credit,Amount,Status\n1,2024-03-01,assets:bank,income:sales,5,Posted\n";
+    let chart = books.file("accounts.csv", "Name,Balance\nassets:bank,9\nincome:sales,5\n");
+    books.assert_fails(journal, &["--accounts", &chart], 1, &["the balances of assets:bank (line 2)."]);
+    assert_eq!(books.import(journal, &[]), [1, 0]);
+    books.assert_fails(&journal.replace("Posted", "Voided"), &[], 1, &["no longer posted", "import:books:id:1"]);
 }

@@ -13,8 +13,9 @@ use crate::apply::books::prepared::net_debits;
 use crate::apply::books::{preflight, send};
 use crate::base::error::{ImportError, after_completion, unless_open};
 use crate::base::question::Question;
-use crate::base::report::{ControlTotal, LineNotes, list, listed};
-use crate::interpret::books::assets::Assets;
+use crate::base::report::{ControlTotal, LineRemarks, list, listed};
+use crate::base::round::Round;
+use crate::interpret::books::assets::{ASSUMED_SCALE, Assets, UNKNOWN};
 use crate::interpret::books::chart::{Account, Chart};
 use crate::interpret::books::money::MoneyReader;
 use crate::interpret::books::transactions::{self, Transaction};
@@ -26,8 +27,8 @@ use crate::map::books::sheet::Sheet;
 pub use crate::notation::dates::DateOrder;
 use crate::notation::dates::today;
 use crate::notation::words::plain;
-use crate::reconcile::earlier;
-use crate::reconcile::journal::{Opening, check_balances, check_overlap, check_totals};
+use crate::reconcile::earlier::{self, UnpostedEntries};
+use crate::reconcile::journal::{Opening, check_balances, check_chart, check_overlap, check_totals};
 
 /// What an import adds to the ledger, and what the ledger already has.
 #[derive(Debug)]
@@ -64,6 +65,19 @@ impl PreparedBooks {
     /// Returns an error if a file is unreadable or invalid, if it conflicts with the ledger, if the ledger would reject a
     /// command, or if a query fails.
     pub async fn new(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
+        let mut round = match Self::prepare(client, options, notes).await {
+            Ok(books) => return Ok(books),
+            Err(error) => Round::new(error),
+        };
+        let mut assumed = options.clone();
+        assumed.new_assets.push((UNKNOWN.to_owned(), ASSUMED_SCALE));
+        while round.assume(|name, value| assumed.set(name, value)) {
+            round.record(Self::prepare(client, &assumed, &mut Vec::new()).await);
+        }
+        Err(round.finish())
+    }
+
+    async fn prepare(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
         keys::check_label(&options.label)?;
         let level = preflight::check_feature_level(client).await?;
         let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
@@ -72,21 +86,21 @@ impl PreparedBooks {
             files.chart.stored_codes = existing::stored_codes(client, sheet).await?;
         }
         let mut transactions = files.transactions(options, &assets, today(), notes)?;
-        let Files { chart, mut questions, openings, .. } = files;
+        let Files { chart, mut questions, openings, accounts, unposted, .. } = files;
         let path = options.transactions.as_ref().map(|file| file.path.clone()).unwrap_or_default();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let existing = existing::load(client, &chart, &caller).await?;
         let first_day = transactions.first().map_or_else(today, |first| first.day);
         let unopened = earlier::check_openings(client, &openings, first_day, &assets).await?;
         let unlisted = unlisted_accounts(&chart, &existing).filter(|_| !options.adds_unknown_accounts);
-        questions.extend(unopened.into_iter().chain(unlisted).map(|question| question.in_file(path.display())));
+        questions.extend(unopened.into_iter().chain(unlisted).map(|question| question.at(path.display())));
         unless_open(existing::compare(&chart, &existing, notes), questions)?;
 
         let label = options.label.clone();
         let file_balances = net_debits(&transactions);
         let in_file = transactions.iter().filter(|it| !it.legs.is_empty()).count();
-        if !transactions.is_empty() {
-            transactions = earlier::remove_imported(client, transactions, &path, &label).await?;
+        if options.transactions.is_some() {
+            transactions = earlier::remove_imported(client, transactions, &unposted, &path, &label).await?;
         }
         let already_imported = in_file - transactions.len();
         let mut books = Self {
@@ -100,13 +114,18 @@ impl PreparedBooks {
             order: Vec::new(),
             already_imported,
             credit_limits: BTreeMap::new(),
+            credit_accounts: options.credit_accounts.clone(),
             file_balances,
         };
+        if let Some(sheet) = accounts.filter(|_| in_file > 0) {
+            let money = MoneyReader::new(&sheet, &books.assets, options);
+            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances())))?;
+        }
         books.note_new_accounts(notes);
-        books.check_permissions(&books.caller)?;
+        books.check_permissions()?;
         books.check_account_states()?;
         books.check_periods(client).await?;
-        let items = books.stock_items(client, &books.caller).await?;
+        let items = books.stock_items(client).await?;
         books.order = books.funded_order(level, &items, notes)?;
         books.check_maxima(client).await?;
         if level >= SEPARATE_ISSUERS_SINCE {
@@ -167,7 +186,9 @@ fn unlisted_accounts(chart: &Chart, existing: &[Option<ExistingAccount>]) -> Opt
 /// The stages that do not depend on the ledger's state.
 pub(crate) struct Files {
     pub chart: Chart,
+    accounts: Option<Sheet>,
     journal: Option<Sheet>,
+    unposted: UnpostedEntries,
     pub questions: Vec<Question>,
     pub openings: Vec<Opening>,
 }
@@ -187,13 +208,13 @@ impl Files {
         }
         let mut chart = Chart::new(options)?;
         let mut questions = Vec::new();
-        if let Some(sheet) = accounts {
-            questions = of_chart(&sheet, &options.reading);
-            questions.extend(chart.unknown_types(&sheet));
-            chart.read(&sheet, notes)?;
+        if let Some(sheet) = &accounts {
+            questions = of_chart(sheet, &options.reading);
+            questions.extend(chart.unknown_types(sheet));
+            chart.read(sheet, notes)?;
         }
-        questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, &options.reading)));
-        Ok(Self { chart, journal, questions, openings: Vec::new() })
+        questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, options)));
+        Ok(Self { chart, accounts, journal, unposted: UnpostedEntries::default(), questions, openings: Vec::new() })
     }
 
     /// Interprets and reconciles the journal. `today` is in days since 1970-01-01.
@@ -205,9 +226,10 @@ impl Files {
         notes: &mut Vec<String>,
     ) -> Result<Vec<Transaction>, ImportError> {
         let Some(sheet) = self.journal.take() else { return Ok(Vec::new()) };
-        let mut lines = LineNotes::default();
+        let mut lines = LineRemarks::default();
         let money = MoneyReader::new(&sheet, assets, options);
         let result = journal::read(&money, &mut self.chart, options, today, &mut lines).and_then(|journal| {
+            self.unposted = UnpostedEntries::of(&sheet, &journal.roles, options.reading.date_order);
             self.questions.extend(check_totals(&money, &journal.roles));
             match check_balances(&money, &journal, &self.chart) {
                 Ok(openings) => self.openings = openings,
@@ -217,7 +239,7 @@ impl Files {
         });
         let future = format!("dated after today ({} UTC), but the money moves at once", dates::format(today));
         for transaction in result.iter().flatten().filter(|it| it.day > today && !it.legs.is_empty()) {
-            lines.add(&future, transaction.line);
+            lines.add(transaction.line, &future);
         }
         // A skipped row can be the cause of an error, so the notes are reported in either case.
         lines.report(&sheet.path, notes);

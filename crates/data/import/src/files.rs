@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::error::{FileError, ImportError, unless_open};
-use crate::base::limits::{FILE_BYTES_MAX, WorkbookLimits};
-use crate::base::question::{Question, split_option};
+use crate::base::error::{ImportError, unless_open};
+use crate::base::limits::{FILE_BYTES_MAX, WorkbookLimits, too_large};
+use crate::base::question::Question;
 use crate::base::report::{self, LineRemarks, Report, TableReport};
 use crate::interpret::bills::{self, Bills};
 use crate::interpret::cells::Reader;
@@ -19,6 +19,7 @@ use crate::map::headings::{Field, Kind};
 use crate::map::options::Options;
 use crate::map::questions::of_columns;
 use crate::map::sheet::{Block, Sheet};
+use crate::notation::vocabulary::{DECLARED_COUNTS, folded};
 use crate::read::source::InputFile;
 use crate::read::table::{Row, Table};
 use crate::read::{delimited, encoding, workbook};
@@ -35,16 +36,7 @@ const ALL_SHEETS: &str = "*";
 pub fn read(options: &Options, report: &mut Report) -> Result<Lists, ImportError> {
     let mut questions = Vec::new();
     let result = read_files(options, report, &mut questions);
-    let Err(ImportError::File { path, source: FileError::Question(blocking) }) = &result else {
-        return unless_open(result, questions);
-    };
-    // Read on with the first answer, only to show the questions that would follow it.
-    let mut assumed = options.clone();
-    if let Some((name, value)) = blocking.answers.first().and_then(|answer| split_option(&answer.option)) {
-        assumed.reading.set(&name, &value)?;
-    }
-    let mut questions = vec![blocking.clone().in_file(path.display())];
-    let result = read_files(&assumed, &mut Report::default(), &mut questions);
+
     unless_open(result, questions)
 }
 
@@ -94,8 +86,8 @@ fn read_files(options: &Options, report: &mut Report, questions: &mut Vec<Questi
             questions: Vec::new(),
         };
         let found = reader.read();
-        questions.extend(reader.questions.into_iter().map(|question| question.in_file(&file.name)));
-        let found = found.map_err(|source| ImportError::File { path: file.name.clone().into(), source })?;
+        questions.extend(reader.questions.into_iter().map(|question| question.at(&file.name)));
+        let found = found.map_err(|source| ImportError::in_file(&file.name, source))?;
         lists.extend(found.into_iter().map(|list| (file.name.clone(), list)));
     }
     Ok(lists)
@@ -134,8 +126,11 @@ impl<'a> FileReader<'a, '_> {
             scope += &format!("{}:", table.sheet.trim());
         }
         let (skipped, kept) = (settings.skipped_rows.of(file, &table.sheet), settings.kept_rows.of(file, &table.sheet));
+        let is_count = |row: &&Row| DECLARED_COUNTS.contains(&folded(&row.cell(0).text)) && !skipped.contains(row.line);
+        let count = table.rows.iter().find(is_count);
         Sheet {
             name: table.sheet.clone(),
+            declared_count: count.and_then(|row| Some((row.line, row.cell(1).text.parse().ok()?))),
             kind: self.kind,
             settings,
             separator: table.separator,
@@ -164,10 +159,10 @@ impl<'a> FileReader<'a, '_> {
     }
 
     /// Returns the file's worksheets, and whether they show percentages.
-    fn tables(&mut self) -> Result<(Vec<Table>, bool), FileError> {
+    fn tables(&mut self) -> Result<(Vec<Table>, bool), Question> {
         let (bytes, settings) = (&self.file.bytes, &self.options.reading);
         if bytes.len() as u64 > FILE_BYTES_MAX {
-            return Err(FileError::TooLarge { bytes_max: FILE_BYTES_MAX });
+            return Err(too_large(FILE_BYTES_MAX));
         }
         if workbook::is_workbook(bytes) {
             let limits = if settings.is_upload { WorkbookLimits::UPLOAD } else { WorkbookLimits::LOCAL };
@@ -194,7 +189,7 @@ impl<'a> FileReader<'a, '_> {
         Ok((vec![delimited::table(&text, separator)?], true))
     }
 
-    fn read(&mut self) -> Result<Vec<List>, FileError> {
+    fn read(&mut self) -> Result<Vec<List>, Question> {
         let (mut tables, shows_percentages) = self.tables()?;
         tables.retain(|table| !table.rows.is_empty());
         let with_header = |table: Table| {
@@ -208,15 +203,15 @@ impl<'a> FileReader<'a, '_> {
             });
         if usable.is_empty() {
             let (table, sheet, _) =
-                others.iter().rev().max_by_key(|(table, ..)| table.rows.len()).ok_or(FileError::Empty)?;
+                others.iter().rev().max_by_key(|(table, ..)| table.rows.len()).ok_or(Question::new("is empty"))?;
             return Err(sheet.unrecognized(&table.rows));
         }
         if usable.len() > 1 && self.options.reading.sheet.is_none() {
             let names: Vec<String> = usable.iter().map(|(table, ..)| report::argument(&table.sheet)).collect();
             let names = names.join(", ");
-            return Err(FileError::Layout(format!(
+            return Err(Question::new(format!(
                 "has parts on several worksheets ({names}): choose one with --sheet, or add them up with --sheet '{ALL_SHEETS}'"
-            )));
+            )).assuming(format!("--sheet {}", usable[0].0.sheet)));
         }
         for (table, ..) in &others {
             self.note(format_args!(
@@ -253,14 +248,14 @@ impl<'a> FileReader<'a, '_> {
     }
 
     /// Fails if no file has a column that `--columns` names. Each assignment may be meant for a different table.
-    fn check_assignments<'h>(&mut self, headers: impl Iterator<Item = &'h Header>) -> Result<(), FileError> {
+    fn check_assignments<'h>(&mut self, headers: impl Iterator<Item = &'h Header>) -> Result<(), Question> {
         let mut known = String::new();
         for header in headers {
             self.unmatched.retain(|wanted| header::find(&header.names, wanted).is_none());
             known = header.list();
         }
         match self.unmatched.first().filter(|_| self.is_last) {
-            Some(wanted) => Err(FileError::NoSuchColumn { wanted: (*wanted).to_owned(), known }),
+            Some(wanted) => Err(format!("has no column {wanted:?} (from --columns); its columns are {known}").into()),
             None => Ok(()),
         }
     }
@@ -270,17 +265,17 @@ impl<'a> FileReader<'a, '_> {
         if sheet.separator.is_some() { file.clone() } else { format!("{file}, worksheet {:?}", sheet.name) }
     }
 
-    fn read_blocks(&mut self, blocks: Vec<(&Sheet<'_>, Block)>) -> Result<Vec<List>, FileError> {
+    fn read_blocks(&mut self, blocks: Vec<(&Sheet<'_>, Block)>) -> Result<Vec<List>, Question> {
         let (count, chosen) = (blocks.len(), self.options.reading.tables.of(&self.file.name, ""));
         // The user must choose among tables that are side by side, because one may list alternatives or parts to buy.
         if let Some(index) = blocks.iter().position(|(_, block)| block.is_side_by_side).filter(|_| chosen.is_empty()) {
             let [all, one] = ["all".to_owned(), (index + 1).to_string()]
                 .map(|it| report::argument(&format!("{}{it}", self.scope())));
-            return Err(FileError::Layout(format!(
+            return Err(Question::new(format!(
                 "has tables side by side in line {}: specify --table {all} to import them all, or choose among them, as \
                  in --table {one}. If they are one table, assign its part and quantity by position with --columns",
                 blocks[index].1.header.line
-            )));
+            )).assuming(format!("--table {all}")));
         }
         let (mut sections, mut remarks) = (Vec::new(), Vec::new());
         for (number, (sheet, block)) in (1..).zip(blocks) {
@@ -302,7 +297,7 @@ impl<'a> FileReader<'a, '_> {
             remarks.push(block.remarks);
         }
         if sections.is_empty() && count > 0 {
-            return Err(FileError::Layout(format!("has {count} tables, and --table chooses none of them")));
+            return Err(Question::new(format!("has {count} tables, and --table chooses none of them")));
         }
         let are_chosen = !chosen.is_empty() || self.options.reading.sheet.as_deref() == Some(ALL_SHEETS);
         let lists = interpret(&sections, &mut remarks, self.options, are_chosen, &mut self.questions);
@@ -314,7 +309,7 @@ impl<'a> FileReader<'a, '_> {
             && lists.as_ref().is_ok_and(|lists| lists.iter().all(|list| list.facts.is_empty()))
         {
             if sections.iter().any(|section| !section.rows.is_empty()) {
-                return Err(FileError::Layout("has no parts, because all its rows are ignored".to_owned()));
+                return Err(Question::new("has no parts, because all its rows are ignored".to_owned()));
             }
             self.note("has no parts below its header");
         }
@@ -350,7 +345,7 @@ fn interpret(
     options: &Options,
     are_chosen: bool,
     questions: &mut Vec<Question>,
-) -> Result<Vec<List>, FileError> {
+) -> Result<Vec<List>, Question> {
     let readers: Vec<Reader<'_>> =
         sections.iter().map(|it| Reader::new(&it.columns, it.sheet, &it.rows, &options.currency)).collect();
     let mut entries: Vec<Vec<Entry<'_>>> = Vec::new();

@@ -39,11 +39,12 @@ use counterfoil_client::Client;
 
 pub use crate::apply::prepared::PreparedImport;
 pub use crate::apply::preview::{Action, Entry};
-use crate::apply::totals::Expectation;
 pub use crate::apply::work::Counts;
 use crate::apply::{ledger, preflight, preview};
 use crate::base::error::after_completion;
-pub use crate::base::error::{FileError, ImportError};
+use crate::base::round::Round;
+
+pub use crate::base::error::ImportError;
 pub use crate::base::question::{Answer, Question, split_option};
 pub use crate::base::report::{ColumnReport, ControlTotal, Report, TableReport};
 pub use crate::interpret::lists::DEFAULT_PRODUCT;
@@ -63,6 +64,18 @@ impl PreparedImport {
     /// # Errors
     /// Returns an error if a file is invalid, if it conflicts with the ledger, or if a query fails.
     pub async fn new(client: &Client, options: &Options, report: &mut Report) -> Result<Self, ImportError> {
+        let mut round = match Self::prepare(client, options, report).await {
+            Ok(import) => return Ok(import),
+            Err(error) => Round::new(error),
+        };
+        let mut assumed = options.clone();
+        while round.assume(|name, value| assumed.set(name, value)) {
+            round.record(Self::prepare(client, &assumed, &mut Report::default()).await);
+        }
+        Err(round.finish())
+    }
+
+    async fn prepare(client: &Client, options: &Options, report: &mut Report) -> Result<Self, ImportError> {
         let lists = files::read(options, report)?;
         // A file that was given as another kind of list can turn out to be a stock list.
         let is_stock =
@@ -92,8 +105,8 @@ impl PreparedImport {
     /// far if a command fails or is rejected.
     pub async fn execute(self, client: &Client) -> Result<(Counts, Vec<ControlTotal>), ImportError> {
         preflight::check(client, &self).await?;
-        let expectation = Expectation::of(&self);
+
         let counts = self.work.execute(client).await?;
-        Ok((counts, expectation.compare(client).await.map_err(|error| after_completion(&error))?))
+        Ok((counts, self.totals(client).await.map_err(|error| after_completion(&error))?))
     }
 }

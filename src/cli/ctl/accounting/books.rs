@@ -52,6 +52,10 @@ pub struct Import {
     /// later (repeatable)
     #[arg(long = "issuer", value_name = "NAME")]
     issuers: Vec<String>,
+    /// Raise the credit limit of this existing equity, revenue or liability account as far as the journal requires
+    /// (repeatable)
+    #[arg(long, value_name = "NAME")]
+    grant_credit: Vec<String>,
     /// Map a word to an account type, such as customers=liability. The word is a value in the type column or the first
     /// segment of an account name (repeatable)
     #[arg(long = "type", value_name = "WORD=TYPE", value_parser = type_pair)]
@@ -143,6 +147,7 @@ impl Import {
             label: self.label.clone(),
             round: self.round,
             issuers: self.issuers.clone(),
+            credit_accounts: self.grant_credit.clone(),
             ..BooksOptions::default()
         };
         answers.pairs().try_for_each(|(name, value)| options.set(name, value))?;

@@ -1,17 +1,14 @@
 //! The result of a dry run: what an import would create, change and keep, as summaries and as API commands.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use counterfoil_client::amounts::format as amount;
 use counterfoil_client::api::command::Body;
 use counterfoil_client::{api, dates};
 
-use crate::apply::identity::Parts;
-use crate::apply::known::LedgerState;
 use crate::apply::locations::Site;
 use crate::apply::prepared::PreparedImport;
-use crate::apply::work::{ItemChange, Step, Work};
-use crate::interpret::catalogue::{Catalogue, PartKey};
+use crate::apply::work::{ItemChange, Step};
 
 /// The maximum number of components listed in the summary of a bill of materials.
 const LISTED_MAX: usize = 4;
@@ -106,7 +103,7 @@ pub fn entries(import: &PreparedImport) -> Vec<Entry<'_>> {
             commands: asset.into_iter().chain(item.into_iter().flat_map(|item| bodies(&item.steps))).collect(),
         });
     }
-    entries.extend(bills(work, catalogue, parts, known, &names));
+    entries.extend(bills(import, &names));
     let part_names: BTreeMap<u32, &String> =
         catalogue.parts.iter().map(|(key, it)| (parts.ids[key], &it.name)).collect();
     entries.extend(work.stock.iter().map(|count| Entry {
@@ -136,46 +133,31 @@ fn basic<'a>(body: &'a Body, site: &Site) -> Option<Entry<'a>> {
     Some(Entry { change, what, code, name: name.to_owned(), details: details.to_owned(), commands: vec![body] })
 }
 
-fn bills<'a>(
-    work: &'a Work,
-    catalogue: &Catalogue,
-    parts: &Parts,
-    known: &LedgerState,
-    names: &Names<'_>,
-) -> Vec<Entry<'a>> {
-    let keys: BTreeMap<u32, &PartKey> = parts.ids.iter().map(|(key, id)| (*id, key)).collect();
+/// Returns the new versions, followed by the bills of materials that are kept.
+fn bills<'a>(import: &'a PreparedImport, names: &Names<'_>) -> Vec<Entry<'a>> {
+    let mut new = bodies(&import.work.boms).peekable();
     let mut entries = Vec::new();
-    let mut new = BTreeSet::new();
-    for step in &work.boms {
-        let Body::DefineBom(bom) = &step.body else { continue };
-        new.insert(bom.product_id);
-        let need = |line: &api::BomLine| {
-            format!("{} {}", names.quantity(line.component_id, line.quantity), names.code(line.component_id))
+    for key in import.catalogue.boms.keys() {
+        let id = import.parts.ids[key];
+        let body = new.next_if(|body| matches!(body, Body::DefineBom(bom) if bom.product_id == id));
+        let (change, details) = match body {
+            Some(Body::DefineBom(bom)) if import.known.boms_of(id).is_empty() => (Action::Create, summary(bom, names)),
+            Some(Body::DefineBom(bom)) => (Action::Change, summary(bom, names)),
+            _ => (Action::Keep, String::new()),
         };
-        let mut needs: Vec<String> = bom.lines.iter().take(LISTED_MAX).map(need).collect();
-        if bom.lines.len() > LISTED_MAX {
-            needs.push(format!("{} more", bom.lines.len() - LISTED_MAX));
-        }
-        let (from, makes) = (dates::format(bom.from_day), names.quantity(bom.product_id, bom.output));
-        entries.push(Entry {
-            change: if known.boms_of(bom.product_id).is_empty() { Action::Create } else { Action::Change },
-            what: "bill of materials",
-            code: names.code(bom.product_id).to_owned(),
-            name: keys.get(&bom.product_id).map(|key| catalogue.parts[*key].name.clone()).unwrap_or_default(),
-            details: format!("version {} from {from}, for {makes}: {}", bom.version, needs.join(", ")),
-            commands: vec![&step.body],
-        });
+        let code = names.code(id).to_owned();
+        let name = import.catalogue.parts[key].name.clone();
+        entries.push(Entry { change, what: "bill of materials", code, name, details, commands: Vec::from_iter(body) });
     }
-    for key in catalogue.boms.keys().filter(|key| !new.contains(&parts.ids[*key])) {
-        let (code, name) = (names.code(parts.ids[key]).to_owned(), catalogue.parts[key].name.clone());
-        entries.push(Entry {
-            change: Action::Keep,
-            what: "bill of materials",
-            code,
-            name,
-            details: String::new(),
-            commands: Vec::new(),
-        });
-    }
+    entries.sort_by_key(|entry| entry.change == Action::Keep);
     entries
+}
+
+fn summary(bom: &api::DefineBom, names: &Names<'_>) -> String {
+    let describe = |id, quantity| format!("{} {}", names.quantity(id, quantity), names.code(id));
+    let mut lines: Vec<_> =
+        bom.lines.iter().take(LISTED_MAX).map(|it| describe(it.component_id, it.quantity)).collect();
+    lines.extend((bom.lines.len() > LISTED_MAX).then(|| format!("{} more", bom.lines.len() - LISTED_MAX)));
+    let output = names.quantity(bom.product_id, bom.output);
+    format!("version {} from {}, for {output}: {}", bom.version, dates::format(bom.from_day), lines.join(", "))
 }

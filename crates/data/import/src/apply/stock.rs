@@ -58,8 +58,13 @@ pub struct Counter<'a> {
     pub unlisted: Option<UnlistedLots>,
 }
 
-/// The stock before the import, by item and location.
+/// A plant's stock by item and location.
 type Levels = BTreeMap<(u32, u64), api::LocationStock>;
+
+pub async fn load_levels(client: &Client, plant_id: u32) -> Result<Levels, ImportError> {
+    let stock = client.list(api::ListStockRequest { plant_id, ..Default::default() }).await?;
+    Ok(stock.iter().flat_map(|it| it.locations.iter().map(|at| ((it.asset_id, at.location_id), *at))).collect())
+}
 
 impl Counter<'_> {
     /// Returns the counts of all items.
@@ -67,10 +72,7 @@ impl Counter<'_> {
         let items: Vec<&Item<'_>> = items.iter().filter(|item| !item.part.stock.is_empty()).collect();
         let mut levels = Levels::new();
         if !items.is_empty() && !self.site.is_new() {
-            let request = api::ListStockRequest { plant_id: self.site.plant.plant_id, ..Default::default() };
-            for level in self.client.list(request).await? {
-                levels.extend(level.locations.iter().map(|at| ((level.asset_id, at.location_id), *at)));
-            }
+            levels = load_levels(self.client, self.site.plant.plant_id).await?;
         }
         notes.extend(self.notes(&items, &levels));
         let counts = futures::stream::iter(items).map(|item| self.of_item(item, &levels)).buffered(QUERIES_IN_FLIGHT);
@@ -80,13 +82,14 @@ impl Counter<'_> {
     /// Returns notes on what the counts merge or leave out.
     fn notes(&self, items: &[&Item<'_>], levels: &Levels) -> Vec<String> {
         let mut notes = Vec::new();
-        let untracked: Vec<_> = items.iter().filter(|it| it.part.has_lots() && !it.is_lot_tracked).collect();
-        if !untracked.is_empty() {
-            let names = list(untracked.iter().map(|item| &item.part.name));
-            notes.push(format!("ignored the lots of items that are not lot-tracked, and added up their rows: {names}"));
-        }
+        let mut note = |remark: &str, applies: &dyn Fn(&Item<'_>) -> bool| {
+            let names = list(items.iter().filter(|item| applies(item)).map(|item| &item.part.name));
+            notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
+        };
+        let is_untracked = |item: &Item<'_>| item.part.has_lots() && !item.is_lot_tracked;
+        note("ignored the lots of items that are not lot-tracked, and added up their rows", &is_untracked);
         // The reader reports the identical rows within a file.
-        let is_merged = |item: &&&Item<'_>| {
+        let is_merged = |item: &Item<'_>| {
             let mut sources = BTreeMap::new();
             item.part.stock.iter().any(|it| {
                 let (key, source) =
@@ -94,22 +97,13 @@ impl Counter<'_> {
                 *sources.entry(key).or_insert(source) != source
             })
         };
-        let merged: Vec<_> = items.iter().filter(is_merged).map(|item| &item.part.name).collect();
-        if !merged.is_empty() {
-            let names = list(merged.iter());
-            notes
-                .push(format!("added up rows from different files, or with different names for one location: {names}"));
-        }
-        let is_elsewhere = |item: &&&Item<'_>| {
+        note("added up rows from different files, or with different names for one location", &is_merged);
+        let is_elsewhere = |item: &Item<'_>| {
             let listed: BTreeSet<u64> = item.part.stock.iter().map(|it| self.site.location_of(&it.location)).collect();
             let mut held = levels.range((item.asset.asset_id, 0)..=(item.asset.asset_id, u64::MAX));
             self.site.is_by_location() && held.any(|((_, id), level)| level.on_hand != 0 && !listed.contains(id))
         };
-        let elsewhere: Vec<_> = items.iter().filter(is_elsewhere).map(|item| &item.part.name).collect();
-        if !elsewhere.is_empty() {
-            let names = list(elsewhere.iter());
-            notes.push(format!("these items keep their stock in locations where the files do not list them: {names}"));
-        }
+        note("these items keep their stock in locations where the files do not list them", &is_elsewhere);
         let has_prices = items.iter().flat_map(|item| &item.part.stock).any(|holding| holding.price.is_some());
         if has_prices && self.known.supports_updates && !self.may_price() {
             notes.push(format!(

@@ -6,64 +6,47 @@ use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, api};
 
 use crate::apply::prepared::PreparedImport;
+use crate::apply::stock::load_levels;
+use crate::apply::work::Count;
 use crate::base::error::ImportError;
 use crate::base::report::ControlTotal;
 use crate::interpret::catalogue::PartKey;
 
-/// What the files say that the ledger holds after the import.
-pub struct Expectation {
-    plant_id: u32,
-    /// By item and location: the quantity, its unit and its scale.
-    stock: BTreeMap<(u32, u64), (i128, String, u32)>,
-    /// The product, the version and the number of lines of each new bill of materials.
-    boms: Vec<(u32, u32, usize)>,
-}
-
-impl Expectation {
-    pub fn of(import: &PreparedImport) -> Self {
-        let PreparedImport { catalogue, parts, work, .. } = import;
-        let keys: BTreeMap<u32, &PartKey> = parts.ids.iter().map(|(key, id)| (*id, key)).collect();
-        let mut stock = BTreeMap::new();
-        for count in &work.stock {
-            let key = keys[&count.asset_id];
-            let empty = || (0, catalogue.parts[key].unit.clone(), parts.scales[key]);
-            stock.entry((count.asset_id, count.location_id)).or_insert_with(empty).0 += i128::from(count.counted);
-        }
-        let mut boms = Vec::new();
-        for step in &work.boms {
-            if let Body::DefineBom(bom) = &step.body {
-                boms.push((bom.product_id, bom.version, catalogue.boms[keys[&bom.product_id]].lines.len()));
-            }
-        }
-        Self { plant_id: work.counts.plant_id, stock, boms }
-    }
-
-    pub async fn compare(self, client: &Client) -> Result<Vec<ControlTotal>, ImportError> {
-        let mut totals = if self.stock.is_empty() { Vec::new() } else { self.stock_by_unit(client).await? };
+impl PreparedImport {
+    /// Compares the files' stock and bills of materials with the ledger's.
+    pub(crate) async fn totals(&self, client: &Client) -> Result<Vec<ControlTotal>, ImportError> {
+        let keys: BTreeMap<u32, &PartKey> = self.parts.ids.iter().map(|(key, id)| (*id, key)).collect();
+        let mut totals = self.stock_by_unit(client, &keys).await?;
         let mut lines = ControlTotal::new("lines of new bills of materials".to_owned(), 0);
-        for &(product_id, version, count) in &self.boms {
-            let boms = client.list(api::ListBomsRequest { product_id, ..Default::default() }).await?;
-            lines.in_files += count as i128;
-            lines.in_ledger +=
-                boms.iter().filter(|bom| bom.version == version).flat_map(|bom| &bom.lines).count() as i128;
+        for step in &self.work.boms {
+            let Body::DefineBom(new) = &step.body else { continue };
+            let boms = client.list(api::ListBomsRequest { product_id: new.product_id, ..Default::default() }).await?;
+            let stored = boms.iter().find(|bom| bom.version == new.version);
+            lines.in_files += self.catalogue.boms[keys[&new.product_id]].lines.len() as i128;
+            lines.in_ledger += stored.map_or(0, |bom| bom.lines.len()) as i128;
         }
-        totals.extend((!self.boms.is_empty()).then_some(lines));
+        totals.extend((!self.work.boms.is_empty()).then_some(lines));
         Ok(totals)
     }
 
-    async fn stock_by_unit(&self, client: &Client) -> Result<Vec<ControlTotal>, ImportError> {
-        let mut on_hand = BTreeMap::new();
-        for level in client.list(api::ListStockRequest { plant_id: self.plant_id, ..Default::default() }).await? {
-            on_hand.extend(level.locations.iter().map(|at| ((level.asset_id, at.location_id), i128::from(at.on_hand))));
-        }
-        let finest = self.stock.values().map(|(.., scale)| *scale).max().unwrap_or(0);
+    async fn stock_by_unit(
+        &self,
+        client: &Client,
+        keys: &BTreeMap<u32, &PartKey>,
+    ) -> Result<Vec<ControlTotal>, ImportError> {
+        let scale = |count: &Count| self.parts.scales[keys[&count.asset_id]];
+        let Some(finest) = self.work.stock.iter().map(scale).max() else { return Ok(Vec::new()) };
+        let mut levels = load_levels(client, self.site.plant.plant_id).await?;
         let mut totals = BTreeMap::new();
-        for (key, (counted, unit, scale)) in &self.stock {
+        for count in &self.work.stock {
+            let unit = &self.catalogue.parts[keys[&count.asset_id]].unit;
             let unit = if unit.is_empty() { "units" } else { unit };
             let total = totals.entry(unit).or_insert_with(|| ControlTotal::new(format!("stock in {unit}"), finest));
-            let factor = 10_i128.pow(finest - scale);
-            total.in_files += counted * factor;
-            total.in_ledger += on_hand.get(key).unwrap_or(&0) * factor;
+            let factor = 10_i128.pow(finest - scale(count));
+            // A location's stock counts once, however many lots it has.
+            let on_hand = levels.remove(&(count.asset_id, count.location_id)).map_or(0, |level| level.on_hand);
+            total.in_files += i128::from(count.counted) * factor;
+            total.in_ledger += i128::from(on_hand) * factor;
         }
         Ok(totals.into_values().collect())
     }

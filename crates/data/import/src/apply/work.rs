@@ -4,7 +4,7 @@
 //! from there.
 
 use counterfoil_client::api::command::Body;
-use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id};
+use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejections};
 use counterfoil_core::types::CommandId;
 
 use crate::base::error::ImportError;
@@ -12,6 +12,9 @@ use crate::base::ids::{retry_id, unrestricted};
 
 /// The number of commands per request.
 const BATCH: usize = 500;
+
+/// Counts an applied command, given whether it was a duplicate.
+type Counter = fn(&mut Counts, bool);
 
 /// A summary of what an import did, or would do.
 #[derive(Debug, Default, Clone, Copy)]
@@ -49,10 +52,12 @@ impl Counts {
         })
     }
 
+    /// Describes the progress of an interrupted import and how to resume it.
     fn progress(&self) -> String {
+        let Self { assets, items, boms, counted, .. } = self;
         format!(
-            "{} assets created, {} items defined, {} bills of materials defined, {} balances counted",
-            self.assets, self.items, self.boms, self.counted
+            "completed so far: {assets} assets created, {items} items defined, {boms} bills of materials defined, \
+             {counted} balances counted. Fix the cause and import the same files again to resume"
         )
     }
 }
@@ -69,12 +74,6 @@ impl Step {
     /// Creates a step with a random id.
     pub fn new(about: impl Into<String>, body: Body) -> Self {
         Self { about: about.into(), id: random_id(), body }
-    }
-
-    /// Returns the same command with a new id for a retry. The old id cannot be used again, because it permanently
-    /// returns its first result.
-    fn with_retry_id(&self) -> Self {
-        Self { about: self.about.clone(), id: retry_id(self.id), body: self.body.clone() }
     }
 }
 
@@ -106,108 +105,74 @@ impl Work {
         }
     }
 
-    /// Sends all commands.
-    pub async fn execute(self, client: &Client) -> Result<Counts, ImportError> {
-        let suppliers = self.dry_run_counts().suppliers;
-        let (mut items, mut details) = (Vec::new(), Vec::new());
-        for mut steps in self.items.into_iter().map(|item| item.steps.into_iter()) {
-            items.extend(steps.next());
-            details.extend(steps);
-        }
-        let stock = self.stock.into_iter().flat_map(|count| count.steps);
-        let (lots, stock): (Vec<Step>, Vec<Step>) = stock.partition(|step| matches!(step.body, Body::SetLot(_)));
-        let (receipts, stock) = stock.into_iter().partition(|step| matches!(step.body, Body::ReceiveGoods(_)));
-
-        let (mut counts, sender) = (self.counts, Sender { client, has_strict_ids: self.has_strict_ids });
-        send(sender, self.basics, &mut counts, |_, _| ()).await?;
-        send(sender, self.assets, &mut counts, |counts, _| counts.assets += 1).await?;
-        send(sender, items, &mut counts, |counts, _| counts.items += 1).await?;
-        send(sender, details, &mut counts, |_, _| ()).await?;
-        send(sender, self.boms, &mut counts, |counts, _| counts.boms += 1).await?;
-        send(sender, lots, &mut counts, |_, _| ()).await?;
-        send(sender, receipts, &mut counts, |counts, result| counts.quarantined += result.quarantined.len()).await?;
-        let count = |counts: &mut Counts, result: &api::CommandResult| {
-            *(if result.duplicate { &mut counts.unchanged } else { &mut counts.counted }) += 1;
-            counts.quarantined += result.quarantined.len();
+    /// Sends all commands. Each phase completes before the next one starts.
+    pub async fn execute(&self, client: &Client) -> Result<Counts, ImportError> {
+        let stock = |is_wanted: fn(&Body) -> bool| {
+            self.stock.iter().flat_map(|count| &count.steps).filter(|step| is_wanted(&step.body)).collect()
         };
-        send(sender, stock, &mut counts, count).await?;
-        Ok(Counts { suppliers, ..counts })
+        let phases: [(Vec<&Step>, Counter); 8] = [
+            (self.basics.iter().collect(), |_, _| ()),
+            (self.assets.iter().collect(), |counts, _| counts.assets += 1),
+            (self.items.iter().map(|item| &item.steps[0]).collect(), |counts, _| counts.items += 1),
+            (self.items.iter().flat_map(|item| &item.steps[1..]).collect(), |_, _| ()),
+            (self.boms.iter().collect(), |counts, _| counts.boms += 1),
+            (stock(|body| matches!(body, Body::SetLot(_))), |_, _| ()),
+            (stock(|body| matches!(body, Body::ReceiveGoods(_))), |_, _| ()),
+            (stock(|body| matches!(body, Body::CountStock(_))), |counts, is_duplicate| {
+                *(if is_duplicate { &mut counts.unchanged } else { &mut counts.counted }) += 1;
+            }),
+        ];
+        let mut counts = Counts { suppliers: self.dry_run_counts().suppliers, ..self.counts };
+        for (steps, count) in phases {
+            for steps in steps.chunks(BATCH) {
+                self.send(client, steps, &mut counts, count).await?;
+            }
+        }
+        Ok(counts)
     }
-}
 
-/// A client, and the form of the ids that it sends.
-#[derive(Clone, Copy)]
-struct Sender<'a> {
-    client: &'a Client,
-    has_strict_ids: bool,
-}
+    /// Sends one batch. A command that an earlier import had rejected is retried, because the cause may have been fixed.
+    /// The retry has a new id, because an id permanently returns its first result.
+    async fn send(
+        &self,
+        client: &Client,
+        steps: &[&Step],
+        counts: &mut Counts,
+        count: Counter,
+    ) -> Result<(), ImportError> {
+        let mut open: Vec<(CommandId, &Step)> = steps.iter().map(|step| (step.id, *step)).collect();
+        while !open.is_empty() {
+            let commands = open.iter().map(|(id, step)| self.command(*id, step)).collect();
+            let response = client.submit(api::SubmitRequest { commands }).await;
+            let response = response.map_err(|it| ImportError::Interrupted(format!("{it}; {}", counts.progress())))?;
+            if response.results.len() != open.len() {
+                return Err(ClientError::Protocol("the number of results does not match the request".to_owned()).into());
+            }
+            // The commands are not linked, so those after a rejected command were applied too.
+            let mut rejected = None;
+            for ((id, step), result) in std::mem::take(&mut open).into_iter().zip(response.results) {
+                if result.rejection == 0 {
+                    count(counts, result.duplicate);
+                    counts.quarantined += result.quarantined.len();
+                } else if result.duplicate || result.rejection() == api::Rejection::IdReused {
+                    open.push((retry_id(id), step));
+                } else {
+                    rejected = rejected.or(Some((&step.about, result.rejection())));
+                }
+            }
+            if let Some((about, rejection)) = rejected {
+                let message = format!("{about}: {}; {}", rejections::name(rejection.into()), counts.progress());
+                return Err(ImportError::Rejected { rejection, message });
+            }
+        }
+        Ok(())
+    }
 
-impl Sender<'_> {
-    /// Returns a step's command. All principals of a cluster use the same form of id, so that concurrent imports of the
-    /// same files apply each command once.
-    fn command(self, step: &Step) -> api::Command {
-        let id = if self.has_strict_ids { unrestricted(step.id) } else { step.id };
+    /// All principals of a cluster use the same form of id, so that concurrent imports apply each command once.
+    fn command(&self, id: CommandId, step: &Step) -> api::Command {
+        let id = if self.has_strict_ids { unrestricted(id) } else { id };
         api::Command { id: id_to_bytes(id), linked: false, body: Some(step.body.clone()) }
     }
-}
-
-/// Sends commands in order. Calls `count` with the result of each applied command.
-async fn send(
-    sender: Sender<'_>,
-    mut steps: Vec<Step>,
-    counts: &mut Counts,
-    count: impl Fn(&mut Counts, &api::CommandResult),
-) -> Result<(), ImportError> {
-    while !steps.is_empty() {
-        let mut to_retry = Vec::new();
-        for steps in steps.chunks(BATCH) {
-            to_retry.extend(send_once(sender, steps, counts, &count).await?);
-        }
-        steps = to_retry;
-    }
-    Ok(())
-}
-
-/// Sends one batch. Returns the commands that were rejected during an earlier import, with new ids for a retry, because
-/// the cause may have been fixed since.
-async fn send_once(
-    sender: Sender<'_>,
-    steps: &[Step],
-    counts: &mut Counts,
-    count: impl Fn(&mut Counts, &api::CommandResult),
-) -> Result<Vec<Step>, ImportError> {
-    let commands = steps.iter().map(|step| sender.command(step)).collect();
-    let results = sender.client.submit(api::SubmitRequest { commands }).await;
-    let results = results.map_err(|error| interrupted(&error.to_string(), counts))?.results;
-    if results.len() != steps.len() {
-        return Err(ClientError::Protocol("the number of results does not match the request".to_owned()).into());
-    }
-    // The commands are not linked, so those after a rejected command were applied too.
-    let (mut rejected, mut to_retry) = (None, Vec::new());
-    for (step, result) in steps.iter().zip(results) {
-        if result.rejection == 0 {
-            count(counts, &result);
-        } else if result.duplicate || result.rejection() == api::Rejection::IdReused {
-            to_retry.push(step.with_retry_id());
-        } else {
-            rejected = rejected.or(Some((&step.about, result.rejection())));
-        }
-    }
-    if let Some((about, rejection)) = rejected {
-        let message =
-            format!("{about}: {}; {}", counterfoil_client::rejections::name(rejection.into()), resume(counts));
-        return Err(ImportError::Rejected { rejection, message });
-    }
-    Ok(to_retry)
-}
-
-fn interrupted(error: &str, counts: &Counts) -> ImportError {
-    ImportError::Interrupted(format!("{error}; {}", resume(counts)))
-}
-
-/// Describes the progress of an interrupted import and how to resume it.
-fn resume(counts: &Counts) -> String {
-    format!("completed so far: {}. Fix the cause and import the same files again to resume", counts.progress())
 }
 
 /// The commands for one item.

@@ -1,5 +1,7 @@
 //! Limits on the size of input files.
 
+use crate::base::question::Question;
+
 /// The maximum size of a parts file.
 pub const FILE_BYTES_MAX: u64 = 64 << 20;
 /// The maximum size of a file of books, which allows for long rows up to [`ROWS_MAX`].
@@ -26,4 +28,12 @@ impl WorkbookLimits {
     pub const LOCAL: Self = Self { bytes: 1 << 30, cells: CELLS_MAX, allows_ranges: true };
     /// The limits for an upload, which a node reads.
     pub const UPLOAD: Self = Self { bytes: 32 << 20, cells: 1_000_000, allows_ranges: false };
+}
+
+pub fn too_large(bytes_max: u64) -> Question {
+    format!("is larger than {} MB", bytes_max >> 20).into()
+}
+
+pub fn too_many_cells() -> Question {
+    format!("has more than {ROWS_MAX} rows, {COLUMNS_MAX} columns or {CELLS_MAX} cells").into()
 }

@@ -5,3 +5,4 @@ pub mod ids;
 pub mod limits;
 pub mod question;
 pub mod report;
+pub mod round;

@@ -9,10 +9,14 @@ pub struct Question {
     pub text: String,
     /// The possible answers. If there are none, the text says what to do.
     pub answers: Vec<Answer>,
+    /// The option under which the files are read again to find further questions. It never affects an import.
+    pub(crate) assumption: Option<String>,
+    /// Whether an answer to an earlier question may settle this one.
+    is_follow_up: bool,
 }
 
 /// An option that answers a question.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Answer {
     /// The option and its value, quoted for a shell.
     pub option: String,
@@ -23,21 +27,59 @@ pub struct Answer {
 impl Question {
     /// Creates a question without answers.
     pub fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), answers: Vec::new() }
+        Self { text: text.into(), answers: Vec::new(), assumption: None, is_follow_up: false }
     }
 
     pub(crate) fn answer(mut self, option: impl Into<String>, condition: impl Into<String>) -> Self {
-        self.answers.push(Answer { option: option.into(), condition: condition.into() });
+        let option = option.into();
+        self.assumption.get_or_insert_with(|| option.clone());
+        self.answers.push(Answer { option, condition: condition.into() });
         self
     }
 
-    pub(crate) fn in_file(self, name: impl fmt::Display) -> Self {
-        Self { text: format!("{name}: {}", self.text), ..self }
+    pub(crate) fn assuming(self, option: impl Into<String>) -> Self {
+        Self { assumption: Some(option.into()), ..self }
+    }
+
+    pub(crate) fn follow_up(self) -> Self {
+        Self { is_follow_up: true, ..self }
+    }
+
+    /// Prefixes the text with a file, a line or a cell.
+    pub(crate) fn at(self, location: impl fmt::Display) -> Self {
+        Self { text: format!("{location}: {}", self.text), ..self }
+    }
+
+    pub(crate) fn in_cell(self, line: usize, heading: &str) -> Self {
+        self.at(format_args!("line {line}, {heading}"))
+    }
+
+    /// Creates a question whose reason continues the name of a part.
+    pub(crate) fn of_part(line: usize, part: &str, reason: impl Into<Self>) -> Self {
+        let reason = reason.into();
+        Self { text: format!("line {line}: {part} {}", reason.text), ..reason }
+    }
+}
+
+impl std::error::Error for Question {}
+
+impl From<String> for Question {
+    fn from(text: String) -> Self {
+        Self::new(text)
+    }
+}
+
+impl From<&str> for Question {
+    fn from(text: &str) -> Self {
+        Self::new(text)
     }
 }
 
 impl fmt::Display for Question {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_follow_up {
+            f.write_str("unless an answer above settles it: ")?;
+        }
         f.write_str(&self.text)?;
         self.answers.iter().try_for_each(|answer| write!(f, "\n    {}  {}", answer.option, answer.condition))
     }

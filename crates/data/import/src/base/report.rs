@@ -58,11 +58,20 @@ pub struct LineRemarks(BTreeMap<String, Vec<usize>>);
 
 impl LineRemarks {
     pub fn add(&mut self, line: usize, remark: impl Into<String>) {
-        self.0.entry(remark.into()).or_default().push(line);
+        let lines = self.0.entry(remark.into()).or_default();
+        lines.extend((lines.last() != Some(&line)).then_some(line));
     }
 
     pub fn ignore(&mut self, line: usize, reason: &str) {
         self.add(line, format!("ignored: {reason}"));
+    }
+
+    /// Adds one note for each remark, however many lines of a large file it applies to.
+    pub fn report(self, path: &Path, notes: &mut Vec<String>) {
+        for (remark, lines) in self.0 {
+            let noun = if lines.len() == 1 { "line" } else { "lines" };
+            notes.push(format!("{}: {remark}: {noun} {}", path.display(), list(lines)));
+        }
     }
 
     /// Returns the remarks in the order of their first lines.
@@ -126,27 +135,6 @@ pub fn listed<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -
     match items.count() {
         0 => first.join(separator),
         rest => format!("{}{separator}and {rest} more", first.join(separator)),
-    }
-}
-
-/// The lines of one file that each remark applies to. A large file gets one note per remark, not one per line.
-#[derive(Debug, Default)]
-pub struct LineNotes(BTreeMap<String, Vec<usize>>);
-
-impl LineNotes {
-    pub fn add(&mut self, remark: &str, line: usize) {
-        match self.0.get_mut(remark) {
-            Some(lines) if lines.last() == Some(&line) => {}
-            Some(lines) => lines.push(line),
-            None => _ = self.0.insert(remark.to_owned(), vec![line]),
-        }
-    }
-
-    pub fn report(self, path: &Path, notes: &mut Vec<String>) {
-        for (remark, lines) in self.0 {
-            let noun = if lines.len() == 1 { "line" } else { "lines" };
-            notes.push(format!("{}: {remark}: {noun} {}", path.display(), listed(lines, ", ")));
-        }
     }
 }
 

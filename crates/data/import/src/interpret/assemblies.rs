@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::command::DefineBom;
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::LineRemarks;
 use crate::interpret::member::{Key, Member};
 use crate::interpret::naming;
@@ -25,7 +25,7 @@ pub fn separate(
     members: &mut [Member<'_>],
     remarks: &mut [LineRemarks],
     choice: Option<SimilarRows>,
-) -> Result<(), FileError> {
+) -> Result<(), Question> {
     let may_rename = choice.is_some();
     if members.iter().all(|member| member.columns.kind != Kind::Bill) {
         return Ok(());
@@ -55,7 +55,7 @@ struct Renamer<'a, 'r> {
 impl Renamer<'_, '_> {
     /// Separates parts that share a default name: Onshape calls the first part of every document `Part 1`. Two such
     /// rows are certain to be the same part only if both are the nth row with that name in the same assembly.
-    fn separate_default_names(&mut self) -> Result<(), FileError> {
+    fn separate_default_names(&mut self) -> Result<(), Question> {
         let mut counts: BTreeMap<(Key, Option<usize>), usize> = BTreeMap::new();
         let mut places = BTreeMap::new();
         for (index, member) in self.members.iter().enumerate() {
@@ -76,7 +76,7 @@ impl Renamer<'_, '_> {
         Ok(())
     }
 
-    fn separate_from_components(&mut self) -> Result<(), FileError> {
+    fn separate_from_components(&mut self) -> Result<(), Question> {
         let keys: Vec<Key> = self.members.iter().map(Member::key).collect();
         // For each row, the number of nested levels below it that repeat its name. The loop runs backward, because
         // components come after their assemblies.
@@ -103,7 +103,7 @@ impl Renamer<'_, '_> {
 
     /// Renames assemblies that have the same name but different components, and returns whether there were any. A row
     /// without nested components is not compared, because it only refers to an assembly that is listed elsewhere.
-    fn separate_by_contents(&mut self) -> Result<bool, FileError> {
+    fn separate_by_contents(&mut self) -> Result<bool, Question> {
         let mut contents: BTreeMap<usize, Contents<Decimal>> = BTreeMap::new();
         for member in self.members.iter() {
             let (Some(parent), Some(quantity)) = (member.parent, member.quantity) else { continue };
@@ -127,7 +127,7 @@ impl Renamer<'_, '_> {
 
     /// Appends a number to the names of two or more parts that share a name, in file order. Each element of `parts`
     /// holds the rows of one part. Fails if the user has not allowed renaming.
-    fn number(&mut self, mut parts: Vec<Vec<usize>>, reason: &str, alternative: &str) -> Result<(), FileError> {
+    fn number(&mut self, mut parts: Vec<Vec<usize>>, reason: &str, alternative: &str) -> Result<(), Question> {
         parts.sort_unstable();
         if !self.may_rename {
             return Err(self.conflict(parts[1][0], parts[0][0], reason, alternative));
@@ -138,12 +138,12 @@ impl Renamer<'_, '_> {
         Ok(())
     }
 
-    fn conflict(&self, index: usize, other: usize, reason: &str, alternative: &str) -> FileError {
+    fn conflict(&self, index: usize, other: usize, reason: &str, alternative: &str) -> Question {
         let (member, other) = (&self.members[index], self.members[other].row.line);
         let reason = format!(
             "{reason} in line {other}: specify --similar-rows separate if they are different parts{alternative}"
         );
-        FileError::Part { line: member.row.line, part: member.key().1, reason }
+        Question::of_part(member.row.line, &member.key().1, reason).assuming("--similar-rows separate")
     }
 
     /// Appends the first suffix that gives the rows of one part an unused identifier.

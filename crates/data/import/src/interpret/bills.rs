@@ -4,7 +4,7 @@ use std::collections::btree_map::Entry as Slot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::{LineRemarks, argument};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
@@ -30,7 +30,7 @@ pub fn arrange(
     entries: &mut [Entry<'_>],
     table: usize,
     remarks: &mut LineRemarks,
-) -> Result<(), FileError> {
+) -> Result<(), Question> {
     if columns.kind != Kind::Bill {
         for entry in entries {
             let fact = entry.fact.as_ref().filter(|_| columns.kind == Kind::Stock);
@@ -113,13 +113,13 @@ impl Bills {
         entries: &mut [Entry<'_>],
         product: Option<&str>,
         remarks: &mut LineRemarks,
-    ) -> Result<(), FileError> {
+    ) -> Result<(), Question> {
         if reader.columns.has_any(PARENTS) {
             return self.add_by_assembly(reader, entries, remarks);
         }
         if reader.columns.has(Field::Output) {
             let (name, ignore) = (reader.columns.name(Field::Output), reader.columns.ignore_option(Field::Output));
-            return Err(FileError::Layout(format!(
+            return Err(Question::new(format!(
                 "has batch sizes in column {name:?} but no assembly column: specify --columns assembly=HEADING, or \
                  {ignore} instead of makes= if the quantities are for one unit"
             )));
@@ -161,7 +161,7 @@ impl Bills {
         reader: &Reader<'_>,
         entries: &[Entry<'_>],
         remarks: &mut LineRemarks,
-    ) -> Result<(), FileError> {
+    ) -> Result<(), Question> {
         let columns = reader.columns;
         let field = PARENTS.iter().copied().find(|field| columns.has(*field)).unwrap_or(Field::ParentName);
         let entries: Vec<&Entry<'_>> =
@@ -262,14 +262,16 @@ impl Bills {
     }
 
     /// Returns the bills of materials: first the product's, and then the others in file order.
-    pub fn finish(mut self, product: Option<&str>) -> Result<Vec<Bill>, FileError> {
+    pub fn finish(mut self, product: Option<&str>) -> Result<Vec<Bill>, Question> {
         self.bills.retain(|bill| !bill.needs.is_empty());
         if !self.top.is_empty() {
-            let name = product.or(self.has_times.then_some(DEFAULT_PRODUCT)).ok_or(FileError::NoProduct)?;
+            let name = product.or(self.has_times.then_some(DEFAULT_PRODUCT));
+            let unnamed = Question::new("does not name the product that its parts belong to: specify --product");
+            let name = name.ok_or(unnamed.assuming(format!("--product {DEFAULT_PRODUCT}")))?;
             let mut usages = self.top.iter().chain(self.bills.iter().flat_map(|bill| &bill.needs));
             if let Some(usage) = usages.find(|usage| usage.part.is_called(name)) {
                 let reason = "is also the name of the product, which is a cycle: specify another --product".to_owned();
-                return Err(FileError::Part { line: usage.line, part: name.to_owned(), reason });
+                return Err(Question::of_part(usage.line, name, reason));
             }
             self.bills
                 .insert(0, Bill { product: PartName::of(name), output: Decimal::ONE, kit: false, needs: self.top });
@@ -278,14 +280,14 @@ impl Bills {
     }
 }
 
-fn positive(reader: &Reader<'_>, row: &Row, field: Field) -> Result<Option<Decimal>, FileError> {
+fn positive(reader: &Reader<'_>, row: &Row, field: Field) -> Result<Option<Decimal>, Question> {
     match reader.number(row, field, "") {
         Ok(Some(number)) if number.is_zero() => Err(reader.columns.invalid(row, field, "must be above 0")),
         result => result.map_err(|(field, reason)| reader.columns.invalid(row, field, reason)),
     }
 }
 
-fn no_assembly(columns: &Columns, row: &Row, field: Field) -> FileError {
+fn no_assembly(columns: &Columns, row: &Row, field: Field) -> Question {
     let (heading, ignore) =
         (columns.header.reference(columns.column(field).unwrap_or_default()), columns.ignore_option(field));
     let reason = format!("is empty: specify --fill-down {} to repeat the cell above, or {ignore}", argument(&heading));
@@ -293,12 +295,12 @@ fn no_assembly(columns: &Columns, row: &Row, field: Field) -> FileError {
 }
 
 /// Derives each quantity per assembly from the quantities in the whole product, if the user assigned those.
-pub fn divide_totals(reader: &Reader<'_>, entries: &mut [Entry<'_>]) -> Result<(), FileError> {
+pub fn divide_totals(reader: &Reader<'_>, entries: &mut [Entry<'_>]) -> Result<(), Question> {
     if !reader.columns.is_chosen(Field::TotalQuantity) {
         return Ok(());
     }
     if reader.columns.has_any(PARENTS) {
-        return Err(FileError::Layout("has an assembly column, so --columns total-quantity does not apply".to_owned()));
+        return Err(Question::new("has an assembly column, so --columns total-quantity does not apply".to_owned()));
     }
     let total = |entry: &Entry<'_>| reader.figure(entry.row, Field::TotalQuantity);
     for index in 0..entries.len() {

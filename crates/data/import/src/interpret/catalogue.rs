@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
@@ -74,10 +74,6 @@ fn own_key(naming: &PartName) -> PartKey {
     }
 }
 
-fn differs(line: usize, part: &str, reason: String) -> FileError {
-    FileError::Part { line, part: part.to_owned(), reason }
-}
-
 /// Parts by their normalized names and numbers.
 type Index = BTreeMap<String, BTreeSet<PartKey>>;
 
@@ -89,7 +85,7 @@ impl Catalogue {
     }
 
     /// Adds the parts of a file's bills of materials.
-    pub fn add_parts(&mut self, list: &List, file: usize) -> Result<(), FileError> {
+    pub fn add_parts(&mut self, list: &List, file: usize) -> Result<(), Question> {
         for fact in &list.facts {
             let key = own_key(&fact.part);
             self.part(&key, &fact.part, fact.line)?;
@@ -101,7 +97,7 @@ impl Catalogue {
     /// Adds bills of materials. Add the parts of all files first, because an assembly is often used in one file and
     /// defined in another. Two different bills for one assembly are merged if they have the same output and no
     /// component in common, and are an error otherwise.
-    pub fn add_bills(&mut self, bills: Vec<Bill>) -> Result<(), FileError> {
+    pub fn add_bills(&mut self, bills: Vec<Bill>) -> Result<(), Question> {
         for Bill { product, output, kit, needs } in bills {
             let key = match self.find(&product)? {
                 Some(key) => key,
@@ -127,7 +123,9 @@ impl Catalogue {
                     let there: BTreeSet<&PartKey> = known.lines.iter().map(|line| &line.component).collect();
                     let is_there = |line: &Line| there.contains(&line.component);
                     if known.output != new.output || new.lines.iter().any(is_there) {
-                        return Err(FileError::TwoBills(name));
+                        return Err(Question::new(format!(
+                            "has a conflicting bill of materials for {name}: import each product separately, with its own --product"
+                        )));
                     }
                     known.lines.extend(new.lines);
                 }
@@ -137,7 +135,7 @@ impl Catalogue {
     }
 
     /// Builds the lines of a bill of materials, summing rows for the same part.
-    fn lines(&mut self, needs: Vec<Usage>) -> Result<Vec<Line>, FileError> {
+    fn lines(&mut self, needs: Vec<Usage>) -> Result<Vec<Line>, Question> {
         let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
         let mut places: BTreeMap<(PartKey, bool), usize> = BTreeMap::new();
         for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
@@ -149,7 +147,7 @@ impl Catalogue {
             };
             self.part(&component, &part, 0)?;
             if let Some(to) = Converter::to_first(&unit, &self.parts[&component].unit) {
-                to.need(&mut quantity, &mut loss).map_err(|reason| differs(line, &part.name, reason))?;
+                to.need(&mut quantity, &mut loss).map_err(|reason| Question::of_part(line, &part.name, reason))?;
             }
             let set_up = loss.map_or(0, |loss| loss.set_up.places().max(loss.multiple.places()));
             if let Some(part) = self.parts.get_mut(&component) {
@@ -158,7 +156,12 @@ impl Catalogue {
             let index = places.get(&(component.clone(), optional)).copied();
             match index.map(|index| &mut lines[index]) {
                 Some(line) if line.loss == loss => {
-                    let too_many = || FileError::TooMany(part.name.clone());
+                    let too_many = || {
+                        format!(
+                            "has too large a total quantity for part {:?}: check the quantities in its rows",
+                            part.name
+                        )
+                    };
                     line.quantity = line.quantity.plus(quantity).ok_or_else(too_many)?;
                 }
                 _ => {
@@ -172,7 +175,7 @@ impl Catalogue {
 
     /// Adds a list of stock, suppliers or items. A row can refer to a part by any identifier that an earlier list uses
     /// for it.
-    pub fn add_rows(&mut self, list: &List, file: usize) -> Result<(), FileError> {
+    pub fn add_rows(&mut self, list: &List, file: usize) -> Result<(), Question> {
         let mut nearly = Index::new();
         let mut codes = Index::new();
         for (key, part) in &self.parts {
@@ -218,7 +221,7 @@ impl Catalogue {
     }
 
     /// Returns the key for a row of a stock or supplier list.
-    fn of_row(&mut self, fact: &PartRow, nearly: &Index) -> Result<PartKey, FileError> {
+    fn of_row(&mut self, fact: &PartRow, nearly: &Index) -> Result<PartKey, Question> {
         let mut displayed = fact.part.clone();
         naming::display_name(&mut displayed);
         let known = self.find(&fact.part)?;
@@ -245,15 +248,20 @@ impl Catalogue {
 
     /// Adds the part if it is new. Otherwise completes its name, and checks that all rows with the same `InvenTree` id
     /// agree on the name.
-    fn part(&mut self, key: &PartKey, naming: &PartName, line: usize) -> Result<(), FileError> {
+    fn part(&mut self, key: &PartKey, naming: &PartName, line: usize) -> Result<(), Question> {
         if let Some(part) = self.parts.get_mut(key) {
             if part.name.is_empty() || part.name == part.number && !naming.name.is_empty() {
                 part.name.clone_from(&naming.name);
             }
             // Some InvenTree exports prefix the name with the part number.
             let same = part.name.contains(&naming.name) || naming.name.contains(&part.name);
-            let other =
-                || differs(line, &naming.name, format!("has id {}, which is named {} elsewhere", key.1, part.name));
+            let other = || {
+                Question::of_part(
+                    line,
+                    &naming.name,
+                    format!("has id {}, which is named {} elsewhere", key.1, part.name),
+                )
+            };
             return if key.0 != INVENTREE || same { Ok(()) } else { Err(other()) };
         }
         let (mut name, number) = (naming.name.clone(), naming.number.clone());
@@ -270,7 +278,7 @@ impl Catalogue {
     }
 
     /// Finds the part that `naming` refers to. Fails if several parts match.
-    fn find(&self, naming: &PartName) -> Result<Option<PartKey>, FileError> {
+    fn find(&self, naming: &PartName) -> Result<Option<PartKey>, Question> {
         let own = own_key(naming);
         if self.parts.contains_key(&own) || own.0 == INVENTREE {
             return Ok(Some(own).filter(|own| self.parts.contains_key(own)));
@@ -287,14 +295,14 @@ impl Catalogue {
         match found[..] {
             [] => Ok(None),
             [key] => Ok(Some(key.clone())),
-            _ => Err(FileError::SeveralParts(text.clone())),
+            _ => Err(format!("refers to {text:?}, which matches several parts: use the part number").into()),
         }
     }
 
     /// Records what a row says about a part.
-    fn learn(&mut self, key: &PartKey, fact: &PartRow, list: &List, file: usize) -> Result<(), FileError> {
+    fn learn(&mut self, key: &PartKey, fact: &PartRow, list: &List, file: usize) -> Result<(), Question> {
         let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
-        part.learn(fact, list.kind, file).map_err(|reason| differs(fact.line, &part.name, reason))
+        part.learn(fact, list.kind, file).map_err(|reason| Question::of_part(fact.line, &part.name, reason))
     }
 
     /// Gives a name to each part that has none. An InvenTree export identifies an assembly only by its id.

@@ -1,8 +1,10 @@
 //! Parses the cells of a row: quantities, units, prices, flags and dates.
 
+use std::collections::HashSet;
+
 use counterfoil_client::dates;
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::LineRemarks;
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
@@ -54,6 +56,8 @@ pub struct Reader<'a> {
     /// that of the nearest such line above it.
     listed_currencies: Vec<(usize, String)>,
     style: Style,
+    /// The names, numbers and positions to which an alternate can refer.
+    parts: HashSet<String>,
     dates: Result<DateStyle, (usize, String)>,
 }
 
@@ -72,7 +76,10 @@ impl<'a> Reader<'a> {
         let dates = DateStyle::of(sheet.settings.date_order, today() + EXPIRY_DAYS_AHEAD, expiries);
         let amounts = columns.header.names.iter().filter(|name| words::mentions(name, &MONEY));
         let other_currencies = amounts.filter_map(|name| currencies::in_heading(name)).collect();
-        Self { columns, sheet, currency, other_currencies, listed_currencies, style, dates }
+        let cells = rows().filter(|_| columns.has(Field::AlternateFor)).flat_map(|row| columns.used(row));
+        let names = cells.filter(|(field, cell)| (field.is_text() || *field == Field::ItemNumber) && !cell.is_blank());
+        let parts = names.map(|(_, cell)| cell.text.clone()).collect();
+        Self { columns, sheet, currency, other_currencies, listed_currencies, style, parts, dates }
     }
 
     fn heading(&self, field: Field) -> Option<&Heading> {
@@ -146,7 +153,7 @@ impl<'a> Reader<'a> {
     /// explicitly pieces.
     fn unit(&self, row: &Row, own: &str) -> Result<(String, bool), Invalid> {
         let column = self.columns.text(row, Field::Unit);
-        let column = self.sheet.settings.meaning(column).unwrap_or(column);
+        let [own, column] = [own, column].map(|unit| self.sheet.settings.meaning(unit).unwrap_or(unit));
         if !column.is_empty() && !units::is_known(column) && !column.starts_with(char::is_alphabetic) {
             return Err((Field::Unit, format!("{column:?} is not a unit")));
         }
@@ -203,7 +210,7 @@ impl<'a> Reader<'a> {
             .any(|cell| LINE_STATUS.read(&cell.text, self.sheet.settings) == Some(false))
         {
             Some("excluded by its status")
-        } else if !columns.text(row, Field::AlternateFor).is_empty() {
+        } else if self.parts.contains(columns.text(row, Field::AlternateFor)) {
             Some("alternate for another part")
         } else {
             REFERENCE_PARTS.contains(&folded(columns.text(row, Field::Structure))).then_some("reference part")
@@ -221,12 +228,17 @@ impl<'a> Reader<'a> {
         )
     }
 
-    fn price_field(&self) -> Field {
-        if self.columns.is_chosen(Field::LineTotal) { Field::LineTotal } else { Field::Price }
+    /// Returns the field that gives the price: the line total, if the user assigned it and no unit price.
+    pub fn price_field(&self) -> Field {
+        if self.columns.is_chosen(Field::LineTotal) && !self.columns.is_chosen(Field::Price) {
+            Field::LineTotal
+        } else {
+            Field::Price
+        }
     }
 
     /// Fails if the row's price is in another currency than the import.
-    pub fn check_currency(&self, row: &Row) -> Result<(), FileError> {
+    pub fn check_currency(&self, row: &Row) -> Result<(), Question> {
         let field = self.price_field();
         let Ok(price) = self.parse(row, field, split_price(self.columns.text(row, field)).0) else { return Ok(()) };
         let listed = &self.listed_currencies[..self.listed_currencies.partition_point(|(line, _)| *line <= row.line)];
@@ -241,7 +253,7 @@ impl<'a> Reader<'a> {
         let (code, used) = (codes.split(' ').next().unwrap_or_default(), self.currency);
         let ignore = self.columns.ignore_option(field);
         let reason = format!("is in {code} but the import uses {used}: specify --currency {code}, or {ignore}");
-        Err(self.columns.invalid(row, field, reason))
+        Err(self.columns.invalid(row, field, reason).assuming(ignore))
     }
 
     /// Reads the price, and the quantity and unit that it is for.
@@ -352,7 +364,7 @@ impl<'a> Reader<'a> {
         for (field, cell) in self.columns.used(row).filter(|it| [Field::Status, Field::Blocked].contains(&it.0)) {
             let text = cell.text.as_str();
             let is_code = field == Field::Status && self.columns.has(Field::PartId) && evidence::whole(text).is_some();
-            let flag = words::flag(text).filter(|_| field == Field::Blocked);
+            let flag = words::flag(text).or(text.is_empty().then_some(false)).filter(|_| field == Field::Blocked);
             let known = flag
                 .or(is_code.then(|| !INVENTREE_USABLE.contains(&text)))
                 .or_else(|| STOCK_STATUS.read(text, self.sheet.settings).map(|is_usable| !is_usable));

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::{LineRemarks, lines};
 use crate::interpret::member::Member;
 use crate::interpret::{assemblies, naming};
@@ -92,7 +92,7 @@ pub fn resolve(
     remarks: &mut [LineRemarks],
     choice: Option<SimilarRows>,
     are_tables_chosen: bool,
-) -> Result<(), FileError> {
+) -> Result<(), Question> {
     let mut resolver = Resolver { members, remarks, choice };
     if choice == Some(SimilarRows::Merge) {
         resolver.members.iter_mut().for_each(|member| member.fact.attributes.clear());
@@ -192,7 +192,7 @@ impl Resolver<'_, '_> {
         }
     }
 
-    fn check_identity(&mut self, same: &[usize]) -> Result<(), FileError> {
+    fn check_identity(&mut self, same: &[usize]) -> Result<(), Question> {
         let part = &self.members[same[0]].fact.part;
         if !part.id.is_empty() {
             return Ok(());
@@ -222,7 +222,7 @@ impl Resolver<'_, '_> {
 
     /// Separates rows that differ in the selected columns, if the user chose `--similar-rows separate`. Without a
     /// choice, such a difference is an error.
-    fn settle(&mut self, same: &[usize], select: Selector) -> Result<(), FileError> {
+    fn settle(&mut self, same: &[usize], select: Selector) -> Result<(), Question> {
         let headings = self.differences(same, select);
         let code = self.code_column(same, select, &headings);
         let Some(heading) = code.or(headings.first()).filter(|_| self.choice.is_none()) else {
@@ -249,7 +249,7 @@ impl Resolver<'_, '_> {
              are different parts, or --similar-rows merge to add them up{stock}",
             first.row.line
         );
-        Err(FileError::Part { line: second.row.line, part: second.key().1, reason })
+        Err(Question::of_part(second.row.line, &second.key().1, reason).assuming("--similar-rows separate"))
     }
 
     /// Reports names that differ only in case or spacing. They stay separate, because `10m` is not `10M`.
@@ -266,7 +266,7 @@ impl Resolver<'_, '_> {
     }
 
     /// Fails if a part is counted both in pieces and in a unit. The catalogue converts between other units.
-    fn check_units(&self, same: &[usize]) -> Result<(), FileError> {
+    fn check_units(&self, same: &[usize]) -> Result<(), Question> {
         let members = || same.iter().map(|index| &self.members[*index]).filter(|it| it.columns.kind.has_quantities());
         let (Some(plain), Some(measured)) =
             (members().find(|it| it.fact.unit.is_empty()), members().find(|it| !it.fact.unit.is_empty()))
@@ -279,10 +279,10 @@ impl Resolver<'_, '_> {
             "{what} here but is counted in {} in line {}: correct the unit, or specify {skip}",
             measured.fact.unit, measured.row.line
         );
-        Err(FileError::Part { line: plain.row.line, part: plain.key().1, reason })
+        Err(Question::of_part(plain.row.line, &plain.key().1, reason))
     }
 
-    fn report(&mut self, added: &[usize], are_tables_chosen: bool) -> Result<(), FileError> {
+    fn report(&mut self, added: &[usize], are_tables_chosen: bool) -> Result<(), Question> {
         let members = || added.iter().map(|index| &self.members[*index]);
         let first = &self.members[added[0]];
         let elsewhere = members().find(|member| member.table != first.table);
@@ -293,7 +293,7 @@ impl Resolver<'_, '_> {
                 "is also in another table ({}): specify {all} to add up the tables, or choose among them, as in {one}",
                 lines(&[first.row.line])
             );
-            return Err(FileError::Part { line: other.row.line, part: other.key().1, reason });
+            return Err(Question::of_part(other.row.line, &other.key().1, reason).assuming(all));
         }
         let selectors: [Selector; 4] = [attributes, besides_name, besides_number, remarks];
         let headings: BTreeSet<String> =

@@ -6,112 +6,50 @@
 use counterfoil_client::{api, dates};
 use counterfoil_core::types::Code;
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::{ColumnReport, TableReport, lines};
 use crate::interpret::lists::{ExportRow, ItemSettings, List, LotSize, PartRow};
 use crate::interpret::naming::PartName;
 use crate::map::headings::Kind;
 use crate::notation::numbers::{Decimal, PLACES_MAX};
+use crate::notation::vocabulary::{EXPORTS, text};
 use crate::read::table::{Row, Table};
 
-/// What an export lists.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Subject {
-    Items,
-    Suppliers,
-    /// Stock by location, with a total row for an item that is in several.
-    OnHand,
-    Lots,
-}
-
-/// The layout of an export.
-struct Format {
-    subject: Subject,
-    /// The headings with which the export begins.
-    leading: &'static str,
-    /// The headings that may follow. A table with any other heading is not an export.
-    trailing: &'static str,
-}
-
-const FORMATS: [Format; 6] = [
-    Format {
-        subject: Subject::Items,
-        leading: "id,item,source,lead days,ordered,safety stock,reorder at,standard cost,traits",
-        trailing: "unit,name,part number,description,decimal places",
-    },
-    Format {
-        subject: Subject::Suppliers,
-        leading: "item,supplier,supplier code,lead days,minimum,multiple,from quantity,price,per,currency",
-        trailing: "supplier name",
-    },
-    Format {
-        subject: Subject::OnHand,
-        leading: "item,location,on hand,reserved",
-        trailing: "blocked,available,on order,location name",
-    },
-    Format {
-        subject: Subject::Lots,
-        leading: "item,location,lot,quantity,expires,quarantined",
-        trailing: "unit,location name",
-    },
-    Format { subject: Subject::Lots, leading: "item,lot,location,quantity,state", trailing: "location name" },
-    Format { subject: Subject::Lots, leading: "lot,account,quantity,since event", trailing: "state,account name,item" },
-];
-
-/// Returns the meaning of an export's column, or `None` if the ledger derives its values.
-fn meaning(heading: &str) -> Option<&'static str> {
-    const AS_HEADED: &str = "source,lot,quantity,unit,name,description,part number,decimal places,safety stock,\
-                             standard cost,supplier,supplier name,price,currency,location,location name,quarantined";
-    Some(match heading {
-        "id" => "asset id",
-        "item" => "asset code",
-        "lead days" => "lead time",
-        "ordered" => "order quantity rule",
-        "reorder at" => "reorder point",
-        "traits" => "lot tracking and phantom",
-        "supplier code" => "supplier's number",
-        "minimum" => "minimum order",
-        "multiple" => "order multiple",
-        "from quantity" => "price break",
-        "per" => "quantity that the price is for",
-        "on hand" => "quantity",
-        "blocked" => "blocked quantity",
-        "expires" => "expiry date",
-        "state" => "expiry date and quarantine",
-        "account" => "location",
-        "account name" => "location name",
-        _ => return AS_HEADED.split(',').find(|known| *known == heading),
-    })
-}
-
-fn format_of(table: &Table) -> Option<&'static Format> {
+/// Returns what a table lists, if it has the headings of an export.
+fn subject_of(table: &Table) -> Option<&'static str> {
     let header = table.rows.first()?;
-    FORMATS.iter().find(|format| {
+    let layout = EXPORTS["export"].as_array()?.iter().find(|layout| {
         let mut headings = header.cells.iter().map(|cell| cell.text.as_str());
-        format.leading.split(',').all(|heading| headings.next() == Some(heading))
-            && headings.all(|heading| format.trailing.split(',').any(|known| known == heading))
-    })
+        text(&layout["leading"]).split(',').all(|heading| headings.next() == Some(heading))
+            && headings.all(|heading| text(&layout["trailing"]).split(',').any(|known| known == heading))
+    })?;
+    Some(text(&layout["subject"]))
 }
 
 /// Returns whether a table was exported by `counterfoil ctl`.
 pub fn is_export(table: &Table) -> bool {
-    format_of(table).is_some()
+    subject_of(table).is_some()
 }
 
 /// Reads a table for which [`is_export`] holds.
-pub fn read(table: &Table, title: String) -> Result<(List, TableReport), FileError> {
-    let (Some(format), Some((header, rows))) = (format_of(table), table.rows.split_first()) else {
-        return Err(FileError::Empty);
+pub fn read(table: &Table, title: String) -> Result<(List, TableReport), Question> {
+    let (Some(subject), Some((header, rows))) = (subject_of(table), table.rows.split_first()) else {
+        return Err(Question::new("is empty"));
+    };
+    let kind = match subject {
+        "items" => Kind::Item,
+        "suppliers" => Kind::Supplier,
+        _ => Kind::Stock,
     };
     let (mut facts, mut totals, mut above) = (Vec::new(), Vec::new(), "");
     for row in rows {
         let cells = Cells { header, row };
         if row.cells.iter().skip(header.cells.len()).any(|cell| !cell.is_blank()) {
-            return Err(FileError::Fields { line: row.line, found: row.cells.len(), expected: header.cells.len() });
+            return Err(row.too_wide(header.cells.len()));
         }
         // In the stock list, the rows of an item's locations follow its total and do not repeat its code.
         let code = match cells.text("item") {
-            "" if format.subject == Subject::OnHand => above,
+            "" if subject == "on hand" => above,
             code => code,
         };
         above = code;
@@ -120,26 +58,23 @@ pub fn read(table: &Table, title: String) -> Result<(List, TableReport), FileErr
                 cells.invalid("item", "is not an item code; `inventory lots --plant` exports lots with their items")
             );
         }
-        if format.subject == Subject::OnHand && cells.text("location") == "all" {
+        if subject == "on hand" && cells.text("location") == "all" {
             totals.push(row.line);
             continue;
         }
         let mut export = ExportRow { code: code.to_owned(), ..ExportRow::default() };
-        let fact = match format.subject {
-            Subject::Items => cells.item(&mut export)?,
-            Subject::Suppliers => cells.supplier(&mut export)?,
-            Subject::OnHand | Subject::Lots => cells.stock(&mut export)?,
+        let fact = match kind {
+            Kind::Item => cells.item(&mut export)?,
+            Kind::Supplier => cells.supplier(&mut export)?,
+            _ => cells.stock(&mut export)?,
         };
         let name = Some(cells.text("name")).filter(|name| !name.is_empty()).unwrap_or(code);
         let part = PartName { number: fact.own_number.clone(), ..PartName::of(name) };
         let unit = cells.text("unit").to_owned();
         facts.push(PartRow { line: row.line, part, unit, export: Some(Box::new(export)), ..fact });
     }
-    let kind = match format.subject {
-        Subject::Items => Kind::Item,
-        Subject::Suppliers => Kind::Supplier,
-        Subject::OnHand | Subject::Lots => Kind::Stock,
-    };
+
+    let meaning = |heading: &str| EXPORTS["meanings"].get(heading).map(text);
     let column = |heading: &String| ColumnReport { heading: heading.clone(), meaning: meaning(heading) };
     let columns = header.cells.iter().map(|cell| column(&cell.text)).collect();
     let mut remarks = vec!["read as an export of counterfoil ctl".to_owned()];
@@ -169,35 +104,30 @@ impl<'a> Cells<'a> {
         if self.header.cells.iter().any(|cell| cell.text == one) { one } else { other }
     }
 
-    fn invalid(&self, heading: &str, reason: &str) -> FileError {
+    fn invalid(&self, heading: &str, reason: &str) -> Question {
         let reason = format!("{:?} {reason}", self.text(heading));
-        FileError::Value { line: self.row.line, column: heading.to_owned(), reason }
+        Question::new(reason).in_cell(self.row.line, heading)
     }
 
     /// Parses a cell. Returns `None` if it is empty.
-    fn optional<T>(
-        &self,
-        heading: &str,
-        what: &str,
-        parse: impl Fn(&str) -> Option<T>,
-    ) -> Result<Option<T>, FileError> {
+    fn optional<T>(&self, heading: &str, what: &str, parse: impl Fn(&str) -> Option<T>) -> Result<Option<T>, Question> {
         let text = Some(self.text(heading)).filter(|text| !text.is_empty());
         text.map(|text| parse(text).ok_or_else(|| self.invalid(heading, &format!("is not {what}")))).transpose()
     }
 
-    fn required<T>(&self, heading: &str, what: &str, parse: impl Fn(&str) -> Option<T>) -> Result<T, FileError> {
+    fn required<T>(&self, heading: &str, what: &str, parse: impl Fn(&str) -> Option<T>) -> Result<T, Question> {
         self.optional(heading, what, parse)?.ok_or_else(|| self.invalid(heading, &format!("is not {what}")))
     }
 
-    fn decimal(&self, heading: &str) -> Result<Option<Decimal>, FileError> {
+    fn decimal(&self, heading: &str) -> Result<Option<Decimal>, Question> {
         self.optional(heading, NUMBER, decimal)
     }
 
-    fn whole(&self, heading: &str) -> Result<Option<u32>, FileError> {
+    fn whole(&self, heading: &str) -> Result<Option<u32>, Question> {
         self.optional(heading, "a whole number", |text| text.parse().ok())
     }
 
-    fn item(&self, export: &mut ExportRow) -> Result<PartRow, FileError> {
+    fn item(&self, export: &mut ExportRow) -> Result<PartRow, Question> {
         let cost = self.optional("standard cost", "a price with a currency, such as 1.50 USD", |text| {
             let (amount, currency) = text.split_once(' ')?;
             Some((decimal(amount)?, Code::new(currency)?.to_string()))
@@ -236,7 +166,7 @@ impl<'a> Cells<'a> {
         })
     }
 
-    fn supplier(&self, export: &mut ExportRow) -> Result<PartRow, FileError> {
+    fn supplier(&self, export: &mut ExportRow) -> Result<PartRow, Question> {
         self.text("supplier name").clone_into(&mut export.account_name);
         export.currency = self.optional("currency", "a currency code", |text| Some(Code::new(text)?.to_string()))?;
         Ok(PartRow {
@@ -252,7 +182,7 @@ impl<'a> Cells<'a> {
         })
     }
 
-    fn stock(&self, export: &mut ExportRow) -> Result<PartRow, FileError> {
+    fn stock(&self, export: &mut ExportRow) -> Result<PartRow, Question> {
         let quantity = self.either("on hand", "quantity");
         let counted = self.required(quantity, NUMBER, decimal)?;
         export.places =

@@ -9,21 +9,18 @@ use crate::map::headings::Kind;
 /// materials, then item lists, then stock and suppliers.
 pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Catalogue, ImportError> {
     let mut catalogue = Catalogue::default();
-    let wrong = |name: &str| {
-        let path = name.into();
-        |source| ImportError::File { path, source }
-    };
+
     for (file, (name, list)) in lists.iter().enumerate().filter(|(_, (_, list))| list.kind == Kind::Bill) {
-        catalogue.add_parts(list, file).map_err(wrong(name))?;
+        catalogue.add_parts(list, file).map_err(|it| ImportError::in_file(name.as_str(), it))?;
     }
     for (name, list) in &mut lists {
-        catalogue.add_bills(std::mem::take(&mut list.bills)).map_err(wrong(name))?;
+        catalogue.add_bills(std::mem::take(&mut list.bills)).map_err(|it| ImportError::in_file(name.as_str(), it))?;
     }
     catalogue.name_the_rest(product);
     let mut others: Vec<_> = lists.iter().enumerate().filter(|(_, (_, list))| list.kind != Kind::Bill).collect();
     others.sort_by_key(|(_, (_, list))| list.kind != Kind::Item);
     for (file, (name, list)) in others {
-        catalogue.add_rows(list, file).map_err(wrong(name))?;
+        catalogue.add_rows(list, file).map_err(|it| ImportError::in_file(name.as_str(), it))?;
     }
     Ok(catalogue)
 }

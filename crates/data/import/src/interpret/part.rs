@@ -1,5 +1,6 @@
 //! Everything that the files say about one part: its names, price, stock and suppliers.
 
+use crate::base::question::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
 use crate::interpret::prices::Price;
@@ -203,7 +204,7 @@ impl Part {
     }
 
     /// Adds a row of the file with index `file`. Returns the reason if it conflicts with an earlier row.
-    pub fn learn(&mut self, row: &PartRow, kind: Kind, file: usize) -> Result<(), String> {
+    pub fn learn(&mut self, row: &PartRow, kind: Kind, file: usize) -> Result<(), Question> {
         self.check_identity(row, file)?;
         let mut new = Self::of_row(row, kind, file);
         if let Some(to) = Converter::to_first(&row.unit, &self.unit) {
@@ -216,20 +217,19 @@ impl Part {
         }
         self.is_pieces |= row.is_pieces;
         if self.is_pieces && !canonical(&self.unit).is_empty() {
-            return Err(format!("is counted both in pieces and in {}: use one unit in all its rows", self.unit));
+            return Err(format!("is counted both in pieces and in {}: use one unit in all its rows", self.unit).into());
         }
         self.places = new.quantities().map(|it| it.places()).fold(self.places, u32::max).max(new.places);
         // Each row of stock has its own price. The first one is the standard cost, unless another list gives one.
         let is_settled = !new.stock.is_empty() && self.cost.is_some();
-        agree("costs", &mut self.cost, new.cost.filter(|_| !is_settled))
-            .map_err(|reason| reason + ": correct it, or ignore the prices with --columns price=")?;
-        agree("has reorder point", &mut self.reorder_point, new.reorder_point)?;
-        agree("has lead time", &mut self.lead_days, new.lead_days)?;
+        agree("costs", &mut self.cost, new.cost.filter(|_| !is_settled)).map_err(or_without("price"))?;
+        agree("has reorder point", &mut self.reorder_point, new.reorder_point).map_err(or_without("minimum"))?;
+        agree("has lead time", &mut self.lead_days, new.lead_days).map_err(or_without("lead-time"))?;
         agree("is priced in", &mut self.currency, new.currency)?;
         if self.settings.is_some() && new.settings.is_some() && self.settings != new.settings {
             return Err("differs from an earlier row in its id, name, decimal places, source, order quantity rule, \
                  safety stock or traits"
-                .to_owned());
+                .into());
         }
         self.settings = self.settings.take().or(new.settings);
         if self.description.is_empty() && row.description != self.name {
@@ -262,4 +262,9 @@ impl Part {
         }
         Ok(())
     }
+}
+
+/// Offers to leave out a field in which rows conflict.
+fn or_without(field: &str) -> impl Fn(String) -> Question {
+    move |reason| Question::new(reason).answer(format!("--columns {field}="), "to import the parts without it")
 }

@@ -2,67 +2,42 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::question::Question;
+use crate::base::question::{Answer, Question};
 use crate::base::report::{argument, listed, ranges};
-use crate::interpret::cells::Reader;
+use crate::interpret::cells::{Invalid, Reader};
 use crate::map::headings::{Field, IDENTITY};
 use crate::map::sheet::Sheet;
 use crate::notation::{units, words};
 use crate::read::table::{Cell, Row};
 
-/// The command-line options that the error message suggests for a row that stops the import.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Remedy {
-    Skip,
-    /// Other options, each with the condition under which it is correct.
-    SkipOr(Vec<(String, &'static str)>),
-    SkipOrKeep,
-    SkipOrQuantity,
-}
+/// The answer that imports a doubtful row. [`row_questions`] adds the lines.
+pub const KEEP_ROWS: &str = "--keep-rows";
 
-/// A row that stops the import.
-#[derive(Debug)]
-pub struct Problem {
-    pub line: usize,
-    pub reason: String,
-    pub remedy: Remedy,
-}
-
-/// Returns the options to suggest for an invalid cell. `first_name` is the first line that names a part.
-pub fn remedy(reader: &Reader<'_>, row: &Row, field: Field, first_name: usize) -> Remedy {
+/// Returns the question about an invalid cell. `first_name` is the first line that names a part.
+pub fn cell_question(reader: &Reader<'_>, row: &Row, (field, reason): Invalid, first_name: usize) -> Question {
     let columns = reader.columns;
-    if let Some(column) = columns.column(field).filter(|_| field == Field::Loss && reader.figure(row, field).is_some())
-    {
-        let assign = |field| columns.header.assign_option(field, column);
-        return Remedy::SkipOr(vec![
-            (assign(Field::LossFraction), "if 0.05 means 5%"),
-            (assign(Field::Loss), "if 5 means 5%"),
-        ]);
+    let header = &columns.header;
+    let question = columns.invalid(row, field, reason);
+    let Some(column) = columns.column(field).filter(|_| field != reader.quantity_field()) else { return question };
+    if field == Field::Loss && reader.figure(row, field).is_some() {
+        return question
+            .answer(header.assign_option(Field::LossFraction, column), "if 0.05 means 5%")
+            .answer(header.assign_option(Field::Loss, column), "if 5 means 5%");
     }
     if !IDENTITY.contains(&field) {
-        return if field == reader.quantity_field() {
-            Remedy::Skip
-        } else {
-            Remedy::SkipOr(vec![(columns.ignore_option(field), "if every row is correct without that column")])
-        };
+        return question.answer(header.ignore_option(column), "if every row is correct without that column");
     }
-    // The row may name its part in a column that was not recognized.
+    // The row may name its part in a column that was not recognized, or be another size of the part above it.
     let is_name = |column: &&usize| is_text(row.cell(**column)) && !row.cell(**column).text.contains("://");
-    let name = columns
-        .unknown
-        .iter()
-        .find(is_name)
-        .filter(|_| !columns.has(Field::Name) && columns.text(row, field).is_empty());
-    // Or it may be another size of the part above it.
-    let fill_down = || {
-        let column = columns.column(field).filter(|column| *column < columns.header.names.len())?;
-        let heading = argument(&columns.header.reference(column));
-        (row.line > first_name && row.cell(column).is_blank())
-            .then(|| (format!("--fill-down {heading}"), "if an empty cell repeats the cell above"))
-    };
-    let option =
-        name.map(|column| (columns.header.assign_option(Field::Name, *column), "if that column names the parts"));
-    option.or_else(fill_down).map_or(Remedy::Skip, |answer| Remedy::SkipOr(vec![answer]))
+    let is_unnamed = !columns.has(Field::Name) && columns.text(row, field).is_empty();
+    if let Some(name) = columns.unknown.iter().find(is_name).filter(|_| is_unnamed) {
+        question.answer(header.assign_option(Field::Name, *name), "if that column names the parts")
+    } else if column < header.names.len() && row.line > first_name && row.cell(column).is_blank() {
+        let option = format!("--fill-down {}", argument(&header.reference(column)));
+        question.answer(option, "if an empty cell repeats the cell above")
+    } else {
+        question
+    }
 }
 
 /// Returns whether a cell holds words, rather than a number, a price or a unit.
@@ -79,22 +54,21 @@ pub fn is_text(cell: &Cell) -> bool {
         && !words::is_formula_error(&cell.text)
 }
 
-/// Returns one question for all rows that have the same remedy.
-pub fn row_questions(problems: &[Problem], sheet: &Sheet<'_>) -> Vec<Question> {
-    let mut groups: BTreeMap<&Remedy, Vec<&Problem>> = BTreeMap::new();
-    for problem in problems {
-        groups.entry(&problem.remedy).or_default().push(problem);
+/// Joins the questions about lines that have the same answers, and offers to skip these lines.
+pub fn row_questions(problems: &[(usize, Question)], sheet: &Sheet<'_>) -> Vec<Question> {
+    let mut groups: BTreeMap<&[Answer], Vec<(usize, &str)>> = BTreeMap::new();
+    for (line, question) in problems {
+        groups.entry(&question.answers).or_default().push((*line, &question.text));
     }
     let mut questions = Vec::new();
-    for (remedy, problems) in groups {
-        let lines = ranges(&problems.iter().map(|problem| problem.line).collect::<Vec<_>>());
-        let question = Question::new(listed(problems.iter().map(|problem| &problem.reason), "; "));
-        let question = match remedy {
-            Remedy::Skip => question,
-            Remedy::SkipOr(answers) => answers.iter().fold(question, |question, it| question.answer(&it.0, it.1)),
-            Remedy::SkipOrKeep => question.answer(sheet.option("--keep-rows", &lines), "if these rows count"),
-            Remedy::SkipOrQuantity => question.answer("--missing-quantity 1", "if each is one piece"),
-        };
+    for (answers, problems) in groups {
+        let (lines, reasons): (Vec<_>, Vec<_>) = problems.into_iter().unzip();
+        let lines = ranges(&lines);
+        let mut question = Question::new(listed(reasons, "; "));
+        for Answer { option, condition } in answers {
+            let option = if option == KEEP_ROWS { sheet.option(option, &lines) } else { option.clone() };
+            question = question.answer(option, condition);
+        }
         questions.push(question.answer(sheet.option("--skip-rows", &lines), "if these rows do not count"));
     }
     questions

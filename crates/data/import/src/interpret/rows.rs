@@ -3,17 +3,20 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::LineRemarks;
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
-use crate::interpret::problems::{Problem, Remedy, is_text, remedy};
+use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
 use crate::interpret::tree;
 use crate::map::columns::Columns;
 use crate::map::evidence::is_number;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS};
+use crate::map::shape::is_harmless_heading;
 use crate::notation::numbers::{Decimal, Number};
-use crate::notation::vocabulary::{CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, OPTIONAL, TOTALS, folded};
+use crate::notation::vocabulary::{
+    CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, OPTIONAL, TOTALS, folded,
+};
 use crate::notation::words::{self, mentions};
 use crate::notation::{designators, units};
 use crate::read::table::{Cell, Row};
@@ -48,9 +51,10 @@ pub struct Entry<'a> {
 }
 
 enum Stop {
-    Row(Remedy, String),
+    /// The text continues the line number.
+    Row(Question),
     Cell(Invalid),
-    File(FileError),
+    File(Question),
 }
 
 impl From<Invalid> for Stop {
@@ -102,8 +106,8 @@ pub fn read<'a>(
     reader: &Reader<'_>,
     rows: &'a [Row],
     remarks: &mut LineRemarks,
-    problems: &mut Vec<Problem>,
-) -> Result<(Vec<Entry<'a>>, BTreeSet<usize>), FileError> {
+    problems: &mut Vec<(usize, Question)>,
+) -> Result<(Vec<Entry<'a>>, BTreeSet<usize>), Question> {
     let columns = reader.columns;
     let mut counts: Vec<usize> = rows.iter().map(|row| row.filled().count()).filter(|count| *count > 1).collect();
     counts.sort_unstable();
@@ -124,23 +128,24 @@ pub fn read<'a>(
     let is_named = |row: &&Row| row.line > columns.header.line && !columns.cell(row, name).is_blank();
     let first_name = rows.iter().find(is_named).map_or(usize::MAX, |row| row.line);
     for (index, row) in rows.iter().enumerate() {
-        let (remedy, reason) = match classifier.row(index) {
+        let question = match classifier.row(index) {
             Ok(()) => continue,
             Err(Stop::File(error)) => return Err(error),
-            Err(Stop::Row(remedy, reason)) => (remedy, format!("line {}{reason}", row.line)),
-            Err(Stop::Cell((field, reason))) => {
-                (remedy(reader, row, field, first_name), columns.invalid(row, field, reason).to_string())
+            Err(Stop::Row(mut question)) => {
+                question.text.insert_str(0, &format!("line {}", row.line));
+                question
             }
+            Err(Stop::Cell(invalid)) => cell_question(reader, row, invalid, first_name),
         };
         classifier.follows_text = false;
         classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
-        problems.push(Problem { line: row.line, reason, remedy });
+        problems.push((row.line, question));
     }
     Ok((classifier.entries, classifier.totals))
 }
 
 fn doubt(reason: impl std::fmt::Display) -> Stop {
-    Stop::Row(Remedy::SkipOrKeep, format!(" {reason}"))
+    Stop::Row(Question::new(format!(" {reason}")).answer(KEEP_ROWS, "if these rows count"))
 }
 
 /// Returns whether a heading has a multiplier, as in `Leg (x4)`, `Leg x 4`, `Leg (4 pcs)` or `Leg (4)`.
@@ -185,21 +190,18 @@ impl<'a> Classifier<'a, '_> {
             self.entries.push(Entry::empty(row));
             return Ok(());
         }
-        if !is_kept && self.columns.kind == Kind::Bill && !self.is_placed(row)? {
-            let quantity = self.reader.quantity(row).ok().flatten();
-            quantity.into_iter().for_each(|quantity| self.quantities.add(quantity.value));
-            self.exclude(row, "not placed");
-            return Ok(());
-        }
-        if !is_kept
-            && self.columns.kind == Kind::Bill
-            && let Some(reason) = self.reader.exclusion(row)
-        {
+        let exclusion = match self.columns.kind {
+            Kind::Bill if is_kept => None,
+            Kind::Bill if !self.is_placed(row)? => Some("not placed"),
+            Kind::Bill => self.reader.exclusion(row),
+            Kind::Stock if self.columns.text(row, Field::Quantity) == "not stocked" => {
+                Some("not stocked at this location")
+            }
+            _ => None,
+        };
+        if let Some(reason) = exclusion {
+            self.reader.quantity(row).into_iter().flatten().for_each(|quantity| self.quantities.add(quantity.value));
             self.exclude(row, reason);
-            return Ok(());
-        }
-        if self.columns.kind == Kind::Stock && self.columns.text(row, Field::Quantity) == "not stocked" {
-            self.exclude(row, "not stocked at this location");
             return Ok(());
         }
         let quantity = self.quantity(index)?;
@@ -240,8 +242,8 @@ impl<'a> Classifier<'a, '_> {
         };
         match row.filled().find(|(column, _)| !is_known(*column)) {
             Some((column, _)) if self.reader.sheet.separator.is_some() && header.line > 0 => {
-                let error = FileError::Fields { line: row.line, found: row.cells.len(), expected: header.names.len() };
-                Err(Stop::File(FileError::Layout(format!("{error}, or specify {}", header.ignore_option(column)))))
+                let error = row.too_wide(header.names.len());
+                Err(Stop::File(error.answer(header.ignore_option(column), "if the further field is a note")))
             }
             _ => Ok(()),
         }
@@ -290,14 +292,14 @@ impl<'a> Classifier<'a, '_> {
                      row, that stock is available",
                     first.text
                 );
-                return Err(Stop::Row(Remedy::Skip, reason));
+                return Err(Stop::Row(reason.into()));
             }
             if changes_parts && has_parts && columns.kind.has_quantities() {
                 let reason = format!(
                     ": {:?} may change the quantities below it. If they are already correct, this row can be ignored",
                     first.text
                 );
-                return Err(Stop::Row(Remedy::Skip, reason));
+                return Err(Stop::Row(reason.into()));
             }
             return Ok(Some(HEADING));
         }
@@ -325,12 +327,16 @@ impl<'a> Classifier<'a, '_> {
         !self.columns.continues && (is_emphasized || is_apart && is_exception)
     }
 
-    /// Returns whether a row is a total or a charge, such as shipping. Such a row has one label and otherwise only
+    /// Returns whether a row is a total or a charge, such as shipping. Such a row usually has one label and
     /// numbers. A row that names no part is also a total if its quantity is the sum of the rows above.
     fn is_total(&self, row: &Row, quantity: Option<Decimal>, is_named: bool) -> Result<bool, Stop> {
         let mut texts = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell));
         let is_sum = quantity.is_some_and(|quantity| self.quantities.equal(quantity));
         let (Some(label), None) = (texts.next(), texts.next()) else {
+            let names = [Field::Number, Field::Name, Field::Description].map(|field| self.columns.text(row, field));
+            if let Some(name) = names.iter().find(|it| !it.is_empty()).filter(|it| TOTALS.contains(&folded(it))) {
+                return if is_sum { Ok(true) } else { Err(doubt(format_args!("may be a total ({name:?}) or a part"))) };
+            }
             return Ok(!is_named && is_sum && self.columns.text(row, Field::Designators).is_empty());
         };
         let (word, has_quantity) =
@@ -340,7 +346,11 @@ impl<'a> Classifier<'a, '_> {
                 || row.filled().nth(1).is_some()
                     && !has_quantity
                     && self.columns.kind == Kind::Bill
-                    && mentions(&label.text, &CHARGES);
+                    && mentions(&label.text, &CHARGES)
+                    && is_harmless_heading(
+                        label.text.split('(').next().unwrap_or_default(),
+                        &[&CHARGES, &CHARGE_QUALIFIERS],
+                    );
             return Ok(!is_named && is_sum || is_charge && !has_quantity);
         }
         let other_name = self.columns.used(row).any(|(field, cell)| {
@@ -422,8 +432,9 @@ impl<'a> Classifier<'a, '_> {
             Err((_, reason)) if !cell.has_digit() && !words::is_formula_error(&cell.text) => reason,
             other => return Ok(other?),
         };
-        let value = missing
-            .ok_or_else(|| Stop::Row(Remedy::SkipOrQuantity, format!(", {}: {reason}", self.columns.name(field))))?;
+        let question = Question::new(format!(", {}: {reason}", self.columns.name(field)));
+        let value =
+            missing.ok_or_else(|| Stop::Row(question.answer("--missing-quantity 1", "if each is one piece")))?;
         self.remarks.add(row.line, format!("quantity {value} from --missing-quantity"));
         Ok(Some(Number { value, unit: String::new() }))
     }
@@ -437,6 +448,10 @@ impl<'a> Classifier<'a, '_> {
                 self.columns.name(field),
                 self.columns.text(row, field)
             )));
+        }
+        let replaced = self.columns.text(row, Field::AlternateFor);
+        if !replaced.is_empty() && words::flag(replaced) != Some(false) {
+            return Err(doubt(format_args!("may be an alternate, but no other row has the part {replaced:?}")));
         }
         if row.is_hidden {
             return Err(doubt("is hidden"));

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::map::columns::Columns;
 use crate::map::evidence::{is_position, level, position};
 use crate::map::headings::{Field, IDENTITY};
@@ -40,7 +40,7 @@ pub fn is_root(columns: &Columns, rows: &[Row]) -> bool {
 }
 
 /// Returns the index of each row's parent row.
-pub fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, FileError> {
+pub fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, Question> {
     let invalid = |field: Field| {
         move |(row, reason): (&Row, String)| {
             let ignore = columns.ignore_option(field);

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::error::FileError;
-use crate::base::limits::CELLS_MAX;
-use crate::base::report::ColumnReport;
+use crate::base::limits::{CELLS_MAX, too_many_cells};
+use crate::base::question::Question;
+use crate::base::report::{ColumnReport, list};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
-use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key};
+use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
 use crate::map::options::Options;
 use crate::map::{flows, products};
 use crate::notation::currencies;
@@ -77,8 +77,9 @@ pub struct Columns {
 pub fn typical_rows<'a>(header: &Header, rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
     let is_total = |row: &Row| row.filled().next().is_some_and(|(_, cell)| TOTALS.contains(&folded(&cell.text)));
     let mut rows: Vec<&Row> = rows.filter(|row| !is_total(row)).collect();
-    let fields = header.candidates.iter().map(|it| (it.field, it.column)).chain(header.chosen.iter().copied());
-    let quantities: Vec<usize> = fields.filter(|(field, _)| *field == Field::Quantity).map(|it| it.1).collect();
+
+    let quantities: Vec<usize> =
+        header.fields().filter(|(field, _)| *field == Field::Quantity).map(|it| it.1).collect();
     let is_typical = |row: &&Row| {
         let has_quantity = quantities.is_empty() || quantities.iter().any(|column| row.cell(*column).has_digit());
         has_quantity && row.filled().nth(1).is_some()
@@ -97,7 +98,7 @@ impl Columns {
         typical: &[&Row],
         kind: Kind,
         options: &Options,
-    ) -> Result<Self, FileError> {
+    ) -> Result<Self, Question> {
         // Many databases have the headings of InvenTree, but its ids are numbers.
         let is_text_id = |it: &Candidate| {
             it.field == Field::PartId
@@ -112,7 +113,7 @@ impl Columns {
         if filled.len().max(header.candidates.len()).saturating_mul(rows.len()) > CELLS_MAX
             || header.candidates.len() > CANDIDATES_MAX
         {
-            return Err(FileError::TooManyCells);
+            return Err(too_many_cells());
         }
         let mut choice = Choice { header: &header, rows: typical, candidates: header.candidates.clone(), kind };
         choice.drop_flags();
@@ -206,8 +207,8 @@ impl Columns {
     }
 
     /// Returns the error for an invalid value in `field` of `row`.
-    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<String>) -> FileError {
-        FileError::Value { line: row.line, column: self.name(field), reason: reason.into() }
+    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<Question>) -> Question {
+        reason.into().in_cell(row.line, &self.name(field))
     }
 
     /// Returns the meaning of each column that has a heading or a value.
@@ -306,7 +307,7 @@ impl<'a> Choice<'a> {
     }
 
     /// Assigns the columns of a list of products and their components.
-    fn settle_roles(&mut self, has_product: bool) -> Result<(), FileError> {
+    fn settle_roles(&mut self, has_product: bool) -> Result<(), Question> {
         let roles = products::roles(self.header, self.rows, has_product);
         let has_parent = self.has(PARENTS);
         if has_parent && roles.is_err() || self.header.chosen.iter().any(|it| PARENTS.contains(&it.0)) {
@@ -515,7 +516,7 @@ impl<'a> Choice<'a> {
     }
 
     /// Returns the best columns of each field.
-    fn fields(&self) -> Result<Vec<(Field, usize)>, FileError> {
+    fn fields(&self) -> Result<Vec<(Field, usize)>, Question> {
         let mut fields = Vec::new();
         for field in self.candidates.iter().map(|candidate| candidate.field).collect::<BTreeSet<Field>>() {
             let Some(best) = self.best(field) else { continue };
@@ -528,12 +529,10 @@ impl<'a> Choice<'a> {
             }
             columns.retain(|column| *column == best.column || !self.values(*column).is_empty());
             if ONE_ONLY.contains(&field) && !columns.iter().all(|column| self.values(*column).equal(best.column)) {
-                let names: Vec<String> = columns.iter().map(|column| self.header.name(*column)).collect();
-                let options: Vec<String> = columns.iter().map(|it| self.header.assign_option(field, *it)).collect();
-                let (field, names, options) = (field.name(), names.join(", "), options.join(" or "));
-                return Err(FileError::Layout(format!(
-                    "has several {field} columns ({names}): choose one with {options}"
-                )));
+                let names = list(columns.iter().map(|column| self.header.name(*column)));
+                let question = Question::new(format!("has several {} columns ({names})", field.name()));
+                let options = columns.iter().map(|column| self.header.assign_option(field, *column));
+                return Err(options.fold(question, |question, option| question.answer(option, "to use this column")));
             }
             fields.push((field, columns[0]));
         }
@@ -570,6 +569,7 @@ impl<'a> Choice<'a> {
         match hints(name, self.kind).first() {
             Some(Field::Expiry | Field::Lot | Field::Blocked | Field::ParentName) => Role::Unknown,
             Some(Field::Quantity) if !self.has(&[Field::Quantity]) => Role::Unknown,
+            _ if lookup("fallback", &key(name)).is_some() => Role::Unknown,
             _ if mentions(name, &REMARKS) => Role::Remark,
             _ if mentions(name, &NOT_IDENTIFYING) || values.is_empty() || values.are_consecutive() => Role::Harmless,
             _ => Role::Unknown,

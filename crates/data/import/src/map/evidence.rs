@@ -58,6 +58,11 @@ impl<'a> Values<'a> {
         self.rows.iter().map(move |row| row.cell(self.column)).filter(|cell| !words::is_placeholder(&cell.text))
     }
 
+    /// Returns the line and the text of every cell.
+    pub fn lines(self) -> impl Iterator<Item = (usize, &'a str)> {
+        self.rows.iter().map(move |row| (row.line, row.cell(self.column).text.as_str()))
+    }
+
     fn texts(self) -> impl Iterator<Item = &'a str> {
         self.cells().map(|cell| cell.text.as_str())
     }

@@ -1,6 +1,6 @@
 //! The opening, incoming and outgoing quantities of a stock list.
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::map::header::Header;
 use crate::map::headings::Kind;
 use crate::notation::vocabulary::{FLOW_QUALIFIERS, INWARD, OPENING, OUTWARD, Words, folded};
@@ -41,8 +41,8 @@ pub fn is_term(header: &Header, kind: Kind, column: usize) -> bool {
 }
 
 /// Returns the error for a list of movements. `evidence` completes the sentence.
-pub fn error(evidence: &str, remedy: &str) -> FileError {
-    FileError::Layout(format!(
+pub fn error(evidence: &str, remedy: &str) -> Question {
+    Question::new(format!(
         "is a list of stock movements, not of stock on hand: {evidence}. Import a list with the current balance of \
          each part{remedy}"
     ))

@@ -55,6 +55,11 @@ impl Header {
         Self::of_program(row, programs::find(&names), kind, settings)
     }
 
+    /// Returns each field that a column has or may have, with that column.
+    pub fn fields(&self) -> impl Iterator<Item = (Field, usize)> {
+        self.chosen.iter().copied().chain(self.candidates.iter().map(|it| (it.field, it.column)))
+    }
+
     /// Returns the headings as a row.
     pub fn row(&self) -> Row {
         Row { line: self.line, cells: self.names.iter().map(|name| Cell::text(name)).collect(), is_hidden: false }
@@ -86,12 +91,15 @@ impl Header {
             candidates.extend(meanings.into_iter().map(|(field, rank)| Candidate { field, rank, column }));
         }
         let assignments = &settings.columns.0;
-        let chosen: Vec<(Field, usize)> =
+        let mut chosen: Vec<(Field, usize)> =
             assignments.iter().filter_map(|(field, wanted)| Some((*field, find(&names, wanted)?))).collect();
         let is_unwanted =
             |it: &&Candidate| assignments.iter().any(|(field, wanted)| *field == it.field && wanted.is_empty());
         let mut dismissed: Vec<usize> = candidates.iter().filter(is_unwanted).map(|it| it.column).collect();
         dismissed.extend(settings.ignored_columns.iter().filter_map(|wanted| find(&names, wanted)));
+        // A price and a line total that disagree are settled by ignoring one of them.
+        let is_ignored = |column| settings.ignored_columns.iter().any(|wanted| find(&names, wanted) == Some(column));
+        chosen.retain(|it| !(matches!(it.0, Field::Price | Field::LineTotal) && is_ignored(it.1)));
         // If the user excluded a price column, also exclude the price columns whose headings match less well. They may
         // hold the prices of packs or of whole lines, so they must not take its place.
         let prices = || candidates.iter().filter(|it| it.field == Field::Price);

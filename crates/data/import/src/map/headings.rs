@@ -7,85 +7,94 @@ use crate::notation::vocabulary::{FILLERS, HEADINGS, entries, folded, groups, se
 use crate::notation::words::{is_east_asian, mentions};
 use crate::notation::{currencies, units};
 
-/// The meaning of a column.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Field {
+/// Defines `Field`, and `FIELDS` with the name of each field in options, reports and the vocabulary.
+macro_rules! fields {
+    ($($(#[$doc:meta])* $field:ident = $name:literal,)*) => {
+        /// The meaning of a column.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum Field { $($(#[$doc])* $field,)* }
+
+        pub const FIELDS: &[(&str, Field)] = &[$(($name, Field::$field),)*];
+    };
+}
+
+fields! {
     /// The row's assembly, by `InvenTree` id, part number or name.
-    ParentId,
-    ParentNumber,
-    ParentName,
+    ParentId = "assembly id",
+    ParentNumber = "assembly-number",
+    ParentName = "assembly",
     /// The quantity of the assembly in the product.
-    Times,
+    Times = "times",
     /// The number of units that the quantities produce.
-    Output,
+    Output = "makes",
     /// The part, by `InvenTree` id, the firm's own number or the manufacturer's number.
-    PartId,
-    Number,
-    MakerNumber,
+    PartId = "part id",
+    Number = "number",
+    MakerNumber = "manufacturer-number",
     /// A supplier's number that identifies a part without another number, as in EDA exports.
-    CatalogNumber,
+    CatalogNumber = "catalog number",
     /// A supplier's number that only distinguishes parts with the same name.
-    SupplierNumber,
-    Name,
+    SupplierNumber = "supplier-number",
+    Name = "part",
     /// Attributes that are part of the name, such as `100n`, `C_0805` and `C-EUC0805K`.
-    Value,
-    Footprint,
-    Device,
-    Description,
+    Value = "value",
+    Footprint = "footprint",
+    Device = "device",
+    Description = "description",
     /// Attributes that distinguish parts with the same name, such as a size or a colour.
-    Variant,
-    Maker,
-    Quantity,
+    Variant = "variant",
+    Maker = "manufacturer",
+    Quantity = "quantity",
     /// Reference designators such as `C1, C2`, one per placed part.
-    Designators,
+    Designators = "designators",
     /// The position in the parts tree, such as 1, 1.1 or 1.2.
-    ItemNumber,
-    Level,
+    ItemNumber = "item",
+    Level = "level",
     /// A row's id, used to recognize repeated rows.
-    RowId,
-    Price,
+    RowId = "row id",
+    Price = "price",
     /// The quantity that the price is for.
-    PricePer,
+    PricePer = "price-per",
     /// The price of the row's whole quantity.
-    LineTotal,
+    LineTotal = "line-total",
     /// The quantity in the whole product, over all levels.
-    TotalQuantity,
+    TotalQuantity = "total-quantity",
     /// The part that the row's part can replace.
-    AlternateFor,
+    AlternateFor = "alternate-for",
     /// The first and the last day on which a line applies.
-    ValidFrom,
-    ValidTo,
+    ValidFrom = "valid-from",
+    ValidTo = "valid-to",
     /// A loss where 0.05 means 5%.
-    LossFraction,
-    Currency,
-    Minimum,
-    Unit,
-    Optional,
+    LossFraction = "loss-fraction",
+    Currency = "currency",
+    Minimum = "minimum",
+    Unit = "unit",
+    Optional = "optional",
     /// Flags that mark a part as not placed, or as placed.
-    NotPlaced,
-    Placed,
+    NotPlaced = "not-placed",
+    Placed = "placed",
     /// Inventor's BOM structure, such as `Purchased` or `Reference`.
-    Structure,
+    Structure = "bom-structure",
     /// Whether the product is a kit (phantom), which is never stocked.
-    Kit,
+    Kit = "kit",
     /// Extra quantities. `Loss` is a percentage, `Overage` a percentage or units per order, `SetUp` units per order,
     /// and `Multiple` a pack size.
-    Loss,
-    Overage,
-    SetUp,
-    Multiple,
-    Location,
-    Lot,
-    Expiry,
+    Loss = "loss",
+    Overage = "overage",
+    SetUp = "set-up",
+    Multiple = "multiple",
+    Location = "location",
+    Lot = "lot",
+    Expiry = "expiry",
     /// Whether stock is blocked, as a flag or as one of several states.
-    Blocked,
-    Status,
-    Supplier,
-    LeadTime,
-    OrderMinimum,
-    OrderMultiple,
+    Blocked = "blocked",
+    Status = "status",
+    Supplier = "supplier",
+    LeadTime = "lead-time",
+    OrderMinimum = "order-minimum",
+    OrderMultiple = "order-multiple",
     /// The quantity from which a supplier's price applies.
-    PriceFrom,
+    PriceFrom = "price-from",
 }
 
 /// The kind of a list.
@@ -120,76 +129,22 @@ pub const IDENTITY: &[Field] = &[
 /// The fields that identify a row's assembly.
 pub const PARENTS: &[Field] = &[Field::ParentName, Field::ParentNumber, Field::ParentId];
 
-/// The field names used in a column mapping and in reports.
-pub const NAMED: &[(&str, Field)] = &[
-    ("part", Field::Name),
-    ("number", Field::Number),
-    ("manufacturer-number", Field::MakerNumber),
-    ("manufacturer", Field::Maker),
-    ("value", Field::Value),
-    ("footprint", Field::Footprint),
-    ("variant", Field::Variant),
-    ("description", Field::Description),
-    ("quantity", Field::Quantity),
-    ("designators", Field::Designators),
-    ("unit", Field::Unit),
-    ("assembly", Field::ParentName),
-    ("assembly-number", Field::ParentNumber),
-    ("times", Field::Times),
-    ("makes", Field::Output),
-    ("item", Field::ItemNumber),
-    ("level", Field::Level),
-    ("optional", Field::Optional),
-    ("not-placed", Field::NotPlaced),
-    ("placed", Field::Placed),
-    ("bom-structure", Field::Structure),
-    ("loss", Field::Loss),
-    ("loss-fraction", Field::LossFraction),
-    ("total-quantity", Field::TotalQuantity),
-    ("alternate-for", Field::AlternateFor),
-    ("valid-from", Field::ValidFrom),
-    ("valid-to", Field::ValidTo),
-    ("set-up", Field::SetUp),
-    ("multiple", Field::Multiple),
-    ("price", Field::Price),
-    ("price-per", Field::PricePer),
-    ("line-total", Field::LineTotal),
-    ("currency", Field::Currency),
-    ("minimum", Field::Minimum),
-    ("location", Field::Location),
-    ("lot", Field::Lot),
-    ("expiry", Field::Expiry),
-    ("blocked", Field::Blocked),
-    ("status", Field::Status),
-    ("supplier", Field::Supplier),
-    ("supplier-number", Field::SupplierNumber),
-    ("lead-time", Field::LeadTime),
-    ("order-minimum", Field::OrderMinimum),
-    ("order-multiple", Field::OrderMultiple),
-    ("price-from", Field::PriceFrom),
-];
-
-/// The fields that only the vocabulary can assign.
-const INTERNAL: &[(&str, Field)] = &[
-    ("assembly id", Field::ParentId),
-    ("part id", Field::PartId),
-    ("row id", Field::RowId),
-    ("catalog number", Field::CatalogNumber),
-    ("device", Field::Device),
-    ("kit", Field::Kit),
-    ("overage", Field::Overage),
-];
-
 impl Field {
+    /// Returns the fields that `--columns` accepts. Only the vocabulary can assign the others.
+    pub fn assignable() -> impl Iterator<Item = &'static (&'static str, Self)> {
+        use Field::*;
+        FIELDS.iter().filter(|it| !matches!(it.1, ParentId | PartId | RowId | CatalogNumber | Device | Kit | Overage))
+    }
+
     pub fn of_vocabulary(name: &str) -> Self {
-        NAMED.iter().chain(INTERNAL).find(|it| it.0 == name).expect("the vocabulary names only known fields").1
+        FIELDS.iter().find(|it| it.0 == name).expect("the vocabulary names only known fields").1
     }
 
     /// Returns the field's name in a column mapping and in reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::CatalogNumber => "supplier-number",
-            _ => NAMED.iter().chain(INTERNAL).find(|(_, field)| *field == self).map_or("", |(name, _)| name),
+            _ => FIELDS.iter().find(|(_, field)| *field == self).map_or("", |(name, _)| name),
         }
     }
 

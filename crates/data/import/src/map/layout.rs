@@ -1,6 +1,6 @@
 //! Splits a worksheet or text file into its tables.
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::map::evidence::is_number;
 use crate::map::header::{self, Candidate, Header};
 use crate::map::headings::{Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind};
@@ -88,7 +88,7 @@ impl Sheet<'_> {
     }
 
     /// Returns the error for rows in which no header was recognized.
-    pub fn unrecognized(&self, rows: &[Row]) -> FileError {
+    pub fn unrecognized(&self, rows: &[Row]) -> Question {
         let searched = || rows.iter().filter(|row| !self.skipped.contains(row.line)).take(ROWS_BEFORE);
         let texts = searched().filter(|row| row.filled().nth(1).is_some() && !has_number(row));
         // If several rows tie, use the first, because the header precedes the data.
@@ -100,12 +100,12 @@ impl Sheet<'_> {
             .filter(|row| self.header(row).known > 0 || is_first(row) && !row.cells.iter().any(Cell::has_digit));
         let header = self.header(best.unwrap_or(&NO_HEADER));
         let body = columns::typical_rows(&header, rows.iter().filter(|row| row.line > header.line));
-        let fields = || header.candidates.iter().map(|it| it.field).chain(header.chosen.iter().map(|it| it.0));
-        incomplete(&header, &body, self.kind, |field| fields().any(|other| other == field))
+
+        incomplete(&header, &body, self.kind, |field| header.fields().any(|it| it.0 == field))
     }
 
     /// Splits the rows into tables. `first` is the result of [`Self::first_header`].
-    pub fn split(&self, mut rows: Vec<Row>, (start, header): (usize, Header)) -> Result<Vec<Block>, FileError> {
+    pub fn split(&self, mut rows: Vec<Row>, (start, header): (usize, Header)) -> Result<Vec<Block>, Question> {
         let body = rows.split_off(start);
         rows.truncate(start.saturating_sub(1));
         if !rows.iter().any(|row| row.cell(0).text.starts_with(LISTED_AGAIN)) {
@@ -169,7 +169,7 @@ impl Sheet<'_> {
 
     /// Fails if the rows above the first recognized header contain a table: headings, and then rows with a number in
     /// the same column.
-    fn check_titles(&self, rows: &[Row]) -> Result<(), FileError> {
+    fn check_titles(&self, rows: &[Row]) -> Result<(), Question> {
         let rows: Vec<&Row> = rows.iter().filter(|row| !self.skipped.contains(row.line)).collect();
         let is_table = |three: &[&Row]| {
             let is_data = |row: &Row, column| is_number(row.cell(column)) && row.filled().any(|it| !is_number(it.1));
@@ -183,10 +183,10 @@ impl Sheet<'_> {
         }
     }
 
-    fn other_table(&self, rows: &[Row]) -> FileError {
+    fn other_table(&self, rows: &[Row]) -> Question {
         let (first, last) = (rows.first().map_or(0, |row| row.line), rows.last().map_or(0, |row| row.line));
         let skip = self.option("--skip-rows", &format!("{first}-{last}"));
-        FileError::Layout(format!("has another table, which {}; or ignore it with {skip}", self.unrecognized(rows)))
+        Question::new(format!("has another table, which {}; or ignore it with {skip}", self.unrecognized(rows)))
     }
 
     fn fill_down(&self, block: &mut Block) {

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use crate::base::error::ImportError;
-use crate::map::headings::{Field, NAMED};
+use crate::map::headings::Field;
 
 /// Pairs of a field and its column's heading or position. An empty heading means that no column has the field.
 type ColumnChoices = Vec<(Field, String)>;
@@ -36,7 +36,7 @@ impl ColumnMapping {
         let mut chosen: ColumnChoices = Vec::new();
         for part in text.split(',') {
             let known = part.split_once('=').and_then(|(name, column)| {
-                let field = NAMED.iter().find(|(known, _)| *known == name.trim())?;
+                let field = Field::assignable().find(|(known, _)| *known == name.trim())?;
                 Some((field.1, column.trim().to_owned()))
             });
             let is_second = known.as_ref().is_some_and(|(field, _)| chosen.iter().any(|(other, _)| other == field));
@@ -45,7 +45,7 @@ impl ColumnMapping {
                 (Some(known), _) => chosen.push(known),
                 (None, Some((_, column))) => *column = format!("{column},{part}"),
                 (None, None) => {
-                    let known = NAMED.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
+                    let known = Field::assignable().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
                     return Err(wrong(format!(
                         "{part:?} is not FIELD=COLUMN, such as part=Article. The fields are {known}"
                     )));

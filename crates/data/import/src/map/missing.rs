@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::error::FileError;
 use crate::base::question::Question;
 use crate::base::report::argument;
 use crate::map::evidence::{self, Values};
@@ -14,13 +13,14 @@ use crate::notation::words::mentions;
 use crate::read::table::{Cell, Row};
 
 /// Returns the error for a table without a part column or a quantity column. It suggests columns by their values.
-pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field) -> bool) -> FileError {
+pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field) -> bool) -> Question {
     /// The number of rows on which the suggestion is based.
     const SAMPLE_ROWS: usize = 200;
     let rows = &rows[..rows.len().min(SAMPLE_ROWS)];
     // All suggested columns are in one table: that of the known part or quantity, or else the first.
     let tables = side_by_side::by_values(header, rows);
-    let anchor = (header.chosen.iter().copied().chain(header.candidates.iter().map(|it| (it.field, it.column))))
+    let anchor = header
+        .fields()
         .find(|(field, _)| has(*field) && (IDENTITY.contains(field) || *field == Field::Quantity))
         .map_or(0, |(_, column)| column);
     let table = tables.iter().find(|table| table.contains(&anchor)).or(tables.last()).cloned().unwrap_or_default();
@@ -84,10 +84,8 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let other = other.unwrap_or_default();
     let text = format!("has no recognized {needs} in {place}");
     if option.contains("=HEADING") {
-        return FileError::Layout(format!("{text}: name the columns, as in --columns {option}{otherwise}{other}"));
+        return Question::new(format!("{text}: name the columns, as in --columns {option}{otherwise}{other}"));
     }
-    FileError::Question(
-        Question::new(text + &other)
-            .answer(format!("--columns {option}"), "if that is what they hold; otherwise name other columns"),
-    )
+    Question::new(text + &other)
+        .answer(format!("--columns {option}"), "if that is what they hold; otherwise name other columns")
 }

@@ -74,14 +74,18 @@ pub enum UnknownParts {
 }
 
 impl Options {
-    /// Like [`ReadSettings::set`], but also accepts `product` and `currency`.
+    /// Like [`ReadSettings::set`], but also accepts the other options that answer questions.
     ///
     /// # Errors
     /// Returns [`ImportError::InvalidOption`] if the name or the value is invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), ImportError> {
-        match name {
-            "product" => self.product = Some(value.to_owned()),
-            "currency" => value.clone_into(&mut self.currency),
+        match (name, value) {
+            ("product", _) => self.product = Some(value.to_owned()),
+            ("currency", _) => value.clone_into(&mut self.currency),
+            ("unknown-locations", "add") => self.unknown_locations = Some(UnknownLocations::Add),
+            ("unknown-locations", "merge") => self.unknown_locations = Some(UnknownLocations::Merge),
+            ("unknown-parts", "add") => self.unknown_parts = Some(UnknownParts::Add),
+            ("unlisted-lots", "keep") => self.unlisted_lots = Some(UnlistedLots::Keep),
             _ => self.reading.set(name, value)?,
         }
         Ok(())

@@ -1,6 +1,5 @@
 //! Recognizes lists in which `Product` is not the row's part but the product that contains it.
 
-use crate::base::error::FileError;
 use crate::base::question::Question;
 use crate::base::report::{argument, listed};
 use crate::map::evidence::Values;
@@ -24,7 +23,7 @@ pub fn is_number_of(heading: &str, nouns: &Words) -> Option<bool> {
 
 /// Returns the fields of a list with a product column and a component column, or nothing for any other list. Fails if
 /// the product column may also name the row's own part.
-pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(Field, usize)>, FileError> {
+pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(Field, usize)>, Question> {
     let values = |column| Values { rows, column };
     let is_part = |column| header.candidates.iter().any(|it| it.column == column && IDENTITY.contains(&it.field));
     let assemblies = find(header, rows, &ASSEMBLIES);
@@ -81,11 +80,9 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     } else {
         header.ignore_option(product)
     };
-    Err(FileError::Question(
-        Question::new(format!("column {:?} may name each part's assembly", header.name(product)))
-            .answer(format!("--columns {}", argument(&pairs)), "if it does")
-            .answer(otherwise, "if it does not"),
-    ))
+    Err(Question::new(format!("column {:?} may name each part's assembly", header.name(product)))
+        .answer(format!("--columns {}", argument(&pairs)), "if it does")
+        .answer(otherwise, "if it does not"))
 }
 
 /// Returns the populated columns that one of `nouns` heads, and whether each holds numbers rather than names.

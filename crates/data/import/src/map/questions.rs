@@ -2,35 +2,36 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::error::FileError;
 use crate::base::question::Question;
+use crate::base::report::list;
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, is_number};
 use crate::map::flows;
 use crate::map::header::Header;
-use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
+use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key, lookup};
 use crate::map::missing::incomplete;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, is_harmless_heading};
-use crate::map::values::{LINE_STATUS, STOCK_STATUS, unit_questions};
+use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
+use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, date_advice, unit_questions};
+use crate::notation::currencies;
 use crate::notation::vocabulary::{
-    BLOCKED, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK, HARMLESS_PARTS,
-    OFFERS, PRODUCTS, Words, folded, groups,
+    BILL_IDS, BLOCKED, COSTS, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK,
+    HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, SALES_PRICES, TOTALS, Words, folded, groups,
 };
-use crate::notation::{currencies, words};
+use crate::notation::words::{self, mentions};
 use crate::read::table::{Cell, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
 const INDENT_MIN: u8 = 2;
 
 /// Checks the columns against the typical rows of their table. Fails if the rows cannot be read at all.
-pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Result<Vec<Question>, FileError> {
+pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Result<Vec<Question>, Question> {
     let has_quantity = columns.has_any(&[Field::Quantity, Field::Designators]) || settings.missing_quantity.is_some();
     if !columns.has_any(IDENTITY) || columns.kind.has_quantities() && !has_quantity {
         return Err(incomplete(&columns.header, rows, columns.kind, |field| columns.has(field)));
     }
-    let table = Audit { columns, header: &columns.header, rows };
+    let table = Audit { columns, header: &columns.header, rows, settings };
     let mut questions: Vec<Question> = columns.ignored.iter().filter_map(|column| table.unread(*column)).collect();
     for column in columns.columns(Field::Variant).filter(|_| !columns.is_chosen(Field::Variant)) {
         if table.may_exclude_rows(column) {
@@ -41,8 +42,7 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
         .columns(Field::Status)
         .filter(|column| !columns.has(Field::PartId) || !table.values(*column).all(is_number))
     {
-        let status = if columns.kind == Kind::Stock { &STOCK_STATUS } else { &LINE_STATUS };
-        let unknown = status.questions(&table.header.name(column), table.values(column), settings);
+        let unknown = table.status().questions(&table.header.name(column), table.values(column), settings);
         questions.extend(
             unknown.into_iter().map(|it| {
                 it.answer(table.header.ignore_option(column), "if all rows can be used, whatever their status")
@@ -50,17 +50,32 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
         );
     }
     for column in columns.columns(Field::Unit) {
-        questions.extend(unit_questions(&table.header.name(column), table.values(column), settings));
+        questions.extend(unit_questions(&table.header.name(column), table.values(column).lines(), settings));
     }
-    questions
-        .extend([table.counted_designators(), table.row_numbers(), table.indentation(settings)].into_iter().flatten());
+    for column in columns.columns(Field::Quantity) {
+        let suffixes = table.values(column).lines().filter_map(|(line, text)| Some((line, unit_suffix(text)?)));
+        questions.extend(unit_questions(&table.header.name(column), suffixes, settings));
+    }
+    // Stock without a price would lose the value that the file states. A bare `Total` need not be a value.
+    let is_value =
+        |column: usize| !TOTALS.contains(&folded(&table.header.name(column))) && !table.values(column).is_empty();
+    let value = columns.column(Field::LineTotal).filter(|it| table.is_unpriced() && is_value(*it));
+    questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
+    questions.extend([table.counted_designators(), table.row_numbers(), table.indentation()].into_iter().flatten());
     Ok(questions)
+}
+
+/// Returns the word after a number.
+fn unit_suffix(text: &str) -> Option<&str> {
+    let suffix = text.trim_start_matches(|letter: char| letter.is_numeric() || "., ".contains(letter));
+    (suffix != text && suffix.trim_end_matches('.').chars().all(char::is_alphabetic)).then_some(suffix)
 }
 
 struct Audit<'a> {
     columns: &'a Columns,
     header: &'a Header,
     rows: &'a [&'a Row],
+    settings: &'a ReadSettings,
 }
 
 impl<'a> Audit<'a> {
@@ -83,9 +98,19 @@ impl<'a> Audit<'a> {
         if self.may_exclude_rows(column) {
             return Some(self.question(column, Shape::Labels));
         }
+        let parent = PARENTS.iter().find_map(|field| columns.column(*field));
+        let groups_rows = (2..values.cells().count()).contains(&values.distinct());
+        let is_bill_id = BILL_IDS.contains(&key(&name));
+        if is_bill_id && groups_rows && parent.is_some_and(|parent| !self.values(parent).determine(column)) {
+            let text =
+                format!("column {name:?} gives an assembly several bills of materials: keep one with --skip-rows");
+            return Some(
+                Question::new(text).answer(self.header.ignore_option(column), "if it requires all their lines"),
+            );
+        }
         let is_flat = columns.kind == Kind::Bill && !columns.has_any(PARENTS) && !columns.has(Field::Level);
-        let names_products = is_number_of(&name, &PRODUCTS).is_some() || key(&name) == "bomid";
-        if is_flat && names_products && (2..values.cells().count()).contains(&values.distinct()) {
+        let names_products = is_number_of(&name, &PRODUCTS).is_some() || is_bill_id;
+        if is_flat && names_products && groups_rows {
             return Some(self.question(column, Shape::References));
         }
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
@@ -102,6 +127,7 @@ impl<'a> Audit<'a> {
             {
                 true
             }
+            _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
             Shape::Numbers | Shape::Units => true,
             _ if !columns.kind.has_quantities() => false,
@@ -122,12 +148,61 @@ impl<'a> Audit<'a> {
         matters.then(|| self.question(column, shape))
     }
 
+    fn status(&self) -> &'static Binary {
+        if self.columns.kind == Kind::Stock { &STOCK_STATUS } else { &LINE_STATUS }
+    }
+
+    /// Returns whether stock would have no value, although the user has not excluded its prices.
+    fn is_unpriced(&self) -> bool {
+        let is_decided = self.settings.columns.0.iter().any(|it| matches!(it.0, Field::Price | Field::LineTotal))
+            || self.header.dismissed.iter().any(|column| self.meanings(*column).contains(&Field::Price));
+        self.columns.kind == Kind::Stock && !self.columns.has(Field::Price) && !is_decided
+    }
+
+    /// Returns whether a column's values may replace or qualify the quantity or the price, whatever its heading.
+    fn competes(&self, column: usize, shape: Shape) -> bool {
+        let name = self.header.name(column);
+        let values = self.values(column);
+        let is_stock = self.columns.kind == Kind::Stock;
+        if shape == Shape::Flags && (!values.all(is_number) || key(&name) == "instock") {
+            let is_denied = |row: &&Row| {
+                words::flag(&row.cell(column).text) == Some(false) && self.columns.text(row, Field::Quantity) != "0"
+            };
+            let is_attribute = is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS, &LIMITS]);
+            return is_stock && !is_attribute && self.rows.iter().any(is_denied);
+        }
+        let is_count = is_stock && lookup("stock", &key(&name)).is_some() && !self.columns.is_chosen(Field::Quantity);
+        let is_cost = mentions(&name, &COSTS) && !mentions(&name, &SALES_PRICES);
+        let is_basis = key(&name).ends_with("per")
+            || self.meanings(column).is_empty() && values.all(|cell| cell.text.trim_end_matches('0') == "1");
+        values.most(Cell::has_digit) && (is_count || is_cost && (is_basis || self.is_unpriced()))
+    }
+
+    /// Returns the further options that a column requires if it is assigned to a field.
+    fn advice(&self, field: Field, values: Values<'_>) -> String {
+        match field {
+            Field::Status => self.status().preview(values, self.settings),
+            Field::Expiry | Field::ValidFrom | Field::ValidTo => date_advice(values, self.settings).to_owned(),
+            Field::Location => "; --unknown-locations add creates the missing ones".to_owned(),
+            Field::Unit => {
+                let unknown =
+                    list(unit_questions("", values.lines(), self.settings).into_iter().filter_map(|it| it.assumption));
+                if unknown.is_empty() { unknown } else { format!("; confirm each new unit with {unknown}") }
+            }
+            _ => String::new(),
+        }
+    }
+
     fn may_exclude_rows(&self, column: usize) -> bool {
         self.values(column).cells().any(|cell| {
             let word = folded(&cell.text);
             match self.columns.kind {
                 Kind::Stock => BLOCKED.contains(&word) || words::mentions_blocked(&cell.text),
-                Kind::Bill => EXCLUDED.contains(&word) || DOUBTFUL.contains(&word),
+                Kind::Bill => {
+                    EXCLUDED.contains(&word)
+                        || DOUBTFUL.contains(&word)
+                        || OPTIONAL.contains(&word) && !self.columns.has(Field::Optional)
+                }
                 Kind::Supplier | Kind::Item => false,
             }
         })
@@ -199,9 +274,10 @@ impl<'a> Audit<'a> {
         fields.sort_by_key(|(field, _)| !suggested.contains(field));
         let mut question = column_question(&name, self.values(column));
         for (field, contents) in fields {
-            question = question.answer(self.header.assign_option(field, column), format!("if it holds {contents}"));
+            let condition = format!("if it holds {contents}{}", self.advice(field, self.values(column)));
+            question = question.answer(self.header.assign_option(field, column), condition);
         }
-        question.answer(self.header.ignore_option(column), "if every row is correct without it")
+        or_ignore(question, self.header.ignore_option(column))
     }
 
     /// Asks before it counts the entries of a column that may not hold designators.
@@ -235,11 +311,12 @@ impl<'a> Audit<'a> {
     }
 
     /// Asks about indented parts in a list without any other structure.
-    fn indentation(&self, settings: &ReadSettings) -> Option<Question> {
+    fn indentation(&self) -> Option<Question> {
         let columns = self.columns;
         let is_nested = columns.column(Field::ItemNumber).is_some_and(|it| self.values(it).are_nested_positions());
         let has_structure = is_nested || columns.has_any(PARENTS) || columns.has(Field::Level);
-        if columns.kind != Kind::Bill || has_structure || settings.columns.0.iter().any(|it| it.0 == Field::Level) {
+        if columns.kind != Kind::Bill || has_structure || self.settings.columns.0.iter().any(|it| it.0 == Field::Level)
+        {
             return None;
         }
         let named = [Field::Number, Field::Name, Field::Description].into_iter().filter_map(|it| columns.column(it));

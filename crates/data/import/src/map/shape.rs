@@ -7,7 +7,7 @@ use crate::base::question::Question;
 use crate::base::report::list;
 use crate::map::evidence::Values;
 use crate::map::headings::key;
-use crate::notation::vocabulary::{QUALIFIERS, REMARKS, TEXT_HEADINGS, Words, folded};
+use crate::notation::vocabulary::{PACKS, QUALIFIERS, REMARKS, TEXT_HEADINGS, Words, folded};
 use crate::notation::words::{self, mentions};
 use crate::notation::{currencies, units};
 use crate::read::table::Cell;
@@ -28,7 +28,7 @@ const NOTE_WORDS_MIN: usize = 3;
 /// What a column's values look like.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Shape {
-    /// No values, row numbers, or the same neutral value in all rows.
+    /// No values, or row numbers.
     Inert,
     /// Notes, names and links.
     Text,
@@ -56,16 +56,24 @@ fn is_figure(cell: &Cell) -> bool {
     cell.has_digit() && !is_identifier && (letters.is_empty() || has_unit || has_currency)
 }
 
+/// Returns whether a text gives the size of a pack, such as `box of 100`.
+fn is_pack_size(cell: &Cell) -> bool {
+    let words: Vec<String> = words::words(&cell.text).collect();
+    words.len() <= NOTE_WORDS_MIN + 1
+        && words.iter().any(|word| PACKS.contains(word))
+        && words.iter().any(|word| word.parse::<u32>().is_ok())
+}
+
 impl Shape {
     pub fn of(heading: &str, values: Values<'_>) -> Self {
         let count = values.cells().count();
         let distinct = values.distinct();
 
         let is_varied = distinct * 3 > count * 2;
-        let is_neutral = |cell: &Cell| cell.text.parse::<f64>().is_ok_and(|it| [0.0, 1.0].contains(&it));
+
         let is_note = |cell: &Cell| cell.text.split_whitespace().count() >= NOTE_WORDS_MIN;
         match () {
-            () if count == 0 || values.is_constant() && values.all(is_neutral) => Self::Inert,
+            () if count == 0 => Self::Inert,
             () if count >= NAMES_MIN && values.are_consecutive() => Self::Inert,
             () if count > 1 && values.are_row_letters() => Self::Inert,
             () if values.all(|cell| words::flag(&cell.text).is_some()) => Self::Flags,
@@ -78,6 +86,7 @@ impl Shape {
             }
             () if mentions(heading, &REMARKS) || mentions(heading, &TEXT_HEADINGS) => Self::Text,
             () if values.most(|cell| cell.text.contains("://") || cell.text.starts_with("www.")) => Self::Text,
+            () if values.most(is_pack_size) => Self::Numbers,
             // A text such as "Not for this build" may be a status.
             () if values.cells().any(|cell| words::with_negations(&cell.text).nth(1).is_some_and(|it| it.0)) => {
                 Self::Labels
@@ -122,4 +131,9 @@ pub fn column_question(heading: &str, values: Values<'_>) -> Question {
     let samples = values.cells().map(|cell| &cell.text).filter(|text| seen.insert(*text)).take(SAMPLES_MAX);
     let samples = list(samples.map(|text| format!("{:?}", &text[..text.floor_char_boundary(SAMPLE_BYTES_MAX)])));
     Question::new(format!("column {heading:?} is not read, but could change the result. It holds {samples}"))
+}
+
+/// Adds the last answer to a question about a column.
+pub fn or_ignore(question: Question, option: String) -> Question {
+    question.answer(&option, "if every row is correct without it").assuming(option)
 }

@@ -19,6 +19,8 @@ pub struct Sheet<'a> {
     pub scope: String,
     pub skipped: Numbers,
     pub kept: Numbers,
+    /// The line and the value of a total quantity above the header.
+    pub declared_count: Option<(usize, u64)>,
 }
 
 /// A header and the rows below it. The first row can be the table's title.

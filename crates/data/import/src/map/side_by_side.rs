@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::base::error::FileError;
-use crate::base::limits::CELLS_MAX;
+use crate::base::limits::{CELLS_MAX, too_many_cells};
+use crate::base::question::Question;
 use crate::base::report::LineRemarks;
 use crate::map::evidence::Values;
 use crate::map::header::{self, Header};
@@ -51,7 +51,7 @@ fn slice(row: &Row, span: &Range<usize>) -> Row {
 
 /// Splits a block whose header has several sets of part and quantity headings. The block stays whole if the user
 /// assigned a part or quantity column by position.
-pub fn split(sheet: &Sheet<'_>, mut block: Block) -> Result<Vec<Block>, FileError> {
+pub fn split(sheet: &Sheet<'_>, mut block: Block) -> Result<Vec<Block>, Question> {
     if block.header.line == 0 {
         dismiss_other_tables(&mut block);
     }
@@ -67,7 +67,7 @@ pub fn split(sheet: &Sheet<'_>, mut block: Block) -> Result<Vec<Block>, FileErro
     let read = |span: &Range<usize>| Header::read(&slice(&whole, span), sheet.kind, sheet.settings);
     let is_list = |span: Range<usize>| {
         let header = read(&span);
-        let fields = || header.candidates.iter().map(|it| it.field).chain(header.chosen.iter().map(|it| it.0));
+        let fields = || header.fields().map(|it| it.0);
         fields().any(|field| field == Field::Quantity)
             && fields().any(|field| [Field::Name, Field::Number, Field::Value, Field::Description].contains(&field))
     };
@@ -80,7 +80,7 @@ pub fn split(sheet: &Sheet<'_>, mut block: Block) -> Result<Vec<Block>, FileErro
         return Ok(vec![block]);
     }
     if block.rows.iter().map(|row| row.cells.len()).sum::<usize>().saturating_mul(spans.len()) > CELLS_MAX {
-        return Err(FileError::TooManyCells);
+        return Err(too_many_cells());
     }
     let table = |span: &Range<usize>| Block {
         header: read(span),

@@ -1,51 +1,64 @@
 //! The values of status, side and unit columns. A value is known as a whole, or the user says what it means.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use crate::base::question::Question;
-use crate::base::report::argument;
+use crate::base::report::{argument, list};
 use crate::map::evidence::Values;
 use crate::map::settings::ReadSettings;
+use crate::notation::dates::readings;
 use crate::notation::vocabulary::{
-    BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, POSTED, UNPOSTED, USABLE, Words, folded,
+    APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, POSTED, UNPOSTED, USABLE, Words, folded,
 };
 use crate::notation::{units, words};
+use crate::read::table::Cell;
 
 /// The maximum number of unknown values of one column that are asked about at a time.
-const VALUES_MAX: usize = 12;
+const VALUES_MAX: usize = 40;
+/// The name of an empty cell in `--value`.
+const EMPTY: &str = "(empty)";
 
 /// A column whose values each have one of two meanings.
 pub struct Binary {
     /// For true and for false: the meaning in `--value`, its condition, and the known values.
     meanings: [(&'static str, &'static str, &'static Words); 2],
-    /// Whether yes and an empty cell mean true, and no means false.
-    accepts_flags: bool,
+    /// The marks that mean true. If there are any, yes and no are accepted too.
+    marks: &'static [&'static str],
+    /// Whether an empty cell can mean that the row is not approved yet.
+    requires_approval: bool,
 }
 
 pub static STOCK_STATUS: Binary = Binary {
     meanings: [("available", "if that stock can be used", &USABLE), ("blocked", "if it cannot", &BLOCKED)],
-    accepts_flags: true,
+    requires_approval: true,
+    marks: &["", "-"],
 };
 pub static LINE_STATUS: Binary = Binary {
     meanings: [("include", "if the product requires such lines", &INCLUDED), ("exclude", "if it does not", &EXCLUDED)],
-    accepts_flags: true,
+    requires_approval: false,
+    marks: &["", "-"],
 };
 pub static ENTRY_STATUS: Binary = Binary {
     meanings: [
         ("include", "if such entries count in the old books", &POSTED),
         ("exclude", "if they do not", &UNPOSTED),
     ],
-    accepts_flags: true,
+    requires_approval: true,
+
+    // hledger marks cleared and pending entries, and counts both.
+    marks: &["", "-", "*", "!"],
 };
 pub static SIDE: Binary = Binary {
     meanings: [("debit", "if it marks a debit", &DEBITS), ("credit", "if it marks a credit", &CREDITS)],
-    accepts_flags: false,
+    requires_approval: false,
+    marks: &[],
 };
 
 impl Binary {
     /// Returns whether a value has the first meaning, or `None` if it is unknown.
     pub fn read(&self, text: &str, settings: &ReadSettings) -> Option<bool> {
-        if let Some(index) = self.meanings.iter().position(|it| Some(it.0) == settings.meaning(text)) {
+        let name = if text.is_empty() { EMPTY } else { text };
+        if let Some(index) = self.meanings.iter().position(|it| Some(it.0) == settings.meaning(name)) {
             return Some(index == 0);
         }
         let word = folded(text);
@@ -56,14 +69,10 @@ impl Binary {
         if text.split_once(['(', '-', ':']).is_some_and(|(status, _)| self.meanings[1].2.contains(&folded(status))) {
             return Some(false);
         }
-        // hledger marks cleared and pending entries with `*` and `!`, and counts both. Numeric codes and `x` differ
-        // between programs.
-        let flag = match text {
-            "" | "-" | "*" | "!" => Some(true),
-            _ if text.contains(char::is_numeric) || word == "x" => None,
-            _ => words::flag(text),
-        };
-        flag.filter(|_| self.accepts_flags)
+        // Codes differ between programs: `N` can mean new, and `x` done or deleted.
+        let is_code = text.contains(char::is_numeric) || word == "x" || word == "n";
+        let flag = words::flag(text).filter(|_| !is_code && !self.marks.is_empty());
+        self.marks.contains(&text).then_some(true).or(flag)
     }
 
     /// Returns a question for each unknown value of a column.
@@ -71,12 +80,33 @@ impl Binary {
         let with_answers = |(text, question): (&str, Question)| {
             self.meanings.iter().fold(question, |question, it| question.answer(value_option(text, it.0), it.1))
         };
-        unknown(heading, values, |text| self.read(text, settings).is_some()).map(with_answers).collect()
+        let is_known = |text: &str| self.read(text, settings).is_some();
+        unknown(heading, self.texts(values), is_known).map(with_answers).collect()
+    }
+
+    /// Describes how a column's values would be read, so that one round of answers can assign both.
+    pub fn preview(&self, values: Values<'_>, settings: &ReadSettings) -> String {
+        let [(yes, ..), (no, ..)] = self.meanings;
+        let texts: BTreeSet<&str> = self.texts(values).map(|it| it.1).filter(|it| !it.is_empty()).collect();
+        let meaning = |text| self.read(text, settings).map_or("?", |is_true| if is_true { yes } else { no });
+        let pairs = list(texts.into_iter().map(|text| format!("{text:.40}={}", meaning(text))));
+        format!(" ({pairs}); set each unknown or wrong meaning with --value VALUE={yes} or VALUE={no}")
+    }
+
+    /// Returns the lines and their values. An empty cell is a value of its own if other rows are approved.
+    fn texts<'a>(&self, values: Values<'a>) -> impl Iterator<Item = (usize, &'a str)> {
+        let has_approvals =
+            self.requires_approval && values.cells().any(|cell| APPROVALS.contains(&folded(&cell.text)));
+        values.lines().map(move |(line, text)| (line, if text.is_empty() && has_approvals { EMPTY } else { text }))
     }
 }
 
-/// Returns a question for each unknown word in a unit column.
-pub fn unit_questions(heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
+/// Returns a question for each unknown unit. `values` has the lines and their units.
+pub fn unit_questions<'a>(
+    heading: &str,
+    values: impl Iterator<Item = (usize, &'a str)>,
+    settings: &ReadSettings,
+) -> Vec<Question> {
     let is_settled = |text: &str| {
         units::is_known(text)
             || settings.meaning(text).is_some()
@@ -97,12 +127,19 @@ pub fn value_option(text: &str, meaning: &str) -> String {
 
 fn unknown<'a>(
     heading: &str,
-    values: Values<'a>,
+    texts: impl Iterator<Item = (usize, &'a str)>,
     is_known: impl Fn(&str) -> bool,
 ) -> impl Iterator<Item = (&'a str, Question)> {
     let mut seen = HashSet::new();
-    let texts = values.rows.iter().map(move |row| (row.line, row.cell(values.column).text.as_str()));
+
     texts.filter(move |(_, text)| !text.is_empty() && seen.insert(*text) && !is_known(text)).take(VALUES_MAX).map(
         move |(line, text)| (text, Question::new(format!("line {line}, {heading}: the value {text:?} is unknown"))),
     )
+}
+
+/// Returns the addition to an answer that assigns a column of dates, if their order is ambiguous.
+pub fn date_advice(values: Values<'_>, settings: &ReadSettings) -> &'static str {
+    let is_ambiguous =
+        |cell: &Cell| matches!(readings(&cell.text, settings.date_order)[..], [one, other] if one != other);
+    if values.cells().any(is_ambiguous) { "; also specify --date-order dmy or mdy" } else { "" }
 }

@@ -1,33 +1,16 @@
 //! Recognizes the currency of a price, so that an import never books it in another one.
 
+use std::sync::LazyLock;
+
+use crate::notation::vocabulary::{WORDS, groups};
+
 /// The currency codes that are recognized in headings.
 const CODES: &str = "USD EUR GBP CHF JPY CNY INR CAD AUD NZD SGD HKD TWD MXN BRL CLP ARS SEK NOK DKK PLN CZK HUF RUB \
                      UAH KRW ZAR IDR VND THB PHP";
 
-/// Signs, and the currencies that each can mean. A sign that contains another one comes first.
-const SIGNS: &[(&str, &str)] = &[
-    ("US$", "USD"),
-    ("R$", "BRL"),
-    ("$", "USD CAD AUD NZD SGD HKD TWD MXN CLP ARS COP"),
-    ("€", "EUR"),
-    ("£", "GBP"),
-    ("₹", "INR"),
-    ("¥", "CNY JPY"),
-    ("￥", "CNY JPY"),
-    ("元", "CNY TWD"),
-    ("RMB", "CNY"),
-    ("円", "JPY"),
-    ("₽", "RUB"),
-    ("руб", "RUB"),
-    ("₩", "KRW"),
-    ("₺", "TRY"),
-    ("₴", "UAH"),
-    ("₪", "ILS"),
-    ("฿", "THB"),
-    ("zł", "PLN"),
-    ("Kč", "CZK"),
-    ("Euro", "EUR"),
-];
+/// Signs, and the codes that each can mean.
+pub static SIGNS: LazyLock<Vec<(&str, &str)>> =
+    LazyLock::new(|| groups(&WORDS["signs"]).filter_map(|sign| sign.split_once(' ')).collect());
 
 fn is_code(text: &str) -> bool {
     text.len() == 3 && text.bytes().all(|letter| letter.is_ascii_uppercase())

@@ -7,20 +7,8 @@
 use counterfoil_client::dates;
 use counterfoil_core::types::{Day, Timestamp};
 
-const MONTHS: [&str; 12] = [
-    "january",
-    "february",
-    "march",
-    "april",
-    "may",
-    "june",
-    "july",
-    "august",
-    "september",
-    "october",
-    "november",
-    "december",
-];
+use crate::notation::vocabulary::{self, WORDS};
+
 const ORDERS: [DateOrder; 3] = [DateOrder::DayFirst, DateOrder::MonthFirst, DateOrder::YearFirst];
 /// The number of years after the current one that a two-digit year can mean. Later years belong to the past century.
 const YEARS_AHEAD_MAX: u32 = 10;
@@ -115,7 +103,9 @@ impl DateStyle {
         };
         let by_name = || {
             let name = Some(month.to_lowercase()).filter(|name| name.len() >= MONTH_LETTERS_MIN)?;
-            (1..).zip(MONTHS).find_map(|(number, month)| month.starts_with(&name).then_some(number))
+            (1..)
+                .zip(vocabulary::text(&WORDS["month_names"]).split(' '))
+                .find_map(|(number, month)| month.starts_with(&name).then_some(number))
         };
         let day = number(day).filter(|_| day.len() <= 2)?;
         dates::parse(&format!("{year}-{:02}-{day:02}", number(month).or_else(by_name)?)).ok()

@@ -5,6 +5,7 @@
 
 use counterfoil_core::decimal::{self, DecimalError};
 
+pub const MINUS_SIGNS: [char; 3] = ['-', '−', '–'];
 /// The maximum scale of an asset.
 pub const PLACES_MAX: u32 = 12;
 /// The maximum absolute value of an exponent.

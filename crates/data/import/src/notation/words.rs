@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use deunicode::deunicode_with_tofu;
 
-use crate::notation::vocabulary::{BLOCKED, NO, YES, folded};
+use crate::notation::vocabulary::{AMBIGUOUS_STATES, BLOCKED, NO, YES, folded};
 
 /// Splits a text into folded words.
 pub fn words(text: &str) -> impl Iterator<Item = String> {
@@ -64,9 +64,16 @@ pub fn with_negations(text: &str) -> impl Iterator<Item = (bool, String)> {
         .scan(false, |is_negated, word| Some((std::mem::replace(is_negated, NEGATIONS.contains(&word.as_str())), word)))
 }
 
-/// Returns whether a text calls stock blocked, expired or otherwise unusable.
+/// Returns whether a text calls stock blocked, expired or otherwise unusable. "Used to hold the cable" does not.
 pub fn mentions_blocked(text: &str) -> bool {
-    !text.contains("://") && with_negations(text).any(|(is_negated, word)| !is_negated && BLOCKED.contains(&word))
+    let is_blocking = |clause: &str| {
+        let words: Vec<(bool, String)> = with_negations(clause).collect();
+        words.iter().enumerate().any(|(index, (is_negated, word))| {
+            let is_inside = index > 1 && index + 1 < words.len() && words[index - 1].1 != "on";
+            !is_negated && BLOCKED.contains(word) && !(is_inside && AMBIGUOUS_STATES.contains(word))
+        })
+    };
+    !text.contains("://") && text.split([',', ';', '.', ':', '(']).any(is_blocking)
 }
 
 /// Normalizes a name for approximate matching: ignores case, and treats any run of spaces, hyphens and underscores as

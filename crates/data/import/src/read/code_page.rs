@@ -5,7 +5,7 @@ use std::path::Path;
 
 use encoding_rs::{Encoding, UTF_8, WINDOWS_1250, WINDOWS_1252};
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::read::{encoding, workbook};
 
 /// The windows-1252 bytes of `€`, `¢`, `£`, `¤` and `¥`.
@@ -22,7 +22,7 @@ pub fn choose(
     specified: Option<&'static Encoding>,
     path: &Path,
     notes: &mut Vec<String>,
-) -> Result<Option<&'static Encoding>, FileError> {
+) -> Result<Option<&'static Encoding>, Question> {
     if workbook::is_workbook(bytes) || Encoding::for_bom(bytes).is_some() {
         return Ok(None);
     }
@@ -59,7 +59,7 @@ fn is_doubtful(bytes: &[u8], offset: usize) -> bool {
 }
 
 /// Returns an error that shows the text around a byte in windows-1252 and in another code page.
-fn unknown_code_page(bytes: &[u8], offset: usize) -> FileError {
+fn unknown_code_page(bytes: &[u8], offset: usize) -> Question {
     let is_line_break = |byte: &u8| matches!(byte, b'\n' | b'\r');
     let (before, after) = bytes.split_at(offset);
     let start = offset - before.iter().rev().take(SAMPLE_BYTES).take_while(|byte| !is_line_break(byte)).count();
@@ -70,13 +70,11 @@ fn unknown_code_page(bytes: &[u8], offset: usize) -> FileError {
         format!("{sample:?} with --encoding {}", code_page.name().to_ascii_lowercase())
     });
     let ends_line = |index: &usize| bytes[*index] == b'\n' || bytes[*index] == b'\r' && bytes[index + 1] != b'\n';
-    FileError::Row {
-        line: (0..offset).filter(ends_line).count() + 1,
-        reason: format!(
-            "the text is not UTF-8, and its code page is unknown. It reads {western}, and {other}. Specify the \
+    let line = (0..offset).filter(ends_line).count() + 1;
+    Question::new(format!(
+        "line {line}: the text is not UTF-8, and its code page is unknown. It reads {western}, and {other}. Specify the \
              encoding that shows it correctly, or save the file as UTF-8"
-        ),
-    }
+    ))
 }
 
 #[cfg(test)]

@@ -1,8 +1,8 @@
 //! Parses delimited text (RFC 4180) and its common variants: semicolon or tab separators, an inch mark inside an
 //! unquoted field, and Excel's `sep=` line.
 
-use crate::base::error::FileError;
-use crate::base::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX};
+use crate::base::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX, too_many_cells};
+use crate::base::question::Question;
 use crate::read::table::{Cell, Row, Table};
 
 /// The supported field separators, most common first.
@@ -13,7 +13,7 @@ const SAMPLE_BYTES: usize = 64 << 10;
 const NAMED_BY: &str = "sep=";
 
 /// Returns the separator that a `sep=` line declares, or else the one for which `fits` recognizes the most columns.
-pub fn separator(text: &str, fits: impl Fn(&Table) -> Result<usize, FileError>) -> char {
+pub fn separator(text: &str, fits: impl Fn(&Table) -> Result<usize, Question>) -> char {
     if let Some(named) = text.strip_prefix(NAMED_BY).and_then(|text| text.chars().next()) {
         return named;
     }
@@ -30,7 +30,7 @@ pub fn separator(text: &str, fits: impl Fn(&Table) -> Result<usize, FileError>) 
 }
 
 /// Parses the whole text into a table.
-pub fn table(text: &str, separator: char) -> Result<Table, FileError> {
+pub fn table(text: &str, separator: char) -> Result<Table, Question> {
     match rows(text, separator) {
         (_, Some(error)) => Err(error),
         (rows, None) => Ok(Table { sheet: String::new(), separator: Some(separator), rows }),
@@ -51,7 +51,7 @@ enum FieldState {
 }
 
 /// Returns the non-blank rows up to the first error, and that error.
-fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
+fn rows(text: &str, separator: char) -> (Vec<Row>, Option<Question>) {
     let mut rows = Vec::new();
     let mut cells = Vec::new();
     let mut field = String::new();
@@ -67,7 +67,7 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
             Some('\r') if letters.peek() == Some(&'\n') => continue,
             Some('\r') => '\n',
             Some(letter) => letter,
-            None if within == FieldState::Quoted => return (rows, Some(FileError::Quote { line: begun })),
+            None if within == FieldState::Quoted => return (rows, Some(misplaced_quote(begun))),
             None if within == FieldState::Start && cells.is_empty() => return (rows, None),
             None => '\n',
         };
@@ -86,14 +86,14 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
                     && field.contains('\n')
                     && field.contains(separator)
                 {
-                    return (rows, Some(FileError::Quote { line: begun }));
+                    return (rows, Some(misplaced_quote(begun)));
                 }
                 cells.push(Cell::text(&field));
                 field.clear();
                 within = FieldState::Start;
                 count += 1;
                 if count > CELLS_MAX || cells.len() > COLUMNS_MAX || rows.len() > ROWS_MAX {
-                    return (rows, Some(FileError::TooManyCells));
+                    return (rows, Some(too_many_cells()));
                 }
                 if letter == '\n' {
                     // Rows usually have the same width, so this capacity wastes no memory.
@@ -110,13 +110,17 @@ fn rows(text: &str, separator: char) -> (Vec<Row>, Option<FileError>) {
             // Some programs write a space between the separator and the quote.
             (FieldState::Start, ' ') => field.push(' '),
             (FieldState::Closed, ' ') => {}
-            (FieldState::Closed, _) => return (rows, Some(FileError::Quote { line: begun })),
+            (FieldState::Closed, _) => return (rows, Some(misplaced_quote(begun))),
             (_, letter) => {
                 field.push(letter);
                 within = FieldState::Plain;
             }
         }
     }
+}
+
+fn misplaced_quote(line: usize) -> Question {
+    format!("line {line}: unclosed or misplaced quote").into()
 }
 
 #[cfg(test)]
@@ -146,14 +150,14 @@ mod tests {
     #[test]
     fn quote_errors_report_their_line() {
         for (bad, line) in [("a\n\"b", 2), ("\"a\"b\n", 1), ("a\n\"b\",\"c\n\nd,e\n", 2)] {
-            assert_eq!(table(bad, ','), Err(FileError::Quote { line }), "{bad:?}");
+            assert_eq!(table(bad, ','), Err(misplaced_quote(line)), "{bad:?}");
         }
     }
 
     #[test]
     fn the_best_fitting_separator_is_chosen() {
         let columns = |table: &Table| {
-            let header = table.rows.first().ok_or(FileError::Empty)?;
+            let header = table.rows.first().ok_or(Question::new("is empty"))?;
             Ok(header.cells.iter().filter(|cell| ["part", "qty"].contains(&cell.text.as_str())).count())
         };
         for (text, found) in [("part,qty\na;b;c,1", ','), ("part;qty\na,b;1,5", ';'), ("qty\tpart", '\t'), ("x|y", '|')]

@@ -6,10 +6,13 @@ use std::borrow::Cow;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 
 /// The number of characters shown around the first difference between two decodings.
 const SAMPLE_CHARS: usize = 12;
+
+const NOT_TEXT: &str =
+    "is neither a workbook nor valid text in its encoding: check --encoding, or save it as UTF-8 CSV or XLSX";
 
 /// Looks up an encoding by its label, such as `windows-1251`. The error for an unknown label lists common ones.
 pub fn by_name(name: &str) -> Result<&'static Encoding, String> {
@@ -19,13 +22,13 @@ pub fn by_name(name: &str) -> Result<&'static Encoding, String> {
 
 /// Decodes the bytes. The encoding is taken from the byte order mark or from `named`, or else detected as UTF-16, UTF-8
 /// or windows-1252. Fails if the text appears to use another code page.
-pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow<'a, str>, FileError> {
+pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow<'a, str>, Question> {
     let (text, _, malformed) = detect(bytes, named)?.decode(bytes);
-    if malformed { Err(FileError::NotText) } else { Ok(text) }
+    if malformed { Err(Question::new(NOT_TEXT)) } else { Ok(text) }
 }
 
 /// Returns the encoding that [`text`] uses.
-pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static Encoding, FileError> {
+pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static Encoding, Question> {
     let known = Encoding::for_bom(bytes).map(|(encoding, _)| encoding).or(named).or_else(|| without_mark(bytes));
     if let Some(encoding) = known.or_else(|| std::str::from_utf8(bytes).is_ok().then_some(UTF_8)) {
         return Ok(encoding);
@@ -44,7 +47,11 @@ pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static
         near.map(|letter| if letter.is_control() { ' ' } else { letter }).collect::<String>()
     };
     let name = guess.name().to_ascii_lowercase();
-    Err(FileError::Encoding(format!("{name} ({:?}) or windows-1252 ({:?})", around(&guessed), around(&western))))
+    Err(Question::new(format!(
+        "is not UTF-8 and could be {name} ({:?}) or windows-1252 ({:?}): save it as UTF-8, or specify --encoding",
+        around(&guessed),
+        around(&western)
+    )))
 }
 
 /// Returns whether the text is plausible only in windows-1252. The detector is unreliable for a parts list whose only
@@ -136,6 +143,9 @@ mod tests {
         assert!(error.contains("windows-1251") && error.contains("--encoding"), "{error}");
         let named = text(&bearing, Some(encoding_rs::WINDOWS_1251)).expect("a text");
         assert!(named.contains("Подшипник"));
-        assert_eq!(text(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\xff\xd8", Some(encoding_rs::UTF_8)), Err(FileError::NotText));
+        assert_eq!(
+            text(b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR\xff\xd8", Some(encoding_rs::UTF_8)),
+            Err(Question::new(NOT_TEXT))
+        );
     }
 }

@@ -8,7 +8,7 @@ use std::ops::Range;
 use quick_xml::XmlVersion;
 use quick_xml::events::{BytesStart, Event};
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::notation::{currencies, numbers, units};
 use crate::read::table::{Cell, Kind};
 
@@ -97,7 +97,7 @@ fn elements(
     archive: &mut Archive<'_>,
     path: &str,
     mut visit: impl FnMut(&str, &BytesStart<'_>),
-) -> Result<(), FileError> {
+) -> Result<(), Question> {
     let Ok(file) = archive.by_name(path) else { return Ok(()) };
     let mut reader = quick_xml::Reader::from_reader(BufReader::new(file));
     reader.config_mut().check_end_names = false;
@@ -131,7 +131,7 @@ fn position(reference: &str) -> Option<(u32, u32)> {
 }
 
 /// Returns the formatting of each worksheet in an XLSX workbook.
-pub fn of_xlsx(archive: &mut Archive<'_>) -> Result<BTreeMap<String, Formatting>, FileError> {
+pub fn of_xlsx(archive: &mut Archive<'_>) -> Result<BTreeMap<String, Formatting>, Question> {
     let (mut names, mut paths) = (BTreeMap::new(), BTreeMap::new());
     elements(archive, "xl/workbook.xml", |tag, element| {
         names.extend((tag == "sheet").then(|| (attribute(element, "id"), attribute(element, "name"))));
@@ -164,7 +164,7 @@ pub fn of_xlsx(archive: &mut Archive<'_>) -> Result<BTreeMap<String, Formatting>
 }
 
 /// Returns the formatting of each worksheet in an ODS workbook.
-pub fn of_ods(archive: &mut Archive<'_>) -> Result<BTreeMap<String, Formatting>, FileError> {
+pub fn of_ods(archive: &mut Archive<'_>) -> Result<BTreeMap<String, Formatting>, Question> {
     let mut sheets: Vec<(String, Formatting)> = Vec::new();
     let mut styles: BTreeMap<String, CellFormat> = BTreeMap::new();
     let (mut style, mut rows, mut columns) = (String::new(), 0..0, 0..0);
@@ -204,8 +204,8 @@ pub fn of_ods(archive: &mut Archive<'_>) -> Result<BTreeMap<String, Formatting>,
     Ok(sheets.into_iter().collect())
 }
 
-pub fn wrong(error: impl std::fmt::Display) -> FileError {
-    FileError::Workbook(error.to_string())
+pub fn wrong(error: impl std::fmt::Display) -> Question {
+    format!("cannot be read as a workbook: {error}").into()
 }
 
 #[cfg(test)]

@@ -2,6 +2,8 @@
 
 use unicode_normalization::{UnicodeNormalization as _, is_nfc};
 
+use crate::base::question::Question;
+
 /// The type of a cell's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Kind {
@@ -84,6 +86,13 @@ impl Row {
     /// Returns the cell in a column, or a blank cell if the row is too short.
     pub fn cell(&self, column: usize) -> &Cell {
         self.cells.get(column).unwrap_or(&BLANK)
+    }
+
+    /// Returns the error for a row that has more fields than its header.
+    pub fn too_wide(&self, expected: usize) -> Question {
+        let reason =
+            format!("found {} fields but the header has {expected}: check for an unquoted separator", self.cells.len());
+        Question::new(reason).at(format_args!("line {}", self.line))
     }
 
     /// Returns the non-blank cells and their columns.

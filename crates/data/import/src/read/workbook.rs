@@ -5,8 +5,8 @@ use std::io::{Cursor, Read as _};
 
 use calamine::{Data, DataRef, Reader as _, SheetType, SheetVisible, Sheets, Xls, Xlsx};
 
-use crate::base::error::FileError;
-use crate::base::limits::{COLUMNS_MAX, ROWS_MAX, WorkbookLimits};
+use crate::base::limits::{COLUMNS_MAX, ROWS_MAX, WorkbookLimits, too_many_cells};
+use crate::base::question::Question;
 use crate::notation::numbers;
 use crate::read::formatting::{self, Archive, CellFormat, Formatting, wrong};
 use crate::read::table::{Cell, Kind, Row, Table};
@@ -34,7 +34,7 @@ pub fn is_workbook(bytes: &[u8]) -> bool {
 }
 
 /// Reads the named worksheet, or all visible worksheets.
-pub fn read(bytes: &[u8], wanted: Option<&str>, limits: WorkbookLimits) -> Result<Workbook, FileError> {
+pub fn read(bytes: &[u8], wanted: Option<&str>, limits: WorkbookLimits) -> Result<Workbook, Question> {
     let mut archive = bytes.starts_with(BEGINNINGS[0]).then(|| unpack(bytes, limits)).transpose()?;
 
     let mut book = open(bytes, limits)?;
@@ -45,7 +45,7 @@ pub fn read(bytes: &[u8], wanted: Option<&str>, limits: WorkbookLimits) -> Resul
     let (names, unread): (Vec<_>, Vec<_>) = book.sheets_metadata().iter().partition(is_wanted);
     let [names, unread] = [names, unread].map(|sheets| sheets.iter().map(|it| it.name.clone()).collect::<Vec<_>>());
     if let (true, Some(wanted)) = (names.is_empty(), wanted) {
-        return Err(FileError::NoSuchSheet { wanted: wanted.to_owned(), known: unread.join(", ") });
+        return Err(format!("has no worksheet {wanted:?}; its worksheets are {}", unread.join(", ")).into());
     }
     let mut formatting = match (&book, &mut archive) {
         (Sheets::Xlsx(_), Some(archive)) => Some(formatting::of_xlsx(archive)?),
@@ -66,7 +66,7 @@ pub fn read(bytes: &[u8], wanted: Option<&str>, limits: WorkbookLimits) -> Resul
 }
 
 /// Opens a ZIP archive and checks its unpacked size. The sizes that the archive declares can be false.
-fn unpack(bytes: &[u8], limits: WorkbookLimits) -> Result<Archive<'_>, FileError> {
+fn unpack(bytes: &[u8], limits: WorkbookLimits) -> Result<Archive<'_>, Question> {
     let mut archive = zip::ZipArchive::new(Cursor::new(bytes)).map_err(wrong)?;
     let mut left = limits.bytes;
     for index in 0..archive.len() {
@@ -78,7 +78,7 @@ fn unpack(bytes: &[u8], limits: WorkbookLimits) -> Result<Archive<'_>, FileError
     Ok(archive)
 }
 
-fn open(bytes: &[u8], limits: WorkbookLimits) -> Result<Sheets<Cursor<&[u8]>>, FileError> {
+fn open(bytes: &[u8], limits: WorkbookLimits) -> Result<Sheets<Cursor<&[u8]>>, Question> {
     let xlsx = || Xlsx::new(Cursor::new(bytes)).map(Sheets::Xlsx);
     if !limits.allows_ranges {
         return xlsx()
@@ -101,7 +101,7 @@ struct Cells {
 }
 
 impl WorkbookLimits {
-    fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), FileError> {
+    fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), Question> {
         let left = self.cells.checked_sub(cells).zip(self.bytes.checked_sub(bytes as u64));
         (self.cells, self.bytes) = left.ok_or_else(|| wrong("it has too many cells or too much text: split it"))?;
         Ok(())
@@ -109,7 +109,7 @@ impl WorkbookLimits {
 }
 
 impl Cells {
-    fn read(&mut self, book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<(), FileError> {
+    fn read(&mut self, book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<(), Question> {
         let Sheets::Xlsx(book) = book else {
             let range = book.worksheet_range(name).map_err(wrong)?;
             let (first_row, first_column) = range.start().unwrap_or_default();
@@ -139,13 +139,13 @@ impl Cells {
         Ok(())
     }
 
-    fn add(&mut self, row: u32, column: u32, cell: Cell) -> Result<(), FileError> {
+    fn add(&mut self, row: u32, column: u32, cell: Cell) -> Result<(), Question> {
         if cell.is_blank() {
             return Ok(());
         }
         let column = column as usize;
         if column >= COLUMNS_MAX || row as usize >= ROWS_MAX {
-            return Err(FileError::TooManyCells);
+            return Err(too_many_cells());
         }
         let new = || Row { line: row as usize + 1, cells: Vec::new(), is_hidden: false };
         let cells = &mut self.rows.entry(row).or_insert_with(new).cells;
@@ -157,7 +157,7 @@ impl Cells {
     }
 
     /// Applies a worksheet's formatting. Regions can overlap in a corrupt file, so the work counts towards the limits.
-    fn format(&mut self, formatting: &Formatting) -> Result<(), FileError> {
+    fn format(&mut self, formatting: &Formatting) -> Result<(), Question> {
         for rows in &formatting.hidden {
             for (_, row) in self.rows.range_mut(rows.clone()) {
                 self.left.spend(1, 0)?;
@@ -215,7 +215,9 @@ mod tests {
             Cells { rows: BTreeMap::new(), left: WorkbookLimits { cells: COLUMNS_MAX, ..WorkbookLimits::LOCAL } };
         let last_column = COLUMNS_MAX as u32 - 1;
         assert!(cells.add(0, last_column, Cell::text("x")).is_ok());
-        assert!(matches!(cells.add(1, last_column, Cell::text("x")), Err(FileError::Workbook(_))));
+        assert!(
+            matches!(cells.add(1, last_column, Cell::text("x")), Err(error) if error.text.contains("too many cells or too much text"))
+        );
     }
 
     #[test]

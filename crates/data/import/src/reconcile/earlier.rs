@@ -13,7 +13,38 @@ use crate::interpret::books::assets::Assets;
 use crate::interpret::books::keys::{Identity, LABEL_KEY};
 use crate::interpret::books::legs::unit;
 use crate::interpret::books::transactions::{Transaction, digest};
+use crate::map::books::headings::Field;
+use crate::map::books::roles::RowRole;
+use crate::map::books::sheet::{Sheet, identifier};
+use crate::notation::dates::{DateOrder, readings};
 use crate::reconcile::journal::Opening;
+
+/// The entries that a file lists as drafts or as voided.
+#[derive(Debug, Default)]
+pub struct UnpostedEntries {
+    ids: HashSet<String>,
+    /// The possible dates of the entries without ids.
+    dates: HashSet<String>,
+}
+
+impl UnpostedEntries {
+    pub fn of(sheet: &Sheet, roles: &[RowRole], order: Option<DateOrder>) -> Self {
+        let mut entries = Self::default();
+        for (row, _) in sheet.rows.iter().zip(roles).filter(|it| *it.1 == RowRole::Unposted) {
+            match identifier(sheet.cell(row, Field::Id)) {
+                "" => entries
+                    .dates
+                    .extend(readings(&sheet.cell(row, Field::Date).text, order).into_iter().map(dates::format)),
+                id => entries.ids.extend([id.to_owned()]),
+            }
+        }
+        entries
+    }
+
+    fn includes(&self, identity: &Identity, date: &str) -> bool {
+        identity.id().map_or(self.dates.contains(date), |id| self.ids.contains(id))
+    }
+}
 
 /// The result of the comparison.
 #[derive(Debug, Default)]
@@ -28,6 +59,8 @@ struct Comparison {
     others: HashSet<CommandId>,
     /// The dates and keys of those transactions, unless they are reversed.
     absent: Vec<(String, String)>,
+    /// The keys of the transactions that the file has voided, unless they are reversed.
+    voided: Vec<String>,
 }
 
 /// Returns the transactions that have legs and that the ledger does not have yet. Fails if a transaction may be a changed
@@ -35,11 +68,12 @@ struct Comparison {
 pub async fn remove_imported(
     client: &Client,
     transactions: Vec<Transaction>,
+    unposted: &UnpostedEntries,
     path: &Path,
     label: &str,
 ) -> Result<Vec<Transaction>, ImportError> {
-    let Comparison { is_imported, mut changed, missing, others, absent } =
-        compare(client, &transactions, label).await?;
+    let Comparison { is_imported, mut changed, missing, others, absent, voided } =
+        compare(client, &transactions, unposted, label).await?;
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
     let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
@@ -53,6 +87,13 @@ pub async fn remove_imported(
         return Err(ImportError::Invalid(format!(
             "{path}: these transactions differ from those imported with the same ids and the label {label:?}: \
              {changed}. {advice}"
+        )));
+    }
+    if !voided.is_empty() {
+        return Err(ImportError::Invalid(format!(
+            "{path}: these imported transactions are no longer posted in the file: {}. Reverse them with \
+             `transaction reverse` first. Nothing was changed",
+            list(voided)
         )));
     }
     let new: Vec<Transaction> = transactions
@@ -90,7 +131,12 @@ pub async fn remove_imported(
     Ok(new)
 }
 
-async fn compare(client: &Client, transactions: &[Transaction], label: &str) -> Result<Comparison, ImportError> {
+async fn compare(
+    client: &Client,
+    transactions: &[Transaction],
+    unposted: &UnpostedEntries,
+    label: &str,
+) -> Result<Comparison, ImportError> {
     let indexes: HashMap<&Identity, usize> = transactions.iter().map(|it| &it.identity).zip(0..).collect();
     let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
     let mut comparison = Comparison { is_imported: vec![false; transactions.len()], ..Comparison::default() };
@@ -103,13 +149,17 @@ async fn compare(client: &Client, transactions: &[Transaction], label: &str) -> 
     while let Some(response) = pages.next().await? {
         for earlier in response.transactions.iter().filter(|it| it.state() == api::TransactionState::Posted) {
             let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
+            let is_in_effect = earlier.legs.iter().any(|leg| leg.reversed < leg.posted);
             match indexes.get(&identity) {
                 Some(&index) if digest_of(earlier) == transactions[index].digest => {
                     comparison.is_imported[index] = true
                 }
                 Some(&index) => comparison.changed.push(index),
+                None if unposted.includes(&identity, &earlier.effective_date) => {
+                    comparison.voided.extend(is_in_effect.then(|| earlier.key.clone()));
+                }
                 None if all_have_ids && identity.id().is_some() => {
-                    if earlier.legs.iter().any(|leg| leg.reversed < leg.posted) {
+                    if is_in_effect {
                         comparison.others.insert(digest_of(earlier));
                         comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
                     }

@@ -1,21 +1,22 @@
 //! Checks a journal against its own total rows and running balances.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::base::question::Question;
-use crate::base::report::{list, listed, ranges};
+use crate::base::report::{list, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::chart::Chart;
 use crate::interpret::books::journal::Journal;
+use crate::interpret::books::legs::Posting;
 use crate::interpret::books::money::MoneyReader;
-use crate::interpret::books::roles::RowRole;
 use crate::interpret::books::transactions::Transaction;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
-use crate::map::books::sheet::Sheet;
+use crate::map::books::roles::RowRole;
+use crate::map::books::sheet::{Sheet, identifier};
 use crate::notation::numbers::format_finest;
 use crate::notation::vocabulary::{CREDITS, folded};
 use crate::read::table::Row;
-use crate::reconcile::sums::RunningSum;
+use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
 
 /// A balance that an account must have before the file's first day, for the file's balances to be correct.
 #[derive(Debug)]
@@ -33,34 +34,27 @@ pub fn check_totals(money: &MoneyReader<'_>, roles: &[RowRole]) -> Option<Questi
     let sheet = money.sheet;
     let mut differences = BTreeMap::new();
     for field in AMOUNT_FIELDS.into_iter().filter(|_| roles.contains(&RowRole::Total)) {
-        let mut sums: [RunningSum; 3] = Default::default();
+        let mut terms = Vec::new();
         for (row, role) in sheet.rows.iter().zip(roles) {
-            match (role, money.figure(row, field)) {
-                (RowRole::Total, Some(total)) if !sums.iter().any(|sum| sum.explains(total, 0)) => {
-                    let reason = format!(
-                        "the total is {}, but the rows above add up to {}",
-                        format_finest(total),
-                        format_finest(sums[0].sum())
-                    );
-                    differences.entry(row.line).or_insert_with(|| sheet.invalid(row, field, reason));
-                }
-                (RowRole::Entry | RowRole::Unposted, Some(amount)) => {
+            let term = match (role, money.figure(row, field)) {
+                (RowRole::Total, Some(total)) => Term::Total(total),
+                (RowRole::Total | RowRole::Title, _) => Term::Heading,
+                (_, Some(amount)) => {
                     let is_debit = amount > 0 && !CREDITS.contains(&folded(&sheet.cell(row, Field::Side).text));
-                    let covers = [*role == RowRole::Entry, true, is_debit];
-                    sums.iter_mut().zip(covers).filter(|it| it.1).for_each(|(sum, _)| sum.add(amount));
+                    let is_posted = *role == RowRole::Entry;
+                    Term::Value(amount, [is_posted, true, is_debit, is_debit && is_posted])
                 }
-                _ => {}
-            }
-            if matches!(role, RowRole::Total | RowRole::Title) {
-                sums.iter_mut().for_each(RunningSum::start_section);
-            }
+                (_, None) => continue,
+            };
+            terms.push((row, term));
+        }
+        for (row, total, sum) in ColumnSums::of(&terms, 0).unexplained {
+            let [total, sum] = [total, sum].map(format_finest);
+            let reason = format!("the total is {total}, but the rows above add up to {sum}");
+            differences.entry(row.line).or_insert_with(|| sheet.invalid(row, field, reason).to_string());
         }
     }
-    let lines = ranges(&differences.keys().copied().collect::<Vec<_>>());
-    (!lines.is_empty()).then(|| {
-        Question::new(listed(differences.values(), "; ") + ". Check for a missing or changed row")
-            .answer(format!("--skip-rows {lines}"), "only if the rows are complete and correct")
-    })
+    wrong_totals(&differences, |lines| format!("--skip-rows {lines}"))
 }
 
 /// A row's change to a balance, and the balance that the row shows.
@@ -109,12 +103,27 @@ pub fn check_balances<'a>(
     let sheet = money.sheet;
     let mut all = Vec::new();
     let mut accounts: BTreeMap<_, Vec<BalanceRow>> = BTreeMap::new();
-    for (row, posting) in &journal.changes {
-        let row = BalanceRow { line: row.line, change: posting.amount, balance: money.figure(row, Field::Balance) };
+    let written = |row: &'a Row| sheet.cell(row, Field::Account).text.as_str();
+    let by_line: HashMap<usize, &Posting> = journal.changes.iter().map(|(row, it)| (row.line, it)).collect();
+    let by_text: HashMap<&str, &Posting> = journal.changes.iter().map(|(row, it)| (written(row), it)).collect();
+    for (row, role) in sheet.rows.iter().zip(&journal.roles) {
+        let balance = money.figure(row, Field::Balance);
+        let (account, asset, change) = match by_line.get(&row.line) {
+            Some(posting) => (chart.name(posting.account), posting.asset, posting.amount),
+            None if matches!(role, RowRole::Total | RowRole::Unposted) || balance.unwrap_or(0) == 0 => continue,
+            // An opening or closing balance.
+            None => {
+                let other = by_text.get(written(row));
+                let asset = money.asset(row, Field::Balance, symbol(sheet.cell(row, Field::Balance)));
+                let asset = asset.map_or(other.map_or(0, |it| it.asset), |it| it.asset_id);
+                (other.map_or(written(row), |it| chart.name(it.account)), asset, 0)
+            }
+        };
+        let row = BalanceRow { line: row.line, change, balance };
         all.push(row);
-        accounts.entry((posting.account, posting.asset)).or_default().push(row);
+        accounts.entry((account, asset)).or_default().push(row);
     }
-    let mut required = idle_balances(money, journal);
+    let mut required = Vec::new();
     // Odoo's balance is the row's own debit minus credit. Other reports run one balance over all accounts.
     let is_per_row = all.iter().all(|row| row.balance == Some(row.change));
     if is_per_row || implied_opening(all.iter(), 1) == Ok(0) && all.iter().any(|row| row.balance.is_some()) {
@@ -122,7 +131,7 @@ pub fn check_balances<'a>(
     }
     let mut differences = Vec::new();
     for ((account, asset), rows) in accounts {
-        let account = chart.name(account).to_owned();
+        let account = if account.is_empty() { "an unnamed account" } else { account }.to_owned();
         match openings(&rows) {
             Ok(amounts) if amounts.contains(&0) => {}
             Ok(amounts) => required.push(Opening { line: rows[0].line, account, asset, amounts }),
@@ -130,6 +139,7 @@ pub fn check_balances<'a>(
         }
     }
     if differences.is_empty() {
+        required.sort_by_key(|opening| opening.line);
         return Ok(required);
     }
     let text = format!(
@@ -139,23 +149,39 @@ pub fn check_balances<'a>(
     );
     Err(Question::new(text)
         .answer("--columns balance=", "only if the rows are complete and correct")
-        .in_file(sheet.path.display()))
+        .at(sheet.path.display()))
 }
 
-/// Returns the balances that no row with an amount confirms.
-fn idle_balances<'a>(money: &MoneyReader<'a>, journal: &Journal<'a>) -> Vec<Opening> {
+/// Asks about the balances in a chart of accounts that the import does not produce. `balances` has the results by
+/// account and asset. A chart can show either side as positive, and can include subaccounts.
+pub fn check_chart(
+    money: &MoneyReader<'_>,
+    chart: &Chart,
+    balances: &BTreeMap<(usize, u32), i128>,
+) -> Option<Question> {
     let sheet = money.sheet;
-    let confirming = journal.changes.iter().filter(|(row, _)| sheet.cell(row, Field::Balance).has_digit());
-    let active: HashSet<&String> = confirming.map(|(row, _)| &sheet.cell(row, Field::Account).text).collect();
-    let opening = |(row, _): (&'a Row, _)| {
-        let account =
-            Some(&sheet.cell(row, Field::Account).text).filter(|it| !it.is_empty() && !active.contains(it))?;
-        let amount = money.figure(row, Field::Balance).filter(|amount| *amount != 0)?;
-        let asset =
-            money.asset(row, Field::Balance, symbol(sheet.cell(row, Field::Balance))).map_or(0, |it| it.asset_id);
-        Some(Opening { line: row.line, account: account.clone(), asset, amounts: vec![amount, -amount] })
-    };
-    sheet.rows.iter().zip(&journal.roles).filter(|(_, role)| **role == RowRole::Entry).filter_map(opening).collect()
+    let mut sums: HashMap<(&str, u32), [i128; 2]> = HashMap::new();
+    for (&(account, asset), balance) in balances {
+        let name = chart.name(account);
+        sums.entry((name, asset)).or_default()[0] += balance;
+        for (end, _) in name.match_indices(':') {
+            sums.entry((&name[..end], asset)).or_default()[1] += balance;
+        }
+    }
+    let assets: BTreeSet<u32> = balances.keys().map(|key| key.1).collect();
+    let mut differences = Vec::new();
+    for row in sheet.rows.iter().filter(|row| chart.reason_to_skip(sheet, row).is_none()) {
+        let Some(stated) = money.figure(row, Field::Balance).filter(|it| *it != 0) else { continue };
+        let name = identifier(sheet.cell(row, Field::Account));
+        let mut results = assets.iter().filter_map(|asset| sums.get(&(name, *asset)));
+        if !results.any(|[own, below]| [own.abs(), (own + below).abs()].contains(&stated.abs())) {
+            differences.push(format!("{name} (line {})", row.line));
+        }
+    }
+    let text =
+        format!("the journal does not give the balances of {}. Check for missing opening balances", list(&differences));
+    let question = Question::new(text).answer("--account-columns balance=", "if they are for another date");
+    (!differences.is_empty()).then(|| question.at(sheet.path.display()))
 }
 
 /// Asks about identical transactions without ids in different exports that were joined.
@@ -170,8 +196,6 @@ pub fn check_overlap(sheet: &Sheet, transactions: &[Transaction]) -> Option<Ques
         "the transactions on lines {lines} also appear above the repeated header. If the exports overlap, remove them"
     );
     (!lines.is_empty()).then(|| {
-        Question::new(text)
-            .answer(format!("--keep-rows {lines}"), "if they occurred twice")
-            .in_file(sheet.path.display())
+        Question::new(text).answer(format!("--keep-rows {lines}"), "if they occurred twice").at(sheet.path.display())
     })
 }

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::error::FileError;
 use crate::base::question::Question;
 use crate::base::report;
 use crate::map::columns::Columns;
@@ -37,7 +36,7 @@ fn adds_up(start: Option<f64>, row: &Row, [inward, outward]: [usize; 2], end: Op
 }
 
 /// Checks the typical rows of a table.
-pub fn check(columns: &Columns, rows: &[&Row], sheet: &Sheet<'_>) -> Result<(), FileError> {
+pub fn check(columns: &Columns, rows: &[&Row], sheet: &Sheet<'_>) -> Result<(), Question> {
     let Some(quantity) =
         columns.column(Field::Quantity).filter(|_| columns.kind == Kind::Stock && columns.header.program.is_none())
     else {
@@ -66,7 +65,7 @@ impl<'a> StockList<'a> {
     }
 
     /// Fails if a column marks some rows as incoming and others as outgoing.
-    fn check_directions(&self) -> Result<(), FileError> {
+    fn check_directions(&self) -> Result<(), Question> {
         for column in self.columns.ignored.iter().copied().chain(self.columns.columns(Field::Variant)) {
             let moves = |row: &&&Row| amount(row, self.quantity) != Some(0.0);
             let find = |wanted| self.rows.iter().filter(moves).find(|row| flow(&row.cell(column).text) == Some(wanted));
@@ -85,7 +84,7 @@ impl<'a> StockList<'a> {
     }
 
     /// Fails if the quantity is the opening balance of another column.
-    fn check_closing_balance(&self) -> Result<(), FileError> {
+    fn check_closing_balance(&self) -> Result<(), Question> {
         let (columns, header) = (self.columns, &self.columns.header);
         let Some(terms) = flows(header, columns.kind).filter(|_| !columns.is_chosen(Field::Quantity)) else {
             return Ok(());
@@ -100,7 +99,7 @@ impl<'a> StockList<'a> {
         };
         let (opening, option) = (self.name(self.quantity), header.assign_option(Field::Quantity, closing));
         let closing = self.name(closing);
-        Err(FileError::Layout(format!(
+        Err(Question::new(format!(
             "has the opening balance in {opening:?} and the closing balance in {closing:?}: specify {option}"
         )))
     }
@@ -135,7 +134,7 @@ impl<'a> StockList<'a> {
     }
 
     /// Fails if a row's opening balance and movements do not give its quantity.
-    fn check_opening_balance(&self) -> Result<(), FileError> {
+    fn check_opening_balance(&self) -> Result<(), Question> {
         let [opening, inward, outward] = [Flow::Opening, Flow::In, Flow::Out].map(|flow| self.term(flow));
         if [opening, inward, outward].contains(&usize::MAX) {
             return Ok(());
@@ -144,10 +143,8 @@ impl<'a> StockList<'a> {
         let Some(row) = self.rows.iter().find(differs) else { return Ok(()) };
         let reason =
             format!("is not {:?} plus {:?} minus {:?}", self.name(opening), self.name(inward), self.name(outward));
-        Err(FileError::Question(
-            Question::new(self.columns.invalid(row, Field::Quantity, reason).to_string())
-                .answer(self.columns.header.ignore_option(opening), "if the quantities are the current stock"),
-        ))
+        Err(Question::new(self.columns.invalid(row, Field::Quantity, reason).to_string())
+            .answer(self.columns.header.ignore_option(opening), "if the quantities are the current stock"))
     }
 
     fn is_period(&self, column: usize) -> bool {
@@ -158,7 +155,7 @@ impl<'a> StockList<'a> {
     }
 
     /// Fails if several rows of a part are its balances at different times.
-    fn check_repeated_parts(&self, sheet: &Sheet<'_>) -> Result<(), FileError> {
+    fn check_repeated_parts(&self, sheet: &Sheet<'_>) -> Result<(), Question> {
         let (header, pairs) = (&self.columns.header, self.successions());
         if pairs.is_empty() {
             return Ok(());
@@ -180,7 +177,7 @@ impl<'a> StockList<'a> {
             if flows(header, Kind::Stock).is_some() {
                 return Err(error(&evidence, ""));
             }
-            return Err(FileError::Layout(format!(
+            return Err(Question::new(format!(
                 "may list the stock of several days: {evidence}. Keep only the latest row of each part. If the rows \
                  are separate deliveries that are all in stock, specify {} to add them up",
                 header.ignore_option(column)

@@ -2,19 +2,20 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::error::FileError;
 use crate::base::question::Question;
-use crate::base::report::{listed, ranges};
+use crate::base::report::{argument, listed};
 use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
 use crate::interpret::tree;
 use crate::map::headings::{Field, Kind, PARENTS};
 use crate::notation::numbers::{Decimal, PLACES_MAX, format_finest};
 use crate::read::table::Row;
-use crate::reconcile::sums::RunningSum;
+use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
 
 /// The number of decimal places to which a file is assumed to round money, unless it shows more.
 const MONEY_PLACES: u32 = 2;
+/// The fraction of a row's stock value that the rounding of its price may explain.
+const VALUE_ERROR_MAX: f64 = 0.01;
 
 /// A table whose rows have been interpreted.
 pub struct PartsTable<'a> {
@@ -37,7 +38,7 @@ impl PartsTable<'_> {
         let mut questions = Vec::from_iter(self.line_totals(&multipliers));
         questions.extend(self.extended_quantities(&multipliers));
         questions.extend(self.summed_prices());
-        let mut differences = Vec::new();
+        let mut differences = BTreeMap::from_iter(self.declared_count());
         for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal] {
             for (row, sum) in self.unexplained_totals(field) {
                 let reason = format!(
@@ -45,18 +46,20 @@ impl PartsTable<'_> {
                     self.reader.columns.text(row, field),
                     format_finest(sum)
                 );
-                differences.push((row.line, self.reader.columns.invalid(row, field, reason)));
+                differences.entry(row.line).or_insert(self.reader.columns.invalid(row, field, reason).text);
             }
         }
-        differences.sort_by_key(|(line, _)| *line);
-        let (lines, reasons): (Vec<_>, Vec<_>) = differences.into_iter().unzip();
-        if !lines.is_empty() {
-            questions.push(Question::new(listed(reasons, "; ") + ". Check for a missing or changed row").answer(
-                self.reader.sheet.option("--skip-rows", &ranges(&lines)),
-                "only if the rows are complete and correct",
-            ));
-        }
+        questions.extend(wrong_totals(&differences, |lines| self.reader.sheet.option("--skip-rows", lines)));
         questions
+    }
+
+    /// Returns the line of a count above the header that the rows do not reach, and the reason.
+    fn declared_count(&self) -> Option<(usize, String)> {
+        let (line, count) = self.reader.sheet.declared_count?;
+        let quantities = self.rows.iter().filter_map(|row| self.reader.quantity(row).ok().flatten());
+        let sum: i128 = quantities.map(|quantity| quantity.value.at_finest_scale()).sum();
+        let reason = format!("line {line}: the count is {count}, but the rows add up to {}", format_finest(sum));
+        (sum < Decimal::whole(count).at_finest_scale()).then_some((line, reason))
     }
 
     /// Returns for each entry how many of its assembly the product contains.
@@ -75,22 +78,26 @@ impl PartsTable<'_> {
 
     fn line_totals(&self, multipliers: &[f64]) -> Option<Question> {
         let columns = self.reader.columns;
-        let column = columns.column(Field::LineTotal).filter(|_| !columns.is_chosen(Field::LineTotal))?;
+        let column = columns.column(Field::LineTotal).filter(|_| self.reader.price_field() == Field::Price)?;
+        let trust_totals = if columns.is_chosen(Field::LineTotal) {
+            columns.ignore_option(Field::Price)
+        } else if columns.is_chosen(Field::Price) {
+            format!("--columns {}", argument(&format!("price=,line-total={}", columns.header.reference(column))))
+        } else {
+            columns.header.assign_option(Field::LineTotal, column)
+        };
         let reasons = listed(
             self.entries.iter().zip(multipliers).filter_map(|(entry, times)| self.line_total(entry, *times)),
             "; ",
         );
         (!reasons.is_empty()).then(|| {
             Question::new(reasons + ". If a quantity is wrong, correct the file")
-                .answer(
-                    columns.header.assign_option(Field::LineTotal, column),
-                    "if the quantities and totals are correct, to derive the prices",
-                )
+                .answer(trust_totals, "if the quantities and totals are correct, to derive the prices")
                 .answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct")
         })
     }
 
-    fn line_total(&self, entry: &Entry<'_>, multiplier: f64) -> Option<FileError> {
+    fn line_total(&self, entry: &Entry<'_>, multiplier: f64) -> Option<Question> {
         let fact = entry.fact.as_ref().filter(|fact| fact.price_unit.is_empty())?;
         let price = fact.price?;
         let quantity = entry.quantity?;
@@ -98,10 +105,12 @@ impl PartsTable<'_> {
         let with_loss = 1.0 + entry.loss.map_or(0.0, |loss| f64::from(loss.attrition) / 1e6);
         let extended = self.reader.figure(entry.row, Field::TotalQuantity).map(Decimal::approximate);
         let mut counts = [1.0, multiplier, with_loss].into_iter().map(|it| it * quantity.approximate()).chain(extended);
+        // The value of stock is posted, so a rounded price must not change it materially.
+        let error_max = if fact.counted.is_some() { total.approximate() * VALUE_ERROR_MAX } else { f64::INFINITY };
         let agrees = counts.any(|count| {
             let packs = count / fact.price_per.map_or(1.0, Decimal::approximate);
             (packs * price.approximate() - total.approximate()).abs()
-                <= packs * rounding_error(price) + rounding_error(total)
+                <= (packs * rounding_error(price)).min(error_max) + rounding_error(total)
         });
         (!agrees).then(|| {
             self.reader.columns.invalid(entry.row, Field::LineTotal, format!("{total} is not {quantity} at {price}"))
@@ -169,9 +178,7 @@ impl PartsTable<'_> {
             parts.values().filter_map(|it| Some(self.entries[it.parent?].row.line)).collect();
         let is_money = matches!(field, Field::Price | Field::LineTotal);
         let half_cent = if is_money { 10_i128.pow(PLACES_MAX - MONEY_PLACES) / 2 } else { 0 };
-        let mut tolerance = 0;
-        let mut sums: [RunningSum; 4] = Default::default();
-        let mut unexplained = Vec::new();
+        let mut terms = Vec::new();
         for row in self.rows {
             let part = parts.get(&row.line);
             let value = self
@@ -179,29 +186,18 @@ impl PartsTable<'_> {
                 .figure(row, field)
                 .or(part.and_then(|it| it.quantity).filter(|_| field == Field::Quantity))
                 .map(Decimal::at_finest_scale);
-            match value {
-                Some(total) if self.totals.contains(&row.line) => {
-                    if !sums.iter().any(|sum| sum.explains(total, tolerance)) {
-                        unexplained.push((row, total));
-                    }
-                    sums.iter_mut().for_each(RunningSum::start_section);
-                }
-                Some(value) => {
-                    let covers = [
-                        part.is_some(),
-                        true,
-                        part.is_some_and(|it| it.parent.is_none()),
-                        !assemblies.contains(&row.line),
-                    ];
-                    sums.iter_mut().zip(covers).filter(|it| it.1).for_each(|(sum, _)| sum.add(value));
-                    tolerance += half_cent;
-                }
-                None if part.is_none() => sums.iter_mut().for_each(RunningSum::start_section),
-                None => {}
-            }
+            let is_top = part.is_some_and(|it| it.parent.is_none());
+            let term = match value {
+                Some(total) if self.totals.contains(&row.line) => Term::Total(total),
+                Some(value) => Term::Value(value, [part.is_some(), true, is_top, !assemblies.contains(&row.line)]),
+                None if part.is_none() => Term::Heading,
+                None => continue,
+            };
+            terms.push((row, term));
         }
+        let ColumnSums { sums: [imported, all, ..], tolerance, mut unexplained } = ColumnSums::of(&terms, half_cent);
         // A total can also be above its rows.
-        unexplained.retain(|(_, total)| sums[1].sum() != 0 && (total - sums[0].sum()).abs() > tolerance);
-        unexplained.into_iter().map(|(row, _)| (row, sums[0].sum())).collect()
+        unexplained.retain(|(_, total, _)| all != 0 && (total - imported).abs() > tolerance);
+        unexplained.into_iter().map(|(row, ..)| (row, imported)).collect()
     }
 }

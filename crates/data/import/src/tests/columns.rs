@@ -75,3 +75,43 @@ fn a_column_that_may_group_or_exclude_rows_is_a_question() {
     assert!(error("Part,Qty,Use\nA,2,Not for this build\nB,1,OK", &[]).contains("status=Use"));
     assert!(stock("Part,Qty,QA\nA,2,Pending\nB,1,Pending", &[]).is_err_and(|error| error.contains("status=QA")));
 }
+
+#[test]
+fn doubtful_stock_is_a_question_whose_answer_gives_the_right_stock() {
+    for (list, (name, value), expected) in [
+        ("Part,Qty,Status\nA,1,In stock\nB,5,On order", ("value", "On order=blocked"), "1 A; 5 B blocked"),
+        ("Part,Qty,QC Result\nA,1,Pass\nB,5,", ("value", "(empty)=blocked"), "1 A; 5 B blocked"),
+        ("Part,Qty,QC Result\nA,1,Pass\nB,5,!", ("value", "!=blocked"), "1 A; 5 B blocked"),
+        ("Part,Qty,Available\nA,1,Yes\nB,5,No", ("columns", "status=Available"), "1 A; 5 B blocked"),
+        ("Part,On Hand,Counted\nA,10,8", ("columns", "quantity=Counted"), "8 A"),
+        ("Part,Qty,Price,Cost Per\nA,200,5.00,100", ("columns", "price-per=Cost Per"), "200 A"),
+        ("Part,Qty,Avg Cost\nA,10,5.00", ("columns", "price=Avg Cost"), "10 A"),
+        ("Part,Qty,Stock Value\nA,10,50.00", ("columns", "line-total=Stock Value"), "10 A"),
+        ("Part,Qty,Price,Total\nA,19000,0.01,100.00", ("columns", "line-total=Total"), "19000 A"),
+        ("Part,Qty,Packing\nA,2,box of 100", ("ignore-columns", "Packing"), "2 A"),
+        ("Part,Qty\nA,5 Stg", ("value", "Stg=pcs"), "5 A"),
+        ("part_id,description,stock\n1,A,3\n2,A,4\n3,B,1", ("similar-rows", "separate"), "3 A 1; 4 A 2; 1 B"),
+    ] {
+        let error = stock(list, &[]).expect_err(list);
+        assert!(error.contains(value), "{error}");
+        assert_eq!(stock(list, &[(name, value)]).as_deref(), Ok(expected));
+    }
+    assert!(stock("Part,Qty,Released\nA,1,0\nB,5,0", &[]).is_err_and(|error| error.contains("(0=?)")));
+    assert_eq!(stock("Part,Qty,Notes\nA,1,Used to hold the cable", &[]).as_deref(), Ok("1 A"));
+}
+
+#[test]
+fn a_line_is_neither_dropped_nor_added_by_a_guess() {
+    assert_settled("Part,Qty,Status\nA,4,N", ("value", "N=include"), "BOARD = 4 A");
+    assert_eq!(read_with("Part,Qty,Alternate For\nA,4,No\nB,4,A", &[]).0, "BOARD = 4 A");
+    assert_eq!(read_with("Qty,Ref,Value,LibPart\n1,C1,1n,Device:C\n1,C2,1n,Device:C_Small", &[]).0, "BOARD = 2 1n");
+    for (list, cause) in [
+        ("Part,Qty,Alternate For\nA,4,Z", "may be an alternate"),
+        ("Part,Qty,Category\nA,4,Required\nB,1,Optional", "Optional=?"),
+        ("Part,Qty,Price\nA,4,1\nShipping box,,2", "line 3, Qty"),
+        ("BOM ID,Parent,Component,Qty\nB1,K,A,4\nB1,K,B,1\nB2,K,C,4", "several bills of materials"),
+        ("Part,Qty,Lead Time\nA,1,6\nA,2,1", "--columns lead-time="),
+    ] {
+        assert!(error(list, &[]).contains(cause), "{list}");
+    }
+}

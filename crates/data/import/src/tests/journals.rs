@@ -81,3 +81,40 @@ fn running_balances_reveal_opening_balances_and_missing_rows() {
     assert_eq!(read_with("", journal, options()).expect("consistent balances").openings, ["capital", "bank"]);
     assert_contains(&legs("", journal.replace("45", "30"), &[]), &["line 5 (bank)"]);
 }
+
+#[test]
+fn any_column_can_exclude_an_entry() {
+    let journal = |heading, one, other| {
+        format!("Date,Debit,Credit,Amount,{heading}\n2024-03-01,a,b,5,{one}\n2024-03-02,a,b,7,{other}")
+    };
+    for (heading, one, other, cause) in [
+        ("Posted", "Yes", "", "(empty)=exclude"),
+        ("Entry Type", "Actual", "Budget", "Budget=?"),
+        ("is_deleted", "1", "1", "status=is_deleted"),
+        ("Void", "", "*", "status=Void"),
+        ("Payee,Status", "Shop,Posted", "Total,Parked", "Parked=exclude"),
+        ("Fee", "125500", "118250", "\"Fee\" is not read"),
+    ] {
+        assert_contains(&legs("", journal(heading, one, other), &[]), &[cause]);
+    }
+    assert_eq!(legs("", journal("Posted", "Yes", ""), &[("value", "(empty)=exclude")]), "a > b 500 USD");
+    assert_contains(&legs("", journal("Check", "Posted", "Draft"), &[("metadata", "Check")]), &["status=Check"]);
+    let both = journal("Status,Approval", "Posted,Approved", "Voided,Approved");
+    assert_eq!(legs("", both, &[("columns", "status=Approval")]), "a > b 500 USD");
+}
+
+#[test]
+fn headings_titles_and_totals_count() {
+    let journal = "Date,Account,Amount,Why\n2024-03-01,a,5,Rent for March\n2024-03-01,b,-5,Rent for March\n";
+    assert_eq!(legs("", journal, &[]), "a > b 500 USD");
+    assert_eq!(legs("", journal.replace("Amount", "Amount (€)"), &[]), "a > b 500 EUR");
+    assert_eq!(legs("", journal.replace("Amount", "net_eur"), &[("columns", "amount=net_eur")]), "a > b 500 EUR");
+    assert_contains(&legs("", format!("In thousands\n{journal}"), &[]), &["may change all amounts"]);
+    assert_contains(&legs("", format!("{journal}Total,,\"1,200\","), &[]), &["the total is 1200"]);
+    let sections = "Date,Debit,Credit,Amount\n2024-03-01,a,b,5\nSubtotal,,,5\n2024-03-02,a,b,7\nGrand Total,,,7";
+    assert_contains(&legs("", sections, &[]), &["add up to 12"]);
+    let balances = "Date,Account,Amount,Balance\n2024-03-01,a,5,5\n2024-03-01,b,-5,-5\n";
+    assert_contains(&legs("", format!("{balances}2024-03-31,a,,6"), &[]), &["line 4 (a)"]);
+    let unnamed = read_with("", &format!("{balances},,,9"), options()).expect("a journal");
+    assert_eq!(unnamed.openings, ["an unnamed account"]);
+}

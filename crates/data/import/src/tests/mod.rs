@@ -13,6 +13,7 @@ mod stock_and_suppliers;
 mod totals;
 mod workbooks;
 
+use crate::base::round::Round;
 use crate::interpret::catalogue::{Catalogue, PartKey};
 use crate::interpret::merge::merge;
 use crate::{InputFile, Options, Report, files};
@@ -43,7 +44,15 @@ fn with(mut options: Options, settings: Settings<'_>) -> Options {
 fn import(options: &Options) -> (Result<Catalogue, String>, String) {
     let mut report = Report::default();
     let catalogue = files::read(options, &mut report).and_then(|lists| merge(lists, options.product.as_deref()));
-    (catalogue.map_err(|error| error.to_string()), report.to_string())
+    let all_questions = |error| {
+        let mut round = Round::new(error);
+        let mut assumed = options.clone();
+        while round.assume(|name, value| assumed.set(name, value)) {
+            round.record(files::read(&assumed, &mut Report::default()));
+        }
+        round.finish().to_string()
+    };
+    (catalogue.map_err(all_questions), report.to_string())
 }
 
 fn catalogue(boms: &[&[u8]], stocks: &[&[u8]], product: Option<&str>) -> Catalogue {

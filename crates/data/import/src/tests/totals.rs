@@ -31,3 +31,14 @@ fn a_lost_row_is_found_by_the_totals() {
         stock("Part,Opening,In,Out,Balance\nA,5,10,3,21", &[]).is_err_and(|error| error.contains("line 2, Balance"))
     );
 }
+
+#[test]
+fn no_total_goes_unchecked() {
+    assert_eq!(stock("Part,Qty,Notes\nA,10,\nB,5,\nTotal,15,Checked twice", &[]).as_deref(), Ok("10 A; 5 B"));
+    assert!(error("Part,Qty\nA,10\nNuts:,\nB,5\nC,3\nGrand Total,8", &[]).contains("add up to 18"));
+    assert!(error("Component Count:,28\nPart,Qty\nA,2", &[]).contains("the count is 28"));
+    let list = "Part,Qty,Foo,Bar\nA,100,5,50";
+    let both = ("columns", "price=Foo,line-total=Bar");
+    assert!(error(list, &[both]).contains("--ignore-columns Foo"));
+    assert_eq!(read_with(list, &[both, ("ignore-columns", "Foo")]).0, "BOARD = 100 A");
+}

@@ -11,7 +11,7 @@ use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;
 use crate::base::error::ImportError;
-use crate::base::report::listed;
+use crate::base::report::{list, listed};
 use crate::interpret::books::chart::AccountIndex;
 use crate::interpret::books::legs::Leg;
 
@@ -36,32 +36,34 @@ fn rejected(rejection: Rejection, detail: &str) -> ImportError {
 }
 
 impl PreparedBooks {
-    pub(crate) fn check_permissions(&self, caller: &api::GetCallerResponse) -> Result<(), ImportError> {
-        let denied = |detail: String| Err(rejected(Rejection::NotAllowed, &detail));
+    pub(crate) fn check_permissions(&self) -> Result<(), ImportError> {
         let chooses_numbers = self.new_accounts().any(|account| account.open.account_id != 0);
-        if (chooses_numbers || !self.assets.new.is_empty()) && !caller.may(Role::Operator, Over::Everything(true)) {
-            return denied(
-                "creating assets and choosing account numbers require the operator role over everything".into(),
-            );
+        if (chooses_numbers || !self.assets.new.is_empty()) && !self.caller.may(Role::Operator, Over::Everything(true))
+        {
+            let detail = "creating assets and choosing account numbers require the operator role over everything";
+            return Err(rejected(Rejection::NotAllowed, detail));
         }
-        let may_not_open =
-            self.new_accounts().map(|it| &it.name).filter(|name| !caller.may_account(Role::Operator, 0, name.as_str()));
-        let names = listed(may_not_open, ", ");
-        if !names.is_empty() {
-            return denied(format!("opening these accounts requires the operator role: {names}"));
+        let new: BTreeSet<AccountIndex> = (0..self.existing.len()).filter(|it| self.existing[*it].is_none()).collect();
+        let payers = self.legs().map(|leg| leg.debit).collect();
+        for (accounts, role, detail) in [
+            (new, Role::Operator, "opening these accounts requires the operator role"),
+            (payers, Role::Trader, "debiting these accounts requires the trader role"),
+        ] {
+            let names = list(accounts.into_iter().filter(|it| !self.has_role(role, *it)).map(|it| self.chart.name(it)));
+            if !names.is_empty() {
+                return Err(rejected(Rejection::NotAllowed, &format!("{detail}: {names}")));
+            }
         }
-        let payers: BTreeSet<AccountIndex> =
-            self.transactions.iter().flat_map(|it| &it.legs).map(|it| it.debit).collect();
-        let may_not_debit = payers.into_iter().filter(|index| {
-            let number = self.existing[*index].as_ref().map_or(0, |existing| existing.number);
-            !caller.may_account(Role::Trader, number, self.chart.name(*index))
-        });
-        let names = listed(may_not_debit.map(|index| self.chart.name(index)), ", ");
-        if names.is_empty() {
-            Ok(())
-        } else {
-            denied(format!("debiting these accounts requires the trader role: {names}"))
-        }
+        Ok(())
+    }
+
+    fn has_role(&self, role: Role, account: AccountIndex) -> bool {
+        let number = self.existing[account].as_ref().map_or(0, |existing| existing.number);
+        self.caller.may_account(role, number, self.chart.name(account))
+    }
+
+    fn legs(&self) -> impl Iterator<Item = &Leg> {
+        self.transactions.iter().flat_map(|transaction| &transaction.legs)
     }
 
     /// Fails if a transaction uses a frozen or closed account, or pays a restricted account in the wrong asset.
@@ -110,19 +112,11 @@ impl PreparedBooks {
     }
 
     /// Returns the assets that are stock items, if the journal may use any and the caller may list them.
-    pub(crate) async fn stock_items(
-        &self,
-        client: &Client,
-        caller: &api::GetCallerResponse,
-    ) -> Result<BTreeSet<u32>, ImportError> {
-        let is_money = self
-            .transactions
-            .iter()
-            .flat_map(|it| &it.legs)
-            .all(|leg| self.assets.get(leg.asset).kind() == api::AssetKind::Currency);
+    pub(crate) async fn stock_items(&self, client: &Client) -> Result<BTreeSet<u32>, ImportError> {
+        let is_money = self.legs().all(|leg| self.assets.get(leg.asset).kind() == api::AssetKind::Currency);
         let may_list = [Role::Reader, Role::Trader, Role::Operator]
             .into_iter()
-            .any(|role| caller.may(role, Over::Everything(true)));
+            .any(|role| self.caller.may(role, Over::Everything(true)));
         if is_money || !may_list {
             return Ok(BTreeSet::new());
         }
@@ -162,7 +156,7 @@ impl PreparedBooks {
 
     /// Limits the balances of asset and expense accounts that their type does not let go below zero.
     fn limit_debit_balances(&self, items: &BTreeSet<u32>, funds: &mut Funds) {
-        for leg in self.transactions.iter().flat_map(|it| &it.legs) {
+        for leg in self.legs() {
             let existing = self.existing[leg.debit].as_ref();
             let open = &self.chart.accounts[leg.debit].open;
             let (is_issuer, is_restricted, kind) = match existing.and_then(|it| it.account.as_ref()) {
@@ -235,24 +229,19 @@ impl PreparedBooks {
         Ok(schedule.order)
     }
 
-    /// Returns whether the import may raise a credit limit. A liability can be a customer's wallet, so the files must
-    /// declare its type, and an existing limit of a liability is never raised.
+    /// Returns whether the import may raise a credit limit. An existing account can be a customer's wallet, so the user
+    /// must name it.
     fn may_get_credit(&self, key: BalanceKey) -> bool {
         let name = self.chart.name(key.0);
         let declared = self.chart.accounts[key.0].open.r#type();
         let actual = self.existing[key.0].as_ref().and_then(|existing| existing.account.as_ref());
-        let has_role = |role| self.caller.may_account(role, actual.map_or(0, |it| it.account_id), name);
+        let has_role = |role| self.has_role(role, key.0);
         let is_allowed = self.caller.may(Role::Operator, Over::Everything(true))
             || has_role(Role::Operator) && has_role(Role::Controller);
-        let has_type = match actual.map_or(declared, api::Account::r#type) {
-            AccountType::Equity | AccountType::Revenue => true,
-            AccountType::Liability => {
-                declared == AccountType::Liability
-                    && self.balance(key).is_none_or(|it| it.credit_limit == 0 && it.may_issue.is_none())
-            }
-            _ => false,
-        };
-        is_allowed && has_type && self.assets.get(key.1).kind() == api::AssetKind::Currency
+        let kind = actual.map_or(declared, api::Account::r#type);
+        let has_type = matches!(kind, AccountType::Equity | AccountType::Revenue | AccountType::Liability);
+        let is_wanted = self.existing[key.0].is_none() || self.credit_accounts.iter().any(|it| it == name);
+        is_allowed && is_wanted && has_type && self.assets.get(key.1).kind() == api::AssetKind::Currency
     }
 
     /// Covers the deficits with credit limits where that is allowed, and orders the transactions.
@@ -327,13 +316,21 @@ impl PreparedBooks {
             let line = self.transactions[shortfall.transaction].line;
             format!("{} ({state}) is {missing} {} short on line {line}", self.chart.name(account), asset.code)
         };
-        let detail = format!(
+        let mut detail = format!(
             "{}: {}. Add the missing opening balances, or give each new account its type with --accounts or \
              --type NAME=TYPE, or have a controller set a credit limit (and allow the asset, if the account is \
              restricted)",
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")
         );
+        let untyped = self.new_accounts().filter(|it| it.open.r#type() == AccountType::Unspecified);
+        let untyped: Vec<&str> = untyped.map(|account| account.name.as_str()).collect();
+        if !untyped.is_empty() {
+            detail = format!("{detail}. These new accounts have no type: {}", untyped.join(", "));
+        }
+        if shortfalls.iter().any(|it| self.existing[it.balance.0].is_some()) {
+            detail += ". --grant-credit NAME raises the limit of an existing equity, revenue or liability account";
+        }
         rejected(Rejection::InsufficientAvailable, &detail)
     }
 }

@@ -1,6 +1,6 @@
 //! An import of books that is ready to be sent.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use counterfoil_client::{Client, api};
@@ -11,7 +11,7 @@ use crate::base::error::ImportError;
 use crate::base::report::ControlTotal;
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{Account, Chart};
-use crate::interpret::books::legs::Leg;
+use crate::interpret::books::legs::{Leg, unit};
 use crate::interpret::books::transactions::Transaction;
 
 /// Books that have been read, validated and compared with the ledger, but not yet sent.
@@ -32,6 +32,8 @@ pub struct PreparedBooks {
     pub(crate) already_imported: usize,
     /// The credit limits that let equity, revenue and liability accounts have their debit balances.
     pub(crate) credit_limits: BTreeMap<BalanceKey, u64>,
+    /// The existing accounts whose credit limits the user allows to be raised.
+    pub(crate) credit_accounts: Vec<String>,
     /// Debits minus credits over all of the file's transactions, including those imported earlier.
     pub(crate) file_balances: BTreeMap<BalanceKey, i128>,
 }
@@ -40,6 +42,19 @@ impl PreparedBooks {
     /// Returns a balance as it was before the import.
     pub(crate) fn balance(&self, key: BalanceKey) -> Option<&api::Balance> {
         balance_in(&self.existing, key)
+    }
+
+    /// Returns the debit balances after the import, at the finest scale.
+    pub(crate) fn closing_balances(&self) -> BTreeMap<BalanceKey, i128> {
+        let mut balances = net_debits(&self.transactions);
+        for (account, existing) in self.existing.iter().enumerate() {
+            for balance in existing.iter().flat_map(|it| &it.balances) {
+                *balances.entry((account, balance.asset_id)).or_default() -= i128::from(balance.posted);
+            }
+        }
+        let assets: BTreeSet<u32> = self.file_balances.keys().map(|key| key.1).collect();
+        balances.retain(|key, _| assets.contains(&key.1));
+        balances.into_iter().map(|(key, balance)| (key, balance * unit(self.assets.get(key.1).scale))).collect()
     }
 
     /// Returns the legs in the order in which they are sent, each with its transaction's line.

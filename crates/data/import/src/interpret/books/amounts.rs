@@ -1,9 +1,8 @@
 //! Parses signed amounts of money, such as `-$1,200.50`, `(1.200,50 €)`, `1200.50-` and `1200.50 CR`.
 
-use crate::notation::numbers::{Decimal, DecimalMark, Style};
+use crate::notation::numbers::{Decimal, DecimalMark, MINUS_SIGNS, Style};
 use crate::read::table::{Cell, Kind};
 
-const MINUS_SIGNS: [char; 3] = ['-', '−', '–'];
 const EXPONENT_LETTERS: [char; 4] = ['e', 'E', 'ｅ', 'Ｅ'];
 
 /// An amount as a cell shows it.
@@ -23,11 +22,6 @@ pub fn style<'a>(specified: Option<DecimalMark>, cells: impl Iterator<Item = &'a
     // Do not infer the decimal separator from the CSV field separator. That guess can be wrong, and a wrong amount
     // cannot be removed from the ledger.
     Style::of(specified, None, texts.map(|[_, number, _]| number))
-}
-
-/// Returns whether a cell has no amount. Accounting formats show zero as a dash.
-pub fn is_empty(cell: &Cell) -> bool {
-    cell.is_blank() || cell.text.trim_matches(['$', '€', '£', ' ']).strip_prefix(MINUS_SIGNS) == Some("")
 }
 
 /// Parses an amount. The suffixes CR and DR mean a credit and a debit, unless `is_asset` reports that the suffix is an
@@ -179,7 +173,7 @@ mod tests {
             assert!(parsed(text).is_err(), "{text}");
         }
         assert_eq!(
-            ["", "-", "$ -", "-5", "n/a"].map(|text| is_empty(&Cell::text(text))),
+            ["", "-", "$ -", "-5", "n/a"].map(|text| crate::map::books::roles::has_no_amount(&Cell::text(text))),
             [true, true, true, false, false]
         );
     }

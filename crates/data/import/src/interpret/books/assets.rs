@@ -7,16 +7,13 @@ use counterfoil_proto::convert::command::command;
 
 use crate::base::error::ImportError;
 use crate::base::ids;
+use crate::base::question::Question;
 use crate::map::books::options::BooksOptions;
+use crate::notation::currencies::SIGNS;
 
-/// Common symbols, and the currencies that use them.
-const SYMBOLS: [(&str, &[&str]); 5] = [
-    ("€", &["EUR"]),
-    ("£", &["GBP"]),
-    ("₹", &["INR"]),
-    ("$", &["USD", "CAD", "AUD", "NZD", "SGD", "HKD", "MXN"]),
-    ("¥", &["JPY", "CNY"]),
-];
+/// The code and the scale of a currency that the user has yet to specify, while further questions are collected.
+pub const UNKNOWN: &str = "(unknown)";
+pub const ASSUMED_SCALE: u32 = 2;
 
 /// The assets that exist or that the import creates.
 #[derive(Debug)]
@@ -79,37 +76,44 @@ impl Assets {
 
     /// Returns the asset of an amount, given the symbol in its cell, the currency of its row or column, and the default
     /// currency. Each may be empty.
-    pub fn of_amount(&self, symbol: &str, stated: &str, default: &str) -> Result<&api::Asset, String> {
+    pub fn of_amount(&self, symbol: &str, stated: &str, default: &str) -> Result<&api::Asset, Question> {
         let currency = if stated.is_empty() { default } else { stated };
         match (symbol, currency) {
-            ("", "") => Err("the amount has no currency: specify --currency".to_owned()),
+            ("", "") => Err(Question::new("the amount has no currency: specify --currency")
+                .assuming(format!("--currency {UNKNOWN}"))),
             ("", currency) => self.find(currency, default),
             (symbol, currency) if stated.is_empty() => self.find(symbol, currency),
             (symbol, currency) => {
                 let expected = self.find(currency, default)?;
                 let asset = self.find(symbol, &expected.code)?;
-                let conflict = || format!("the amount is in {}, but its currency is {}", asset.code, expected.code);
+                let conflict =
+                    || format!("the amount is in {}, but its currency is {}", asset.code, expected.code).into();
                 (asset == expected).then_some(asset).ok_or_else(conflict)
             }
         }
     }
 
     /// Looks up a code or a symbol. A symbol that several currencies share means `likely`, if that is one of them.
-    fn find(&self, text: &str, likely: &str) -> Result<&api::Asset, String> {
+    fn find(&self, text: &str, likely: &str) -> Result<&api::Asset, Question> {
         let common = || {
-            let (_, codes) = SYMBOLS.iter().find(|(symbol, _)| *symbol == text)?;
-            codes.iter().copied().find(|code| codes.len() == 1 || code.eq_ignore_ascii_case(likely))
+            let (_, codes) = SIGNS.iter().find(|(symbol, _)| *symbol == text)?;
+            codes.split(' ').find(|code| code == codes || code.eq_ignore_ascii_case(likely))
         };
         let own_code = || self.id_of(text).map(|_| text);
         let code = self.symbols.get(text).map(String::as_str).or_else(own_code).or_else(common).unwrap_or(text);
         self.id_of(code).map(|id| self.get(id)).ok_or_else(|| {
             if code.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
-                format!(
+                let text = format!(
                     "the ledger has no asset {code}: create it with --new-asset {code}=DECIMALS, or map it to another \
                      asset with --symbol {code}=CODE"
-                )
+                );
+                Question::new(text).assuming(format!("--new-asset {code}={ASSUMED_SCALE}"))
             } else {
-                format!("the currency symbol {code:?} is unknown or ambiguous: specify --symbol '{code}=CODE'")
+                let text = format!(
+                    "the currency symbol {code:?} is unknown or ambiguous: specify --symbol '{code}=CODE', and \
+                     --new-asset CODE=DECIMALS if the ledger does not have it"
+                );
+                Question::new(text).assuming(format!("--symbol {code}={UNKNOWN}"))
             }
         })
     }

@@ -10,7 +10,7 @@ use counterfoil_proto::convert::command::command;
 
 use crate::base::error::ImportError;
 use crate::base::question::Question;
-use crate::base::report::{LineNotes, argument};
+use crate::base::report::{LineRemarks, argument};
 use crate::interpret::books::account_types::TypeWords;
 use crate::map::books::headings::Field;
 use crate::map::books::options::BooksOptions;
@@ -92,10 +92,10 @@ impl Chart {
 
     /// Adds the accounts of an accounts file.
     pub fn read(&mut self, sheet: &Sheet, notes: &mut Vec<String>) -> Result<(), ImportError> {
-        let (mut skipped, mut numbers) = (LineNotes::default(), HashSet::new());
+        let (mut skipped, mut numbers) = (LineRemarks::default(), HashSet::new());
         for row in &sheet.rows {
             if let Some(remark) = self.reason_to_skip(sheet, row) {
-                skipped.add(remark, row.line);
+                skipped.add(row.line, remark);
                 continue;
             }
             let account = self.parse(sheet, row)?;
@@ -104,7 +104,7 @@ impl Chart {
                     let reason = format!("{} is defined differently on line {}", first.name, first.line.unwrap_or(0));
                     return Err(sheet.invalid(row, Field::Account, reason));
                 }
-                skipped.add("skipped as a repeated account", row.line);
+                skipped.add(row.line, "skipped as a repeated account");
                 continue;
             }
             if account.open.account_id != 0 && !numbers.insert(account.open.account_id) {
@@ -129,7 +129,7 @@ impl Chart {
             return Ok(index);
         }
         if text.parse::<u64>().is_ok() {
-            return Err(format!("no account has the code {text}: specify --accounts with a file of codes and names"));
+            return Err(format!("no account has the code {text}: list it in the file for --accounts"));
         }
         let account = self.account(text, None)?;
         Ok(self.push(account))
@@ -192,7 +192,7 @@ impl Chart {
         Ok(index)
     }
 
-    fn reason_to_skip(&self, sheet: &Sheet, row: &Row) -> Option<&'static str> {
+    pub fn reason_to_skip(&self, sheet: &Sheet, row: &Row) -> Option<&'static str> {
         let has_type = !sheet.cell(row, Field::Type).is_blank();
         if !has_type && row.cells.iter().find(|cell| !cell.is_blank()).is_some_and(is_total) {
             return Some("skipped as a total");

@@ -9,17 +9,17 @@ use counterfoil_client::dates;
 use counterfoil_core::types::Memo;
 
 use crate::base::error::ImportError;
-use crate::base::report::LineNotes;
-use crate::interpret::books::amounts;
+use crate::base::question::Question;
+use crate::base::report::LineRemarks;
 use crate::interpret::books::chart::{AccountIndex, Chart};
 use crate::interpret::books::legs::{Imbalance, Posting};
 use crate::interpret::books::money::MoneyReader;
-use crate::interpret::books::roles::{RowRole, classify};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
 use crate::map::books::options::BooksOptions;
+use crate::map::books::roles::{RowRole, classify, has_no_amount};
 use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger};
 use crate::map::values::SIDE;
-use crate::notation::dates::{DateStyle, has_two_digit_year};
+use crate::notation::dates::{DateStyle, has_two_digit_year, readings};
 use crate::read::table::{Cell, Row};
 
 /// The number of postings that most entries have.
@@ -51,9 +51,9 @@ pub struct Texts<'a> {
 }
 
 impl<'a> Texts<'a> {
-    fn add(&mut self, cell: &'a Cell, notes: &mut LineNotes, line: usize) {
+    fn add(&mut self, cell: &'a Cell, notes: &mut LineRemarks, line: usize) {
         if cell.is_multiline {
-            notes.add("joined text of several lines into one line", line);
+            notes.add(line, "joined text of several lines into one line");
         }
         // Stop collecting values at the length of a memo, which is the longest field: further text would be cut off
         // anyway. This limit also bounds the search for duplicates.
@@ -84,7 +84,7 @@ pub fn read<'a>(
     chart: &mut Chart,
     options: &BooksOptions,
     today: i32,
-    notes: &mut LineNotes,
+    notes: &mut LineRemarks,
 ) -> Result<Journal<'a>, ImportError> {
     let sheet = money.sheet;
     let roles = classify(sheet, &options.reading);
@@ -92,9 +92,9 @@ pub fn read<'a>(
     for (row, role) in sheet.rows.iter().zip(&roles) {
         match role {
             RowRole::Entry => rows.push(row),
-            RowRole::Unposted => notes.add("skipped as not posted, by its status", row.line),
-            RowRole::Total => notes.add("read as a total", row.line),
-            RowRole::Title => notes.add("skipped as a title or comment", row.line),
+            RowRole::Unposted => notes.add(row.line, "skipped as not posted, by its status"),
+            RowRole::Total => notes.add(row.line, "read as a total"),
+            RowRole::Title => notes.add(row.line, "skipped as a title or comment"),
         }
     }
     let cells = |field| rows.iter().map(move |row| sheet.cell(row, field));
@@ -102,7 +102,7 @@ pub fn read<'a>(
     let dates = DateStyle::of(options.reading.date_order, today, date_texts.clone());
     let dates = dates.map_err(|(line, reason)| sheet.invalid_line(line, reason))?;
     let century = dates.century_remark();
-    date_texts.filter(|(_, text)| has_two_digit_year(text)).for_each(|(line, _)| notes.add(&century, line));
+    date_texts.filter(|(_, text)| has_two_digit_year(text)).for_each(|(line, _)| notes.add(line, &century));
     let mut reader = Reader {
         dates,
         money,
@@ -165,7 +165,7 @@ struct Reader<'a, 'b> {
     chart: &'b mut Chart,
 
     options: &'b BooksOptions,
-    notes: &'b mut LineNotes,
+    notes: &'b mut LineRemarks,
     dates: DateStyle,
     money: &'b MoneyReader<'a>,
     changes: Vec<(&'a Row, Posting)>,
@@ -187,7 +187,7 @@ impl<'a> Reader<'a, '_> {
         let index = self.entry_of(row)?;
         let postings = self.postings(row)?;
         if postings.is_empty() {
-            self.notes.add("no posting, because the amount is blank or zero", row.line);
+            self.notes.add(row.line, "no posting, because the amount is blank or zero");
         }
         self.check_not_repeated(row, index, &postings)?;
         self.check_posting_date(row)?;
@@ -260,7 +260,11 @@ impl<'a> Reader<'a, '_> {
         let sheet = self.sheet;
         let (id, date) = (identifier(sheet.cell(row, Field::Id)), sheet.cell(row, Field::Date));
         let day = (!date.is_blank()).then(|| self.dates.read(&date.text)).transpose();
-        let day = day.map_err(|reason| sheet.invalid(row, Field::Date, reason))?;
+        let day = day.map_err(|reason| {
+            let question = Question::new(reason);
+            let is_open = self.options.reading.date_order.is_none() && !readings(&date.text, None).is_empty();
+            sheet.invalid(row, Field::Date, if is_open { question.assuming("--date-order dmy") } else { question })
+        })?;
         if let Some(&index) = self.by_id.get(id) {
             let first = &self.entries[index];
             if day.is_some_and(|day| day != first.day) {
@@ -270,7 +274,7 @@ impl<'a> Reader<'a, '_> {
                     dates::format(first.day),
                     first.line
                 );
-                return Err(sheet.invalid(row, Field::Date, reason));
+                return Err(sheet.invalid(row, Field::Date, Question::new(reason).assuming("--columns id=")));
             }
             return Ok(index);
         }
@@ -322,26 +326,30 @@ impl<'a> Reader<'a, '_> {
     /// Returns the asset and the signed amount in a cell, or `None` if it is blank or zero.
     fn amount(&mut self, row: &'a Row, field: Field) -> Result<Option<(u32, i128)>, ImportError> {
         let (sheet, cell) = (self.sheet, self.sheet.cell(row, field));
-        if amounts::is_empty(cell) {
+        if has_no_amount(cell) {
             return Ok(None);
         }
-        let invalid = |reason| sheet.invalid(row, field, reason);
-        let money = self.money.read(row, field).map_err(invalid)?;
+        let invalid = |reason: Question| sheet.invalid(row, field, reason);
+        let money = self.money.read(row, field).map_err(|reason| {
+            let mut question = Question::new(reason);
+            let grouped = if cell.text.contains(',') { "--decimal point" } else { "--decimal comma" };
+            question.assumption = self.money.figure(row, field).map(|_| grouped.to_owned());
+            invalid(question)
+        })?;
         if money.value.is_zero() {
             return Ok(None);
         }
         if let Some(reason) = reason_against_suffix(sheet, field).filter(|_| money.has_side) {
-            return Err(invalid(format!("{:?} ends with CR or DR, but {reason}", cell.text)));
+            return Err(invalid(format!("{:?} ends with CR or DR, but {reason}", cell.text).into()));
         }
         let asset = self.money.asset(row, field, money.symbol).map_err(invalid)?;
         if money.value.places() > asset.scale {
             if !self.options.round {
                 let (text, code, scale) = (&cell.text, &asset.code, asset.scale);
-                return Err(invalid(format!(
-                    "{text:?} has more than the {scale} decimal places of {code}: specify --round"
-                )));
+                let text = format!("{text:?} has more than the {scale} decimal places of {code}: specify --round");
+                return Err(invalid(Question::new(text).assuming("--round true")));
             }
-            self.notes.add("rounded", row.line);
+            self.notes.add(row.line, "rounded");
         }
         Ok(Some((asset.asset_id, money.signed())))
     }

@@ -8,5 +8,4 @@ pub mod journal;
 pub mod keys;
 pub mod legs;
 pub mod money;
-pub mod roles;
 pub mod transactions;

@@ -4,12 +4,14 @@ use std::collections::HashMap;
 
 use counterfoil_client::api;
 
+use crate::base::question::Question;
 use crate::interpret::books::amounts::{self, Money};
 use crate::interpret::books::assets::Assets;
 use crate::map::books::columns::split_currency;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
 use crate::map::books::options::BooksOptions;
 use crate::map::books::sheet::{Sheet, is_from_hledger};
+use crate::notation::currencies::{self, SIGNS};
 use crate::notation::numbers::{DecimalMark, Style};
 use crate::read::table::{Cell, Row};
 
@@ -24,6 +26,8 @@ pub struct MoneyReader<'a> {
     styles: HashMap<u32, Style>,
     shared: Style,
     is_ungrouped: bool,
+    /// The currency codes that the heading of each column of amounts can mean.
+    headings: Vec<(Field, &'a str)>,
 }
 
 impl<'a> MoneyReader<'a> {
@@ -37,7 +41,10 @@ impl<'a> MoneyReader<'a> {
         };
         let specified = options.reading.decimal;
         let shared = amounts::style(specified, places().map(|(row, field)| sheet.cell(row, field)));
+        let codes = |heading| split_currency(heading).map(|it| it.1).or_else(|| currencies::in_heading(heading));
+        let fields = AMOUNT_FIELDS.into_iter().chain([Field::Balance]);
         let mut reader = Self {
+            headings: fields.filter_map(|field| Some((field, codes(sheet.heading(field))?))).collect(),
             sheet,
             assets,
             options,
@@ -84,34 +91,45 @@ impl<'a> MoneyReader<'a> {
         }
     }
 
-    /// Returns the signed number in a cell, if it has one.
+    /// Returns the signed number in a total or a balance. An ambiguous one, such as `1,200`, is checked as thousands.
     pub fn figure(&self, row: &'a Row, field: Field) -> Option<i128> {
-        self.sheet
-            .cell(row, field)
-            .has_digit()
-            .then(|| self.read(row, field).ok())
-            .flatten()
-            .map(|money| money.signed())
+        let cell = Some(self.sheet.cell(row, field)).filter(|cell| cell.has_digit())?;
+        let mark = if cell.text.contains(',') { DecimalMark::Point } else { DecimalMark::Comma };
+        let grouped = |_| amounts::read(cell, amounts::style(Some(mark), std::iter::empty()), |_| false);
+        Some(self.read(row, field).or_else(grouped).ok()?.signed())
+    }
+
+    /// Returns the code or the symbol in a column's heading. A symbol that can mean `usual` adds nothing.
+    fn heading_currency(&self, field: Field, usual: &str) -> Option<&'a str> {
+        let (_, codes) = self.headings.iter().find(|it| it.0 == field)?;
+        let heading = self.sheet.heading(field);
+        match SIGNS.iter().find(|it| it.1 == *codes && heading.contains(it.0)) {
+            Some(_) if codes.split(' ').any(|code| usual.to_uppercase().starts_with(code)) => None,
+            Some((symbol, _)) => Some(symbol),
+            None => Some(codes),
+        }
     }
 
     /// Returns the asset of an amount that has this symbol.
-    pub fn asset(&self, row: &Row, field: Field, symbol: &str) -> Result<&'a api::Asset, String> {
+    pub fn asset(&self, row: &Row, field: Field, symbol: &str) -> Result<&'a api::Asset, Question> {
         let default = self.options.currency.as_deref().unwrap_or_default();
         let of_row = self.sheet.cell(row, Field::Currency).text.as_str();
         let size = |field| amounts::read(self.sheet.cell(row, field), self.shared, |_| false).map(|it| it.value).ok();
         let is_converted = self.sheet.cell(row, Field::ForeignAmount).text.contains(|it| matches!(it, '1'..='9'))
             && size(Field::ForeignAmount) != size(field);
         // A column such as "Debit (USD)" holds converted amounts, whatever the row's original currency was.
-        let stated = match split_currency(self.sheet.heading(field)) {
-            Some((_, code)) => code,
-            None if !is_converted => of_row,
-            None if symbol.is_empty() && (default.is_empty() || default == of_row) => {
-                return Err(format!(
-                    "the amount was converted from {of_row}: specify --currency with the currency of the books"
-                ));
-            }
-            None => "",
-        };
+        let stated =
+            match self.heading_currency(field, if of_row.is_empty() || is_converted { default } else { of_row }) {
+                Some(code) => code,
+                None if !is_converted => of_row,
+                None if symbol.is_empty() && (default.is_empty() || default == of_row) => {
+                    return Err(format!(
+                        "the amount was converted from {of_row}: specify --currency with the currency of the books"
+                    )
+                    .into());
+                }
+                None => "",
+            };
         self.assets.of_amount(symbol, stated, default)
     }
 }

@@ -7,7 +7,8 @@ use counterfoil_core::types::{CommandId, Memo};
 use counterfoil_proto::convert::command::command;
 
 use crate::base::error::ImportError;
-use crate::base::report::LineNotes;
+use crate::base::question::Question;
+use crate::base::report::LineRemarks;
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, Chart};
 use crate::interpret::books::journal::{self, Entry};
@@ -84,7 +85,7 @@ pub fn build(
     chart: &mut Chart,
     assets: &Assets,
     options: &BooksOptions,
-    notes: &mut LineNotes,
+    notes: &mut LineRemarks,
 ) -> Result<Vec<Transaction>, ImportError> {
     let has_stable_ids = !is_from_hledger(sheet);
     let mut builder = Builder { sheet, chart, assets, options, notes, has_stable_ids, occurrences: HashMap::new() };
@@ -102,7 +103,7 @@ struct Builder<'a> {
     chart: &'a mut Chart,
     assets: &'a Assets,
     options: &'a BooksOptions,
-    notes: &'a mut LineNotes,
+    notes: &'a mut LineRemarks,
     has_stable_ids: bool,
     /// The number of transactions without an id so far, by digest.
     occurrences: HashMap<CommandId, usize>,
@@ -111,11 +112,11 @@ struct Builder<'a> {
 impl Builder<'_> {
     /// Builds the transaction for an entry. Returns `None` if the entry changes no balance and has no id. An entry with
     /// an id is kept even then, because it must be compared with what an earlier import recorded under that id.
-    fn build(&mut self, mut entry: Entry<'_>) -> Result<Option<Transaction>, String> {
+    fn build(&mut self, mut entry: Entry<'_>) -> Result<Option<Transaction>, Question> {
         let (line, day, legs) = (entry.line, entry.day, self.legs(&mut entry)?);
         let has_id = self.has_stable_ids && !entry.id.is_empty();
         if legs.is_empty() {
-            self.notes.add("skipped as a transaction that changes no balance", line);
+            self.notes.add(line, "skipped as a transaction that changes no balance");
             if !has_id {
                 return Ok(None);
             }
@@ -123,7 +124,7 @@ impl Builder<'_> {
         let (mut memo, reference) = (entry.memo.joined(), entry.reference.joined());
         if memo.len() > Memo::LEN_MAX {
             memo.truncate(memo.floor_char_boundary(Memo::LEN_MAX));
-            self.notes.add("shortened the memo to the maximum length", line);
+            self.notes.add(line, "shortened the memo to the maximum length");
         }
         let values: Vec<String> = entry.metadata.iter().map(journal::Texts::joined).collect();
         let metadata = chart::metadata(self.sheet.metadata_keys().zip(values.iter().map(String::as_str)));
@@ -144,7 +145,7 @@ impl Builder<'_> {
         Ok(Some(transaction))
     }
 
-    fn legs(&mut self, entry: &mut Entry<'_>) -> Result<Box<[Leg]>, String> {
+    fn legs(&mut self, entry: &mut Entry<'_>) -> Result<Box<[Leg]>, Question> {
         let assets = self.assets;
         let pair = |postings: &[Posting]| legs::pair(postings, |asset| assets.get(asset).scale);
         let exact = if has_movements(self.sheet) {
@@ -155,26 +156,31 @@ impl Builder<'_> {
         };
         let scaled = exact.into_iter().map(|leg| leg.at_scale(self.assets.get(leg.asset).scale));
         let legs = scaled.filter(|leg| leg.is_none_or(|leg| leg.amount > 0)).collect::<Option<_>>();
-        legs.ok_or_else(|| "an amount exceeds the ledger's maximum".to_owned())
+        legs.ok_or_else(|| "an amount exceeds the ledger's maximum".into())
     }
 
     /// Checks that an entry balances in each asset, and adds the conversion postings of an exchange.
-    fn balance(&mut self, entry: &mut Entry<'_>) -> Result<(), String> {
+    fn balance(&mut self, entry: &mut Entry<'_>) -> Result<(), Question> {
         let imbalance = Imbalance::of(&entry.postings);
         if imbalance.0.is_empty() {
             return Ok(());
         }
+        let mut assumption = None;
         let advice = match (imbalance.is_exchange(), &self.options.conversion_account) {
             (false, _) if entry.postings.len() == 1 && !entry.id.is_empty() => {
+                assumption = Some("--columns id=");
                 ". If the id column only numbers the rows, specify --columns id="
             }
             (false, _) => "",
             (true, _) if entry.ends_by_balance => ". If it is a currency exchange, give its rows a transaction id",
-            (true, None) => ". If it is a currency exchange, specify --conversion-account, such as equity:conversion",
+            (true, None) => {
+                assumption = Some("--conversion-account equity:conversion");
+                ". If it is a currency exchange, specify --conversion-account, such as equity:conversion"
+            }
             (true, Some(name)) => {
                 let account = self.chart.resolve_conversion(name)?;
                 entry.postings.extend(imbalance.0.iter().map(|(&asset, sum)| Posting { account, asset, amount: -sum }));
-                self.notes.add("balanced through the conversion account", entry.line);
+                self.notes.add(entry.line, "balanced through the conversion account");
                 return Ok(());
             }
         };
@@ -184,6 +190,7 @@ impl Builder<'_> {
             format!("{sides} by {amount} {}", self.assets.get(*asset).code)
         };
         let excesses: Vec<String> = imbalance.0.iter().map(excess).collect();
-        Err(format!("the transaction does not balance: {}{advice}", excesses.join(", and ")))
+        let text = format!("the transaction does not balance: {}{advice}", excesses.join(", and "));
+        Err(assumption.into_iter().fold(Question::new(text), Question::assuming))
     }
 }

@@ -1,6 +1,6 @@
 //! Finds the header of a table, and assigns its columns to fields.
 
-use crate::base::error::FileError;
+use crate::base::question::Question;
 use crate::base::report::listed;
 use crate::map::books::headings::{Field, Layout};
 use crate::map::header;
@@ -26,45 +26,37 @@ pub struct Columns {
 }
 
 impl Columns {
-    /// Uses the row with the most recognized headings as the header. Returns the count of these headings, and the
-    /// columns.
-    pub fn find(
-        table: &Table,
-        layout: &Layout,
-        mapping: &Mapping,
-        ignored: &[String],
-    ) -> Result<(usize, Self), FileError> {
+    /// Uses the row with the most recognized headings as the header.
+    pub fn find(table: &Table, layout: &Layout, mapping: &Mapping, ignored: &[String]) -> Result<Self, Question> {
         let rows = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().rev();
         let candidates = rows.map(|(header, row)| Self { header, fields: assign(row, layout, mapping, ignored) });
         let rank = |it: &Self| (it.fields.len(), table.rows[it.header].cells.len());
-        let mut best = candidates.max_by_key(rank).ok_or(FileError::Empty)?;
+        let mut best = candidates.max_by_key(rank).ok_or(Question::new("is empty"))?;
         let header = &table.rows[best.header];
         let headings = || listed(header.cells.iter().map(|cell| format!("{:?}", cell.text)), ", ");
-        if let Some((_, wanted)) = mapping.iter().find(|(field, heading)| !heading.is_empty() && !best.has(*field)) {
+        let has_heading = |wanted: &String| header.cells.iter().any(|cell| normalized(&cell.text) == *wanted);
+        let is_missing = |it: &&(Field, String)| !best.has(it.0) || it.0 == Field::Status && !has_heading(&it.1);
+        if let Some((_, wanted)) = mapping.iter().filter(|it| !it.1.is_empty()).find(is_missing) {
             let option = layout.columns_option;
-            return Err(FileError::Layout(format!("has no column {wanted:?} (from {option}) among {}", headings())));
+            return Err(Question::new(format!("has no column {wanted:?} (from {option}) among {}", headings())));
         }
         best.settle_shape(mapping);
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
-            return Err(FileError::Layout(format!(
-                "has the headings {}, but requires {}",
-                headings(),
-                layout.requirement
-            )));
+            return Err(Question::new(format!("has the headings {}, but requires {}", headings(), layout.requirement)));
         }
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
         {
-            return Err(FileError::Layout(format!(
+            return Err(Question::new(format!(
                 "has debit and credit columns, so the side {heading:?} does not apply: also specify \
                  --columns amount=HEADING"
             )));
         }
-        let is_repeated = |pair: &&[(Field, usize)]| pair[0].0 == pair[1].0 && pair[0].0 != Field::Memo;
+        let is_repeated = |pair: &&[(Field, usize)]| pair[0].0 == pair[1].0 && !pair[0].0.allows_several();
         if let Some(pair) = best.fields.windows(2).find(is_repeated) {
             let heading = &header.cell(pair[0].1).text;
-            return Err(FileError::Layout(format!("has several columns named {heading:?}: rename all but one")));
+            return Err(Question::new(format!("has several columns named {heading:?}: rename all but one")));
         }
-        Ok((best.fields.len(), best))
+        Ok(best)
     }
 
     pub fn has(&self, field: Field) -> bool {
@@ -124,17 +116,19 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
     for &(field, name) in layout.fields {
         let usual = text(&BOOKS[layout.name][name]);
         let mapped: Vec<&str> = mapping.iter().filter(|it| it.0 == field).map(|it| it.1.as_str()).collect();
-        let is_automatic = mapped.is_empty();
+        // An assigned status adds to the usual ones, because each of them can exclude a row.
+        let has_usual = mapped.is_empty() || field == Field::Status && !mapped.contains(&"");
         let is_money = matches!(field, Field::Debit | Field::Credit | Field::Amount | Field::Balance);
-        let headings = if is_automatic { usual.split_whitespace().collect() } else { mapped };
-        for heading in headings.into_iter().filter(|heading| !heading.is_empty()) {
+        let headings = mapped.iter().copied().chain(usual.split_whitespace().filter(|_| has_usual));
+        for (index, heading) in headings.enumerate().filter(|it| !it.1.is_empty()) {
+            let is_automatic = index >= mapped.len();
             let is_named = |column: &usize| {
                 names[*column] == heading || is_money && without_currency[*column].as_deref() == Some(heading)
             };
             let before = fields.len();
             let columns = (0..names.len()).filter(is_named).filter(|column| !(is_automatic && is_mapped(*column)));
             fields.extend(columns.map(|column| (field, column)));
-            if fields.len() > before && field != Field::Memo {
+            if fields.len() > before && !field.allows_several() {
                 break;
             }
         }

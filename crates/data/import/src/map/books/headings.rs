@@ -26,9 +26,16 @@ pub enum Field {
     Balance,
     /// The amount in the row's currency, if the other amounts are converted to the currency of the books.
     ForeignAmount,
-    /// The only field that can have several columns.
+
     Memo,
     Reference,
+}
+
+impl Field {
+    /// Returns whether the field is read from every matching column.
+    pub fn allows_several(self) -> bool {
+        matches!(self, Self::Memo | Self::Status)
+    }
 }
 
 /// The columns that one kind of file can have.
@@ -57,6 +64,7 @@ pub const CHART: Layout = Layout {
         (Field::Code, "code"),
         (Field::Number, "number"),
         (Field::Issuer, "issuer"),
+        (Field::Balance, "balance"),
     ],
     shapes: &[&[Field::Account]],
     requirement: "a column of account names. Specify it, as in --account-columns name=Konto,type=Art",

@@ -4,4 +4,5 @@ pub mod columns;
 pub mod headings;
 pub mod options;
 pub mod questions;
+pub mod roles;
 pub mod sheet;

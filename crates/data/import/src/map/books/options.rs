@@ -45,6 +45,8 @@ pub struct BooksOptions {
     pub types: Vec<(String, AccountType)>,
     /// The name prefixes whose new accounts become issuers.
     pub issuers: Vec<String>,
+    /// The existing accounts whose credit limits the import may raise.
+    pub credit_accounts: Vec<String>,
     /// The headings of the columns to store as metadata.
     pub metadata: Vec<String>,
 }
@@ -73,7 +75,7 @@ impl BooksOptions {
             ("columns" | "account-columns", Some(file)) => {
                 for text in value.split(',') {
                     let (field, heading) = pair(text)?;
-                    file.columns.retain(|it| it.0 != field || field == "memo");
+                    file.columns.retain(|it| it.0 != field || field == "memo" || field == "status");
                     file.columns.push((field, heading));
                 }
             }
@@ -81,6 +83,7 @@ impl BooksOptions {
             ("columns" | "account-columns" | "sheet" | "account-sheet", None) => {}
             ("currency", _) => self.currency = Some(value.to_owned()),
             ("conversion-account", _) => self.conversion_account = Some(value.to_owned()),
+            ("round", _) if value == "true" => self.round = true,
             ("metadata", _) => self.metadata.push(value.to_owned()),
             ("symbol", _) => self.symbols.push(pair(value)?),
             ("unknown-accounts", _) if value == "add" => self.adds_unknown_accounts = true,

@@ -2,17 +2,17 @@
 
 use std::path::PathBuf;
 
-use crate::base::error::{FileError, ImportError};
-use crate::base::limits::BOOKS_BYTES_MAX;
-use crate::base::report::LineNotes;
+use crate::base::error::ImportError;
+use crate::base::limits::{BOOKS_BYTES_MAX, WorkbookLimits};
+use crate::base::question::Question;
+use crate::base::report::{LineRemarks, list};
 use crate::map::books::columns::{Columns, Mapping, assign, normalized};
 use crate::map::books::headings::{Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
 use crate::map::settings::Numbers;
 use crate::notation::words::plain;
-use crate::read::code_page;
-use crate::read::source::{self, ReadOptions};
-use crate::read::table::{Cell, Row};
+use crate::read::table::{Cell, Row, Table};
+use crate::read::{code_page, delimited, encoding, source, workbook};
 
 /// The normalized labels of rows that add up other rows.
 const TOTALS: [&str; 6] = ["total", "totals", "subtotal", "grandtotal", "sum", "summe"];
@@ -42,7 +42,9 @@ pub struct Sheet {
     /// The columns whose usual field the user disabled or assigned to another column.
     pub overridden: Vec<usize>,
     /// The columns to store as metadata.
-    metadata: Vec<usize>,
+    pub metadata: Vec<usize>,
+    /// The rows above the header, except for those in `--skip-rows`.
+    pub titles: Vec<Row>,
 }
 
 impl Sheet {
@@ -54,36 +56,31 @@ impl Sheet {
     ) -> Result<Self, ImportError> {
         let mapping = mapping(file, layout)?;
         let bytes = source::bytes_up_to(&file.path, BOOKS_BYTES_MAX)?;
-        let in_file = |source| {
-            let source = match source {
-                FileError::Sheets(names) => FileError::Layout(format!(
-                    "has several worksheets with the required columns ({names}): choose one with {}",
-                    layout.sheet_option
-                )),
-                other => other,
-            };
-            ImportError::File { path: file.path.clone(), source }
-        };
+        let in_file = |question| ImportError::in_file(&file.path, question);
         let encoding = code_page::choose(&bytes, options.reading.encoding, &file.path, notes).map_err(in_file)?;
-        let reading = ReadOptions { encoding, sheet: file.sheet.as_deref() };
-        let (table, columns) = source::read(&bytes, &reading, |table| {
-            Columns::find(table, layout, &mapping, &options.reading.ignored_columns)
-        })
-        .map_err(in_file)?;
-
-        let (mut rows, mut skipped) = (table.rows, LineNotes::default());
+        let find = |table: &Table| Columns::find(table, layout, &mapping, &options.reading.ignored_columns);
+        let table = if workbook::is_workbook(&bytes) {
+            only_worksheet(&bytes, file, layout, |table| find(table).is_ok())
+        } else {
+            let text = encoding::text(&bytes, encoding).map_err(in_file)?;
+            delimited::table(&text, delimited::separator(&text, |table| Ok(find(table)?.fields.len())))
+        };
+        let table = table.map_err(in_file)?;
+        let columns = find(&table).map_err(in_file)?;
+        let (mut rows, mut skipped) = (table.rows, LineRemarks::default());
         let header = rows[columns.header].clone();
-        rows[..columns.header].iter().for_each(|row| skipped.add("skipped above the header", row.line));
-        rows.drain(..=columns.header);
+        rows[..columns.header].iter().for_each(|row| skipped.add(row.line, "skipped above the header"));
+        let mut titles: Vec<Row> = rows.drain(..=columns.header).take(columns.header).collect();
         let joints: Vec<usize> = rows.extract_if(.., |row| row.cells == header.cells).map(|row| row.line).collect();
         for line in &joints {
-            skipped.add("skipped as a repeated header", *line);
+            skipped.add(*line, "skipped as a repeated header");
         }
         let name = file.path.display().to_string();
         let unwanted = options.reading.skipped_rows.of(&name, &table.sheet);
+        titles.retain(|row| !unwanted.contains(row.line));
         let kept = options.reading.kept_rows.of(&name, &table.sheet);
         for row in rows.extract_if(.., |row| layout.name == JOURNAL.name && unwanted.contains(row.line)) {
-            skipped.add("skipped with --skip-rows", row.line);
+            skipped.add(row.line, "skipped with --skip-rows");
         }
         // A merged amount counts once, and a merged date or id starts only one entry.
         rows.iter_mut()
@@ -101,7 +98,7 @@ impl Sheet {
         let metadata = (0..header.cells.len()).filter(|column| is_wanted(header.cell(*column))).collect();
         let usual = assign(&header, layout, &Mapping::new(), &[]).into_iter();
         let overridden = usual.filter(|it| mapping.iter().any(|(field, _)| *field == it.0)).map(|it| it.1).collect();
-        let sheet = Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata };
+        let sheet = Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata, titles };
         notes.extend(sheet.ignored_columns());
         Ok(sheet)
     }
@@ -131,14 +128,13 @@ impl Sheet {
     }
 
     /// Returns the error for an invalid cell.
-    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<String>) -> ImportError {
-        let source = FileError::Value { line: row.line, column: self.heading(field).to_owned(), reason: reason.into() };
-        ImportError::File { path: self.path.clone(), source }
+    pub fn invalid(&self, row: &Row, field: Field, reason: impl Into<Question>) -> ImportError {
+        ImportError::in_file(&self.path, reason.into().in_cell(row.line, self.heading(field)))
     }
 
     /// Returns the error for a row, or for the transaction that starts in it.
-    pub fn invalid_line(&self, line: usize, reason: impl Into<String>) -> ImportError {
-        ImportError::File { path: self.path.clone(), source: FileError::Row { line, reason: reason.into() } }
+    pub fn invalid_line(&self, line: usize, reason: impl Into<Question>) -> ImportError {
+        ImportError::in_file(&self.path, reason.into().at(format_args!("line {line}")))
     }
 
     /// Returns the unused columns that have a heading or a value.
@@ -148,7 +144,7 @@ impl Sheet {
             is_ignored.resize(is_ignored.len().max(row.cells.len()), false);
             is_ignored.iter_mut().zip(&row.cells).for_each(|(ignored, cell)| *ignored |= !cell.is_blank());
         }
-        for column in self.columns.fields.iter().map(|(_, column)| column).chain(&self.metadata) {
+        for (_, column) in &self.columns.fields {
             is_ignored[*column] = false;
         }
         (0..is_ignored.len()).filter(|column| is_ignored[*column]).collect()
@@ -159,7 +155,8 @@ impl Sheet {
             cell if cell.is_blank() => format!("column {} (no heading)", column + 1),
             cell => format!("{:?}", cell.text),
         };
-        let names: Vec<String> = self.unread_columns().into_iter().map(name).collect();
+        let names: Vec<String> =
+            self.unread_columns().into_iter().filter(|it| !self.metadata.contains(it)).map(name).collect();
         let path = self.path.display();
         (!names.is_empty())
             .then(|| format!("{path}: ignored columns: {}; use --metadata HEADING to store a column", names.join(", ")))
@@ -180,11 +177,10 @@ fn mapping(file: &InputFile, layout: &Layout) -> Result<Mapping, ImportError> {
 
 /// Fails for a row with extra fields, because an unquoted separator, as in `1,200.00`, shifts its values. Blank extra
 /// fields are accepted if every row has them.
-fn check_widths(rows: &[Row], expected: usize) -> Result<(), FileError> {
+fn check_widths(rows: &[Row], expected: usize) -> Result<(), Question> {
     let usual = rows.iter().map(|row| row.cells.len()).filter(|len| *len >= expected).min().unwrap_or(expected);
     let is_too_wide = |row: &&Row| row.cells.len() > usual || !row.cells.iter().skip(expected).all(Cell::is_blank);
-    let error = |row: &Row| FileError::Fields { line: row.line, found: row.cells.len(), expected };
-    rows.iter().find(is_too_wide).map(error).map_or(Ok(()), Err)
+    rows.iter().find(is_too_wide).map_or(Ok(()), |row| Err(row.too_wide(expected)))
 }
 
 /// Returns whether a file has one row per movement, not one per posting.
@@ -195,4 +191,22 @@ pub fn has_movements(sheet: &Sheet) -> bool {
 /// Returns whether hledger wrote a file.
 pub fn is_from_hledger(sheet: &Sheet) -> bool {
     plain(sheet.heading(Field::Id)) == POSITION
+}
+
+/// Returns the only worksheet that fits, or the first if none does.
+fn only_worksheet(
+    bytes: &[u8],
+    file: &InputFile,
+    layout: &Layout,
+    fits: impl Fn(&Table) -> bool,
+) -> Result<Table, Question> {
+    let sheets = workbook::read(bytes, file.sheet.as_deref(), WorkbookLimits::LOCAL)?.sheets;
+    let (usable, others): (Vec<_>, Vec<_>) = sheets.into_iter().partition(fits);
+    if usable.len() > 1 {
+        let names = list(usable.iter().map(|table| &table.sheet));
+        let option = layout.sheet_option;
+        let text = format!("has several worksheets with the required columns ({names}): choose one with {option}");
+        return Err(Question::new(text).assuming(format!("{option} {}", usable[0].sheet)));
+    }
+    usable.into_iter().chain(others).find(|table| !table.rows.is_empty()).ok_or_else(|| "is empty".into())
 }

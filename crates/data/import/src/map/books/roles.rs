@@ -1,0 +1,87 @@
+//! Decides what each row of a journal is.
+
+use std::collections::{HashMap, HashSet};
+
+use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::sheet::{Sheet, identifier, is_total};
+use crate::map::settings::ReadSettings;
+use crate::map::values::ENTRY_STATUS;
+use crate::notation::dates::looks_like_date;
+use crate::notation::numbers::MINUS_SIGNS;
+use crate::read::table::{Cell, Row};
+
+const ACCOUNT_FIELDS: [Field; 3] = [Field::Account, Field::DebitAccount, Field::CreditAccount];
+
+fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
+    let cell = |field| sheet.cell(row, field);
+    let has_amount = AMOUNT_FIELDS.iter().any(|field| !has_no_amount(cell(*field)));
+    let has_account = ACCOUNT_FIELDS.iter().any(|field| !cell(*field).is_blank() && !is_total(cell(*field)));
+    let has_date = cell(Field::Date).text.contains(|letter: char| letter.is_ascii_digit());
+    if !has_amount {
+        // The first row of an entry can have its id, date and memo without an amount, or only its date.
+        let is_alone = row.cells.iter().filter(|cell| !cell.is_blank()).count() == 1;
+        let is_title = is_alone && !looks_like_date(&cell(Field::Date).text);
+        return (is_title || !has_date && !has_account).then_some(RowRole::Title);
+    }
+    // QuickBooks puts the sums of each transaction below it, without a label.
+    let is_sum = !has_date && !cell(Field::Debit).is_blank() && cell(Field::Debit) == cell(Field::Credit);
+    if has_account {
+        // The account column can hold a label such as "Total January".
+        return (is_sum && cell(Field::Account).text.to_lowercase().contains("total")).then_some(RowRole::Total);
+    }
+    let starts_with_total = |cell: &Cell| is_total(cell) || cell.text.to_lowercase().starts_with("total ");
+    let has_label = starts_with_total(cell(Field::Date)) || !has_date && row.cells.iter().any(starts_with_total);
+    (has_label || is_sum).then_some(RowRole::Total)
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RowRole {
+    Entry,
+    /// A row of a draft or a voided entry.
+    Unposted,
+    Total,
+    Title,
+}
+
+/// Returns the rows of entries, whether they are posted or not.
+pub fn entry_rows(sheet: &Sheet) -> Vec<&Row> {
+    sheet.rows.iter().filter(|row| title_or_total(sheet, row).is_none()).collect()
+}
+
+/// Returns for each of `rows` the row that gives its status in a column. An empty cell has the status of its entry.
+pub fn status_rows<'a>(sheet: &Sheet, rows: &[&'a Row], column: usize) -> Vec<&'a Row> {
+    let id = |row: &'a Row| identifier(sheet.cell(row, Field::Id));
+    let has_status = |row: &Row| !row.cell(column).is_blank();
+    let by_id: HashMap<&str, &Row> =
+        rows.iter().rev().filter(|row| has_status(row)).map(|row| (id(row), *row)).collect();
+    let mut sources: Vec<&Row> = Vec::with_capacity(rows.len());
+    for row in rows {
+        let inherited = match id(row) {
+            _ if has_status(row) => None,
+            "" => sources.last().filter(|_| sheet.cell(row, Field::Date).is_blank()),
+            id => by_id.get(id),
+        };
+        sources.push(inherited.copied().unwrap_or(row));
+    }
+    sources
+}
+
+/// Returns the role of each row. A row counts only if no status column excludes it.
+pub fn classify(sheet: &Sheet, settings: &ReadSettings) -> Vec<RowRole> {
+    let rows = entry_rows(sheet);
+    let mut unposted = HashSet::new();
+    for column in sheet.columns.of(Field::Status) {
+        for (row, source) in rows.iter().zip(status_rows(sheet, &rows, column)) {
+            if ENTRY_STATUS.read(&source.cell(column).text, settings) == Some(false) {
+                unposted.insert(row.line);
+            }
+        }
+    }
+    let by_status = |row: &Row| if unposted.contains(&row.line) { RowRole::Unposted } else { RowRole::Entry };
+    sheet.rows.iter().map(|row| title_or_total(sheet, row).unwrap_or_else(|| by_status(row))).collect()
+}
+
+/// Returns whether a cell has no amount. Accounting formats show zero as a dash.
+pub fn has_no_amount(cell: &Cell) -> bool {
+    cell.is_blank() || cell.text.trim_matches(['$', '€', '£', ' ']).strip_prefix(MINUS_SIGNS) == Some("")
+}
