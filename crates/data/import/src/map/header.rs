@@ -97,6 +97,7 @@ impl Header {
             |it: &&Candidate| assignments.iter().any(|(field, wanted)| *field == it.field && wanted.is_empty());
         let mut dismissed: Vec<usize> = candidates.iter().filter(is_unwanted).map(|it| it.column).collect();
         dismissed.extend(settings.ignored_columns.iter().filter_map(|wanted| find(&names, wanted)));
+        dismissed.extend(programs::order_columns(&plain_names));
         // A price and a line total that disagree are settled by ignoring one of them.
         let is_ignored = |column| settings.ignored_columns.iter().any(|wanted| find(&names, wanted) == Some(column));
         chosen.retain(|it| !(matches!(it.0, Field::Price | Field::LineTotal) && is_ignored(it.1)));

@@ -3,6 +3,7 @@
 use std::sync::LazyLock;
 
 use crate::map::headings::Field;
+use crate::notation::currencies;
 use crate::notation::vocabulary::{LAYOUTS, entries, groups, text};
 use crate::notation::words::plain;
 
@@ -56,4 +57,10 @@ impl Program {
 pub fn find(names: &[String]) -> Option<&'static Program> {
     let has = |any: &&str| any.split_whitespace().any(|name| names.iter().any(|other| other == name));
     PROGRAMS.iter().find(|program| program.required.iter().all(has))
+}
+
+/// Returns the columns that describe an order, if these plain headings are those of a distributor's quotation.
+pub fn order_columns(names: &[String]) -> Vec<usize> {
+    let column = |heading| names.iter().position(|name| currencies::without_code(name).unwrap_or(name) == heading);
+    groups(&LAYOUTS["quotations"]).find_map(|headings| headings.split(' ').map(column).collect()).unwrap_or_default()
 }

@@ -52,6 +52,8 @@ fn stock_is_available_only_if_every_column_allows_it() {
 
 #[test]
 fn notes_links_and_references_are_no_reason_to_stop() {
+    let quotation = "Part,Qty,Min,Mult,Matched status,Price,Ext.Price(USD)\nA,9,100,100,Exact Matches,0.001,0.1";
+    assert_eq!(read_with(quotation, &[]).0, "BOARD = 9 A");
     let list =
         "Part,Qty,Why,Where,Conrad,Unit weight (g)\nA,4,holds the lid,https://example.com/a,1234567,3\nB,1,,,7654321,9";
     assert_eq!(read_with(list, &[]).0, "BOARD = 4 A + 1 B");
