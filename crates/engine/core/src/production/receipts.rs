@@ -39,7 +39,10 @@ impl Ledger {
         match (&receive.receipt, delivery) {
             (Receipt::Stock(stock), Some(delivery)) => self.receive_return(stock, delivery, history, effects)?,
             // Goods with a price were bought.
-            (Receipt::Stock(stock), None) if price.is_some() => self.receive_purchased(stock, effects)?,
+            (Receipt::Stock(stock), None) if price.is_some() => {
+                self.receive_purchased(stock, effects)?;
+                self.note_repurchase(stock, history, effects);
+            }
             (Receipt::Stock(stock), None) => self.receive_possible_return(stock, history, effects)?,
             (Receipt::Purchase(_), Some(_)) => return Err(Rejection::UnknownDelivery),
             (Receipt::Purchase(purchase), None) => {

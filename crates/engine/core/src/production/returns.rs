@@ -98,11 +98,31 @@ impl Ledger {
         let parts = if has_lots { by_lot.collect() } else { vec![receipt.clone()] };
         let mut matched: Vec<_> = parts.iter().flat_map(|part| self.match_return(part, history, effects)).collect();
         let rest = i128::from(receipt.quantity.0) - matched.iter().map(|it| it.quantity).sum::<i128>();
-        matched.push(self.production.values.return_merged(receipt, rest));
+        let merged = self.production.values.return_merged(receipt, rest);
         if has_lots {
+            matched.extend([merged, self.production.values.return_displaced(receipt, rest - merged.quantity)]);
             self.production.values.matched = matched;
         }
         Ok(())
+    }
+
+    /// Keeps the newest delivery of a lot that is bought back from being undone as well.
+    pub(super) fn note_repurchase(
+        &mut self,
+        receipt: &ReceiveStock,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) {
+        if receipt.lot.is_none() || !self.has(Rule::UndoReplaysRecord) {
+            return;
+        }
+        let recent = self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot);
+        let mut deliveries =
+            recent.into_iter().map(|(event, _)| Delivery::read(self, receipt, event, history, effects));
+        let newest = deliveries.find(|it| self.unreturned_lots(receipt, it).is_none_or(|lots| !lots.is_empty()));
+        if let Some(delivery) = newest.filter(|it| !it.is_issue) {
+            self.production.values.forbid_undo(delivery.event);
+        }
     }
 
     /// Counts goods as a return of the newest deliveries that have units of their lot left.

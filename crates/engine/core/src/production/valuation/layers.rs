@@ -41,7 +41,7 @@ numbered! {
         Scrapped = 5,
         /// Units that were spoilt at an operation, which cannot be undone.
         Spoilt = 6,
-        /// Goods that a transfer or a transaction moved to another plant.
+        /// Goods that a transfer or a transaction moved to another plant, or back to their supplier. Only an undo takes them.
         Moved = 7,
         /// Goods that were delivered beyond the stock, so that their cost was only an estimate.
         Uncovered = 8,

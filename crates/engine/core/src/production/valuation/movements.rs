@@ -189,6 +189,7 @@ impl Ledger {
             (Some(from), Some(to)) if from != to => self.value_between_plants(from, to, movement),
             (Some(from), None) => self.value_delivery(from, movement),
             (None, Some(to)) => {
+                let movement = Movement { quantity: movement.quantity - self.receive_again(to, movement), ..movement };
                 let returned = self.value_return(to, movement, None);
                 if movement.reference.transfer.is_some() && self.has(Rule::ValueInBooks) {
                     let receipts = &mut self.production.values.receipts;
@@ -236,6 +237,11 @@ impl Ledger {
         if let Some(receipt) = movement.undoes {
             let goods = self.forget_receipt(key, receipt, quantity);
             self.production.values.send_back(key, cause, goods);
+            if reference.transfer.is_some() && self.has(Rule::ValueInBooks) {
+                let values = &mut self.production.values;
+                let sent = DeliveryKey { item, account };
+                values.deliveries.update(sent, |list| list.push(values.layers_max, LayerKind::Moved, reference, goods));
+            }
             quantity -= goods.quantity;
             quantity -= self.deliver_again(key, Movement { quantity, ..movement }, receipt);
             if self.has(Rule::ValueInBooks) && !self.production.values.are_shares {
@@ -256,6 +262,20 @@ impl Ledger {
             list.push(self.production.values.layers_max, LayerKind::Delivered, reference, goods.split_off(in_stock));
             list.push(self.production.values.layers_max, LayerKind::Uncovered, reference, goods);
         });
+    }
+
+    /// Undoes the reversal of a receipt, at the cost at which its goods left. Returns the quantity that the reversal covers.
+    fn receive_again(&mut self, key: StockKey, movement: Movement) -> i128 {
+        let Some(reversal) = movement.undoes.filter(|_| self.has(Rule::ValueInBooks)) else { return 0 };
+        let values = &mut self.production.values;
+        let rank = |layer: &Layer| (layer.kind == LayerKind::Moved && reversal.matches(layer.reference)).then_some(0);
+        let sent = DeliveryKey { item: key.item, account: movement.from };
+        let goods = values.deliveries.update(sent, |list| list.take(movement.quantity, rank));
+        values.receive(key, movement.cause, goods);
+        values
+            .receipts
+            .update(key, |list| list.push(values.layers_max, LayerKind::Unpriced, movement.reference, goods));
+        goods.quantity
     }
 
     /// Undoes a return, at the cost at which its goods came back. Returns the quantity that the return covers.
@@ -293,7 +313,10 @@ impl Ledger {
             LayerKind::Uncovered => self.estimate(key, part.goods.quantity),
             _ => part.goods,
         };
-        let goods = parts.iter().map(cost).sum();
+        let goods: Valuation = parts.iter().map(cost).sum();
+        if undoes.is_none() && self.is_tracked(item) && self.has(Rule::UndoReplaysRecord) {
+            self.production.values.unmatched.update(DeliveryKey { item, account }, |units| *units += goods.quantity);
+        }
         let precedes_level_4 = |part: &Layer| !part.is_merged() && part.reference.event <= self.level_4_after();
         let cause = if parts.iter().all(precedes_level_4) { cause } else { self.delivery_cause(cause) };
         self.production.values.receive(key, cause, goods);

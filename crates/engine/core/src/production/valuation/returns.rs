@@ -79,6 +79,15 @@ impl Values {
         ReturnedUnits { event: Sequence(0), quantity }
     }
 
+    /// Lets up to `quantity` units of a receipt take any delivery's cost, because earlier returns may have taken theirs.
+    pub(crate) fn return_displaced(&mut self, receipt: &ReceiveStock, quantity: i128) -> ReturnedUnits {
+        self.unmatched.update(DeliveryKey::of_return(receipt), |unmatched| {
+            let quantity = quantity.min(*unmatched);
+            *unmatched -= quantity;
+            ReturnedUnits { event: Sequence(0), quantity }
+        })
+    }
+
     /// Returns the lots that earlier returns of a delivery have specified.
     pub(crate) fn returned_lots(
         &self,
@@ -135,10 +144,11 @@ impl Ledger {
         quantity: i128,
     ) -> Result<(), Rejection> {
         let key = DeliveryKey { item, account: from };
-        let is_issuer = self.account(from).is_some_and(|it| it.issuer);
+        let lacks_goods = self.balance(from, item).is_none_or(|it| i128::from(it.posted.0) < quantity);
+        let would_issue = lacks_goods && self.account(from).is_some_and(|it| it.issuer);
         let is_earlier = deliveries.iter().any(|it| *it <= self.level_4_after());
         let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
-        let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (is_issuer || is_earlier || is_merged_returned);
+        let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (would_issue || is_earlier || is_merged_returned);
         if !may_lack_mark || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
             return Ok(());
         }

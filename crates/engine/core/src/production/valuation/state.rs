@@ -79,6 +79,8 @@ tagged! {
         12 => Detached(Sequence),
         /// Merged deliveries of which a return has brought back goods. The stored value is only a placeholder.
         13 => MergedReturned(DeliveryKey),
+        /// The units that have come back at the cost of the newest deliveries, whatever their lots.
+        14 => Unmatched(DeliveryKey),
     }
 }
 
@@ -149,6 +151,7 @@ pub struct Values {
     pub(super) returns: UndoMap<DeliveryKey, Vec<ReturnedLot>>,
     pub(super) returned: UndoMap<Sequence, bool>,
     pub(super) merged_returned: UndoMap<DeliveryKey, bool>,
+    pub(super) unmatched: UndoMap<DeliveryKey, i128>,
     pub(super) detached: UndoMap<Sequence, i128>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
@@ -219,6 +222,7 @@ impl Values {
         self.returns.roll_back();
         self.returned.roll_back();
         self.merged_returned.roll_back();
+        self.unmatched.roll_back();
         self.detached.roll_back();
         self.purchases.roll_back();
         self.inputs.roll_back();
@@ -237,6 +241,7 @@ impl Ledger {
         self.store_map(|values| &mut values.returns, ValueKey::Returns);
         self.store_map(|values| &mut values.returned, ValueKey::Returned);
         self.store_map(|values| &mut values.merged_returned, ValueKey::MergedReturned);
+        self.store_map(|values| &mut values.unmatched, ValueKey::Unmatched);
         self.store_map(|values| &mut values.detached, ValueKey::Detached);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
@@ -275,6 +280,7 @@ impl Ledger {
             ValueKey::Returns(key) => read(&mut values.returns, key, bytes)?,
             ValueKey::Returned(key) => read(&mut values.returned, key, bytes)?,
             ValueKey::MergedReturned(key) => read(&mut values.merged_returned, key, bytes)?,
+            ValueKey::Unmatched(key) => read(&mut values.unmatched, key, bytes)?,
             ValueKey::Detached(key) => read(&mut values.detached, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,

@@ -223,6 +223,7 @@ impl Model {
         if let (Receipt::Stock(stock), Some(_), None) = (&receive.receipt, receive.terms.price, receive.terms.delivery)
         {
             self.begin_purchase(stock.location, stock.from);
+            self.undo.received_lots.extend(stock.lot.map(|lot| (stock.from, stock.asset, Some(lot))));
         }
         if let (Receipt::Stock(stock), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
             self.begin_possible_return(stock.from, stock.asset);

@@ -99,6 +99,8 @@ pub struct Oracle {
     named_lot: Option<Code>,
     /// The lots that each event has moved. Those of a correction count for its original trade.
     moved_lots: BTreeMap<Sequence, BTreeSet<Code>>,
+    /// The units that came back from each account without a known lot.
+    unmatched: BTreeMap<(AssetId, AccountId), i128>,
     /// The predicted changes of the current record.
     expected: BTreeMap<(Key, ValueStage, StockCause), Option<i128>>,
     /// The stock whose average the oracle does not know until the end of the record.
@@ -395,14 +397,20 @@ impl Oracle {
         let keeps_lots = cause == Issued && from == DEALER && key.1 == GLUE && fold.level >= 4 && named.is_none();
         self.is_unsure |= keeps_lots && self.lot.is_none() && !list.is_empty();
         let lot = if keeps_lots { self.lot } else { self.named_lot };
+        let unmatched = self.unmatched.entry((key.1, from)).or_default();
         let newest = if let Some(lot) = lot.filter(|_| fold.level >= 4 && named.is_none()) {
             let lots = |it: &Movement| &self.moved_lots[&it.name.0.unwrap()];
             let has_lot = |it: &Movement| it.kind != Kind::Sent && it.goods.quantity > 0 && lots(it).contains(&lot);
             // The oracle does not count the units of each lot in a delivery.
             self.is_unsure |= list.iter().any(|it| has_lot(it) && lots(it).len() > 1);
-            take_newest(list, quantity, has_lot)
+            let matched = take_newest(list, quantity, has_lot);
+            let displaced = (quantity - matched.quantity).min(*unmatched);
+            *unmatched -= displaced;
+            matched + take_lot(list, displaced, None)
         } else {
-            take_lot(list, quantity - own.quantity, self.named_lot)
+            let newest = take_lot(list, quantity - own.quantity, self.named_lot);
+            *unmatched += if fold.level >= 4 && named.is_none() { newest.quantity } else { 0 };
+            newest
         };
         let taken = list.iter().zip(before).filter(|(it, _)| it.kind == Kind::Uncovered);
         let uncovered: Vec<Valuation> = taken.map(|(it, before)| before - it.goods).collect();
@@ -454,7 +462,12 @@ impl Oracle {
                 }
             }
             (Some(key), None) => {
+                let before = self.held(key);
                 let rest = self.undo_receipt(key, quantity, cause, undone);
+                if fold.level >= 4 && name.1.is_some() {
+                    let sent = Movement { name, lot: None, goods: before - self.held(key), kind: Kind::Sent };
+                    self.is_unsure |= remember(self.delivered.entry((item, to)).or_default(), sent);
+                }
                 let is_undone = |it: &Movement| undone.is_some_and(|name| it.has_name(name));
                 let goods = take_newest(self.received.entry(key).or_default(), rest, is_undone);
                 self.coverage.see_if(goods.quantity > 0, "reversed return");
@@ -464,6 +477,11 @@ impl Oracle {
                 self.deliver(fold, key, (to, rest - goods.quantity), cause, name);
             }
             (None, Some(key)) => {
+                let is_undone = |it: &Movement| it.kind == Kind::Sent && undone.is_some_and(|name| it.has_name(name));
+                let again = take_newest(self.delivered.entry((item, from)).or_default(), quantity, is_undone);
+                self.recall_cost(item, again.quantity);
+                self.receive(key, cause, name, again, Kind::Unpriced);
+                let quantity = quantity - again.quantity;
                 let before = self.held(key);
                 let rest = self.take_back(fold, key, (from, quantity), cause, undone);
                 if fold.level >= 4 && name.1.is_some() {

@@ -135,6 +135,7 @@ impl Trace<'_> {
             }
             // Goods go back at the cost of the original movement, which had no share.
             if reversed.original.is_some_and(|id| !self.transfers.contains(&id)) {
+                self.note_repeated_delivery(record, event, postings);
                 continue;
             }
             if !postings.is_empty() {
@@ -164,6 +165,19 @@ impl Trace<'_> {
         self.ledger.production.locations.extend(later);
         self.advance_past(record);
         self.receive_cost(record);
+    }
+
+    /// Adds a delivery without a share, if an event undoes a return. A later return may take it before the others.
+    fn note_repeated_delivery(&mut self, record: RecordView<'_>, event: Sequence, postings: &[Posting]) {
+        let [debit, credit] = postings else { return };
+        let sent = record.value_changes().find(|it| (it.item, it.cause) == (debit.asset, StockCause::Sent));
+        let Some(sent) = sent.filter(|_| self.followed_stock(debit).is_some()) else { return };
+        let goods = Valuation { quantity: (-sent.change.quantity).min(credit.amount.0.into()), value: 0 };
+        let receiver = DeliveryKey { item: credit.asset, account: credit.account };
+        let shares = self.shares();
+        shares.deliveries.update(receiver, |list| {
+            list.push(shares.layers_max, LayerKind::Delivered, Reference::to_event(event), goods)
+        });
     }
 
     /// Returns the receivers of a record's deliveries, if they have all become locations since.
