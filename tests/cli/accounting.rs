@@ -159,10 +159,10 @@ fn assert_reports_of_a_period(books: &Books) {
         books.text(&format!("transaction reverse {original} --key {key} --date 2024-02-29"));
         assert_shows(&books.text(&format!("report income-statement {february}")), &["(net income) SEK 26.00"]);
     }
-    // The mark of a hold applies to its captures, and that of a customer's payment has no effect.
+    // The mark of a hold applies to its captures, and that of a sale has no effect.
     books.text("transaction create --leg retained postage 4 SEK --key held --pending --metadata entry=closing-entry");
     books.text("transaction post held --date 2024-02-29");
-    books.text("transaction create --leg club:ann takings 1 SEK --date 2024-02-29 --metadata entry=closing-entry");
+    books.text("transaction create --leg vault takings 1 SEK --date 2024-02-29 --metadata entry=closing-entry");
     assert_shows(&books.text(&format!("report income-statement {february}")), &["(net income) SEK 27.00"]);
 }
 

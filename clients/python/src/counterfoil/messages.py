@@ -586,8 +586,8 @@ class Rejection(OpenEnum):
     # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
     # prefix has opened cannot create money outside it.
     PREFIX_NOT_FUNDED = 194
-    # A return has brought back lots of this movement, so it cannot be reversed or cancelled. Return the other units
-    # too.
+    # Goods of this movement were returned or assigned to a purchase, so it cannot be reversed or cancelled. Return the
+    # other units instead.
     GOODS_RETURNED = 195
 
 
