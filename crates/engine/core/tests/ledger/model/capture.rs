@@ -380,7 +380,12 @@ impl Model {
         }
         let goods = self.last_received(Original::Trade(trade.original), returned(&trade, corrected));
         let base = self.market(trade.terms.market).expect("a trade's market exists").0.base;
-        self.check_undone((trade.terms.buyer, base), &[goods, self.payment_of(&trade)].concat(), rejections);
+        self.check_undone(
+            (trade.terms.buyer, base),
+            (self.sequence + 1, None),
+            &[goods, self.payment_of(&trade)].concat(),
+            rejections,
+        );
         let mut changes = self.cancellation(trade.terms, corrected).concat();
         for order in self.revised_orders(&trade, corrected.as_ref()) {
             changes.push((order.new.account, self.asset_held(&order), (order.held - self.worst_case(&order)).min(0)));

@@ -184,8 +184,8 @@ pub struct Model {
     pub origins: origins::Origins,
     /// The core's events that the model does not predict, by sequence.
     pub previewed: BTreeMap<u64, EventBody>,
-    /// The core's rejections that depend on its list of recent deliveries, by sequence. The model has no such list.
-    pub delivery_rejections: Vec<(u64, Rejection)>,
+    /// The core's rejections that depend on its list of recent deliveries, by sequence and leg. The model has no such list.
+    pub delivery_rejections: Vec<(u64, Rejection, Option<u16>)>,
     pub stock_values: BTreeMap<(PlantId, AssetId), i128>,
     /// The balance changes of the next event. The `named` field holds the lot numbers that the event's command
     /// specifies.

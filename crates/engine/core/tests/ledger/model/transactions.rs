@@ -231,6 +231,7 @@ impl Model {
                 )?;
             }
         }
+        let record = self.sequence + 1;
         self.is_forced = reverse.force;
         self.add_transaction(id, false, None);
         let mut events = Vec::new();
@@ -242,6 +243,7 @@ impl Model {
                 let mut rejections = self.check_leg(&back, amount).err().map(|it| it.0).unwrap_or_default();
                 self.check_undone(
                     (leg.credit, leg.asset),
+                    (record, Some(leg.number)),
                     &self.last_received(original, amount.into()),
                     &mut rejections,
                 );

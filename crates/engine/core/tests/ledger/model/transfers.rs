@@ -97,7 +97,7 @@ impl Model {
                 rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
                 self.check_payment(back, rejections);
                 let units = self.last_received(Original::Transfer(reverse.original), back.amount.0.into());
-                self.check_undone((back.debit, back.asset), &units, rejections);
+                self.check_undone((back.debit, back.asset), (self.sequence + 1, None), &units, rejections);
             }
             _ => rejections.push(Rejection::UnknownTransfer),
         }

@@ -167,6 +167,7 @@ impl Model {
     pub(super) fn check_undone(
         &self,
         (account, asset): (AccountId, AssetId),
+        (record, leg): (u64, Option<u16>),
         units: &[Received],
         rejections: &mut Vec<Rejection>,
     ) {
@@ -175,7 +176,8 @@ impl Model {
         // The core decides which delivery a receipt of a lot returns, and also follows goods without lots.
         let mut lots = units.iter().map(|it| Some(it.number)).chain([None]);
         let is_possible = lots.any(|lot| self.undo.received_lots.contains(&(account, asset, lot)));
-        rejections.extend(self.copied(Rejection::GoodsReturned).filter(|_| is_possible));
+        let is_copied = is_possible && self.delivery_rejections.contains(&(record, Rejection::GoodsReturned, leg));
+        rejections.extend(is_copied.then_some(Rejection::GoodsReturned));
         self.check_received(units, false, rejections);
     }
 

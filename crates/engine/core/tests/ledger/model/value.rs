@@ -19,7 +19,11 @@ impl Model {
                 EventBody::Rejected(it)
                     if matches!(it.reason, Rejection::UnknownDelivery | Rejection::GoodsReturned) =>
                 {
-                    self.delivery_rejections.push((sequence.0, it.reason))
+                    let leg = record
+                        .view()
+                        .bodies()
+                        .find_map(|it| if let EventBody::LegRejected(leg) = it { Some(*leg) } else { None });
+                    self.delivery_rejections.push((sequence.0, it.reason, leg))
                 }
                 _ => {}
             }
@@ -51,7 +55,7 @@ impl Model {
     }
 
     pub(super) fn copied(&self, reason: Rejection) -> Option<Rejection> {
-        self.delivery_rejections.contains(&(self.sequence + 1, reason)).then_some(reason)
+        self.delivery_rejections.contains(&(self.sequence + 1, reason, None)).then_some(reason)
     }
 
     pub(super) fn check_stock_key(&self, plant: PlantId, item: AssetId, rejections: &mut Vec<Rejection>) {
