@@ -17,7 +17,7 @@ use crate::errors::MembershipError;
 use crate::fault::Fault;
 use crate::replica::Replica;
 use crate::transport::wire;
-use crate::types::{Node, NodeId};
+use crate::types::{Membership, Node, NodeId};
 use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::identity::DiskId;
@@ -89,7 +89,9 @@ impl Replica {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
         let reply = peers.call(id, node, peers.config().call_timeout, &request).await.and_then(|response| {
+            let disks = |voters: pb::Voters| voters.disks.iter().map(|disk| wire::parse_disk(disk).ok()).collect();
             Ok(Contact {
+                follows: response.follows.map(disks),
                 initialized: response.initialized,
                 disk: wire::parse_disk(&response.disk)?,
                 // A node that runs Counterfoil's first release does not report its feature level.
@@ -101,7 +103,7 @@ impl Replica {
 }
 
 /// The state that a node reports about itself.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Contact {
     /// Whether it belongs to a cluster that has formed.
     pub initialized: bool,
@@ -109,6 +111,18 @@ pub(crate) struct Contact {
     pub disk: DiskId,
     /// The highest feature level that it supports.
     pub level: u32,
+    /// The disk ids of the voters in its log, unless it is one of them.
+    follows: Option<Vec<Option<DiskId>>>,
+}
+
+impl Contact {
+    /// Returns whether the node has no data of another cluster. It may have a part of this cluster's log, because a leader
+    /// replicates to a new learner before it commits the change, which a failover can still discard.
+    pub fn can_join(&self, membership: &Membership) -> bool {
+        let is_member = |disk: &DiskId| membership.nodes().any(|(_, node)| node.disk == Some(*disk));
+        let is_ours = |disks: &Vec<Option<DiskId>>| disks.is_empty() || disks.iter().flatten().any(is_member);
+        !self.initialized || self.follows.as_ref().is_some_and(is_ours)
+    }
 }
 
 #[cfg(test)]

@@ -136,7 +136,7 @@ impl Replica {
             Err(taken) if view.has_member_at(&node) => self.reach(id, &node).await.map_err(|_| taken)?,
             Err(taken) => return Err(taken),
         };
-        if contact.initialized {
+        if !contact.can_join(&view.membership) {
             return refused(format!(
                 "node {id} already belongs to a cluster; a new node must start with an empty data directory"
             ));

@@ -17,7 +17,7 @@ use crate::apply::testing::node;
 use crate::raft::state_machine::SnapshotData;
 use crate::repair::log_repair::Repair;
 use crate::transport::wire::{self, Route};
-use crate::types::{Entry, LogId, Node, NodeId, SnapshotMeta, Vote};
+use crate::types::{Entry, LogId, Membership, Node, NodeId, SnapshotMeta, Vote};
 use crate::{FaultCell, Peers, Replica, ReplicationConfig};
 use counterfoil_machine as machine;
 use counterfoil_proto::raft::v1 as pb;
@@ -102,6 +102,29 @@ async fn a_stream_whose_entries_are_purged_is_replaced_by_a_snapshot() {
     let learner = start(learner_dir.path(), 2).await;
     tokio::spawn(learner.service().router(Ok).serve_with_incoming(incoming));
     learner.shared.raft.wait(Some(TIMEOUT)).snapshot(last, "the learner's snapshot").await.expect("installed");
+    leader.shutdown().await;
+    learner.shutdown().await;
+}
+
+#[tokio::test]
+async fn a_node_with_a_part_of_the_log_can_join_only_that_cluster() {
+    let cluster = |id, disk| {
+        let node = Node { disk: Some(DiskId(disk)), ..Node::at("127.0.0.1:0", "") };
+        Membership::new(vec![[id].into()], std::collections::BTreeMap::from([(id, node)])).expect("valid")
+    };
+    let dirs = [(); 2].map(|()| tempfile::tempdir().expect("a directory"));
+    let (leader, learner) = (start(dirs[0].path(), 1).await, start(dirs[1].path(), 2).await);
+    let incoming = TcpIncoming::bind(([127, 0, 0, 1], 0).into()).expect("a port");
+    let node = Node::at(incoming.local_addr().expect("an address").to_string(), "");
+    tokio::spawn(learner.service().router(Ok).serve_with_incoming(incoming));
+
+    let entries = vec![Entry::new_membership(LogId::new_term_index(1, 0), cluster(1, 1))];
+    let request =
+        AppendEntriesRequest { vote: Vote::new_committed(1, 1), prev_log_id: None, entries, leader_commit: None };
+    learner.shared.raft.append_entries(request).await.expect("running").expect("appended");
+    learner.shared.raft.wait(Some(TIMEOUT)).voter_ids([1], "the membership").await.expect("stored");
+    let contact = leader.contact(2, &node).await.expect("a response");
+    assert_eq!([cluster(1, 1), cluster(1, 7)].map(|it| contact.can_join(&it)), [true, false]);
     leader.shutdown().await;
     learner.shutdown().await;
 }

@@ -425,7 +425,12 @@ impl RaftService for Service {
             let raft = self.raft.clone();
             let initialized = tokio::spawn(async move { raft.is_initialized().await.map_err(stopped) });
             let initialized = initialized.await.map_err(|error| Status::unavailable(error.to_string()))??;
+            let stored = Arc::clone(&self.raft.metrics().borrow_watched().membership_config);
+            let is_voter = stored.voter_ids().any(|id| id == self.peers.me());
+            let disks = stored.voter_ids().map(|id| stored.membership().get_node(&id).and_then(|node| node.disk));
+            let disks = disks.map(|disk| disk.map(wire::disk).unwrap_or_default()).collect();
             Ok(pb::GetStateResponse {
+                follows: (!is_voter).then_some(pb::Voters { disks }),
                 initialized,
                 disk: wire::disk(self.peers.disk()),
                 feature_level: self.config.level_known,
