@@ -183,7 +183,7 @@ fn venue_commands(objects: &Objects) -> Vec<Body> {
         }),
         Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: String::new() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: false }),
-        Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 2 }),
+        Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 2, corrects_first_price: false }),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, ..Default::default() }),
         Body::EditTradingCalendar(Box::new(pb::EditTradingCalendar { market_id, ..Default::default() })),
         Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, ..Default::default() })),

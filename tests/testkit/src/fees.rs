@@ -17,6 +17,7 @@ pub struct Payer {
     pub schedule: FeeSchedule,
     pub exact: i128,
     pub paid: i128,
+    pub notional: i128,
     pub revised: Totals,
 }
 
@@ -86,7 +87,8 @@ impl Payer {
         let fees @ UnitFees { maker, taker, minimum, maximum } = self.schedule.unit_fees;
         let (per_unit, paid) = (if is_taker { taker } else { maker }, Amount(self.paid as i64));
         let withheld = if self.side == Side::Sell { withheld as i32 } else { 0 };
-        let recorded = OrderFees { per_unit, minimum, maximum, accrued: self.exact, paid, withheld };
+        let notional = Amount(self.notional as i64);
+        let recorded = OrderFees { per_unit, minimum, maximum, accrued: self.exact, paid, notional, withheld };
         (fees != UnitFees::default()).then_some(recorded)
     }
 

@@ -346,7 +346,12 @@ impl Fold {
             EventBody::TradeReported(report) => self.report_event(sequence, report, postings),
             EventBody::TradeSettled(trade) => self.settled_event(sequence, trade, postings),
             EventBody::TradeCancelled(it) => {
-                assert_eq!(self.venue.trades[&it.trade.id], it.trade);
+                let mut settled = self.venue.trades[&it.trade.id];
+                // The reference model checks the refunds of orders with bounds.
+                if settled.terms.has_bounds() {
+                    settled.terms.fees = it.trade.terms.fees;
+                }
+                assert_eq!(settled, it.trade);
                 assert!(self.venue.cancelled.insert(it.trade.id), "{it:?} was cancelled twice");
             }
             EventBody::PriceBandsSet(_) => expect(postings, &[]),

@@ -35,6 +35,9 @@ pub enum Verb {
         target: Target,
         /// New reference price in the quote asset; must be a multiple of the tick size
         price: String,
+        /// Also replace the asset's first price, which positions use as the cost of the balances from before it
+        #[arg(long)]
+        corrects_first_price: bool,
     },
     /// Set or show how auctions end. Setting any rule resets the rules that you omit to their defaults
     AuctionRules(Rules),
@@ -123,10 +126,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             }
             context.execute(target.key, Body::DelistMarket(api::DelistMarket { market_id: market.market_id })).await
         }
-        Verb::Reference { target, price } => {
+        Verb::Reference { target, price, corrects_first_price } => {
             let market = context.names.market(&target.market).await?;
             let price = positive("PRICE", &price, market.price_scale())?;
-            let set = api::SetReferencePrice { market_id: market.market.market_id, price };
+            let set = api::SetReferencePrice { market_id: market.market.market_id, price, corrects_first_price };
             context.execute(target.key, Body::SetReferencePrice(set)).await
         }
         Verb::AuctionRules(args) => auction_rules(context, args).await,

@@ -32,6 +32,8 @@ pub struct Order {
     pub held: i64,
     /// Price × quantity of its fills, in the smallest units of both assets.
     pub exact: i128,
+    /// The notional of its fills.
+    pub spent: i128,
     /// The unrounded fees: the sum of rate × notional over the order's fills. For a sell, this also includes the amount
     /// by which rounding made its proceeds less than the notional.
     pub fee_exact: i128,
@@ -75,6 +77,7 @@ impl Order {
             side: self.side,
             schedule: self.fees,
             exact: self.fee_exact,
+            notional: self.spent,
             paid: self.fee_paid.into(),
             revised: self.revised,
         }

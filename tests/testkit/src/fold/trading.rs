@@ -24,7 +24,7 @@ impl Fold {
                     open: accepted.order.quantity.0,
                     held: 0,
                     exact: 0,
-                    fee_exact: 0,
+                    fee_exact: 0, spent: 0,
                     fee_paid: 0,
                     revised: (0, 0),
                     revised_fills: 0,
@@ -267,6 +267,7 @@ impl Fold {
                 (Pricing::Limit(limit) | Pricing::MarketToPrice(limit), Side::Sell) => assert!(trade.price >= limit),
                 (Pricing::MarketForBudget(_), side) => assert_eq!(side, Side::Buy),
             }
+            order.spent += i128::from(paid);
             order.open = order.open.checked_sub(trade.quantity.0).expect("a fill must not exceed the open quantity");
             order.filled += trade.quantity.0;
             order.shown =

@@ -25,7 +25,7 @@ two_way! {
     SetMarketPhase { market_id: market, phase };
     SuspendMarket { market_id: market, suspended };
     DelistMarket { market_id: market };
-    SetReferencePrice { market_id: market, price };
+    SetReferencePrice { market_id: market, price, corrects_first_price };
 
     SetFeeTier { tier, market_id: market, rates }
     incoming { unit_fees: or(&wire.unit_fees, "unit_fees", UnitFees::default())? }

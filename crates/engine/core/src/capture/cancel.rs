@@ -27,7 +27,7 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
-        let trade = history.trade(cancel.trade, effects)?.ok_or(Rejection::UnknownTrade)?;
+        let mut trade = history.trade(cancel.trade, effects)?.ok_or(Rejection::UnknownTrade)?;
         if let Some((at, correction)) = self.trade_cancellation(trade.id) {
             let figures = [Figure::CancelledAt(at)].into_iter().chain(correction.map(Figure::ReplacedBy));
             return Err(self.explain(Rejection::TradeCancelled, figures));
@@ -44,6 +44,10 @@ impl Ledger {
             self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new)
         };
         let corrected = cancel.correction.map(correct).transpose()?;
+        if corrected.is_none() && trade.is_from_book() && trade.terms.has_bounds() {
+            trade.terms.fees = self.with_other_fills(&self.markets[market], trade, history, effects)?.terms.refunds();
+            trade.terms.check_range()?;
+        }
         let (reversal, settlement) = self.reversal_and_settlement(market, &trade.terms, corrected.as_ref());
         let reserved = self.reservation_after_revision(&self.markets[market], &trade, corrected.as_ref())?;
         let buyer = self.accounts.slot(trade.terms.buyer).expect("accounts are never removed");

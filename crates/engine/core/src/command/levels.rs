@@ -2,7 +2,7 @@
 
 use super::{
     AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
-    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetRole, SetTradingHours,
+    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetReferencePrice, SetRole, SetTradingHours,
     TradingCalendar, Transaction, UnitFees,
 };
 use crate::rules::{AUCTION_KINDS_SINCE, LEASES_SINCE, SESSIONS_SINCE};
@@ -30,6 +30,12 @@ impl CreateMarket {
 impl AmendMarket {
     pub(super) const fn since(&self) -> u32 {
         if self.unit_fees.is_some() { 4 } else { 3 }
+    }
+}
+
+impl SetReferencePrice {
+    pub(super) const fn since(&self) -> u32 {
+        if self.corrects_first_price { 4 } else { 3 }
     }
 }
 

@@ -218,7 +218,7 @@ commands! {
     /// Suspends a market, or lifts its suspension.
     104 => SuspendMarket(SuspendMarket), 3, ADMIN, suspend_market(it);
     /// Sets a market's reference price.
-    105 => SetReferencePrice(SetReferencePrice), 3, ADMIN, set_reference_price(it);
+    105 => SetReferencePrice(SetReferencePrice), it.since(), ADMIN, set_reference_price(it);
     /// Sets how a market's auctions end.
     106 => SetAuctionRules(SetAuctionRules), 3, ADMIN, set_auction_rules(it);
     /// Sets a market's calendar and schedule, with immediate effect.

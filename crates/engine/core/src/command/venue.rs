@@ -137,6 +137,10 @@ record! {
         /// The new reference price.
         pub price: Price,
     }
+    optional {
+        /// Whether the price also replaces the base asset's first price in this currency.
+        1 => pub corrects_first_price: bool,
+    }
 }
 
 record! {

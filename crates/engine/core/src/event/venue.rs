@@ -137,6 +137,8 @@ record! {
         pub accrued: i128,
         /// The fees that the earlier fills paid.
         pub paid: Amount,
+        /// The notional of the earlier fills.
+        pub notional: Amount,
         /// The part of this trade's notional that rounding withheld from a seller.
         pub withheld: i32,
     }
@@ -208,7 +210,7 @@ record! {
 record! {
     /// A trade was cancelled. The event's postings reverse it. If it was corrected, `TradeSettled` follows.
     pub struct TradeCancelled {
-        /// The cancelled trade.
+        /// The cancelled trade, with the fees that are refunded.
         pub trade: SettledTrade,
         /// The market's last trade price after the whole command.
         pub last_price: Option<Price>,

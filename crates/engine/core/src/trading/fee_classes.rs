@@ -115,7 +115,7 @@ impl MarketEntry {
     /// Returns an order's terms for its next fill, and the totals of its earlier fills as they were executed.
     pub(super) fn order_fees(&self, order: &Order, is_taker: bool) -> OrderFees {
         let terms = self.unit_fees(order).and_then(|fees| fees.of_new_order(is_taker)).unwrap_or_default();
-        OrderFees { accrued: self.accrued(order), paid: order.fee_paid, ..terms }
+        OrderFees { accrued: self.accrued(order), paid: order.fee_paid, notional: order.filled_notional, ..terms }
     }
 
     /// Returns what a trade records about its orders' fees per unit.

@@ -23,7 +23,11 @@ impl Ledger {
     }
 
     pub(super) fn trader(&self, order: &Order) -> Trader {
-        self.self_trade_group(order.account).map_or(Trader::Account(order.account), Trader::Group)
+        self.trader_of(order.account)
+    }
+
+    pub(super) fn trader_of(&self, account: AccountId) -> Trader {
+        self.self_trade_group(account).map_or(Trader::Account(account), Trader::Group)
     }
 
     /// Returns whether self-trade prevention applies to two orders.

@@ -291,6 +291,14 @@ impl Ledger {
         }
     }
 
+    /// Replaces the first price of a market's base asset, if the market is in the asset's currency.
+    pub(super) fn correct_first_price(&mut self, market: Slot, price: Price) {
+        let entry = &self.markets[market];
+        if let Some(&opening) = self.positions.opening(entry.base).filter(|it| it.currency == entry.market.quote) {
+            self.set_opening(entry.base, Some(Opening { revised: entry.fine(price), ..opening }));
+        }
+    }
+
     fn has_trades_in(&self, asset: Slot, currency: AssetId) -> bool {
         let mut markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot]);
         markets.any(|entry| entry.market.quote == currency && entry.has_trades())

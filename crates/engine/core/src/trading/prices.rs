@@ -75,6 +75,9 @@ impl Ledger {
             return Err(self.price_not_on_tick(&self.markets[slot].market, set.price));
         }
         self.note_price(slot, set.price);
+        if set.corrects_first_price {
+            self.correct_first_price(slot, set.price);
+        }
         let at = self.next_sequence();
         self.update_control(slot, |state| (state.last_reference, state.reference_set_at) = (Some(set.price), at));
         self.apply_operator_price(slot);

@@ -7,11 +7,13 @@
 //! | For an auction | The reference price, or else the best opposite price |
 //! | With a stop | The stop price |
 //!
+//! Orders that self-trade prevention excludes give no price.
 //! A trailing stop enters with the loosest worst price that it can require, and gets its final one when it is triggered.
 //! An order for an auction is checked again when the auction ends, because the reference price may have changed.
 
 use super::clearing::Clearing;
 use super::markets::MarketEntry;
+use super::matching::MATCHES_MAX;
 use super::terms::TermsKey;
 use super::trailing::RATE_UNIT;
 use crate::command::{NewOrder, OrderTerms, Pricing};
@@ -39,8 +41,8 @@ impl MarketEntry {
     }
 
     /// Returns the price at which a new order starts to execute or, for a trailing stop, the worst such price.
-    fn starting_price(&self, side: Side, terms: &OrderTerms) -> Option<Price> {
-        let (best, reference) = (self.book.side(side.opposite()).best_price(), self.reference_price());
+    fn starting_price(&self, side: Side, terms: &OrderTerms, best: Option<Price>) -> Option<Price> {
+        let reference = self.reference_price();
         if !terms.has_stop() {
             // An order that rests beyond a band, on the side that favours this order, trades at the band's edge.
             let range = self.price_range();
@@ -68,8 +70,17 @@ impl Ledger {
         let Some(rate) = terms.protection else { return Ok(new.clone()) };
         self.active_account(new.account)?;
         let market = &self.markets[self.open_market(new.market)?];
-        let start = market.starting_price(new.side, terms).ok_or(Rejection::NoMarketPrice)?;
+        let best = self.best_price_of_others(market, new);
+        let start = market.starting_price(new.side, terms, best).ok_or(Rejection::NoMarketPrice)?;
         Ok(NewOrder { pricing: Pricing::MarketToPrice(market.protected_price(new.side, start, rate)), ..new.clone() })
+    }
+
+    /// Returns the best price among the opposite orders that a new order can reach and may trade with.
+    fn best_price_of_others(&self, market: &MarketEntry, new: &NewOrder) -> Option<Price> {
+        let trader = self.trader_of(new.account);
+        let reachable = market.book.side(new.side.opposite()).slots(&self.orders).take(MATCHES_MAX as usize);
+        let mut orders = reachable.map(|slot| &self.orders.entries[slot].order);
+        orders.find(|order| self.trader(order) != trader)?.limit()
     }
 
     /// Returns the worst price of an open order that starts to execute at a price, if the order is protected.

@@ -7,6 +7,7 @@ use super::markets::MarketEntry;
 use super::reservation::reservation;
 use super::terms::{OrderKey, TermsKey};
 use super::unit_fees::{CARRIED_ROUNDING_MAX, FeeTotals, Fill, Party};
+use crate::command::TradeFees;
 use crate::event::{Effects, FeeBasis, OrderFees, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
@@ -17,7 +18,8 @@ use crate::types::{Amount, FeeRate, OrderId, Side};
 
 impl TradeTerms {
     /// Returns whether the fee of either side has a minimum or a maximum.
-    pub(crate) fn has_bounds(&self) -> bool {
+    #[must_use]
+    pub fn has_bounds(&self) -> bool {
         self.bounded_party(Side::Buy).or(self.bounded_party(Side::Sell)).is_some()
     }
 
@@ -37,6 +39,12 @@ impl TradeTerms {
         })
     }
 
+    /// Returns the fees that the trade's cancellation refunds. `self` has the totals of the orders' other fills.
+    pub(crate) fn refunds(&self) -> TradeFees {
+        let refund = |side, fee| self.bounded_party(side).map_or(fee, |party| party.refund(fee));
+        TradeFees { buyer: refund(Side::Buy, self.fees.buyer), seller: refund(Side::Sell, self.fees.seller) }
+    }
+
     /// Returns one side's terms, if its fee has bounds.
     fn bounded_party(&self, side: Side) -> Option<Party> {
         let FeeBasis::Rates(rates) = self.fee_basis? else { return None };
@@ -54,6 +62,21 @@ impl TradeTerms {
         let paid = if side == Side::Buy { self.fees.buyer } else { self.fees.seller };
         let party = self.bounded_party(side)?;
         Some(FeeTotals { accrued: fill.accrual(party) + party.order.rounding(), paid })
+    }
+}
+
+impl Party {
+    /// Returns what the order has paid beyond what it owes without a fill that has paid `fee`. The cancellation of a fill
+    /// neither collects an unpaid fee of the other fills nor pays their rebate.
+    fn refund(self, Amount(fee): Amount) -> Amount {
+        let OrderFees { accrued, paid: Amount(paid), notional: Amount(notional), .. } = self.order;
+        if notional == 0 {
+            return Amount(fee.saturating_add(paid));
+        }
+        let payable = if self.side == Side::Sell { notional } else { i64::MAX };
+        let due = self.order.owed(accrued).min(payable.into()) - i128::from(paid);
+        let kept = due.clamp((-paid.max(0)).into(), fee.max(0).into());
+        Amount(fee.saturating_sub(i64::try_from(kept).expect("it is clamped to 64 bits")))
     }
 }
 
@@ -85,9 +108,12 @@ impl Ledger {
                 last.bounded_party(side).zip(last.share(market, side)).expect("an order keeps its bounds");
             let executed = FeeTotals { accrued: party.order.accrued, paid: party.order.paid }.plus(share);
             let FeeTotals { accrued, paid } = executed.plus(market.revised_fees(trade.order(side))).plus(without);
+            let revised = self.revision(trade.order(side), self.sequence()).unwrap_or_default().notional;
+            let notional = i128::from(party.order.notional.0) + i128::from(last.notional.0 - trade.terms.notional.0);
+            let notional = Amount(i64::try_from(notional + revised).unwrap_or(i64::MAX));
             let Some(FeeBasis::Rates(rates)) = &mut trade.terms.fee_basis else { unreachable!("the fee has bounds") };
             let own = if side == Side::Buy { &mut rates.unit_fees.buyer } else { &mut rates.unit_fees.seller };
-            *own = own.map(|terms| OrderFees { accrued, paid, ..terms });
+            *own = own.map(|terms| OrderFees { accrued, paid, notional, ..terms });
         }
         Ok(trade)
     }

@@ -14,7 +14,7 @@ const FIRST_PRICE: u64 = 100;
 const DEALER: AccountId = AccountId(7);
 
 fn reference(price: u64) -> Body {
-    Body::SetReferencePrice(SetReferencePrice { market: BOLT_USD, price: Price(price) })
+    Body::SetReferencePrice(SetReferencePrice { market: BOLT_USD, price: Price(price), corrects_first_price: false })
 }
 
 fn report([buyer, seller]: [AccountId; 2], quantity: u64, price: u64) -> Body {

@@ -143,6 +143,35 @@ fn correction_and_its_inverse_restore_every_balance() {
 }
 
 #[test]
+fn an_order_with_bounds_pays_the_fee_of_its_fills_that_stand() {
+    for seed in 0..u64::from(cases()) {
+        let rng = &mut Rng::new(seed);
+        let (per_unit, side) = (*rng.pick(&[0, 300_000, 9_000_000]), *rng.pick(&[Side::Buy, Side::Sell]));
+        let unit_fees = Some(UnitFees { maker: per_unit, taker: per_unit, minimum: Amount(5), maximum: Amount(60) });
+        let fill = |quantities: &[u64]| {
+            let mut exchange = coins(0, 0);
+            let amend = AmendMarket { market: MARKET, unit_fees, ..AmendMarket::default() };
+            exchange.accept(Body::AmendMarket(Box::new(amend)));
+            enter(&mut exchange, side, 3_000, 100);
+            let trade = |quantity: &u64| {
+                enter(&mut exchange, side.opposite(), *quantity, 100);
+                exchange.ledger.sequence()
+            };
+            (quantities.iter().map(trade).collect::<Vec<_>>(), exchange)
+        };
+        let mut quantities: Vec<u64> = (0..4).map(|_| *rng.pick(&[2, 100, 500, 750])).collect();
+        let (mut trades, mut revised) = fill(&quantities);
+        while !trades.is_empty() {
+            let index = rng.below(trades.len() as u64) as usize;
+            let cancel = CancelTrade { trade: trades.remove(index), correction: None, allow_overdraft: false };
+            quantities.remove(index);
+            revised.accept(Body::CancelTrade(Box::new(cancel)));
+            assert_eq!(balances(&revised), balances(&fill(&quantities).1), "seed {seed}");
+        }
+    }
+}
+
+#[test]
 fn trailing_stops_are_as_if_cancelled_trades_had_not_happened() {
     for seed in 0..u64::from(cases()) {
         let rng = &mut Rng::new(seed);

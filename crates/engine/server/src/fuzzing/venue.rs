@@ -42,7 +42,7 @@ pub(super) fn commands() -> Vec<Body> {
         Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: "DESK".to_owned() }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: "GOLD".to_owned() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),
-        Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 100 }),
+        Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 100, corrects_first_price: false }),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 5 }),
         Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes, calendar: None })),
         Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes: Vec::new(), calendar })),

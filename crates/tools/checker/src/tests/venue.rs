@@ -32,7 +32,7 @@ fn foreign_venue_commands_are_reconstructed_from_records() {
         Body::AmendMarket(api::AmendMarket { market_id, taker_fee: Some(50_000), ..Default::default() }),
         Body::SetFeeTier(api::SetFeeTier { tier: tier.clone(), market_id: 0, rates, unit_fees: None }),
         Body::AssignFeeTier(api::AssignFeeTier { account_id: ANN, tier }),
-        Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 10 }),
+        Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 10, corrects_first_price: false }),
         Body::SetAuctionRules(api::SetAuctionRules { market_id, ..Default::default() }),
         Body::SuspendMarket(api::SuspendMarket { market_id, suspended: true }),
         Body::SuspendMarket(api::SuspendMarket { market_id, suspended: false }),
@@ -79,7 +79,7 @@ fn foreign_phase_commands_that_extend_an_auction_are_reconstructed() {
     let bands = Some(api::PriceBands { static_band: 100_000, dynamic_band: 0, auction_seconds: 3_600 });
     for body in [
         Body::SetPriceBands(api::SetPriceBands { market_id, bands }),
-        Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 100 }),
+        Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 100, corrects_first_price: false }),
         phase(api::Phase::Auction),
         order(ANN, api::Side::Sell, 5, 3),
         order(BOB, api::Side::Buy, 5, 3),

@@ -43,7 +43,7 @@ fn payer(side: Side, rate: FeeRate, recorded: Option<OrderFees>) -> Payer {
     let OrderFees { per_unit, minimum, maximum, accrued, paid, .. } = recorded.unwrap_or_default();
     let unit_fees = UnitFees { maker: per_unit, taker: per_unit, minimum, maximum };
     let schedule = FeeSchedule { rates: FeeRates { maker: rate, taker: rate }, unit_fees };
-    Payer { side, schedule, exact: accrued, paid: paid.0.into(), revised: (0, 0) }
+    Payer { side, schedule, exact: accrued, paid: paid.0.into(), notional: 0, revised: (0, 0) }
 }
 
 /// Returns the units that a cancellation or a correction takes back.
@@ -115,7 +115,7 @@ impl Model {
         };
         // Only a report uses the current fees per unit, and both of its sides are takers.
         let [of_buyer, of_seller] = schedules
-            .map(|schedule| Payer { side: Side::Buy, schedule, exact: 0, paid: 0, revised: (0, 0) }.recorded(true, 0));
+            .map(|schedule| Payer { side: Side::Buy, schedule, exact: 0, paid: 0, notional: 0, revised: (0, 0) }.recorded(true, 0));
         TradeRates { buyer, seller, unit_fees: TradeUnitFees { buyer: of_buyer, seller: of_seller } }
     }
 
@@ -299,9 +299,29 @@ impl Model {
             }
             let Some(FeeBasis::Rates(rates)) = &mut terms.fee_basis else { unreachable!("the fee has bounds") };
             let recorded = if side == Side::Buy { &mut rates.unit_fees.buyer } else { &mut rates.unit_fees.seller };
-            *recorded = Some(OrderFees { accrued: totals.0, paid: Amount(totals.1 as i64), ..own });
+            let paid = Amount(totals.1 as i64 + self.kept_fees.get(&order(trade)).unwrap_or(&0));
+            let others = fills().filter(|it| it.id != trade.id && !self.cancelled_trades.contains(&it.id));
+            let notional = Amount(others.map(|it| it.terms.notional.0).sum());
+            *recorded = Some(OrderFees { accrued: totals.0, paid, notional, ..own });
         }
         terms
+    }
+
+    /// Returns the trade that a command cancels, with the fees that it refunds.
+    fn refunded(&self, cancel: &CancelTrade) -> Option<SettledTrade> {
+        let mut trade = self.find_trade(cancel.trade)?;
+        if cancel.correction.is_some() || !trade.is_from_book() {
+            return Some(trade);
+        }
+        let terms = self.with_other_fills(&trade);
+        let TradeFees { buyer, seller } = &mut trade.terms.fees;
+        for (side, fee) in [(Side::Buy, buyer), (Side::Sell, seller)] {
+            let Some((others, _)) = fees::share(&terms, side, 1) else { continue };
+            let (due, paid) = (payer(side, FeeRate(0), Some(others)).due(0) as i64, others.paid.0);
+            let due = if side == Side::Sell { due.min(others.notional.0 - paid) } else { due };
+            fee.0 -= if others.notional.0 == 0 { -paid } else { due.min(fee.0.max(0)).max(-paid.max(0)) };
+        }
+        Some(trade)
     }
 
     /// Returns those of a trade's orders that are open, with their fees after a revision.
@@ -365,7 +385,7 @@ impl Model {
     }
 
     pub(super) fn check_cancel_trade(&self, cancel: &CancelTrade, rejections: &mut Vec<Rejection>) {
-        let Some(trade) = self.find_trade(cancel.trade) else { return rejections.push(Rejection::UnknownTrade) };
+        let Some(trade) = self.refunded(cancel) else { return rejections.push(Rejection::UnknownTrade) };
         rejections.extend(self.cancelled_trades.contains(&trade.id).then_some(Rejection::TradeCancelled));
         let is_closed = |id: &AccountId| self.accounts[id].state == AccountState::Closed;
         rejections
@@ -403,7 +423,10 @@ impl Model {
     }
 
     pub(super) fn cancel_trade(&mut self, cancel: &CancelTrade) -> Vec<EventBody> {
-        let old = self.find_trade(cancel.trade).expect("checked");
+        let old = self.refunded(cancel).expect("checked");
+        let charged = self.find_trade(old.id).expect("checked").terms.fees;
+        *self.kept_fees.entry(old.buy_order).or_default() += charged.buyer.0 - old.terms.fees.buyer.0;
+        *self.kept_fees.entry(old.sell_order).or_default() += charged.seller.0 - old.terms.fees.seller.0;
         let (market, new) = (old.terms.market, self.corrected(&old, cancel));
         let [reversal, correction] = self.cancellation(old.terms, new);
         self.cancelled_trades.insert(old.id);

@@ -22,7 +22,9 @@ impl Model {
             return Some(new.clone());
         };
         let in_book = self.orders.iter().filter(|it| it.new.market == new.market && it.new.side != new.side);
-        let prices = in_book.filter(|it| !it.terms.waits()).filter_map(Order::limit);
+        let trader = |account| self.groups.get(&account).ok_or(account);
+        let of_others = in_book.filter(|it| trader(it.new.account) != trader(new.account));
+        let prices = of_others.filter(|it| !it.terms.waits()).filter_map(Order::limit);
         let best = if new.side == Side::Buy { prices.min() } else { prices.max() };
         let reference = self.reference_price(new.market);
         let start = match terms.stop {

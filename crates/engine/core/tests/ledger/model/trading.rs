@@ -93,6 +93,7 @@ impl Order {
             side: self.new.side,
             schedule: self.fees,
             exact: self.fee_exact,
+            notional: self.spent,
             paid: self.fee_paid,
             revised: self.revised,
         }

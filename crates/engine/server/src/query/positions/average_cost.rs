@@ -46,6 +46,12 @@ impl Position {
         self.weighted_prices = self.weighted_prices.saturating_add(quantity.saturating_mul(trade.price.0.into()));
     }
 
+    /// Adds the part of a cancelled trade's fee that the order still owes for its other fills.
+    pub fn keep_fee(&mut self, account: AccountId, charged: &TradeTerms, refunded: &TradeTerms) {
+        let fee = |trade: &TradeTerms| if account == trade.buyer { trade.fees.buyer } else { trade.fees.seller };
+        self.fees += i128::from(fee(charged).0) - i128::from(fee(refunded).0);
+    }
+
     /// Values the position at the market's price, or at the account's last fill if there is none. `divisor` converts
     /// price × quantity to quote units.
     pub fn valued(&self, market: MarketId, last_price: Option<Price>, divisor: u64) -> pb::MarketPosition {

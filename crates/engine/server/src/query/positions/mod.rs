@@ -20,7 +20,7 @@ use crate::limits::CACHED_POSITIONS_MAX;
 use crate::market::lru::Lru;
 use crate::market::revisions::{Revisions, last_price};
 use counterfoil_core::Ledger;
-use counterfoil_core::event::SettledTrade;
+use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::rules::POSITIONS_SINCE;
 use counterfoil_core::trading::AssetPosition;
 use counterfoil_core::types::{AccountId, MarketId, Price, Sequence, Timestamp};
@@ -100,6 +100,14 @@ impl PositionCache {
             let (record, body, _) = events.event(sequence)?;
             let mut trade = SettledTrade::of(sequence, record.stamp.time, body).filter(|it| it.original == sequence);
             let next = Arc::make_mut(&mut state);
+            if let EventBody::TradeCancelled(cancelled) = body
+                && cancelled.trade.terms.has_bounds()
+            {
+                let SettledTrade { id, terms: refunded, .. } = cancelled.trade;
+                let (record, body, _) = events.event(id)?;
+                let charged = SettledTrade::of(id, record.stamp.time, body).ok_or(ApiError::Faulty)?.terms;
+                next.positions.entry(charged.market).or_default().keep_fee(account, &charged, &refunded);
+            }
             if let Some(revision) = revisions.latest.get(&sequence) {
                 trade = revision.correction;
                 next.revised_through = next.revised_through.max(revision.sequence);
@@ -120,6 +128,7 @@ impl PositionCache {
         }
         self.save(account, &state);
         let wanted = state.positions.iter().filter(|(id, _)| market.is_none_or(|market| market == **id));
+        let wanted = wanted.filter(|(_, position)| **position != Position::default());
         let past_price = |id| if is_past { last_price(reading, id, Sequence(1)..=last, last) } else { Ok(None) };
         let marked = wanted.map(|(id, position)| Ok((*id, *position, past_price(*id)?)));
         marked.collect::<Result<_, _>>().map(Some)

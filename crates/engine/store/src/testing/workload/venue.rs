@@ -109,7 +109,7 @@ fn auction() -> Vec<Body> {
         Body::SetTradingHours(Box::new(SetTradingHours { market, changes, calendar, older_form: false })),
         Body::SetAuctionRules(SetAuctionRules { market, rules, seed: 7 }),
         Body::SetPriceBands(SetPriceBands { market, bands }),
-        Body::SetReferencePrice(SetReferencePrice { market, price: Price(100) }),
+        Body::SetReferencePrice(SetReferencePrice { market, price: Price(100), corrects_first_price: false }),
         Body::NewOrder(NewOrder::limit(BUYER, market, Side::Buy, Quantity(1), Price(150))),
         Body::NewOrder(NewOrder::limit(SELLER, market, Side::Sell, Quantity(1), Price(150))),
         Body::SetMarketPhase(SetMarketPhase { market, phase: Phase::Continuous }),
