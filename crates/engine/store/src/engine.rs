@@ -396,7 +396,7 @@ impl Engine {
         assert!(self.outgoing.is_none(), "the previous state write must finish first");
         self.tracker.follow(&mut self.ledger);
         let too_many = self.tracker.changed_count() * PAGE_BYTES_MAX > self.options.dirty_bytes_max;
-        let whole = whole || too_many || self.last_write.is_bloated();
+        let whole = self.tracker.shrink() || whole || too_many || self.last_write.is_bloated();
         let pages = if whole { self.tracker.take_all() } else { self.tracker.take_changed() };
         let state = State { checkpoint: self.checkpoint(), pages: self.tracker.page_count(), runs: self.index.runs() };
         self.written_runs = Arc::downgrade(&state.runs);
@@ -495,7 +495,9 @@ impl Engine {
         self.check()?;
         self.writer.begin_closing();
         self.finish_write()?;
-        if self.last_state_write.1 != self.position {
+        let has_new_run = self.index.freeze_if_large().map(|table| self.persister.push(Job::Table(table))).is_some();
+        self.persister.wait_until(|| !has_new_run || self.index.frozen_count() == 0)?;
+        if has_new_run || self.last_state_write.1 != self.position {
             self.begin_write(false);
             self.finish_write()?;
         }

@@ -10,6 +10,9 @@ use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
 
+/// Fewer empty pages are not worth a new database.
+const SHRINK_PAGES_MIN: usize = 256;
+
 /// Tracks the changes of one ledger.
 #[derive(Debug, Default)]
 pub struct Tracker {
@@ -34,6 +37,12 @@ struct TrackedTable {
 }
 
 impl TrackedTable {
+    /// Returns the number of pages up to the last record.
+    fn used_pages(&self, table: Table) -> usize {
+        let last = self.digests.iter().rposition(|digest| *digest != RecordDigest::NONE);
+        last.map_or(0, |slot| slot / slots_per_page(table) + 1)
+    }
+
     /// Adds a page and returns its number.
     fn add_page(&mut self, table: Table) -> u32 {
         self.changed.push(false);
@@ -140,6 +149,23 @@ impl Tracker {
         changed
     }
 
+    /// Drops the empty pages at the ends of the tables, if they are most of the state. Returns whether it did so, in which
+    /// case all pages must be written to a new database.
+    pub fn shrink(&mut self) -> bool {
+        let used: usize = Table::ALL.iter().map(|table| self.tables[table_index(*table)].used_pages(*table)).sum();
+        if self.page_count() - used < used.max(SHRINK_PAGES_MIN) {
+            return false;
+        }
+        self.take_changed();
+        for &table in Table::ALL {
+            let tracked = &mut self.tables[table_index(table)];
+            tracked.changed.truncate(tracked.used_pages(table));
+            tracked.digests.truncate(tracked.changed.len() * slots_per_page(table));
+            tracked.digests.shrink_to_fit();
+        }
+        true
+    }
+
     /// Returns all pages in order and marks them clean.
     pub fn take_all(&mut self) -> Vec<PageKey> {
         self.take_changed();
@@ -205,6 +231,20 @@ mod tests {
         assert_eq!((image.sums(), sums.sums()), (tracker.sums(), tracker.sums()));
         assert_eq!(image.records().count() as u64, tracker.sums().1);
         assert_eq!(image.into_tracker().page_count(), tracker.page_count());
+    }
+
+    #[test]
+    fn a_table_shrinks_to_its_last_record() {
+        let key = |slot| RecordKey { table: Table::Order, slot };
+        let mut tracker = Tracker::default();
+        for slot in [60, 60_000] {
+            tracker.make_room(key(slot));
+            tracker.note(key(slot), &[1; Table::Order.record_len()]);
+        }
+        assert!(!tracker.shrink());
+        tracker.note(key(60_000), &[0; Table::Order.record_len()]);
+        assert!(tracker.shrink());
+        assert_eq!((tracker.take_all().len(), tracker.sums().1), (3, 1));
     }
 
     #[test]

@@ -114,6 +114,11 @@ impl IndexWriter {
     pub fn freeze(&mut self) -> Option<Arc<Memtable>> {
         self.shared.write().freeze_at(1)
     }
+
+    /// Like [`Self::freeze`], if a restart would read much of the journal to rebuild the memtable.
+    pub fn freeze_if_large(&mut self) -> Option<Arc<Memtable>> {
+        self.shared.write().freeze_at(super::MEMTABLE_ENTRIES / 16)
+    }
 }
 
 /// The locked index, as the ledger uses it while applying one proposal.
