@@ -12,7 +12,7 @@ from oracle import Schema, assert_balances, parquet_table, query_duckdb
 
 RELEASES = Path(__file__).resolve().parents[1] / "released"
 # An export keeps its schema version, so it gets no table that would miss its earlier events.
-VERSION_2_TABLES = ("lot_movements", "value_postings", "market_terms", "account_groups")
+VERSION_2_TABLES = ("lot_movements", "value_postings", "market_terms", "account_groups", "account_terms", "forced_legs")
 
 
 @pytest.fixture(scope="module", params=["86b1b5a"])

@@ -21,8 +21,10 @@ def prepare(cluster: Cluster) -> None:
     fill(cluster)
     cluster.submit(1, {"createAccount": {"accountId": str(LARGEST_ACCOUNT)}})
     cluster.submit(1, {"assignSelfTradeGroup": {"accountId": str(LARGEST_ACCOUNT), "group": "DESK"}})
+    cluster.submit(1, {"transaction": {"legs": [move(ANN, BOB, 1)], "force": True}})
     for asset, scale in ((COARSE, 0), (FINE, 12)):
         cluster.submit(1, {"createAsset": {"assetId": asset, "code": f"SCALE{scale}", "scale": scale, "kind": "CURRENCY"}})
+        cluster.submit(1, {"setAccountAsset": {"accountId": ANN, "assetId": asset, "balanceMax": str(LARGEST_AMOUNT)}})
         cluster.submit(1, *({"transfer": move(ISSUER, LARGEST_ACCOUNT, amount, asset)} for amount in (1, LARGEST_AMOUNT - 1)))
     transaction = {"legs": [move(ANN, BOB, 1)], "memo": MEMO, "metadata": [{"key": "note", "value": MEMO}]}
     cluster.call(1, "CommandService/Submit", {"commands": [{"key": KEY, "transaction": transaction}]})

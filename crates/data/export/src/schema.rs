@@ -65,11 +65,13 @@ pub enum Table {
     ValuePostings,
     MarketTerms,
     AccountGroups,
+    AccountTerms,
+    ForcedLegs,
 }
 
 impl Table {
     /// Every table. `table as usize` is a table's index in this list.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 14] = [
         Self::Assets,
         Self::Markets,
         Self::Accounts,
@@ -82,6 +84,8 @@ impl Table {
         Self::ValuePostings,
         Self::MarketTerms,
         Self::AccountGroups,
+        Self::AccountTerms,
+        Self::ForcedLegs,
     ];
 
     /// Returns the schema version that added the table.
@@ -127,6 +131,8 @@ impl Table {
             Self::ValuePostings => VALUE_POSTINGS,
             Self::MarketTerms => MARKET_TERMS,
             Self::AccountGroups => ACCOUNT_GROUPS,
+            Self::AccountTerms => ACCOUNT_TERMS,
+            Self::ForcedLegs => FORCED_LEGS,
         }
     }
 }
@@ -345,4 +351,23 @@ const ACCOUNT_GROUPS: Definition = table! {
     account_id: AccountId = "The account.",
     account: Text null = "Its name.",
     group_name: Text null = "The group or the tier. Null if the account leaves it.",
+};
+
+const ACCOUNT_TERMS: Definition = table! {
+    "account_terms" "One row each time an account's terms for an asset are set (`account_asset_set`)."
+    account_id: AccountId = "The account.",
+    account: Text null = "Its name.",
+    asset_id: Integer = "The asset.",
+    asset: Text = "Its code.",
+    allowed: Boolean = "Whether a restricted account may hold the asset.",
+    credit_limit: Decimal = "How far the balance may go below zero.",
+    may_issue: Boolean null = "Whether the right to issue the asset is granted or withheld. Null if the command omits it.",
+    balance_max: Decimal null = "The highest balance. Null if the command omits it.",
+    reset_omitted: Boolean = "Whether the omitted terms are removed. Otherwise they are kept.",
+};
+
+const FORCED_LEGS: Definition = table! {
+    "forced_legs" "One row for each leg that a controller forced. The row of `transactions` with the same sequence has its amount."
+    transaction_id: Text = "The transaction.",
+    leg: Integer = "The leg's number.",
 };

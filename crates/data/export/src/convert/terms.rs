@@ -1,11 +1,11 @@
-//! The rows of `market_terms` and `account_groups`.
+//! The rows of `market_terms`, `account_groups`, `account_terms` and `forced_legs`.
 
 use counterfoil_client::api;
 use counterfoil_client::api::event::Body;
 
-use super::text::optional;
+use super::text::{ShortText, optional};
 use super::{Converter, MISSING_ASSET, decimal, optional_id};
-use crate::rows::Value::{self, Decimal, Integer, Null};
+use crate::rows::Value::{self, Boolean, Decimal, Integer, Null, Text};
 use crate::schema::{DECIMAL_SCALE, Table};
 
 /// The factor from a rate in millionths to a [`Value::Decimal`].
@@ -39,6 +39,10 @@ impl Converter<'_> {
             }
             Body::FeeTierAssigned(it) => self.account_group(it.account_id, &it.tier),
             Body::SelfTradeGroupAssigned(it) => self.account_group(it.account_id, &it.group),
+            Body::AccountAssetSet(it) => self.account_terms(it),
+            Body::LegChanged(it) if it.forced => {
+                self.push(Table::ForcedLegs, &[ShortText::hex(&it.transaction_id).required(), Integer(it.leg.into())]);
+            }
             _ => {}
         }
     }
@@ -62,6 +66,23 @@ impl Converter<'_> {
             it.unit_fees.map_or(Null, |fees| decimal(quote, fees.maximum)),
         ];
         self.push(Table::MarketTerms, &row);
+    }
+
+    fn account_terms(&mut self, it: &api::SetAccountAsset) {
+        let (id, name) = self.account(it.account_id);
+        let asset = self.asset(it.asset_id);
+        let row = [
+            id,
+            name,
+            Integer(it.asset_id.into()),
+            Text(&asset.code),
+            Boolean(it.allowed),
+            decimal(asset, it.credit_limit),
+            it.may_issue.map_or(Null, Boolean),
+            it.balance_max.map_or(Null, |max| decimal(asset, max)),
+            Boolean(it.reset_omitted),
+        ];
+        self.push(Table::AccountTerms, &row);
     }
 
     fn account_group(&mut self, account_id: u64, group: &str) {

@@ -244,3 +244,20 @@ fn a_change_in_value_has_an_offset_unless_it_stays_in_the_plant() {
         ]
     );
 }
+
+#[test]
+fn limits_and_the_legs_that_pass_them_have_rows() {
+    let account = api::CreateAccount { account_id: 77, ..Default::default() };
+    let terms = api::SetAccountAsset {
+        account_id: 77,
+        asset_id: USD,
+        credit_limit: 150,
+        balance_max: Some(-5),
+        ..Default::default()
+    };
+    let leg = |leg, forced| Body::LegChanged(api::LegChanged { leg, forced, asset_id: USD, ..Default::default() });
+    let events = [Body::AccountCreated(account), Body::AccountAssetSet(terms), leg(1, false), leg(2, true)];
+    let events = events.map(|body| (body, Vec::new()));
+    assert_eq!(rows(events.to_vec(), Table::AccountTerms, "credit_limit may_issue balance_max"), ["1.5 - -0.05"]);
+    assert_eq!(rows(events.to_vec(), Table::ForcedLegs, "leg"), ["2"]);
+}
