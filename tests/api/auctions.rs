@@ -96,7 +96,12 @@ async fn market_reports_its_reference_price_and_the_kind_of_its_auction() {
     let node = cluster.only();
     node.accept(sell(ANN, 1, 100)).await;
     node.accept(buy(BOB, 1, 100)).await;
-    node.accept(command(Body::SetReferencePrice(pb::SetReferencePrice { market_id: MARKET, price: 40, corrects_first_price: false }))).await;
+    node.accept(command(Body::SetReferencePrice(pb::SetReferencePrice {
+        market_id: MARKET,
+        price: 40,
+        corrects_first_price: false,
+    })))
+    .await;
     let positions = pb::ListPositionsRequest { account_id: BOB, ..Default::default() };
     let positions =
         super::positions::trading(node).list_positions(positions).await.expect("a list").into_inner().positions;

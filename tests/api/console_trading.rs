@@ -198,7 +198,10 @@ async fn pages_show_market_administration_and_trade_capture() {
 
     let bands = Some(pb::PriceBands { dynamic_band: 100_000, ..Default::default() });
     apply(Body::SetPriceBands(pb::SetPriceBands { market_id, bands })).await;
-    let now = apply(Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 20_000, corrects_first_price: false })).await.time;
+    let now =
+        apply(Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 20_000, corrects_first_price: false }))
+            .await
+            .time;
     let changes = vec![pb::PhaseChange { time: now + 3_600_000_000_000, phase: pb::Phase::Closed.into() }];
     apply(Body::SetMarketSchedule(pb::SetMarketSchedule { market_id, changes })).await;
     shows(&web, SCREEN, &["Price band 180.00 to 220.00", "Next scheduled phase: closed"]).await;

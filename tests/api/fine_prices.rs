@@ -108,3 +108,16 @@ async fn the_console_trades_at_fine_prices_with_fees_per_unit() {
     shows(&web, "/accounts/11", &["Self-trade group FIRM", "0.4321"]).await;
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_released_rust_client_sees_an_asset_account_as_an_issuer() {
+    let (cluster, _web, [client, _]) = start().await;
+    let r#type = pb::AccountType::Asset.into();
+    let open = pb::OpenAccount { account_id: 77, name: "cash".to_owned(), r#type, ..Default::default() };
+    cluster.only().accept(command(Body::OpenAccount(open))).await;
+    let request = || pb::GetAccountRequest { account_id: 77, consistency: None };
+    let released = cluster.only().queries().get_account(request()).await.unwrap().into_inner();
+    let current = client.get_account(request()).await.unwrap();
+    assert_eq!([released, current].map(|it| it.account.unwrap().issuer), [true, false]);
+    cluster.stop().await;
+}

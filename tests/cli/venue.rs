@@ -387,6 +387,25 @@ fn a_market_has_fine_prices_fees_per_unit_and_self_trade_groups() {
 }
 
 #[test]
+fn the_minimum_fee_is_refunded_with_the_last_fill() {
+    let venue = Venue::start();
+    venue.check(0, "market amend AMZN/USD --minimum-fee 5", &[]);
+    venue.check(0, "market reference AMZN/USD 1000", &[]);
+    venue.check(0, "market reference AMZN/USD 10 --corrects-first-price", &[]);
+    venue.check(0, "order place --market AMZN/USD --account 1001 --side buy --quantity 2 --limit 10", &[]);
+    let trades = [(); 2].map(|()| {
+        venue.check(0, "order place --market AMZN/USD --account 1002 --side sell --quantity 1 --limit 10", &[]);
+        venue.number("trade list --market AMZN/USD", "/trades/0/trade_id")
+    });
+    let positions = "position list --account 1001 --market AMZN/USD";
+    venue.check(0, &format!("trade cancel {}", trades[0]), &[]);
+    venue.check(0, &format!("{positions} --by-market"), &["1 10.00 10.00 10.00 0.00 0.00 5.00"]);
+    venue.check(0, positions, &["10001 10.00 10.00 100010.00 0.00 0.00 5.00"]);
+    venue.check(0, &format!("trade cancel {}", trades[1]), &[]);
+    venue.check(0, positions, &["10000 10.00 10.00 100000.00 0.00 0.00 0.00"]);
+}
+
+#[test]
 fn omitted_market_settings_are_reported_with_their_old_values() {
     let venue = Venue::start();
     let date = day(9);

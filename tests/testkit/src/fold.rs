@@ -170,7 +170,9 @@ impl Fold {
         let cancellation: Vec<_> = cancellation.map(|(_, body, postings)| (body, postings)).collect();
         for (sequence, body, postings) in record.view().events() {
             self.sequence = sequence.0;
-            self.post(postings, is_of_cancellation(body));
+            let is_forced = matches!(body, EventBody::LegChanged(it) if it.forced);
+            postings.iter().for_each(|it| self.check_may_move(it, is_of_cancellation(body), is_forced));
+            self.post(postings);
             if matches!(body, EventBody::Rejected(_)) {
                 let more = |event: &Event| {
                     matches!(
@@ -221,7 +223,7 @@ impl Fold {
         }
     }
 
-    fn post(&mut self, postings: &[Posting], is_cancellation: bool) {
+    fn post(&mut self, postings: &[Posting]) {
         let mut sums: BTreeMap<AssetId, i128> = BTreeMap::new();
         for posting in postings {
             *sums.entry(posting.asset).or_default() += i128::from(posting.amount.0);
@@ -233,18 +235,18 @@ impl Fold {
             assert_eq!(balance.posted, posting.posted.0, "wrong resulting balance in {posting:?}");
             assert_eq!(balance.reserved, posting.reserved.0, "wrong resulting reservation in {posting:?}");
             assert!(balance.reserved >= 0, "{posting:?}");
-            self.check_may_move(posting, is_cancellation);
         }
         assert!(sums.values().all(|sum| *sum == 0), "the postings of an event must balance: {postings:?}");
     }
 
     /// Asserts that a posting does not credit, debit or reserve in a frozen account, or touch a closed one. The
     /// cancellation of a trade also applies to a frozen account.
-    fn check_may_move(&self, posting: &Posting, is_cancellation: bool) {
+    fn check_may_move(&self, posting: &Posting, is_cancellation: bool, is_forced: bool) {
         assert!(self.assets.contains_key(&posting.asset));
         match self.accounts[&posting.account].state {
             AccountState::Active => {}
             AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen if is_cancellation => {}
+            AccountState::DebitsFrozen if is_forced => {}
             AccountState::Frozen => assert!(posting.amount.0 == 0 && posting.hold.0 <= 0, "frozen: {posting:?}"),
             AccountState::DebitsFrozen => assert!(posting.amount.0 >= 0 && posting.hold.0 <= 0, "frozen: {posting:?}"),
             AccountState::CreditsFrozen => assert!(posting.amount.0 <= 0, "frozen: {posting:?}"),

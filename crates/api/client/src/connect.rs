@@ -209,6 +209,7 @@ fn node(endpoint: &str, dial: &Dial) -> Result<(String, Channel), ClientError> {
     let url = url(endpoint);
     let bad = || ClientError::BadEndpoint(endpoint.to_owned());
     let built = Endpoint::from_shared(url.clone()).map_err(|_| bad())?;
+    let built = built.user_agent(concat!("counterfoil/", env!("CARGO_PKG_VERSION"))).expect("a valid header");
     if built.uri().authority().is_none_or(|authority| authority.host().is_empty()) {
         return Err(bad());
     }

@@ -19,7 +19,7 @@ use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;
 use crate::state::{History, HistoryEntry};
-use crate::types::{Amount, CommandId, MarketId, OrderId, PrincipalId, Sequence};
+use crate::types::{Amount, AssetId, Code, CommandId, MarketId, OrderId, PrincipalId, Sequence};
 
 /// The maximum number of a hold's changes that one reversal reads.
 pub(crate) const CHANGES_MAX: usize = 1 << 10;
@@ -39,6 +39,8 @@ pub enum Topic {
     TradesIn(MarketId),
     /// The events that change an order after the record that accepted it. Only its fills with fees per unit are required.
     ChangesOf(OrderId),
+    /// The events that move a lot, or set its terms.
+    Lot(AssetId, Code),
 }
 
 impl Topic {
@@ -299,6 +301,15 @@ impl<'a, H: History> HistoryView<'a, H> {
             }
         }
         unreachable!("the known event is a fill")
+    }
+
+    /// Returns the events of a lot up to an event of an earlier proposal, newest first, unless they are archived.
+    pub fn events_of_lot(&self, asset: AssetId, number: Code, until: Sequence) -> impl Iterator<Item = Sequence> {
+        let last = move |until: Sequence| {
+            let until = Some(until).filter(|until| *until > self.horizons.records)?;
+            self.history.last_event(Topic::Lot(asset, number), self.horizons.records, until)
+        };
+        std::iter::successors(last(until), move |later| last(Sequence(later.0 - 1)))
     }
 
     /// Returns a topic's first events after `after` that are not archived: at least one, if there is any.

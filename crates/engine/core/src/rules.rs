@@ -242,10 +242,10 @@ impl Ledger {
         if self.forks().is_empty() { level } else { level.max(TIMELINES_SINCE) }
     }
 
-    /// Returns the last event that can concern an order or a trade at a feature level below 4.
+    /// Returns the last event below feature level 4, or the one that raised the level.
     #[must_use]
     pub fn level_4_after(&self) -> Sequence {
-        if self.has(Rule::Positions) { self.positions_upgraded_at().unwrap_or_default() } else { Sequence(u64::MAX) }
+        if self.has(Rule::Positions) { self.early_refunds.kept_since } else { Sequence(u64::MAX) }
     }
 
     /// Returns whether a rule applies at the current feature level.

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::archive::Horizons;
 use crate::codec::numbered;
 use crate::command::CommandKey;
-use crate::event::{Effects, Record, ValueTopic};
+use crate::event::{Effects, EventBody, Record, ValueTopic};
 use crate::history::Topic;
 use crate::types::Sequence;
 
@@ -184,7 +184,12 @@ impl MemoryHistory {
     pub fn prune(&mut self, Horizons { records, keys }: Horizons) {
         self.used.retain(|_, used| used.sequence > keys);
         self.topics.retain(|(topic, event)| {
-            *event > if matches!(topic, Topic::TradesIn(_) | Topic::ChangesOf(_)) { records } else { keys }
+            *event
+                > if matches!(topic, Topic::TradesIn(_) | Topic::ChangesOf(_) | Topic::Lot(..)) {
+                    records
+                } else {
+                    keys
+                }
         });
         self.value_topics.retain(|(_, event)| *event > records);
         self.records.retain(|last, _| *last > records);
@@ -226,11 +231,13 @@ impl History for MemoryHistory {
             self.topics.extend(record.events().filter_map(|(event, body, _)| Some((Topic::of(body)?, event))));
             for (event, body, _) in record.events() {
                 self.value_topics.extend(ValueTopic::of(body).map(|topic| (topic, event)));
-                if let crate::event::EventBody::Trade(trade) = body
-                    && trade.unit_fees.is_some()
-                {
-                    self.topics.extend([trade.maker, trade.taker].map(|order| (Topic::ChangesOf(order), event)));
-                }
+                let topics = match body {
+                    EventBody::Trade(it) if it.unit_fees.is_some() => [it.maker, it.taker].map(Topic::ChangesOf).into(),
+                    EventBody::LotsMoved(it) => it.moves.iter().map(|it| Topic::Lot(it.asset, it.lot)).collect(),
+                    EventBody::LotSet(it) => vec![Topic::Lot(it.terms.asset, it.terms.number)],
+                    _ => Vec::new(),
+                };
+                self.topics.extend(topics.into_iter().map(|topic| (topic, event)));
             }
             self.records.insert(record.last_sequence(), record.to_bytes().into());
         }

@@ -151,7 +151,7 @@ record! {
 
 /// A short name of printable ASCII without spaces, padded with zero bytes: an asset's code ("USD"),
 /// a market's symbol ("AAPL/USD").
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Code([u8; Code::LEN_MAX]);
 
 impl Code {
@@ -193,6 +193,25 @@ impl Code {
     pub fn as_str(&self) -> &str {
         let len = self.0.iter().position(|&b| b == 0).unwrap_or(Self::LEN_MAX);
         std::str::from_utf8(&self.0[..len]).unwrap_or_default()
+    }
+}
+
+impl Ord for Code {
+    /// Compares the bytes as big-endian numbers, because the indexes of lots would otherwise call `memcmp` at each step.
+    #[inline]
+    fn cmp(&self, other: &Self) -> std::cmp::Ordering {
+        let numbers = |code: &Self| {
+            let [first, second, third] = code.words().map(u64::swap_bytes);
+            (first, second, third)
+        };
+        numbers(self).cmp(&numbers(other))
+    }
+}
+
+impl PartialOrd for Code {
+    #[inline]
+    fn partial_cmp(&self, other: &Self) -> Option<std::cmp::Ordering> {
+        Some(self.cmp(other))
     }
 }
 

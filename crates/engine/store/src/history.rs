@@ -49,7 +49,7 @@ impl History for StoredHistory<'_, '_> {
     }
 }
 
-const fn history_key(topic: Topic) -> HistoryKey {
+fn history_key(topic: Topic) -> HistoryKey {
     match topic {
         Topic::EndOf(id) => HistoryKey::EndOf(id),
         Topic::ReversalsOf(id) => HistoryKey::ReversalsOf(id),
@@ -57,6 +57,7 @@ const fn history_key(topic: Topic) -> HistoryKey {
         Topic::ReversalsOfTransaction(id) => HistoryKey::ReversalsOfTransaction(id),
         Topic::TradesIn(market) => HistoryKey::TradesIn(market),
         Topic::ChangesOf(order) => HistoryKey::ChangesOf(order),
+        Topic::Lot(asset, number) => HistoryKey::Lot(asset, number.into()),
     }
 }
 

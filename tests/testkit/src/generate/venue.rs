@@ -54,8 +54,8 @@ impl Generator {
             VenueKind::Suspend => Body::SuspendMarket(SuspendMarket { market, suspended: rng.chance(85) }),
             VenueKind::Reference => {
                 let price = self.price(rng, &terms);
-let corrects_first_price = fold.level >= 4 && (price.0 / terms.tick.0).is_multiple_of(3);
-Body::SetReferencePrice(SetReferencePrice { market, price, corrects_first_price })
+                let corrects_first_price = fold.level >= 4 && (price.0 / terms.tick.0).is_multiple_of(3);
+                Body::SetReferencePrice(SetReferencePrice { market, price, corrects_first_price })
             }
             VenueKind::AuctionRules => {
                 let [extension_seconds, random_end_seconds] = [0; 2].map(|_: u32| rng.below(2) as u32);

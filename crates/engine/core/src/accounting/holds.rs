@@ -74,7 +74,7 @@ impl Ledger {
             }
             let released = if post.keep_pending { amount } else { leg.amount };
             if amount > Amount(0) {
-                let route = ledger.route(leg.debit, leg.credit, leg.asset)?;
+                let route = ledger.route(leg.debit, leg.credit, leg.asset, false)?;
                 ledger.check_inflow(leg.credit, leg.asset, amount.0.into(), Inflow::Capture)?;
                 ledger.move_amount(route, amount, released, effects);
             } else {
@@ -121,7 +121,7 @@ impl Ledger {
             let leg = &mut legs[index].1;
             let amount = increase.amounts.get(index).copied().unwrap_or_default();
             if amount > Amount(0) {
-                ledger.reserve(ledger.route(leg.debit, leg.credit, leg.asset)?, amount, effects)?;
+                ledger.reserve(ledger.route(leg.debit, leg.credit, leg.asset, false)?, amount, effects)?;
                 // The held and posted amounts together must fit in 63 bits, so that no capture overflows `posted`.
                 (leg.amount.0 + leg.posted.0).checked_add(amount.0).ok_or(Rejection::Overflow)?;
                 let addition = Pending { amount, ..*leg };

@@ -58,7 +58,8 @@ impl Ledger {
                 ledger.emit(EventBody::LegChanged(event), effects);
                 return Ok(());
             }
-            let route = ledger.route(credit, debit, asset)?;
+            let route = ledger.route(credit, debit, asset, reverse.force)?;
+            ledger.check_no_earlier_return((credit, asset), &trails[index].lots, history, effects)?;
             let funds = ledger.check_undo([route.debtor, route.creditor], route.asset, amount.0, &trails[index]);
             match funds.and_then(|()| ledger.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0)) {
                 Err(failure) if reverse.force => {

@@ -14,7 +14,7 @@ use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountId, AccountName};
 
-/// The maximum number of local accounts, and of other accounts, that one check adds up.
+/// The maximum number of local accounts, of other accounts and of holds that one check adds up.
 const ACCOUNTS_MAX: usize = 1 << 12;
 
 /// The debt in an asset beyond which a local account cannot raise it. The other half of the range is left for deposits.
@@ -22,6 +22,13 @@ const LOCAL_DEBT_MAX: i128 = 1 << 62;
 
 /// Prefixes that do not overlap, in order.
 pub(crate) type Books = Vec<AccountName>;
+
+/// How far a balance may go below zero.
+#[derive(Debug, Clone, Copy)]
+struct CreditTerms {
+    limit: i64,
+    may_issue: Option<bool>,
+}
 
 /// All local accounts.
 #[derive(Debug, Default)]
@@ -100,7 +107,7 @@ impl Ledger {
             return Ok(());
         }
         self.check_local_payer(payer, asset, amount)?;
-        if self.is_covered(payer, payee, asset, amount) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
+        if self.is_covered(payer, payee, asset, amount.into()) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
     fn check_local_payer(&self, payer: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
@@ -121,7 +128,7 @@ impl Ledger {
     }
 
     #[cold]
-    fn is_covered(&self, payer: Slot, payee: Option<Slot>, asset: Slot, amount: i64) -> bool {
+    fn is_covered(&self, payer: Slot, payee: Option<Slot>, asset: Slot, amount: i128) -> bool {
         let Some(name) = self.name_in(payer) else { return true };
         let payee = payee.and_then(|payee| self.name_in(payee));
         name.prefixes()
@@ -131,15 +138,56 @@ impl Ledger {
             .all(|books| self.books_can_pay(books, self.accounts[payer].account.id, asset, amount))
     }
 
-    fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i64) -> bool {
+    /// Rejects new terms that withdraw credit which the account's books have paid out through their other accounts.
+    pub(crate) fn check_credit_of_books(
+        &self,
+        owner: Slot,
+        asset: Slot,
+        limit: i64,
+        may_issue: Option<bool>,
+    ) -> Result<(), Rejection> {
+        let terms = CreditTerms { limit, may_issue };
+        let account = self.accounts[owner].account.id;
+        let withdrawn =
+            self.granted_funds(account, account, asset, 0) - self.funds_under(terms, owner, account, asset, 0);
+        // Books that are overdrawn already can still lose their credit.
+        if withdrawn > 0 && !self.is_covered(owner, None, asset, withdrawn) && self.is_covered(owner, None, asset, 0) {
+            return Err(Rejection::PrefixNotFunded);
+        }
+        Ok(())
+    }
+
+    /// Money that is held for a payee within the books stays in them. Such holds are read only if they are needed.
+    fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i128) -> bool {
+        let mut reads = 0..ACCOUNTS_MAX;
+        let with_holds = |id| {
+            let entry = self.accounts.find(id).expect("accounts are never removed");
+            let slots = entry.pendings.iter(&self.pendings.of_debtor).zip(&mut reads);
+            let holds = slots.map(|(slot, _)| &self.pendings.entries[slot].pending);
+            let is_inside = |id| self.account_name(id).is_some_and(|name| is_in(name, books));
+            let internal = holds.filter(|it| it.asset == self.assets[asset].id && is_inside(it.credit));
+            self.granted_funds(id, payer, asset, internal.map(|it| i128::from(it.amount.0)).sum())
+        };
+        self.funds_reach(books, payer, asset, amount, |id| self.granted_funds(id, payer, asset, 0))
+            || self.funds_reach(books, payer, asset, amount, with_holds)
+    }
+
+    fn funds_reach(
+        &self,
+        books: &Books,
+        payer: AccountId,
+        asset: Slot,
+        amount: i128,
+        mut funds_of: impl FnMut(AccountId) -> i128,
+    ) -> bool {
         let local: BTreeSet<AccountId> = self.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
         let foreign: Vec<AccountId> = self.local_accounts.overlapping(books).take(ACCOUNTS_MAX + 1).collect();
         if local.len() + foreign.len() > ACCOUNTS_MAX {
             return false;
         }
-        let mut funds: i128 = local.iter().map(|id| self.granted_funds(*id, payer, asset)).sum();
+        let mut funds: i128 = local.iter().map(|id| funds_of(*id)).sum();
         // The money that those accounts have created may be in the shared accounts.
-        funds += foreign.iter().map(|id| self.granted_funds(*id, payer, asset).min(0)).sum::<i128>();
+        funds += foreign.iter().map(|id| self.granted_funds(*id, payer, asset, 0).min(0)).sum::<i128>();
         let named = books.iter().flat_map(|prefix| {
             self.named_accounts((Bound::Included(prefix), Bound::Unbounded))
                 .take_while(|(name, _)| name.is_within(prefix))
@@ -147,28 +195,40 @@ impl Ledger {
         let others = named.map(|(_, it)| it.id).filter(|id| *id != payer);
         // The payer comes first, because it suffices unless the local accounts have debit balances.
         for id in std::iter::once(payer).chain(others).filter(|id| !local.contains(id)).take(ACCOUNTS_MAX) {
-            if funds >= amount.into() {
+            if funds >= amount {
                 break;
             }
-            funds += self.granted_funds(id, payer, asset).max(0);
+            funds += funds_of(id).max(0);
         }
-        funds >= amount.into()
+        funds >= amount
     }
 
     /// Returns a balance's available amount plus the credit that was granted by someone who may create money. Unused
     /// credit counts only if the caller could draw it now, and frozen funds do not count.
-    fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot) -> i128 {
+    fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot, held_inside: i128) -> i128 {
+        let id = self.assets[asset].id;
+        let limit = self.balance(account, id).map_or(0, |it| it.credit_limit.0);
+        let terms = CreditTerms { limit, may_issue: self.asset_terms(account, id).may_issue };
+        self.funds_under(
+            terms,
+            self.known_account(account).expect("accounts are never removed"),
+            payer,
+            asset,
+            held_inside,
+        )
+    }
+
+    fn funds_under(&self, terms: CreditTerms, owner: Slot, payer: AccountId, asset: Slot, held_inside: i128) -> i128 {
         /// Exceeds any amount plus an asset's whole debt.
         const UNLIMITED: i128 = 1 << 64;
-        let owner = self.known_account(account).expect("accounts are never removed");
+        let CreditTerms { limit, may_issue } = terms;
         let entry = &self.accounts[owner];
+        let account = entry.account.id;
         let id = self.assets[asset].id;
-        let balance = self.balance(account, id);
-        let available = i128::from(self.own_funds(account, id));
-        let limit = balance.map_or(0, |it| it.credit_limit.0);
+        let available = i128::from(self.own_funds(account, id)) + held_inside;
         let is_local = self.local_accounts.contains(account);
         let by_default = !is_local && (entry.account.issuer || limit == 0 && self.type_allows_debit(owner, asset));
-        let is_unlimited = self.asset_terms(account, id).may_issue.unwrap_or(by_default);
+        let is_unlimited = may_issue.unwrap_or(by_default);
         let funds = if is_unlimited { UNLIMITED } else { available + i128::from(limit) };
         if account != payer && self.payer(account).is_err() {
             return funds.min(0);

@@ -75,7 +75,7 @@ impl Ledger {
         let leg = &new.legs[index];
         let number = index as u16 + 1;
         let (debit, credit) = self.resolve_leg(&new.legs, index)?;
-        let route = self.route(debit, credit, leg.asset)?;
+        let route = self.route(debit, credit, leg.asset, new.force)?;
         let amount = self.amount_of(leg, debit);
         if !new.pending {
             let funds = self.check_funds(route, amount);
@@ -125,13 +125,20 @@ impl Ledger {
         reason
     }
 
-    /// Checks that an asset may move between two accounts.
-    pub(super) fn route(&self, debit: AccountId, credit: AccountId, asset: AssetId) -> Result<Route, Rejection> {
+    /// Checks that an asset may move between two accounts. A forced leg passes a freeze of debits, because lifting that for
+    /// a chargeback would let the owner spend.
+    pub(super) fn route(
+        &self,
+        debit: AccountId,
+        credit: AccountId,
+        asset: AssetId,
+        force: bool,
+    ) -> Result<Route, Rejection> {
         if debit == credit {
             return Err(Rejection::SameAccount);
         }
-        let route =
-            Route { asset: self.known_asset(asset)?, debtor: self.payer(debit)?, creditor: self.payee(credit)? };
+        let debtor = self.payer(debit).or_else(|reason| if force { self.payee(debit) } else { Err(reason) });
+        let route = Route { asset: self.known_asset(asset)?, debtor: debtor?, creditor: self.payee(credit)? };
         self.check_allowed(route.creditor, asset)?;
         Ok(route)
     }

@@ -80,6 +80,7 @@ impl Ledger {
             } else {
                 payment_of(trade, is_own, history, effects)?
             };
+            self.check_no_earlier_return((account, asset), &lots, history, effects)?;
             returned.push(ReturnedLots { account, asset, lots });
         }
         Ok(returned)

@@ -2,8 +2,8 @@
 
 use super::{
     AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
-    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetReferencePrice, SetRole, SetTradingHours,
-    TradingCalendar, Transaction, UnitFees,
+    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetReferencePrice, SetRole,
+    SetTradingHours, TradingCalendar, Transaction, UnitFees,
 };
 use crate::rules::{AUCTION_KINDS_SINCE, LEASES_SINCE, SESSIONS_SINCE};
 use crate::types::{AccountState, Over, Phase, Role, TimeInForce};

@@ -7,11 +7,12 @@ use super::records::{Account, Asset, Balance};
 use super::slots::{Keyed, List};
 use crate::accounting::Profile;
 use crate::capture::BalanceKey;
-use crate::command::{CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
-use crate::event::{Effects, EventBody};
+use crate::command::{Body, CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
+use crate::event::{Effects, EventBody, Outcome, RecordView};
+use crate::history::HistoryView;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::Table;
+use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::trading::ACCOUNT_ORDERS;
 use crate::types::{AccountId, AccountState, Amount, AssetId, CancelReason, Sequence};
@@ -123,6 +124,28 @@ impl Ledger {
         Ok(())
     }
 
+    /// Refuses a retry that opens an asset or expense account with another `issuer` flag. The fingerprint omits that flag,
+    /// because feature level 3 sets it.
+    #[cold]
+    pub(super) fn compare_issuer_flag(
+        &self,
+        outcome: Outcome,
+        body: &Body,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Outcome {
+        let (Outcome::Duplicate { sequence }, Body::CreateAccount(new)) = (outcome, body) else { return outcome };
+        let differs = |record: RecordView<'_>| {
+            record.bodies().any(|body| matches!(body, EventBody::AccountCreated(it) if it.issuer != new.issuer))
+        };
+        let is_explicit = self.has(Rule::SeparateIssuers) && sequence > self.level_4_after();
+        if is_explicit && history.read_record(sequence, effects, differs) == Ok(Some(true)) {
+            Outcome::IdReused { sequence }
+        } else {
+            outcome
+        }
+    }
+
     /// Returns an id for a new account. Assigned ids are far above those that people choose, and below 2^53, so that
     /// JavaScript numbers and spreadsheet cells hold them exactly.
     fn unused_account_id(&self) -> AccountId {
@@ -190,7 +213,9 @@ impl Ledger {
         if set.credit_limit < Amount(0) {
             return Err(Rejection::Overflow);
         }
-        if restricted && !set.allowed && self.collects_fees(set.account, Some(set.asset)) {
+        // A trade cannot fail because of its fee.
+        if (restricted && !set.allowed || set.balance_max.is_some()) && self.collects_fees(set.account, Some(set.asset))
+        {
             return Err(Rejection::AccountInUse);
         }
         let terms = self.requested_terms(set);
@@ -198,6 +223,7 @@ impl Ledger {
         if !keeps_credit && !self.accounts[owner].is_unlimited(terms.may_issue, set.credit_limit) {
             self.check_credit_in_use(set.account, set.asset, set.credit_limit)?;
         }
+        self.check_credit_of_books(owner, asset, set.credit_limit.0, terms.may_issue)?;
         let slot = self.balance_slot(owner, asset);
         self.touch(Table::Balance, slot);
         self.balances.set_terms(slot, set.allowed, set.credit_limit);

@@ -301,6 +301,7 @@ impl Ledger {
     ) {
         let missing_permission = self.missing_permission_if_enabled(origin.by, &command.body, history, effects);
         if let Some(prior_outcome) = self.prior_outcome(&origin, missing_permission.is_none(), history, effects) {
+            let prior_outcome = self.compare_issuer_flag(prior_outcome, &command.body, history, effects);
             let outcome = self.withhold_unverified(prior_outcome, origin.by, &command.body, history, effects);
             effects.outcomes.push(outcome);
             return;

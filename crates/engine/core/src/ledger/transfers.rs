@@ -104,6 +104,7 @@ impl Ledger {
             return Err(self.explain_for(Rejection::ReversalAboveTransfer, back.debit, back.asset, figures));
         }
         let trail = self.trail_of_transfer(reverse, found, history, effects)?;
+        self.check_no_earlier_return((back.debit, back.asset), &trail.lots, history, effects)?;
         self.apply_transfer(id, back, Some(&trail), effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);

@@ -8,8 +8,10 @@ use std::ops::Range;
 
 use super::Ledger;
 use crate::event::{Effects, LotMove, RecordView};
+use crate::production::RecordedCost;
 use crate::production::lots::LotPortion;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{CommandId, Sequence};
 
@@ -24,6 +26,7 @@ pub(crate) struct UndoTrail {
     pub source: Option<UndoneEvent>,
     /// All events that moved the units.
     events: Vec<Sequence>,
+    costs: Vec<RecordedCost>,
     transaction: Option<CommandId>,
     /// Whether one of these events was not valued as a delivery.
     has_other_movement: bool,
@@ -56,8 +59,12 @@ impl UndoTrail {
         moved: Range<u64>,
         is_own: impl Fn(&LotMove) -> bool,
     ) -> bool {
-        if self.missing_among(moved.clone()) == 0 {
+        let units = self.missing_among(moved.clone());
+        if units == 0 {
             return false;
+        }
+        if let Some((_, [posting, ..])) = record.event(event) {
+            self.costs.extend(record.costs_of(event, posting.asset, units.into()));
         }
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {
@@ -117,6 +124,9 @@ impl Ledger {
     ) {
         let sender = self.balances.entries[debit].balance;
         self.queue_recorded_lots(sender.account, sender.asset, &trail.lots);
+        if self.has_locations() && self.has(Rule::ValueInBooks) {
+            self.production.values.undone.insert(self.next_sequence(), trail.costs.clone());
+        }
         for (balance, change) in [(debit, -amount), (credit, amount)] {
             self.position_reversal(balance, change, trail.source);
             self.post_without_position(balance, change, 0, effects);

@@ -103,6 +103,7 @@ impl Ledger {
                 if self.may_advance_to(*horizons) {
                     self.set_retention(Retention { horizons: *horizons, ..self.archive.retention });
                     self.expire_early_refunds();
+                    self.expire_return_marks();
                 }
             }
             _ if !self.has(Rule::AcceptedLoss) => {}

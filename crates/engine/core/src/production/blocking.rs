@@ -8,7 +8,7 @@
 //! | Units | Reason code |
 //! | --- | --- |
 //! | Made by a work order that holds a blocked lot, or recovered from a blocked lot | `SOURCE-BLOCKED` |
-//! | Without a number, from an account that may have received a blocked lot | `LOT-UNKNOWN` |
+//! | Without a number, from an account that may have received a blocked lot, or from a customer | `LOT-UNKNOWN` |
 //! | Merged into a new lot because the balance has too many, at feature level 3 | `LOT-MERGED` |
 //! | In an expired lot whose date changes | `EXPIRY-CHANGED` |
 //!
@@ -48,6 +48,8 @@ pub enum Provenance {
 pub enum Cause {
     SourceBlocked,
     LotUnknown,
+    /// Like `LotUnknown`, but only if a transfer or a transaction moves the units. A trade is a purchase.
+    FromCustomer,
     LotMerged,
     ExpiryChanged,
 }
@@ -56,7 +58,7 @@ impl Cause {
     pub fn change(self) -> LotChange {
         let reason = match self {
             Self::SourceBlocked => "SOURCE-BLOCKED",
-            Self::LotUnknown => "LOT-UNKNOWN",
+            Self::LotUnknown | Self::FromCustomer => "LOT-UNKNOWN",
             Self::LotMerged => "LOT-MERGED",
             Self::ExpiryChanged => "EXPIRY-CHANGED",
         };
@@ -99,14 +101,18 @@ impl Ledger {
             Provenance::Blocked => Some(Cause::SourceBlocked),
             Provenance::Clean => None,
             Provenance::Returned => (!is_named).then_some(Cause::LotUnknown),
-            _ if is_named || !self.has_blocked_lots(debit.asset) => None,
-            Provenance::Suspect => Some(Cause::LotUnknown),
+            _ if is_named => None,
+            Provenance::Suspect => self.has_blocked_lots(debit.asset).then_some(Cause::LotUnknown),
             Provenance::Unknown => {
                 // Receipts below feature level 3 are not in `origins`. However, an issuer whose balance was positive
                 // before this debit must have received the asset.
                 let was_positive = is_issuer && debit.posted.0 > debit.amount.0;
                 let has_received = was_positive || self.production.origins.has_received(debit.account, debit.asset);
-                has_received.then_some(Cause::LotUnknown)
+                if has_received && self.has_blocked_lots(debit.asset) {
+                    return Some(Cause::LotUnknown);
+                }
+                let is_customer = was_positive || is_issuer && self.has_unreturned_goods(debit.account, debit.asset);
+                (is_customer && self.has(Rule::UndoReplaysRecord)).then_some(Cause::FromCustomer)
             }
         }
     }

@@ -176,6 +176,7 @@ impl Ledger {
             self.withdraw_releases(asset, number);
         }
         if terms.is_blocked() && !before.is_blocked() {
+            self.distrust_suppliers_of(asset, number);
             for location in self.locations_affected_by(asset, number) {
                 self.release_blocked_reservations(location, asset, effects);
             }

@@ -15,6 +15,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use super::blocking::{Cause, Provenance};
 use super::materials::Issue;
+use super::origins::SupplierLot;
 use super::records::{Lot, LotTerms, WorkOrder};
 use crate::event::{Effects, EventBody, LotMove, LotsMoved, Posting};
 use crate::figures::Figure;
@@ -54,7 +55,7 @@ pub struct LotTransit {
     pub provenance: Provenance,
     /// Whether the next event returns unblocked goods to their supplier. Such a return does not count as the supplier
     /// having received a possibly blocked lot, so it does not cause later receipts from that supplier to be
-    /// quarantined.
+    /// quarantined until that lot is blocked.
     pub is_clean_return: bool,
     /// The lots to quarantine after the next event.
     to_quarantine: Vec<(AssetId, Code, Cause)>,
@@ -221,6 +222,9 @@ impl Ledger {
             // later, when a balance stores them.
             let cause = piece.cause.filter(|cause| kept > 0 || *cause == Cause::SourceBlocked);
             lots.to_quarantine.extend(cause.map(|cause| (posting.asset, number, cause)));
+            if is_issuer && lots.is_clean_return {
+                self.note_sent_back(SupplierLot { asset: posting.asset, number, account: posting.account });
+            }
             let portion = LotPortion { number, since, quantity: kept };
             let counted_to = (kept > 0).then(|| self.keep_lot(balance, posting, portion, cause.is_some())).flatten();
             self.production.transit.ages.push(since);
@@ -301,7 +305,12 @@ impl Ledger {
         lots.returned_lots.clear();
         lots.ages.clear();
         let moves = std::mem::take(&mut lots.moves);
-        let to_quarantine = std::mem::take(&mut lots.to_quarantine);
+        let mut to_quarantine = std::mem::take(&mut lots.to_quarantine);
+        let is_transfer = || {
+            let event = effects.last_record().and_then(|record| record.bodies().next_back());
+            event.is_some_and(|it| it.settled_transfer().or(it.transaction()).is_some())
+        };
+        to_quarantine.retain(|(.., cause)| *cause != Cause::FromCustomer || is_transfer());
         self.emit(EventBody::LotsMoved(LotsMoved { moves }), effects);
         for (asset, number, cause) in to_quarantine {
             self.quarantine(asset, number, cause, effects);

@@ -88,7 +88,7 @@ pub use requirements::{
 };
 pub use substitution::ProposedSubstitute;
 pub use units::UnitError;
-pub(crate) use valuation::ValueHistory;
+pub(crate) use valuation::{RecordedCost, ValueHistory};
 pub use valuation::{TotalKey, ValueKey};
 pub use value::{MovingAverage, StockValue, UnitCost};
 

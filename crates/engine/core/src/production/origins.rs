@@ -1,8 +1,8 @@
 //! What the ledger remembers about goods after their lots are no longer in stock.
 //!
 //! [Blocking](super::blocking) and [disassembly](super::disassembly) need these facts. Each fact is stored as one piece
-//! (see `ledger/pieces.rs`). The number of facts depends on the master data and the open work orders, not on the length
-//! of the history.
+//! (see `ledger/pieces.rs`). The number of facts depends on the master data, the open work orders and the lots that went
+//! back to suppliers.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,11 +11,12 @@ use crate::codec::{Decode, record, tagged};
 use crate::command::Substitute;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
+use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity, WorkOrderId};
 
 tagged! {
-    /// The key of a stored fact about the origin of goods. A key that contains an [`OrderLot`] is so long that a piece
+    /// The key of a stored fact about the origin of goods. A key that contains a lot number is so long that a piece
     /// of the maximum size would not fit in the same storage record. This is safe only because the value stored under
     /// such a key is one byte.
     #[derive(Copy, PartialOrd, Ord)]
@@ -34,6 +35,8 @@ tagged! {
         6 => Unconsumed(OrderLot),
         /// The [`Quantity`] that a started order still had to make when its requirement for a component last rose.
         7 => Addition(OrderItem),
+        /// A supplier that is not a `Receiver` took back a lot that is not blocked.
+        8 => SentBack(SupplierLot),
     }
 }
 
@@ -45,6 +48,19 @@ record! {
         pub account: AccountId,
         /// The asset.
         pub asset: AssetId,
+    }
+}
+
+record! {
+    /// A lot that a supplier holds.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct SupplierLot {
+        /// The asset.
+        pub asset: AssetId,
+        /// The lot number.
+        pub number: Code,
+        /// The supplier.
+        pub account: AccountId,
     }
 }
 
@@ -98,6 +114,7 @@ record! {
 #[derive(Debug, Default)]
 pub struct Origins {
     receivers: BTreeSet<Receiver>,
+    sent_back: BTreeSet<SupplierLot>,
     undone: BTreeSet<OrderLot>,
     unconsumed: BTreeSet<OrderLot>,
     additions: BTreeMap<OrderItem, Quantity>,
@@ -166,6 +183,7 @@ impl Origins {
         }
         match key {
             OriginKey::Receiver(receiver) => set(&mut self.receivers, receiver, is_set),
+            OriginKey::SentBack(lot) => set(&mut self.sent_back, lot, is_set),
             OriginKey::Undone(lot) => set(&mut self.undone, lot, is_set),
             OriginKey::Released(lot) => set(&mut self.released, (lot.asset, lot.number, lot.work_order), is_set),
             OriginKey::Unconsumed(lot) => set(&mut self.unconsumed, lot, is_set),
@@ -200,6 +218,22 @@ impl Ledger {
         let receiver = Receiver { account, asset };
         if self.put_origin_flag(OriginKey::Receiver(receiver), true) {
             self.undo.origin_changed(OriginChange::Received(receiver));
+        }
+    }
+
+    /// Records that a supplier took back a lot, which may be blocked later.
+    pub(super) fn note_sent_back(&mut self, lot: SupplierLot) {
+        if self.has(Rule::UndoReplaysRecord) && !self.production.origins.has_received(lot.account, lot.asset) {
+            self.put_origin_flag(OriginKey::SentBack(lot), true);
+        }
+    }
+
+    /// Makes receivers of the suppliers that took back a lot which is now blocked.
+    pub(super) fn distrust_suppliers_of(&mut self, asset: AssetId, number: Code) {
+        let bound = |account| SupplierLot { asset, number, account: AccountId(account) };
+        for lot in self.production.origins.sent_back.range(bound(0)..=bound(u64::MAX)).copied().collect::<Vec<_>>() {
+            self.put_origin_flag(OriginKey::SentBack(lot), false);
+            self.note_receiver(lot.account, asset);
         }
     }
 

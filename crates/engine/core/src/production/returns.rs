@@ -11,10 +11,13 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
-use crate::types::{CommandId, Quantity, Sequence};
+use crate::types::{AccountId, AssetId, CommandId, Quantity, Sequence};
 
 /// A receipt of more lots is matched with the newest deliveries, whatever their lots.
 const MATCHED_LOTS_MAX: usize = 64;
+
+/// The number of events that an undo reads to find the returns from below feature level 4.
+const EARLIER_MOVES_MAX: usize = 1 << 10;
 
 /// The delivery that a return names.
 struct Delivery {
@@ -23,6 +26,8 @@ struct Delivery {
     lots: Option<Vec<LotPortion>>,
     /// Whether it is known to be a stock issue, which only a return can undo.
     is_issue: bool,
+    /// Whether `lots` may include units that a reversal has taken back.
+    may_be_reversed: bool,
     /// If the delivery undid a refund: the payment whose goods it moved again.
     repeats: Option<CommandId>,
 }
@@ -36,7 +41,7 @@ impl Delivery {
         effects: &Effects,
     ) -> Self {
         if let Some(lots) = ledger.lots_of_corrected_trade(event, (receipt.from, receipt.asset), history, effects) {
-            return Self { event, lots: Some(lots), is_issue: false, repeats: None };
+            return Self { event, lots: Some(lots), is_issue: false, may_be_reversed: false, repeats: None };
         }
         let read = |record: RecordView<'_>| {
             let own = record.lot_moves(event).iter().filter(|it| (it.to, it.asset) == (receipt.from, receipt.asset));
@@ -46,18 +51,62 @@ impl Delivery {
                 quantity: it.quantity.0,
             });
             let is_issue = matches!(record.event(event), Some((EventBody::StockMoved(_), _)));
-            Self { event, lots: Some(lots.collect()), is_issue, repeats: record.reversed_transactions().nth(1) }
+            Self {
+                event,
+                lots: Some(lots.collect()),
+                is_issue,
+                may_be_reversed: !is_issue,
+                repeats: record.reversed_transactions().nth(1),
+            }
         };
         history.read_record(event, effects, read).ok().flatten().unwrap_or(Self {
             event,
             lots: None,
             is_issue: false,
+            may_be_reversed: false,
             repeats: None,
         })
     }
 }
 
 impl Ledger {
+    /// Rejects taking lots back from an issuer that returned them below feature level 4. Such a return left no mark, and
+    /// may have taken the cost of another lot's delivery.
+    pub(crate) fn check_no_earlier_return(
+        &self,
+        (account, asset): (AccountId, AssetId),
+        lots: &[LotPortion],
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<(), Rejection> {
+        let is_issuer = || self.account(account).is_some_and(|it| it.issuer);
+        let mut reads = 0..EARLIER_MOVES_MAX;
+        for part in lots.iter().filter(|part| part.since <= self.level_4_after() && is_issuer()) {
+            let mut held = 0;
+            let mut has_returned = false;
+            for event in history.events_of_lot(asset, part.number, self.level_4_after()) {
+                // A movement's lots are in the event that follows it.
+                let is_later = event > part.since.plus(1);
+                if !is_later && !has_returned || reads.next().is_none() {
+                    break;
+                }
+                let received = |record: RecordView<'_>| {
+                    let moves = record.lot_moves(Sequence(event.0 - 1)).iter();
+                    let own = moves.filter(|it| (it.asset, it.lot) == (asset, part.number));
+                    let sign = |to, from| i128::from(to == account) - i128::from(from == account);
+                    own.map(|it| sign(it.to, it.from) * i128::from(it.quantity.0)).sum::<i128>()
+                };
+                let received = history.read_indexed(event, effects, received)?;
+                held += received;
+                has_returned = (has_returned || received < 0) && (is_later || held < part.quantity.into());
+            }
+            if has_returned {
+                return Err(Rejection::GoodsReturned);
+            }
+        }
+        Ok(())
+    }
+
     /// Executes a receipt that names its delivery.
     pub(super) fn receive_return(
         &mut self,
@@ -87,7 +136,8 @@ impl Ledger {
         if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
             return self.receive_stock(receipt, effects);
         }
-        let is_customer = self.balance(receipt.from, receipt.asset).is_some_and(|it| it.posted.0 > 0);
+        let is_customer = self.balance(receipt.from, receipt.asset).is_some_and(|it| it.posted.0 > 0)
+            || self.has_unreturned_goods(receipt.from, receipt.asset);
         let provenance = if is_customer { Provenance::Returned } else { Provenance::Unknown };
         let event = self.next_sequence();
         self.with_provenance(provenance, |ledger| ledger.receive_stock(receipt, effects))?;
@@ -206,7 +256,7 @@ impl Ledger {
     /// Returns the units of a delivery that a receipt can bring back, unless the delivery is archived.
     fn unreturned_lots(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Option<Vec<LotPortion>> {
         let mut delivered = delivery.lots.clone()?;
-        if !delivery.is_issue && receipt.lot.is_some() {
+        if delivery.may_be_reversed && receipt.lot.is_some() {
             // A partial reversal has taken the last units.
             let mut left =
                 u64::try_from(self.production.values.unreversed(receipt, delivery.event)).unwrap_or(u64::MAX);

@@ -19,6 +19,7 @@ mod layers;
 mod movements;
 mod opening;
 mod orders;
+mod recorded;
 mod returns;
 mod state;
 mod stock;
@@ -36,6 +37,7 @@ use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage}
 use late_cost::Journal;
 pub(crate) use late_cost::ValueHistory;
 use layers::LayersMax;
+pub(crate) use recorded::RecordedCost;
 use state::StockKey;
 pub(crate) use state::Values;
 pub use state::{TotalKey, ValueKey};
@@ -123,6 +125,7 @@ impl Ledger {
             let journal = history.filter(|_| self.has(Rule::ValueInBooks)).map(|it| Journal::new(it, effects));
             self.value_events(record, journal.as_ref());
         }
+        self.production.values.undone.clear();
         if self.production.values.has_changes() {
             let changes = self.production.values.take_changes();
             self.emit_value_changes(&changes, effects);

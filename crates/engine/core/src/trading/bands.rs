@@ -146,7 +146,11 @@ mod tests {
         let mut exchange = Exchange::new();
         exchange.raise();
         exchange.accept(Body::SetPriceBands(SetPriceBands { market: BOLT_USD, bands }));
-        exchange.accept(Body::SetReferencePrice(SetReferencePrice { market: BOLT_USD, price: Price(reference), corrects_first_price: false }));
+        exchange.accept(Body::SetReferencePrice(SetReferencePrice {
+            market: BOLT_USD,
+            price: Price(reference),
+            corrects_first_price: false,
+        }));
         exchange
     }
 

@@ -252,6 +252,9 @@ impl Ledger {
         check_rates(market.rates())?;
         let fee_account = self.active_account(market.fee_account)?;
         self.check_allowed(fee_account, market.quote)?;
+        if self.balance_max(market.fee_account, market.quote).is_some() {
+            return Err(Rejection::BalanceAboveMax);
+        }
         let (book, symbol) = (Book::new(self.markets.seed()), market.symbol);
         let paid = (market.fee_account, market.quote);
         let entry = MarketEntry {

@@ -6,7 +6,7 @@ use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons,
 use counterfoil_core::command::{Body, Command, CommandKey, Proposal, SetKeyWindow};
 use counterfoil_core::event::{EventBody, Outcome, Record};
 use counterfoil_core::rules::{ARCHIVE_SINCE, LEVEL_NEWEST};
-use counterfoil_core::types::{CommandId, PrincipalId, Sequence, Timestamp};
+use counterfoil_core::types::{CommandId, PrincipalId, Sequence, StockCause, Timestamp};
 use counterfoil_core::{Decode as _, Encode as _, Rejection};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::bench::Bench;
@@ -178,7 +178,16 @@ fn pruned_history_gives_identical_effects() {
     seen.demand(scaled(100), cases);
 }
 
-/// Without a key window, archiving changes no result until a trade is cancelled.
+/// Returns the events other than the valuation, and the value that enters, if a record prices earlier receipts.
+fn late_cost(record: &Record) -> Option<(Vec<&EventBody>, i128)> {
+    let events = record.view().bodies().filter(|body| !matches!(body, EventBody::StockValued(_)));
+    let supplied = record.view().value_changes().filter(|it| it.cause == StockCause::Supplied);
+    let is_late = matches!(record.events[0].body, EventBody::PurchaseReceived(_));
+    is_late.then(|| (events.collect(), supplied.map(|it| it.change.value).sum()))
+}
+
+/// Without a key window, archiving changes no result until a trade is cancelled, apart from where the late price of an
+/// archived receipt goes.
 #[test]
 fn archiving_changes_no_retry_and_no_reversal() {
     let mut archived_originals = 0;
@@ -194,8 +203,14 @@ fn archiving_changes_no_retry_and_no_reversal() {
             let expected = without.apply(stamp, proposal.clone());
             assert_eq!(with.apply(stamp, Proposal { archive, attached, ..proposal }), expected, "seed {seed}");
             with.history.prune(with.ledger.horizons());
+            let [ours, theirs] = [&with, &without].map(|bench| &bench.records[expected.1..]);
+            assert_eq!(ours.len(), theirs.len(), "seed {seed}");
+            if let Some(pair) = ours.iter().zip(theirs).find(|(ours, theirs)| ours != theirs) {
+                assert_eq!(late_cost(pair.0), late_cost(pair.1), "seed {seed}");
+                assert!(late_cost(pair.0).is_some() && with.ledger.horizons().records > Sequence(0), "seed {seed}");
+                break;
+            }
         }
-        assert_eq!(with.records, without.records, "seed {seed}");
     }
     assert!(archived_originals as u64 > scaled(500), "only {archived_originals} archived records were attached");
 }

@@ -66,6 +66,8 @@ pub struct Caller {
     has_strict_currencies: bool,
     /// The request declares that its sender applies a market's `price_decimals`.
     reads_fine_prices: bool,
+    /// The request has tonic's default user agent, which the Rust client sent up to feature level 3.
+    has_default_agent: bool,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -168,6 +170,9 @@ impl Caller {
             has_strict_command_ids: *has_strict_command_ids,
             has_strict_currencies: *has_strict_currencies,
             reads_fine_prices: headers.get(&FINE_PRICES_HEADER).is_some_and(|value| value == fine_prices::DECLARED),
+            has_default_agent: headers
+                .get(http::header::USER_AGENT)
+                .is_some_and(|it| it.as_bytes().starts_with(b"tonic/")),
             quota: None,
             within: None,
         };
@@ -197,6 +202,7 @@ impl Caller {
             has_strict_command_ids: false,
             has_strict_currencies: false,
             reads_fine_prices: true,
+            has_default_agent: false,
             quota: None,
             within: None,
         }
@@ -218,6 +224,12 @@ impl Caller {
     #[must_use]
     pub const fn has_strict_currencies(&self) -> bool {
         self.has_strict_currencies
+    }
+
+    /// Returns whether the caller may be a Rust program from before feature level 4.
+    #[must_use]
+    pub const fn is_older_rust_client(&self) -> bool {
+        self.has_default_agent && !self.reads_fine_prices
     }
 
     /// Returns whether the ledger has prices that the caller would misread.

@@ -32,7 +32,11 @@ fn market_terms_are_validated() {
     check(&suspend, (Wire::SuspendMarket, "suspend_market"), &[(|it| it.market_id = 0, "market_id", Missing)]);
     let cases: &[Case<pb::SetReferencePrice>] =
         &[(|it| it.market_id = 0, "market_id", Missing), (|it| it.price = 0, "price", OutOfRange)];
-    check(&pb::SetReferencePrice { market_id: 1, price: 2, corrects_first_price: false }, (Wire::SetReferencePrice, "set_reference_price"), cases);
+    check(
+        &pb::SetReferencePrice { market_id: 1, price: 2, corrects_first_price: false },
+        (Wire::SetReferencePrice, "set_reference_price"),
+        cases,
+    );
 }
 
 #[test]

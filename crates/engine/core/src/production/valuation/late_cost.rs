@@ -74,6 +74,11 @@ impl Ledger {
             }
         }
         self.production.values.add_shares(&shares.values, sign);
+        let now = self.sequence();
+        let delivered = shares.values.deliveries.keys().map(|key| key.item);
+        for item in delivered.chain(shares.values.receipts.keys().map(|key| key.item)) {
+            *self.production.values.repriced.edit(item) = now;
+        }
         for order in &shares.orders {
             let state = self.work_order_head(order.id).map(|open| open.state);
             self.production.values.add_shares_of_order(order, state, &shares.values, sign);

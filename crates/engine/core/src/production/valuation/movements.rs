@@ -112,7 +112,7 @@ impl Ledger {
         // Each leg of a reversal has the number of the leg that it reverses.
         let leg = if let EventBody::LegChanged(it) = body { it.leg } else { 0 };
         let leg_of = |id| TransferLeg { id, leg };
-        self.value_movement(Movement {
+        let movement = Movement {
             item: debit.asset,
             from: debit.account,
             to: credit.account,
@@ -126,7 +126,11 @@ impl Ledger {
                     .filter(|_| self.stock_key(credit.account, credit.asset).is_none()),
             },
             undoes: reversed.original.map(|id| Reference { transfer: Some(leg_of(id)), ..Reference::default() }),
-        });
+        };
+        if let Some(costs) = self.production.values.undone.remove(&event) {
+            self.unmerge_undone(movement, [debit, credit].map(|it| self.stock_key(it.account, it.asset)), costs);
+        }
+        self.value_movement(movement);
     }
 
     /// Returns the lot that a transfer or a trade has moved, if it has exactly one.

@@ -128,6 +128,23 @@ impl Values {
 }
 
 impl Ledger {
+    /// Returns whether goods that an account sends without a price count as a return.
+    pub(crate) fn has_unreturned_goods(&self, account: AccountId, item: AssetId) -> bool {
+        let deliveries = self.production.values.deliveries.get(&DeliveryKey { item, account });
+        deliveries.is_some_and(|list| list.layers.iter().any(|layer| layer.kind != LayerKind::Moved))
+    }
+
+    /// Forgets the marks of the movements that the key horizon has passed, which no command can undo. The correction of a
+    /// trade may be newer.
+    pub(crate) fn expire_return_marks(&mut self) {
+        let marked = self.production.values.returned.range(..=self.horizons().keys).map(|(event, _)| *event);
+        for event in marked.filter(|event| self.trade_cancellation(*event).is_none()).collect::<Vec<_>>() {
+            self.production.values.returned.remove(event);
+            self.production.values.detached.remove(event);
+        }
+        self.store_values();
+    }
+
     /// Rejects undoing a delivery of which a return has brought back goods, because they would come back twice.
     pub(crate) fn check_not_returned(&self, delivery: Sequence) -> Result<(), Rejection> {
         if self.production.values.returned.contains_key(&delivery) { Err(Rejection::GoodsReturned) } else { Ok(()) }

@@ -1,9 +1,11 @@
 //! The valuation state, its storage in pieces, and its invariants.
 
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 use super::layers::{Layers, LayersMax};
 use super::orders::{Input, InputKey, InputValue};
+use super::recorded::RecordedCost;
 use super::returns::ReturnedLot;
 use super::stock::Stock;
 use crate::codec::{Decode, Encode, record, tagged};
@@ -81,6 +83,8 @@ tagged! {
         13 => MergedReturned(DeliveryKey),
         /// The units that have come back at the cost of the newest deliveries, whatever their lots.
         14 => Unmatched(DeliveryKey),
+        /// The last event by which a late price changed the costs of an item's earlier movements.
+        15 => Repriced(AssetId),
     }
 }
 
@@ -108,8 +112,12 @@ impl<K, V> std::ops::Deref for UndoMap<K, V> {
 impl<K: Ord + Copy, V: Clone + Default + PartialEq> UndoMap<K, V> {
     /// Returns an entry for changing, which is created if it is missing.
     pub fn edit(&mut self, key: K) -> &mut V {
-        self.before.entry(key).or_insert_with(|| self.entries.get(&key).cloned());
-        self.entries.entry(key).or_default()
+        let entry = self.entries.entry(key);
+        self.before.entry(key).or_insert_with(|| match &entry {
+            Entry::Occupied(entry) => Some(entry.get().clone()),
+            Entry::Vacant(_) => None,
+        });
+        entry.or_default()
     }
 
     /// Removes an entry.
@@ -153,6 +161,7 @@ pub struct Values {
     pub(super) merged_returned: UndoMap<DeliveryKey, bool>,
     pub(super) unmatched: UndoMap<DeliveryKey, i128>,
     pub(super) detached: UndoMap<Sequence, i128>,
+    pub(super) repriced: UndoMap<AssetId, Sequence>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
@@ -162,6 +171,8 @@ pub struct Values {
     pub(super) layers_max: LayersMax,
     /// The [`StockValued::returned`](crate::event::StockValued::returned) of the current record.
     pub(crate) matched: Vec<ReturnedUnits>,
+    /// The costs that each reversing event of the current record takes back.
+    pub(crate) undone: BTreeMap<Sequence, Vec<RecordedCost>>,
     /// The changes of the current record.
     pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
     /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.
@@ -224,6 +235,7 @@ impl Values {
         self.merged_returned.roll_back();
         self.unmatched.roll_back();
         self.detached.roll_back();
+        self.repriced.roll_back();
         self.purchases.roll_back();
         self.inputs.roll_back();
         self.outputs.roll_back();
@@ -243,6 +255,7 @@ impl Ledger {
         self.store_map(|values| &mut values.merged_returned, ValueKey::MergedReturned);
         self.store_map(|values| &mut values.unmatched, ValueKey::Unmatched);
         self.store_map(|values| &mut values.detached, ValueKey::Detached);
+        self.store_map(|values| &mut values.repriced, ValueKey::Repriced);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
         self.store_map(|values| &mut values.outputs, ValueKey::Output);
@@ -282,6 +295,7 @@ impl Ledger {
             ValueKey::MergedReturned(key) => read(&mut values.merged_returned, key, bytes)?,
             ValueKey::Unmatched(key) => read(&mut values.unmatched, key, bytes)?,
             ValueKey::Detached(key) => read(&mut values.detached, key, bytes)?,
+            ValueKey::Repriced(key) => read(&mut values.repriced, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,

@@ -85,6 +85,11 @@ impl Ledger {
         let sold = Movement { item, from: seller, to: buyer, quantity: more, cause: TRADED, reference, undoes: None };
         let back = Movement { from: buyer, to: seller, quantity: -more, undoes: Some(reference), ..sold };
         let is_priced = self.item(item).is_some_and(|item| item.currency == quote);
+        if let Some(record) = journal.filter(|_| more < 0).and_then(|journal| journal.record(trade.original)) {
+            let costs = || record.view().costs_of(trade.original, item, back.quantity);
+            self.unmerge_undone(back, [None, selling], costs());
+            self.unmerge_undone(back, [buying.filter(|_| !is_priced), None], costs());
+        }
         match buying {
             Some(_) if is_priced && self.production.values.are_shares => {}
             Some(key) if is_priced => {
@@ -134,6 +139,10 @@ impl Ledger {
         };
         let values = &mut self.production.values;
         values.receipts.update(key, reprice);
+        let unassigned = values.receipts.get(&key).map(|list| list.sum(|layer| trade.matches(layer.reference)));
+        if unassigned.is_some_and(|goods| goods.quantity == old.quantity) {
+            return new;
+        }
         let has_trade = |list: &Layers| list.layers.iter().any(|layer| trade.matches(layer.reference));
         let purchases: Vec<_> =
             values.purchases.iter().filter(|(_, list)| has_trade(list)).map(|(id, _)| *id).collect();

@@ -110,7 +110,11 @@ impl Parser<'_, '_> {
     fn reference_price(&mut self) -> Result<Body> {
         let market = self.known_market()?;
         let price = Price(self.decimal("a price", market.places)?);
-        Ok(Body::SetReferencePrice(SetReferencePrice { market: market.id, price, corrects_first_price: self.eat("first") }))
+        Ok(Body::SetReferencePrice(SetReferencePrice {
+            market: market.id,
+            price,
+            corrects_first_price: self.eat("first"),
+        }))
     }
 
     fn auction_rules(&mut self) -> Result<Body> {

@@ -109,7 +109,9 @@ fn command(name: &str, today: Day, trade: Sequence, price: Price) -> (Body, Opti
     let body = match name {
         "Cancel a trade" => revise(None),
         "Correct a trade" => revise(Some(Correction { price: Some(price), quantity: None })),
-        "Set the reference price" => Body::SetReferencePrice(SetReferencePrice { market: MARKET, price, corrects_first_price: false }),
+        "Set the reference price" => {
+            Body::SetReferencePrice(SetReferencePrice { market: MARKET, price, corrects_first_price: false })
+        }
         "Change the fees" => {
             return (amend(AmendMarket { taker_fee: Some(FeeRate(9)), ..Default::default() }), Some("New terms"));
         }

@@ -115,7 +115,11 @@ impl Venue {
     }
 
     pub fn reference(&mut self, price: u64) {
-        self.accept(Body::SetReferencePrice(SetReferencePrice { market: MARKET, price: Price(price), corrects_first_price: false }));
+        self.accept(Body::SetReferencePrice(SetReferencePrice {
+            market: MARKET,
+            price: Price(price),
+            corrects_first_price: false,
+        }));
     }
 
     pub fn sell(&mut self, quantity: u64, price: u64) {

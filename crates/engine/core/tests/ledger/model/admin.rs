@@ -75,11 +75,13 @@ impl Model {
         if account.state == AccountState::Closed {
             rejections.push(Rejection::AccountClosed);
         }
-        if account.restricted && !set.allowed && self.collects_fees(set) {
+        if (account.restricted && !set.allowed || set.balance_max.is_some()) && self.collects_fees(set) {
             rejections.push(Rejection::AccountInUse);
         }
         let balance = self.with_terms(set);
         let old = self.balance(set.account, set.asset);
+        rejections
+            .extend(self.withdraws_used_credit(set.account, set.asset, balance).then_some(Rejection::PrefixNotFunded));
         let is_checked = self.level < 4 || account.is_unlimited(old) || balance.credit < old.credit;
         if is_checked && !account.is_unlimited(balance) && balance.funds() < 0 {
             rejections.push(Rejection::InsufficientAvailable);
@@ -112,6 +114,7 @@ impl Model {
         check_rates(FeeRates { maker: new.maker_fee, taker: new.taker_fee }, rejections);
         self.check_active(new.fee_account, rejections);
         self.check_allowed(new.fee_account, new.quote, rejections);
+        rejections.extend(self.balance(new.fee_account, new.quote).max.map(|_| Rejection::BalanceAboveMax));
     }
 
     pub(super) fn apply_admin(&mut self, command: &Command) -> Vec<EventBody> {

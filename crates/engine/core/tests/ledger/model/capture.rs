@@ -114,8 +114,9 @@ impl Model {
             Some(Side::Sell) => (buyer.maker.max(FeeRate(-seller.taker.0)), seller.taker),
         };
         // Only a report uses the current fees per unit, and both of its sides are takers.
-        let [of_buyer, of_seller] = schedules
-            .map(|schedule| Payer { side: Side::Buy, schedule, exact: 0, paid: 0, notional: 0, revised: (0, 0) }.recorded(true, 0));
+        let [of_buyer, of_seller] = schedules.map(|schedule| {
+            Payer { side: Side::Buy, schedule, exact: 0, paid: 0, notional: 0, revised: (0, 0) }.recorded(true, 0)
+        });
         TradeRates { buyer, seller, unit_fees: TradeUnitFees { buyer: of_buyer, seller: of_seller } }
     }
 

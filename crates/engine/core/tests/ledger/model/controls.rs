@@ -31,7 +31,8 @@ impl Model {
 
     pub(super) fn check_sides(&self, debit: AccountId, credit: AccountId, rejections: &mut Vec<Rejection>) {
         for (id, harmless) in [(debit, AccountState::CreditsFrozen), (credit, AccountState::DebitsFrozen)] {
-            if self.accounts.get(&id).is_none_or(|account| account.state != harmless) {
+            let passes = |state| state == harmless || self.is_forced && state == AccountState::DebitsFrozen;
+            if self.accounts.get(&id).is_none_or(|account| !passes(account.state)) {
                 self.check_active(id, rejections);
             }
         }
@@ -109,11 +110,32 @@ impl Model {
         self.access.account_names.get(&account).is_some_and(|name| books.iter().any(|it| name.is_within(it)))
     }
 
+    fn held_within(&self, books: &[AccountName], account: AccountId, asset: AssetId) -> i128 {
+        let transfers =
+            self.pending.iter().map(|it| &it.transfer).map(|it| (it.debit, it.asset, it.credit, it.amount.0));
+        let legs = self.holds().flat_map(|(_, hold)| &hold.legs).map(|it| (it.debit, it.asset, it.credit, it.held));
+        let own = transfers.chain(legs).filter(|it| (it.0, it.1) == (account, asset) && self.is_within(it.2, books));
+        own.map(|it| i128::from(it.3)).sum()
+    }
+
+    /// Returns whether a balance's new terms leave books overdrawn that are not overdrawn now.
+    pub(super) fn withdraws_used_credit(&self, account: AccountId, asset: AssetId, new: Balance) -> bool {
+        let all =
+            || self.accounts.values().filter_map(|it| it.local_to.as_ref()).filter(|it| self.is_within(account, it));
+        let is_covered = |model: &Self| all().all(|it| model.funds_within(it, account, asset).is_none_or(|it| it >= 0));
+        if all().next().is_none() || !is_covered(self) {
+            return false;
+        }
+        let mut changed = self.clone();
+        changed.balances.insert((account, asset), Balance { allowed: self.balance(account, asset).allowed, ..new });
+        !is_covered(&changed)
+    }
+
     /// Returns `None` if the funds are unlimited.
     fn funds_within(&self, books: &[AccountName], payer: AccountId, asset: AssetId) -> Option<i128> {
         let funds = |(id, account): (&AccountId, &Account)| {
             let mut balance = self.balance(*id, asset);
-            balance.reserved = balance.posted - self.unheld(*id, asset);
+            balance.reserved = balance.posted - self.unheld(*id, asset) - self.held_within(books, *id, asset);
             let is_local = account
                 .local_to
                 .as_ref()

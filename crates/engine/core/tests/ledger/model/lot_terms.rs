@@ -120,6 +120,8 @@ impl Model {
         let mut locations: Vec<AccountId> = self.plants.iter().flat_map(|plant| plant.locations.clone()).collect();
         locations.sort_unstable();
         let turned_bad = self.is_blocked_lot(asset, number) && !was_bad;
+        let suppliers = self.origins.sent_back.iter().filter(|it| turned_bad && (it.0, it.1) == (asset, number));
+        self.origins.receivers.extend(suppliers.map(|it| (it.2, asset)));
         for location in locations.into_iter().filter(|_| turned_bad) {
             if self.level >= LOT_RULES || self.lot_quantity(location, asset, number) > 0 {
                 let missing = -self.unheld(location, asset);

@@ -173,6 +173,9 @@ impl Model {
             }
             _ => false,
         };
+        let is_transfer = events.last().is_some_and(|it| it.settled_transfer().or(it.transaction()).is_some());
+        let is_receipt = self.origins.next == Some(super::origins::Provenance::Returned);
+        self.origins.possible_return = (is_transfer || is_receipt).then_some(sequence);
         let mut on_the_way = Vec::new();
         for movement in movements.iter().filter(|movement| movement.amount < 0) {
             self.give(movement, &mut on_the_way);
@@ -188,6 +191,10 @@ impl Model {
         let body = events.last().expect("the event was just added").clone();
         self.remember_issued(&body, sequence, &moves);
         let moves: Vec<LotMove> = moves.into_iter().map(|(lot, _)| lot).collect();
+        if self.origins.is_clean_return && self.level >= 4 {
+            let to_issuers = moves.iter().filter(|it| self.accounts[&it.to].issuer);
+            self.origins.sent_back.extend(to_issuers.map(|it| (it.asset, it.lot, it.to)));
+        }
         self.remember_received(&body, sequence, &moves);
         self.remember_undone(&body, &moves);
         self.track_consumption(&body, &moves);

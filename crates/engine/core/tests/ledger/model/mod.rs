@@ -140,6 +140,8 @@ pub struct Model {
     /// Every trade, including the cancelled ones.
     pub trades: Vec<SettledTrade>,
     pub cancelled_trades: BTreeSet<Sequence>,
+    /// The fees of each order's cancelled fills that were not refunded.
+    pub kept_fees: BTreeMap<OrderId, i64>,
     /// Scheduled phase changes, by market and time.
     pub schedule: BTreeMap<(MarketId, Timestamp), Phase>,
     pub trading_calendars: BTreeMap<MarketId, counterfoil_core::command::TradingCalendar>,

@@ -32,6 +32,12 @@ pub struct Origins {
     pub additions: BTreeMap<(WorkOrderId, AssetId), u64>,
     /// Whether the next event returns unblocked goods to their supplier.
     pub is_clean_return: bool,
+    /// The unblocked lots that went back to each supplier.
+    pub sent_back: BTreeSet<(AssetId, Code, AccountId)>,
+    /// The sequence of the next event, if it has no price and so may be a return.
+    pub possible_return: Option<u64>,
+    /// The lots that the core has quarantined. Only it knows the deliveries that a supplier has not returned.
+    pub previewed: BTreeSet<(AssetId, String)>,
     pub released: BTreeSet<(WorkOrderId, AssetId, Code)>,
     /// The material that ended orders consumed beyond their BOM, as (product, component, quantity, units of the order).
     pub contents: Vec<(AssetId, AssetId, u64, u64)>,
@@ -73,11 +79,15 @@ impl Model {
         let is_suspect = match self.origins.next.filter(|_| is_issuer) {
             Some(Provenance::Blocked) => return Some(SOURCE_BLOCKED),
             Some(Provenance::Clean) => false,
-            Some(Provenance::Returned) => return (!is_named).then_some(LOT_UNKNOWN),
             Some(Provenance::NextToBlocked) => true,
-            None => self.origins.receivers.contains(&(debit.account, debit.asset)) || is_issuer && debit.before > 0,
+            None | Some(Provenance::Returned) => {
+                self.origins.receivers.contains(&(debit.account, debit.asset)) || is_issuer && debit.before > 0
+            }
         };
-        (is_suspect && !is_named && self.has_blocked_lots(debit.asset)).then_some(LOT_UNKNOWN)
+        let is_return = self.origins.possible_return.filter(|_| is_issuer && self.level >= 4).is_some_and(|event| {
+            debit.before > 0 || self.origins.previewed.contains(&(debit.asset, format!("L{event}")))
+        });
+        (is_suspect && !is_named && (is_return || self.has_blocked_lots(debit.asset))).then_some(LOT_UNKNOWN)
     }
 
     pub(super) fn quarantine(&mut self, asset: AssetId, number: Code, reason: &str, events: &mut Vec<EventBody>) {
@@ -102,8 +112,8 @@ impl Model {
     }
 
     /// Notes that the next event receives goods without a price, which a customer may be returning.
-    pub(super) fn begin_possible_return(&mut self, from: AccountId, asset: AssetId) {
-        self.origins.next = (self.level >= 4 && self.balance(from, asset).posted > 0).then_some(Provenance::Returned);
+    pub(super) fn begin_possible_return(&mut self) {
+        self.origins.next = Some(Provenance::Returned);
     }
 
     pub(super) fn receive_purchased(&mut self, body: &Body) -> EventBody {

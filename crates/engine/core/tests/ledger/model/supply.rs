@@ -226,7 +226,7 @@ impl Model {
             self.undo.received_lots.extend(stock.lot.map(|lot| (stock.from, stock.asset, Some(lot))));
         }
         if let (Receipt::Stock(stock), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
-            self.begin_possible_return(stock.from, stock.asset);
+            self.begin_possible_return();
             self.undo.received_lots.push((
                 stock.from,
                 stock.asset,

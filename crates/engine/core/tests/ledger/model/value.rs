@@ -16,6 +16,9 @@ impl Model {
                 EventBody::BlockedStock(_) | EventBody::StockValued(_) => {
                     self.previewed.insert(sequence.0, body.clone());
                 }
+                EventBody::LotSet(it) if sequence > record.sequence && it.terms.quarantined => {
+                    self.origins.previewed.insert((it.terms.asset, it.terms.number.to_string()));
+                }
                 EventBody::Rejected(it)
                     if matches!(it.reason, Rejection::UnknownDelivery | Rejection::GoodsReturned) =>
                 {

@@ -62,7 +62,7 @@ macro_rules! no_redaction {
 
 // Authorizing the request covers everything in these responses.
 no_redaction! {
-    GetAssetResponse ListAssetsResponse GetMarketResponse ListMarketsResponse GetAccountResponse ListBalancesResponse
+    GetAssetResponse ListAssetsResponse GetMarketResponse ListMarketsResponse ListBalancesResponse
     GetPlantResponse GetItemResponse ListItemsResponse GetBomResponse ListBomsResponse GetComponentsResponse ConvertQuantityResponse
     ListWhereUsedResponse ExplodeBomResponse RollUpCostResponse ListStockResponse ListReorderResponse ListStockPoliciesResponse ListLotsResponse
     ListWorkOrdersResponse TraceLotResponse GetPromiseResponse GetRecallResponse ListExpiringLotsResponse ListStockValueResponse
@@ -80,6 +80,16 @@ no_redaction! {
     GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse GetRequirementsResponse WatchResponse
     GetAccountNamesResponse ListNamedAccountsResponse GetTransactionResponse ListTransactionsResponse
     GetCommandResultResponse GetStatementResponse GetTrialBalanceResponse GetOrderStatesResponse
+}
+
+impl Redact for pb::GetAccountResponse {
+    /// The released `ctl books import` debits only issuers, which all asset and expense accounts were at its level.
+    fn redact_for(mut self, caller: &Caller) -> Result<Self, ApiError> {
+        if let Some(account) = self.account.as_mut().filter(|_| caller.is_older_rust_client()) {
+            account.issuer |= account.normal_side() == pb::EntrySide::Debit;
+        }
+        Ok(self)
+    }
 }
 
 macro_rules! redact_with {

@@ -52,6 +52,7 @@ pub fn follow(
         returns,
         received: vec![Valuation::default(); costs.len()],
         transfers: BTreeSet::new(),
+        untraced_units: BTreeMap::new(),
         was_corrected: false,
         queue: BTreeSet::new(),
         stocks: BTreeMap::new(),
@@ -88,6 +89,8 @@ struct Trace<'a> {
     received: Vec<Valuation>,
     /// The transfers and transactions that were replayed.
     transfers: BTreeSet<CommandId>,
+    /// The units that each corrected trade had delivered before the trace began.
+    untraced_units: BTreeMap<Sequence, i128>,
     was_corrected: bool,
     /// The next event of each topic that is followed.
     queue: BTreeSet<(Sequence, ValueTopic)>,
@@ -230,7 +233,8 @@ impl Trace<'_> {
 
     /// Removes the share of those goods of an event that arrived at the average, and were later priced by a purchase.
     fn exclude_repriced(&mut self, record: RecordView<'_>, event: Sequence, body: &EventBody, postings: &[Posting]) {
-        let (receipt, cause) = match (SettledTrade::of(event, record.stamp.time, body), body) {
+        let trade = SettledTrade::of(event, record.stamp.time, body);
+        let (receipt, cause) = match (trade, body) {
             (Some(trade), _) if self.actual.detached.contains_key(&trade.original) => {
                 (trade.original, StockCause::Traded)
             }
@@ -240,7 +244,11 @@ impl Trace<'_> {
         };
         for credit in postings.iter().filter(|it| it.amount.0 > 0) {
             let Some(key) = self.followed_stock(credit) else { continue };
-            let repriced = estimated_units(self.shares(), key, receipt) - estimated_units(self.actual, key, receipt);
+            let traced = estimated_units(self.shares(), key, receipt);
+            let untraced = trade.map_or(0, |trade| {
+                *self.untraced_units.entry(receipt).or_insert(i128::from(trade.terms.quantity.0) - traced)
+            });
+            let repriced = traced + untraced - estimated_units(self.actual, key, receipt);
             if repriced > 0 {
                 let goods = self.ledger.forget_receipt(key, Reference::to_event(receipt), repriced);
                 self.shares().book(key, cause, Valuation::of_value(-goods.value));
