@@ -38,6 +38,12 @@ pub trait Redact: Sized + prost::Name {
     /// Returns [`ApiError::NotFound`] if the caller may not read any of the response, and the error of [`Viewer::of`]
     /// if it has lost its access.
     fn redact_for(self, caller: &Caller) -> Result<Self, ApiError>;
+
+    /// Gives fields the meaning that a Rust program from before feature level 4 relies on.
+    #[must_use]
+    fn for_older_client(self) -> Self {
+        self
+    }
 }
 
 /// Returns the response, redacted for the caller if necessary.
@@ -46,6 +52,7 @@ pub trait Redact: Sized + prost::Name {
 /// Same as [`Redact::redact_for`] and [`fine_prices::check`].
 pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
     let response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
+    let response = if caller.is_older_rust_client() { response.for_older_client() } else { response };
     fine_prices::check(caller, &response).map(|()| response)
 }
 
@@ -83,12 +90,16 @@ no_redaction! {
 }
 
 impl Redact for pb::GetAccountResponse {
+    fn redact_for(self, _: &Caller) -> Result<Self, ApiError> {
+        Ok(self)
+    }
+
     /// The released `ctl books import` debits only issuers, which all asset and expense accounts were at its level.
-    fn redact_for(mut self, caller: &Caller) -> Result<Self, ApiError> {
-        if let Some(account) = self.account.as_mut().filter(|_| caller.is_older_rust_client()) {
+    fn for_older_client(mut self) -> Self {
+        if let Some(account) = &mut self.account {
             account.issuer |= account.normal_side() == pb::EntrySide::Debit;
         }
-        Ok(self)
+        self
     }
 }
 
