@@ -184,7 +184,9 @@ impl Ledger {
         let lot = receipt.lot.filter(|_| self.has(Rule::UndoReplaysRecord));
         let is_named = |layer: &Layer| Reference::to_event(delivery).matches(layer.reference) && layer.may_contain(lot);
         let layers = self.production.values.deliveries.get(&DeliveryKey::of_return(receipt));
-        let left = layers.map_or(0, |list| list.sum(is_named).quantity);
+        // The reversal of a receipt is not a delivery, so its goods never counted as sold.
+        let is_delivery = |layer: &Layer| layer.kind != LayerKind::Moved || !self.has(Rule::ValueInBooks);
+        let left = layers.map_or(0, |list| list.sum(|layer| is_named(layer) && is_delivery(layer)).quantity);
         let is_outside = !self.production.locations.contains_key(&receipt.from);
         if is_outside && left >= receipt.quantity.0.max(1).into() { Ok(()) } else { Err(Rejection::UnknownDelivery) }
     }

@@ -288,6 +288,13 @@ fn returns_by_transfer(oracle: &Oracle) -> impl Iterator<Item = (CommandId, &Tra
     transfers.filter(|(_, it)| it.credit == STORE && [CUSTOMER, DEALER].contains(&it.debit))
 }
 
+/// Returns the last transfer, if it went from one plant to another.
+fn last_between_plants(oracle: &Oracle) -> Option<(CommandId, &Transfer)> {
+    let (id, transfer) = oracle.transfers.last()?;
+    let is_between = |it: &&Transfer| it.debit.max(it.credit) == SHOP;
+    Some((*id, transfer.as_ref().filter(is_between)?))
+}
+
 fn reversal(rng: &mut Rng, original: CommandId, of: &Transfer) -> Body {
     let transfer = transfer(of.credit, of.debit, of.asset, 1 + rng.below(of.amount.0 as u64));
     Body::ReverseTransfer(Box::new(ReverseTransfer { original, transfer }))
@@ -305,6 +312,7 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
         1 if let Some((item, holder, _, quantity)) = some(rng, oracle.deliveries()) => {
             Body::Transfer(transfer(holder, STORE, item, 1 + rng.below(quantity.max(1))))
         }
+        0 if let Some((id, moved)) = last_between_plants(oracle) => reversal(rng, id, moved),
         0 | 1 => Body::Transfer(any_transfer(rng)),
         2 => Body::Transfer(Transfer { mode: TransferMode::Pending { expires_at: None }, ..any_transfer(rng) }),
         3 => Body::PostPending(PostPending { transfer: some(rng, fold.pending.keys().copied())?, amount: None }),

@@ -186,8 +186,8 @@ impl Oracle {
     fn check_named_delivery(&mut self, record: &Record, command: Option<&Body>, fold: &Fold) {
         let Some(Body::ReceiveGoods(receive)) = command.filter(|_| !self.is_unsure) else { return };
         let (Receipt::Stock(it), Some(event)) = (&receive.receipt, receive.terms.delivery) else { return };
-        let named = self.deliveries().filter(|of| (of.0, of.1, of.2) == (it.asset, it.from, event));
-        let delivered: u64 = named.map(|of| of.3).sum();
+        let list = self.delivered.get(&(it.asset, it.from)).into_iter().flatten().filter(|of| of.kind != Kind::Sent);
+        let delivered: u64 = list.filter(|of| of.name.0 == Some(event)).map(|of| of.goods.quantity as u64).sum();
         // Goods that come from a plant's location count as a stock transfer, never as the return of a delivery.
         let is_known = key_of(fold, it.from, it.asset).is_none() && delivered >= it.quantity.0;
         match record.events[0].body {
@@ -477,7 +477,7 @@ impl Oracle {
                 self.deliver(fold, key, (to, rest - goods.quantity), cause, name);
             }
             (None, Some(key)) => {
-                let is_undone = |it: &Movement| it.kind == Kind::Sent && undone.is_some_and(|name| it.has_name(name));
+                let is_undone = |it: &Movement| it.kind == Kind::Sent && undone.is_some_and(|name| name.1 == it.name.1);
                 let again = take_newest(self.delivered.entry((item, from)).or_default(), quantity, is_undone);
                 self.recall_cost(item, again.quantity);
                 self.receive(key, cause, name, again, Kind::Unpriced);
