@@ -3234,6 +3234,9 @@ class SetReferencePrice:
 
     market_id: int = 0
     price: Exact = Exact()
+    # Also replaces the base asset's first price, which is the cost of the balances from before it. This affects only
+    # positions that are valued in this market's quote asset.
+    corrects_first_price: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3541,6 +3544,8 @@ class SettledTrade:
 class TradeCancelled:
     """A trade was cancelled. The event's postings reverse it. If it was corrected, a `trade_settled` event follows."""
 
+    # The trade, with the fees that are refunded. They differ from the fees that it charged only if an order has a
+    # minimum or a maximum fee, and other fills.
     trade: SettledTrade | None = None
     # The market's last trade price after the whole command; 0 if no trade remains.
     last_price: Exact = Exact()

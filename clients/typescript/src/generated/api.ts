@@ -3441,12 +3441,18 @@ export interface SuspendMarketInput {
 export interface SetReferencePrice {
   marketId: number;
   price: bigint;
+  /** Also replaces the base asset's first price, which is the cost of the balances from before it. This affects only
+   * positions that are valued in this market's quote asset. */
+  correctsFirstPrice: boolean;
 }
 
 /** Sets the reference price of a market's price bands and auctions. It is not a trade, and triggers no stop order. */
 export interface SetReferencePriceInput {
   marketId?: number | string;
   price?: bigint;
+  /** Also replaces the base asset's first price, which is the cost of the balances from before it. This affects only
+   * positions that are valued in this market's quote asset. */
+  correctsFirstPrice?: boolean;
 }
 
 /** Sets how a market's auctions end. */
@@ -3865,6 +3871,8 @@ export interface SettledTrade {
 
 /** A trade was cancelled. The event's postings reverse it. If it was corrected, a `trade_settled` event follows. */
 export interface TradeCancelled {
+  /** The trade, with the fees that are refunded. They differ from the fees that it charged only if an order has a
+   * minimum or a maximum fee, and other fills. */
   trade?: SettledTrade;
   /** The market's last trade price after the whole command; 0 if no trade remains. */
   lastPrice: bigint;

@@ -167,7 +167,7 @@ export const MESSAGES: Readonly<Record<string, string>> = {
   AssignFeeTier: "accountId:bigint tier:string",
   AssignSelfTradeGroup: "accountId:bigint group:string",
   SuspendMarket: "marketId:number suspended:boolean",
-  SetReferencePrice: "marketId:number price:bigint",
+  SetReferencePrice: "marketId:number price:bigint correctsFirstPrice:boolean",
   SetAuctionRules: "marketId:number rules:AuctionRules:optional seed:bigint",
   AuctionRules: "extensionSeconds:number extensionsMax:number randomEndSeconds:number nearestLimit:boolean",
   TradingCalendar: "zone:string weekdays:number:list periods:TradingPeriod:list openingAuctionMinutes:number closingAuctionMinutes:number holidays:string:list earlyCloses:EarlyClose:list lastDate:string oneOffSessions:OneOffSession:list",

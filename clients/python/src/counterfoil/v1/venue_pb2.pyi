@@ -119,12 +119,14 @@ class SuspendMarket(_message.Message):
     def __init__(self, market_id: _Optional[int] = ..., suspended: bool = ...) -> None: ...
 
 class SetReferencePrice(_message.Message):
-    __slots__ = ("market_id", "price")
+    __slots__ = ("market_id", "price", "corrects_first_price")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     PRICE_FIELD_NUMBER: _ClassVar[int]
+    CORRECTS_FIRST_PRICE_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     price: int
-    def __init__(self, market_id: _Optional[int] = ..., price: _Optional[int] = ...) -> None: ...
+    corrects_first_price: bool
+    def __init__(self, market_id: _Optional[int] = ..., price: _Optional[int] = ..., corrects_first_price: bool = ...) -> None: ...
 
 class SetAuctionRules(_message.Message):
     __slots__ = ("market_id", "rules", "seed")
