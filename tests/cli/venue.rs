@@ -393,9 +393,9 @@ fn the_minimum_fee_is_refunded_with_the_last_fill() {
     venue.check(0, "market reference AMZN/USD 1000", &[]);
     venue.check(0, "market reference AMZN/USD 10 --corrects-first-price", &[]);
     venue.check(0, "order place --market AMZN/USD --account 1001 --side buy --quantity 2 --limit 10", &[]);
-    let trades = [(); 2].map(|()| {
+    let trades = [0, 1].map(|index| {
         venue.check(0, "order place --market AMZN/USD --account 1002 --side sell --quantity 1 --limit 10", &[]);
-        venue.number("trade list --market AMZN/USD", "/trades/0/trade_id")
+        venue.number("trade list --market AMZN/USD", &format!("/trades/{index}/trade_id"))
     });
     let positions = "position list --account 1001 --market AMZN/USD";
     venue.check(0, &format!("trade cancel {}", trades[0]), &[]);
