@@ -326,4 +326,17 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
     books.assert_fails(journal, &["--accounts", &chart], 1, &["the balances of assets:bank (line 2)."]);
     assert_eq!(books.import(journal, &[]), [1, 0]);
     books.assert_fails(&journal.replace("Posted", "Voided"), &[], 1, &["no longer posted", "import:books:id:1"]);
+
+    books.dev.ctl(&["transaction", "reverse", "import:books:id:1"]);
+    books.assert_fails(journal, &[], 1, &["then reversed", "--keep-rows 2"]);
+    assert_eq!([books.import(journal, &["--keep-rows", "2"]), books.import(journal, &[])], [[1, 0], [0, 1]]);
+    assert_eq!(books.balance("assets:bank", ""), 500);
+
+    books.file("accounts.csv", "Name,Balance\nassets:bank,70\nincome:sales,0\n");
+    let (code, _, notes) = books.run(journal, &["--accounts", &chart]);
+    assert!(code == 0 && notes.contains("balances of assets:bank (line 2), income:sales (line 3)"), "{notes}");
+
+    assert_eq!(books.import(format!("{journal}2,2024-03-01,assets:bank,income:sales,7,Posted\n"), &[]), [1, 1]);
+    books.assert_fails(journal, &[], 1, &["no longer has them: import:books:id:2"]);
+    assert_eq!(books.import(journal, &["--value", "import:books:id:2=keep"]), [0, 1]);
 }

@@ -125,6 +125,9 @@ async fn stock_arrives_by_location_and_lot_with_its_value() {
     assert_eq!(values, [2_000 + 1_500 + 300 + 800, 4_200]);
     assert_eq!(firm.import("--stock", STOCK)["balances_counted"], 0);
 
+    let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
+    assert!(report.contains("stock value in USD: 88.00 in the files, 88.00 in the ledger"), "{report}");
+
     let list = |rows: &str| format!("Item,Location,Lot,Expiry,Quantity\n{rows}\n");
     // The expired lot is in another location.
     firm.stops("--stock", &list("GLUE,Yard,B1,2142-01-31,3"), "2142-01-31 in the file but 2024-01-31 in the ledger");

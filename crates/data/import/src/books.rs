@@ -28,6 +28,7 @@ pub use crate::notation::dates::DateOrder;
 use crate::notation::dates::today;
 use crate::notation::words::plain;
 use crate::reconcile::earlier::{self, UnpostedEntries};
+use crate::reconcile::journal::check_duplicates;
 use crate::reconcile::journal::{Opening, check_balances, check_chart, check_overlap, check_totals};
 
 /// What an import adds to the ledger, and what the ledger already has.
@@ -86,7 +87,7 @@ impl PreparedBooks {
             files.chart.stored_codes = existing::stored_codes(client, sheet).await?;
         }
         let mut transactions = files.transactions(options, &assets, today(), notes)?;
-        let Files { chart, mut questions, openings, accounts, unposted, .. } = files;
+        let Files { chart, mut questions, openings, accounts, unposted, journal } = files;
         let path = options.transactions.as_ref().map(|file| file.path.clone()).unwrap_or_default();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let existing = existing::load(client, &chart, &caller).await?;
@@ -99,8 +100,8 @@ impl PreparedBooks {
         let label = options.label.clone();
         let file_balances = net_debits(&transactions);
         let in_file = transactions.iter().filter(|it| !it.legs.is_empty()).count();
-        if options.transactions.is_some() {
-            transactions = earlier::remove_imported(client, transactions, &unposted, &path, &label).await?;
+        if let Some(sheet) = journal {
+            transactions = earlier::remove_imported(client, transactions, &unposted, &sheet, options).await?;
         }
         let already_imported = in_file - transactions.len();
         let mut books = Self {
@@ -117,9 +118,9 @@ impl PreparedBooks {
             credit_accounts: options.credit_accounts.clone(),
             file_balances,
         };
-        if let Some(sheet) = accounts.filter(|_| in_file > 0) {
+        if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);
-            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances())))?;
+            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances(), notes)))?;
         }
         books.note_new_accounts(notes);
         books.check_permissions()?;
@@ -211,7 +212,12 @@ impl Files {
         if let Some(sheet) = &accounts {
             questions = of_chart(sheet, &options.reading);
             questions.extend(chart.unknown_types(sheet));
-            chart.read(sheet, notes)?;
+            if let Err(error) = chart.read(sheet, notes) {
+                return unless_open(Err(error), questions);
+            }
+            if let Some(journal) = &journal {
+                chart.link(sheet, journal);
+            }
         }
         questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, options)));
         Ok(Self { chart, accounts, journal, unposted: UnpostedEntries::default(), questions, openings: Vec::new() })
@@ -225,17 +231,18 @@ impl Files {
         today: i32,
         notes: &mut Vec<String>,
     ) -> Result<Vec<Transaction>, ImportError> {
-        let Some(sheet) = self.journal.take() else { return Ok(Vec::new()) };
+        let Some(sheet) = &self.journal else { return Ok(Vec::new()) };
         let mut lines = LineRemarks::default();
-        let money = MoneyReader::new(&sheet, assets, options);
+        let money = MoneyReader::new(sheet, assets, options);
         let result = journal::read(&money, &mut self.chart, options, today, &mut lines).and_then(|journal| {
-            self.unposted = UnpostedEntries::of(&sheet, &journal.roles, options.reading.date_order);
+            self.unposted = UnpostedEntries::of(sheet, &journal.roles, options.reading.date_order);
             self.questions.extend(check_totals(&money, &journal.roles));
+            self.questions.extend(check_duplicates(sheet, &journal.entries));
             match check_balances(&money, &journal, &self.chart) {
                 Ok(openings) => self.openings = openings,
                 Err(question) => self.questions.push(question),
             }
-            transactions::build(&sheet, journal.entries, &mut self.chart, assets, options, &mut lines)
+            transactions::build(sheet, journal.entries, &mut self.chart, assets, options, &mut lines)
         });
         let future = format!("dated after today ({} UTC), but the money moves at once", dates::format(today));
         for transaction in result.iter().flatten().filter(|it| it.day > today && !it.legs.is_empty()) {
@@ -244,7 +251,7 @@ impl Files {
         // A skipped row can be the cause of an error, so the notes are reported in either case.
         lines.report(&sheet.path, notes);
         let Ok(transactions) = result else { return unless_open(result, std::mem::take(&mut self.questions)) };
-        self.questions.extend(check_overlap(&sheet, &transactions));
+        self.questions.extend(check_overlap(sheet, &transactions));
         Ok(transactions)
     }
 }

@@ -18,6 +18,7 @@ use crate::map::header::{self, Header};
 use crate::map::headings::{Field, Kind};
 use crate::map::options::Options;
 use crate::map::questions::of_columns;
+use crate::map::questions::of_titles;
 use crate::map::sheet::{Block, Sheet};
 use crate::notation::vocabulary::{DECLARED_COUNTS, folded};
 use crate::read::source::InputFile;
@@ -131,6 +132,7 @@ impl<'a> FileReader<'a, '_> {
         Sheet {
             name: table.sheet.clone(),
             declared_count: count.and_then(|row| Some((row.line, row.cell(1).text.parse().ok()?))),
+            titles: Vec::new(),
             kind: self.kind,
             settings,
             separator: table.separator,
@@ -220,9 +222,10 @@ impl<'a> FileReader<'a, '_> {
             ));
         }
         let (mut lists, mut sheets, mut blocks) = (Vec::new(), Vec::new(), Vec::<(usize, Block)>::new());
-        for (table, sheet, header) in usable {
+        for (table, mut sheet, header) in usable {
             match header.filter(|_| !exports::is_export(&table)) {
                 Some(header) => {
+                    sheet.titles = sheet.find_titles(&table.rows, header.1.line);
                     let whole = sheets.len();
                     sheets.push(sheet.clone());
                     for block in sheet.split(table.rows, header)? {
@@ -292,7 +295,10 @@ impl<'a> FileReader<'a, '_> {
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
             self.report.tables.push(describe(&title, &columns));
             movements::check(&columns, &typical, sheet)?;
-            self.questions.extend(of_columns(&columns, &typical, sheet.settings)?);
+            self.questions.extend(of_columns(&columns, &typical, self.options)?);
+            if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
+                self.questions.extend(of_titles(&columns, &sheet.titles, &self.options.currency));
+            }
             sections.push(Section { sheet, columns, rows: block.rows, report: self.report.tables.len() - 1 });
             remarks.push(block.remarks);
         }

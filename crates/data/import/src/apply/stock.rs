@@ -145,6 +145,10 @@ impl Counter<'_> {
             for (lot, total) in totals {
                 let stored = held.remove(&lot);
                 let (mut count, step) = self.count(item, location_id, &lot, total.counted);
+                let priced = total.prices.iter().map(|(quantity, _)| quantity).sum();
+                let value =
+                    prices::average(&total.prices).map(|price| counterfoil_client::prices::total(price, priced));
+                count.value = value.map(|value| (value, item.currency.clone()));
                 // A part that does not exist yet cannot have been counted.
                 let exists = self.known.assets.contains_key(&asset_id);
                 if exists && was_applied(self.client, api::CommandScope::Production, step.id).await? {
@@ -266,7 +270,7 @@ impl Counter<'_> {
             summary += &format!(", lot {lot}");
         }
         let step = Step { about: item.part.name.clone(), id, body: Body::CountStock(count) };
-        (Count { asset_id, location_id, counted, steps: Vec::new(), moves: false, summary }, step)
+        (Count { asset_id, location_id, counted, value: None, steps: Vec::new(), moves: false, summary }, step)
     }
 
     /// Adds the steps that give a lot the expiry date and the quarantine in the files. An import never releases a lot

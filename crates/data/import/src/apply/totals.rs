@@ -17,6 +17,7 @@ impl PreparedImport {
     pub(crate) async fn totals(&self, client: &Client) -> Result<Vec<ControlTotal>, ImportError> {
         let keys: BTreeMap<u32, &PartKey> = self.parts.ids.iter().map(|(key, id)| (*id, key)).collect();
         let mut totals = self.stock_by_unit(client, &keys).await?;
+        totals.extend(self.stock_value(client).await?);
         let mut lines = ControlTotal::new("lines of new bills of materials".to_owned(), 0);
         for step in &self.work.boms {
             let Body::DefineBom(new) = &step.body else { continue };
@@ -27,6 +28,29 @@ impl PreparedImport {
         }
         totals.extend((!self.work.boms.is_empty()).then_some(lines));
         Ok(totals)
+    }
+
+    /// Compares the value of the priced stock with the plant's value of the same items.
+    async fn stock_value(&self, client: &Client) -> Result<Vec<ControlTotal>, ImportError> {
+        if !self.known.supports_updates || self.work.stock.iter().all(|count| count.value.is_none()) {
+            return Ok(Vec::new());
+        }
+        let request = api::ListStockValueRequest {
+            plant_id: self.site.plant.plant_id,
+            moving_average: true,
+            ..Default::default()
+        };
+        let mut values: BTreeMap<u32, i64> =
+            client.list(request).await?.iter().map(|it| (it.item_id, it.closing_value)).collect();
+        let mut totals = BTreeMap::new();
+        for count in &self.work.stock {
+            let Some((value, api::Asset { code, scale, .. })) = &count.value else { continue };
+            let total =
+                totals.entry(code).or_insert_with(|| ControlTotal::new(format!("stock value in {code}"), *scale));
+            total.in_files = total.in_files.saturating_add(*value);
+            total.in_ledger += values.remove(&count.asset_id).map_or(0, i128::from);
+        }
+        Ok(totals.into_values().collect())
     }
 
     async fn stock_by_unit(

@@ -196,6 +196,8 @@ pub struct Count {
     pub steps: Vec<Step>,
 
     pub counted: u64,
+    /// The value at the prices in the files, and its currency, if they give any.
+    pub value: Option<(i128, api::Asset)>,
     /// Whether the count differs from the stock on hand.
     pub moves: bool,
     /// A description of the count for the preview.

@@ -42,9 +42,7 @@ impl Round {
     /// Adds the new questions of a pass.
     pub fn record<T>(&mut self, result: Result<T, ImportError>) {
         for question in result.err().iter().flat_map(questions_of) {
-            // An error that no option settles may only result from a wrong assumption.
-            let is_answerable = question.assumption.is_some() || question.text.contains("--");
-            if is_answerable && self.questions.iter().all(|it| it.text != question.text) {
+            if self.questions.iter().all(|it| it.text != question.text) {
                 self.questions.push(question.follow_up());
             }
         }

@@ -97,7 +97,7 @@ impl<'a> Reader<'a> {
             table::Kind::Number => Ok(Style::of(Some(DecimalMark::Point), None, std::iter::empty())),
             table::Kind::Text => Ok(self.style),
         };
-        let text = if field == self.price_field() { without_excess_places(text) } else { text.to_owned() };
+        let text = if field == self.price_field(row) { without_excess_places(text) } else { text.to_owned() };
         style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))
     }
 
@@ -228,9 +228,14 @@ impl<'a> Reader<'a> {
         )
     }
 
-    /// Returns the field that gives the price: the line total, if the user assigned it and no unit price.
-    pub fn price_field(&self) -> Field {
-        if self.columns.is_chosen(Field::LineTotal) && !self.columns.is_chosen(Field::Price) {
+    /// Returns the field that gives a row's price: the line total, if the user assigned it and no unit price, or if
+    /// stock has a value but no unit price.
+    pub fn price_field(&self, row: &Row) -> Field {
+        let columns = self.columns;
+        let is_chosen = columns.is_chosen(Field::LineTotal) && !columns.is_chosen(Field::Price);
+        let is_missing =
+            columns.kind == Kind::Stock && columns.has(Field::Price) && !columns.cell(row, Field::Price).has_digit();
+        if is_chosen || is_missing && columns.cell(row, Field::LineTotal).has_digit() {
             Field::LineTotal
         } else {
             Field::Price
@@ -239,7 +244,7 @@ impl<'a> Reader<'a> {
 
     /// Fails if the row's price is in another currency than the import.
     pub fn check_currency(&self, row: &Row) -> Result<(), Question> {
-        let field = self.price_field();
+        let field = self.price_field(row);
         let Ok(price) = self.parse(row, field, split_price(self.columns.text(row, field)).0) else { return Ok(()) };
         let listed = &self.listed_currencies[..self.listed_currencies.partition_point(|(line, _)| *line <= row.line)];
         let of_column = listed.last().map(|(_, codes)| codes.as_str());
@@ -264,7 +269,7 @@ impl<'a> Reader<'a> {
         fact: &mut PartRow,
         remarks: &mut LineRemarks,
     ) -> Result<(), Invalid> {
-        let field = self.price_field();
+        let field = self.price_field(row);
         let cell = self.columns.cell(row, field);
         if !cell.has_digit() || words::is_formula_error(&cell.text) {
             if self.columns.has(field) {
@@ -360,7 +365,7 @@ impl<'a> Reader<'a> {
     }
 
     fn is_blocked(&self, row: &Row) -> Result<bool, Invalid> {
-        let mut is_blocked = false;
+        let mut is_blocked = self.sheet.settings.meaning(self.columns.text(row, Field::Location)) == Some("blocked");
         for (field, cell) in self.columns.used(row).filter(|it| [Field::Status, Field::Blocked].contains(&it.0)) {
             let text = cell.text.as_str();
             let is_code = field == Field::Status && self.columns.has(Field::PartId) && evidence::whole(text).is_some();

@@ -205,27 +205,12 @@ impl Resolver<'_, '_> {
         rest.iter().try_for_each(|added| self.settle(added, unknown))
     }
 
-    /// Returns the first of `headings` under which every row in `same` has a value that looks like a part number.
-    /// Returns `None` if any of these rows is in a table that already has a part number column.
-    fn code_column<'h>(&self, same: &[usize], select: Selector, headings: &'h BTreeSet<String>) -> Option<&'h String> {
-        const CODE_BYTES_MIN: usize = 4;
-        let is_code = |text: &str| {
-            let is_plain = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-            let is_size = text.as_bytes().windows(3).any(|it| matches!(it, [b'0'..=b'9', b'x', b'0'..=b'9']));
-            is_plain && !is_size && text.len() >= CODE_BYTES_MIN && text.contains(char::is_numeric)
-        };
-        let members = || same.iter().map(|index| &self.members[*index]);
-        let holds_codes =
-            |heading: &&String| members().all(|it| it.cells(select).any(|cell| cell.0 == **heading && is_code(cell.1)));
-        headings.iter().filter(|_| members().all(|member| !member.columns.has(Field::Number))).find(holds_codes)
-    }
-
     /// Separates rows that differ in the selected columns, if the user chose `--similar-rows separate`. Without a
     /// choice, such a difference is an error.
     fn settle(&mut self, same: &[usize], select: Selector) -> Result<(), Question> {
         let headings = self.differences(same, select);
-        let code = self.code_column(same, select, &headings);
-        let Some(heading) = code.or(headings.first()).filter(|_| self.choice.is_none()) else {
+
+        let Some(heading) = headings.first().filter(|_| self.choice.is_none()) else {
             self.separate(same, select, &headings);
             return Ok(());
         };
@@ -233,23 +218,21 @@ impl Resolver<'_, '_> {
         let mut values = members().filter_map(|it| Some((it, it.cells(select).find(|cell| cell.0 == *heading)?.1)));
         let Some((first, one)) = values.next() else { return Ok(()) };
         let (second, other) = values.find(|(_, text)| comparable(text) != comparable(one)).unwrap_or((first, ""));
-        let stock = if first.columns.kind == Kind::Stock {
-            ". If the column is a location or a lot, assign it with --columns"
-        } else {
-            ""
-        };
-        let header = &first.columns.header;
-        let column =
-            code.and_then(|_| select(first.columns).into_iter().find(|column| header.name(*column) == *heading));
-        let number = column
-            .map(|it| format!("{} if these are part numbers; otherwise ", header.assign_option(Field::Number, it)));
-        let number = number.unwrap_or_default();
-        let reason = format!(
-            "has {other:?} under {heading:?} here but {one:?} in line {}: specify {number}--similar-rows separate if such rows \
-             are different parts, or --similar-rows merge to add them up{stock}",
-            first.row.line
-        );
-        Err(Question::of_part(second.row.line, &second.key().1, reason).assuming("--similar-rows separate"))
+        let reason = format!("has {other:?} under {heading:?} here but {one:?} in line {}", first.row.line);
+        let mut question = Question::of_part(second.row.line, &second.key().1, reason)
+            .answer("--similar-rows separate", "if such rows are different parts")
+            .answer("--similar-rows merge", "to add them up");
+        let Columns { header, unknown, kind, .. } = first.columns;
+        for column in unknown.iter().filter(|column| headings.contains(&header.name(**column))) {
+            for field in [Field::Number, Field::Location, Field::Lot]
+                .into_iter()
+                .filter(|it| it.applies_to(*kind) && !first.columns.has(*it))
+            {
+                question = question
+                    .answer(header.assign_option(field, *column), format!("if it holds each part's {}", field.name()));
+            }
+        }
+        Err(question)
     }
 
     /// Reports names that differ only in case or spacing. They stay separate, because `10m` is not `10M`.

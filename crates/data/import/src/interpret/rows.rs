@@ -128,7 +128,11 @@ pub fn read<'a>(
     let is_named = |row: &&Row| row.line > columns.header.line && !columns.cell(row, name).is_blank();
     let first_name = rows.iter().find(is_named).map_or(usize::MAX, |row| row.line);
     for (index, row) in rows.iter().enumerate() {
-        let question = match classifier.row(index) {
+        let result = classifier.row(index);
+        if mentions(classifier.name(row), &TOTALS) {
+            classifier.quantities.section = Decimal::default();
+        }
+        let question = match result {
             Ok(()) => continue,
             Err(Stop::File(error)) => return Err(error),
             Err(Stop::Row(mut question)) => {
@@ -194,6 +198,7 @@ impl<'a> Classifier<'a, '_> {
             Kind::Bill if is_kept => None,
             Kind::Bill if !self.is_placed(row)? => Some("not placed"),
             Kind::Bill => self.reader.exclusion(row),
+            Kind::Supplier if !is_kept => self.reader.exclusion(row),
             Kind::Stock if self.columns.text(row, Field::Quantity) == "not stocked" => {
                 Some("not stocked at this location")
             }
@@ -221,6 +226,12 @@ impl<'a> Classifier<'a, '_> {
 
         self.entries.push(Entry { fact: Some(fact), quantity: value, optional, loss, ..Entry::empty(row) });
         Ok(())
+    }
+
+    /// Returns the first text that identifies a row's part.
+    fn name<'t>(&self, row: &'t Row) -> &'t str {
+        let names = [Field::Number, Field::Name, Field::Description].map(|field| self.columns.text(row, field));
+        names.into_iter().find(|name| !name.is_empty()).unwrap_or_default()
     }
 
     /// Ignores a part. It keeps its place in the structure, so that its components do not move to another assembly.
@@ -333,9 +344,16 @@ impl<'a> Classifier<'a, '_> {
         let mut texts = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell));
         let is_sum = quantity.is_some_and(|quantity| self.quantities.equal(quantity));
         let (Some(label), None) = (texts.next(), texts.next()) else {
-            let names = [Field::Number, Field::Name, Field::Description].map(|field| self.columns.text(row, field));
-            if let Some(name) = names.iter().find(|it| !it.is_empty()).filter(|it| TOTALS.contains(&folded(it))) {
-                return if is_sum { Ok(true) } else { Err(doubt(format_args!("may be a total ({name:?}) or a part"))) };
+            let name = self.name(row);
+            // A subtotal can repeat its group from another column, as in `Bolts, Bolts Total`.
+            let is_of_group =
+                || row.filled().any(|(_, group)| TOTALS.contains(&folded(&name.replace(&group.text, ""))));
+            if mentions(name, &TOTALS) {
+                match (TOTALS.contains(&folded(name)) || is_of_group(), is_sum) {
+                    (true, true) => return Ok(true),
+                    (false, false) => {}
+                    _ => return Err(doubt(format_args!("may be a total ({name:?}) or a part"))),
+                }
             }
             return Ok(!is_named && is_sum && self.columns.text(row, Field::Designators).is_empty());
         };
@@ -452,6 +470,9 @@ impl<'a> Classifier<'a, '_> {
         let replaced = self.columns.text(row, Field::AlternateFor);
         if !replaced.is_empty() && words::flag(replaced) != Some(false) {
             return Err(doubt(format_args!("may be an alternate, but no other row has the part {replaced:?}")));
+        }
+        if self.columns.kind == Kind::Bill && CHARGES.contains(&folded(self.name(row))) {
+            return Err(doubt(format_args!("may be a charge ({:?}) or a part", self.name(row))));
         }
         if row.is_hidden {
             return Err(doubt("is hidden"));

@@ -59,8 +59,6 @@ pub struct Columns {
     pub kind: Kind,
     /// Whether a row without an assembly belongs to the assembly of the previous row.
     pub continues: bool,
-    /// Whether the quantity's heading can also mean something else.
-    pub is_quantity_weak: bool,
     /// The columns with values whose meaning is unknown, and which could therefore tell two parts apart.
     pub unknown: Vec<usize>,
     /// The columns that have values but are not read, except for those that the user excludes.
@@ -134,7 +132,6 @@ impl Columns {
         if kind == Kind::Bill && header.program.is_none() {
             choice.settle_roles(options.product.is_some())?;
         }
-        let is_quantity_weak = choice.best(Field::Quantity).is_some_and(|it| choice.is_weak_quantity(it));
         let mut fields = header.chosen.clone();
         fields.extend(choice.fields()?);
         fields.retain(|(field, _)| field.applies_to(kind));
@@ -152,7 +149,7 @@ impl Columns {
             }
         }
         let continues = header.program.is_some_and(|program| program.continues);
-        Ok(Self { header, kind, continues, is_quantity_weak, unknown, ignored, remarks, filled, fields })
+        Ok(Self { header, kind, continues, unknown, ignored, remarks, filled, fields })
     }
 
     pub fn has(&self, field: Field) -> bool {
@@ -298,11 +295,20 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// Lets a column such as `Material` identify the part only if no other column does.
+    /// Lets a column such as `Material` identify the part if no other column does, and `Part ID` number a named part.
     fn settle_fallbacks(&mut self) {
         let fallbacks: Vec<Candidate> = self.candidates.extract_if(.., |it| it.rank == FALLBACK_RANK).collect();
-        if self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions()) {
-            fallbacks.into_iter().for_each(|candidate| self.fix(candidate));
+        let is_unnamed = self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions());
+        for candidate in fallbacks {
+            let values = self.values(candidate.column);
+            let is_number = candidate.field == Field::Number
+                && self.kind != Kind::Bill
+                && !self.has(&[Field::Number, Field::MakerNumber])
+                && !values.most(evidence::is_number)
+                && self.best(Field::Name).is_some_and(|name| values.determine(name.column));
+            if is_unnamed || is_number {
+                self.fix(candidate);
+            }
         }
     }
 
@@ -482,7 +488,8 @@ impl<'a> Choice<'a> {
                 || self.kind != Kind::Bill && !is_electronic && key.is_ascii() && values.all(evidence::is_number);
             if key == "comment" && !is_value || is_money && !is_alone(IDENTITY) {
                 self.remove(candidate);
-                if is_money && key != "comment" && self.has(&[Field::Price]) && !self.has(&[Field::LineTotal]) {
+                let is_valued = self.has(&[Field::Price]) || self.kind == Kind::Stock;
+                if is_money && key != "comment" && is_valued && !self.has(&[Field::LineTotal]) {
                     self.fix(Candidate { field: Field::LineTotal, ..candidate });
                 }
             }

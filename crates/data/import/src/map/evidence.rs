@@ -168,7 +168,11 @@ impl<'a> Values<'a> {
     }
 
     pub fn distinct(self) -> usize {
-        self.texts().collect::<BTreeSet<_>>().len()
+        self.distinct_texts().len()
+    }
+
+    pub fn distinct_texts(self) -> BTreeSet<&'a str> {
+        self.texts().collect()
     }
 
     /// Returns whether at least half of the values name the part of another row.

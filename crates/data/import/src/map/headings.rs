@@ -154,9 +154,11 @@ impl Field {
         match self {
             ParentId | ParentNumber | ParentName | Times | Output | Designators | Level | RowId | Optional
             | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
-            | TotalQuantity | AlternateFor | ValidFrom | ValidTo => kind == Kind::Bill,
+            | TotalQuantity | AlternateFor => kind == Kind::Bill,
+            ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
+            Status => kind != Kind::Item,
             Location | Lot | Expiry | Blocked => kind == Kind::Stock,
-            Quantity | LineTotal | Status => kind.has_quantities(),
+            Quantity | LineTotal => kind.has_quantities(),
             _ => true,
         }
     }
@@ -185,7 +187,7 @@ const PRICE_PER_MIN: u64 = 10;
 
 const PER: [&str; 4] = ["per", "pro", "par", "je"];
 
-/// The number of ranks by which the quantity headings of a stock list precede the general ones.
+/// The number of ranks by which the quantity and price headings of a stock list precede the general ones.
 pub const STOCK_RANKS: usize = 2;
 
 /// The rank of a heading that identifies the part only if no other does, such as `Material`.
@@ -305,7 +307,9 @@ fn exact(text: &str, kind: Kind) -> Vec<Meaning> {
     let price = || lookup("any", currencies::without_code(&word)?).filter(|it| it.iter().all(is_money));
     let known = lookup("any", &word).or_else(|| lookup("any", &folded(text))).or_else(price);
     let later = if kind == Kind::Stock { STOCK_RANKS } else { 0 };
-    let ranked = |(field, rank): &Meaning| (*field, if *field == Field::Quantity { rank + later } else { *rank });
+    let ranked = |(field, rank): &Meaning| {
+        (*field, if matches!(field, Field::Quantity | Field::Price) { rank + later } else { *rank })
+    };
     known.into_iter().flatten().map(ranked).collect()
 }
 

@@ -7,6 +7,7 @@ use crate::map::headings::{Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind};
 use crate::map::missing::incomplete;
 use crate::map::programs::SHOPIFY;
 use crate::map::sheet::{Block, Sheet};
+use crate::map::titles::Title;
 use crate::map::{columns, side_by_side};
 use crate::notation::words;
 use crate::read::table::{Cell, Row};
@@ -50,6 +51,13 @@ impl Sheet<'_> {
         };
         let none = || Some((0, self.header(&NO_HEADER))).filter(|(_, header)| header.is_complete && !rows.is_empty());
         searched.take(ROWS_BEFORE).find_map(usable).or_else(none)
+    }
+
+    /// Returns the titles and notes that the user has not skipped.
+    pub fn find_titles(&self, rows: &[Row], header_line: usize) -> Vec<Title> {
+        let titles =
+            rows.iter().filter(|row| (row.line < header_line || is_title(row)) && !self.skipped.contains(row.line));
+        titles.map(|row| Title::new(row, self.option("--skip-rows", &row.line.to_string()))).collect()
     }
 
     /// Joins a header with the next row if that row subdivides a heading, as `In` and `Out` subdivide `Stock`.
@@ -203,8 +211,7 @@ impl Sheet<'_> {
                 if !row.cell(column).is_blank() {
                     above = Some(row.cell(column)).filter(|cell| cell.text.len() <= FILL_BYTES_MAX).cloned();
                 } else if let Some(cell) = above.clone().filter(|_| is_part(row)) {
-                    row.cells.resize(row.cells.len().max(column + 1), Cell::default());
-                    row.cells[column] = cell;
+                    row.set(column, cell);
                     block.remarks.add(row.line, format!("{:?} is filled from above", block.header.name(column)));
                 }
             }

@@ -17,4 +17,5 @@ pub mod settings;
 pub mod shape;
 pub mod sheet;
 pub mod side_by_side;
+pub mod titles;
 pub mod values;

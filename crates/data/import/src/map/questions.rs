@@ -10,15 +10,20 @@ use crate::map::flows;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key, lookup};
 use crate::map::missing::incomplete;
+use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
+use crate::map::shape::{has_other_currency, is_idle_flag};
+use crate::map::titles::Title;
+use crate::map::values::blocked_locations;
 use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, date_advice, unit_questions};
 use crate::notation::currencies;
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK,
-    HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, SALES_PRICES, TOTALS, Words, folded, groups,
+    HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, SALES_PRICES, Words, folded, groups,
 };
+use crate::notation::vocabulary::{DOUBTFUL_STOCK, PURCHASE_PRICES, REVISIONS};
 use crate::notation::words::{self, mentions};
 use crate::read::table::{Cell, Row};
 
@@ -26,14 +31,16 @@ use crate::read::table::{Cell, Row};
 const INDENT_MIN: u8 = 2;
 
 /// Checks the columns against the typical rows of their table. Fails if the rows cannot be read at all.
-pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Result<Vec<Question>, Question> {
+pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result<Vec<Question>, Question> {
+    let settings = &options.reading;
     let has_quantity = columns.has_any(&[Field::Quantity, Field::Designators]) || settings.missing_quantity.is_some();
     if !columns.has_any(IDENTITY) || columns.kind.has_quantities() && !has_quantity {
         return Err(incomplete(&columns.header, rows, columns.kind, |field| columns.has(field)));
     }
-    let table = Audit { columns, header: &columns.header, rows, settings };
+    let table = Audit { columns, header: &columns.header, rows, settings, currency: &options.currency };
     let mut questions: Vec<Question> = columns.ignored.iter().filter_map(|column| table.unread(*column)).collect();
     for column in columns.columns(Field::Variant).filter(|_| !columns.is_chosen(Field::Variant)) {
+        questions.extend(table.revisions(column));
         if table.may_exclude_rows(column) {
             questions.push(table.question(column, Shape::Labels));
         }
@@ -49,6 +56,9 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
             }),
         );
     }
+    for column in columns.columns(Field::Location).filter(|_| !columns.has_any(&[Field::Status, Field::Blocked])) {
+        questions.extend(blocked_locations(&table.header.name(column), table.values(column), settings));
+    }
     for column in columns.columns(Field::Unit) {
         questions.extend(unit_questions(&table.header.name(column), table.values(column).lines(), settings));
     }
@@ -56,13 +66,28 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
         let suffixes = table.values(column).lines().filter_map(|(line, text)| Some((line, unit_suffix(text)?)));
         questions.extend(unit_questions(&table.header.name(column), suffixes, settings));
     }
-    // Stock without a price would lose the value that the file states. A bare `Total` need not be a value.
-    let is_value =
-        |column: usize| !TOTALS.contains(&folded(&table.header.name(column))) && !table.values(column).is_empty();
+    // Stock without a price would lose the value that the file states.
+    let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
     let value = columns.column(Field::LineTotal).filter(|it| table.is_unpriced() && is_value(*it));
     questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
     questions.extend([table.counted_designators(), table.row_numbers(), table.indentation()].into_iter().flatten());
     Ok(questions)
+}
+
+/// Returns the questions about the titles that may change a table's prices or quantities.
+pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Question> {
+    let currency = if columns.has_any(&[Field::Price, Field::LineTotal]) { currency } else { "" };
+    let mut questions = Vec::new();
+    for title in titles {
+        questions.extend(title.check_money(currency));
+        if columns.kind == Kind::Bill
+            && !columns.has_any(&[Field::Output, Field::Designators, Field::TotalQuantity])
+            && title.line < columns.header.line
+        {
+            questions.extend(title.check_batch());
+        }
+    }
+    questions
 }
 
 /// Returns the word after a number.
@@ -76,6 +101,7 @@ struct Audit<'a> {
     header: &'a Header,
     rows: &'a [&'a Row],
     settings: &'a ReadSettings,
+    currency: &'a str,
 }
 
 impl<'a> Audit<'a> {
@@ -83,16 +109,47 @@ impl<'a> Audit<'a> {
         Values { rows: self.rows, column }
     }
 
+    fn is_copy(&self, column: usize) -> bool {
+        let fields = [Field::Quantity, Field::Unit, Field::Name, Field::Number, Field::Price];
+        fields.iter().filter_map(|it| self.columns.column(*it)).any(|it| self.values(column).equal(it))
+    }
+
+    /// Asks if an assembly lists a part in several revisions, which may be revisions of the whole bill of materials.
+    fn revisions(&self, column: usize) -> Option<Question> {
+        let name = self.header.name(column);
+        let parent =
+            PARENTS.iter().find_map(|it| self.columns.column(*it)).filter(|_| REVISIONS.contains(&key(&name)))?;
+        let part = IDENTITY.iter().find_map(|field| self.columns.column(*field))?;
+        let mut first = BTreeMap::new();
+        let row = self.rows.iter().find(|row| {
+            let [parent, part, revision] = [parent, part, column].map(|it| &row.cell(it).text);
+            *first.entry((parent, part)).or_insert(revision) != revision
+        })?;
+        let question = Question::new("may start another bill of materials of the assembly: keep one with --skip-rows");
+        Some(
+            question
+                .in_cell(row.line, &name)
+                .answer(self.header.assign_option(Field::Variant, column), "if it requires all these parts"),
+        )
+    }
+
+    /// Returns whether a column holds a rating of electronic components. Their designators confirm the quantities.
+    fn is_rating(&self, values: Values<'_>) -> bool {
+        let is_rating = |cell: &Cell| {
+            cell.has_digit() && cell.text.contains(char::is_alphabetic) && currencies::in_heading(&cell.text).is_none()
+        };
+        self.columns.has(Field::Designators) && self.columns.has(Field::Footprint) && values.most(is_rating)
+    }
+
     /// Returns the question about a column that is not read, unless the column is harmless.
     fn unread(&self, column: usize) -> Option<Question> {
         let columns = self.columns;
         let name = self.header.name(column);
         let values = self.values(column);
-        let is_copy = [Field::Quantity, Field::Unit, Field::Name, Field::Number]
-            .iter()
-            .filter_map(|it| columns.column(*it))
-            .any(|it| values.equal(it));
-        if values.is_empty() || is_copy || self.header.program.is_some_and(|program| program.is_harmless(&name)) {
+        if values.is_empty()
+            || self.is_copy(column)
+            || self.header.program.is_some_and(|program| program.is_harmless(&name))
+        {
             return None;
         }
         if self.may_exclude_rows(column) {
@@ -116,9 +173,15 @@ impl<'a> Audit<'a> {
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
         let is_reference = columns.kind == Kind::Bill && parts.any(|part| values.refer_to(part));
         let shape = if is_reference { Shape::References } else { Shape::of(&name, values) };
-        let is_hinted =
-            hints(&name, columns.kind).iter().any(|field| !columns.has(*field) && *field != Field::PricePer);
+        let is_hinted = hints(&name, columns.kind)
+            .iter()
+            .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
         let matters = match shape {
+            Shape::Currencies => {
+                columns.has_any(&[Field::Price, Field::LineTotal])
+                    && !columns.has(Field::Currency)
+                    && has_other_currency(values, self.currency)
+            }
             Shape::Units if !columns.has(Field::Unit) => true,
             Shape::Numbers
                 if !columns.has(Field::Quantity)
@@ -129,6 +192,10 @@ impl<'a> Audit<'a> {
             }
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
+            Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
+            Shape::Flags if is_idle_flag(&name, values) && (columns.kind == Kind::Bill || values.all(is_number)) => {
+                is_hinted
+            }
             Shape::Numbers | Shape::Units => true,
             _ if !columns.kind.has_quantities() => false,
             Shape::Codes if columns.kind == Kind::Stock && !columns.has(Field::Lot) => true,
@@ -152,11 +219,11 @@ impl<'a> Audit<'a> {
         if self.columns.kind == Kind::Stock { &STOCK_STATUS } else { &LINE_STATUS }
     }
 
-    /// Returns whether stock would have no value, although the user has not excluded its prices.
+    /// Returns whether stock or offers would have no prices, although the user has not excluded them.
     fn is_unpriced(&self) -> bool {
         let is_decided = self.settings.columns.0.iter().any(|it| matches!(it.0, Field::Price | Field::LineTotal))
             || self.header.dismissed.iter().any(|column| self.meanings(*column).contains(&Field::Price));
-        self.columns.kind == Kind::Stock && !self.columns.has(Field::Price) && !is_decided
+        self.columns.kind != Kind::Bill && !self.columns.has(Field::Price) && !is_decided
     }
 
     /// Returns whether a column's values may replace or qualify the quantity or the price, whatever its heading.
@@ -171,11 +238,25 @@ impl<'a> Audit<'a> {
             let is_attribute = is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS, &LIMITS]);
             return is_stock && !is_attribute && self.rows.iter().any(is_denied);
         }
-        let is_count = is_stock && lookup("stock", &key(&name)).is_some() && !self.columns.is_chosen(Field::Quantity);
+        let is_quantity = self.meanings(column).contains(&Field::Quantity) && !self.columns.is_chosen(Field::Quantity);
+        // Next to incoming and outgoing quantities, `Balance` or `Available` may be the closing stock.
+        let is_derived =
+            lookup("stock-otherwise", &key(&name)).is_some() && flows::flows(self.header, Kind::Stock).is_none();
+        let is_count = is_stock && is_quantity && !is_derived && !flows::is_term(self.header, Kind::Stock, column);
+        let is_lead_time = self.columns.kind == Kind::Supplier
+            && !self.columns.has(Field::LeadTime)
+            && hints(&name, Kind::Supplier).contains(&Field::LeadTime);
         let is_cost = mentions(&name, &COSTS) && !mentions(&name, &SALES_PRICES);
-        let is_basis = key(&name).ends_with("per")
-            || self.meanings(column).is_empty() && values.all(|cell| cell.text.trim_end_matches('0') == "1");
-        values.most(Cell::has_digit) && (is_count || is_cost && (is_basis || self.is_unpriced()))
+        let is_basis = key(&name).ends_with("per") || values.all(|cell| cell.text.trim_end_matches('0') == "1");
+        // Next to a cost, a price is usually the sales price.
+        let is_better = self.columns.kind != Kind::Bill
+            && !self.columns.is_chosen(Field::Price)
+            && self.columns.has(Field::Price)
+            && mentions(&name, &PURCHASE_PRICES)
+            && !mentions(&self.columns.name(Field::Price), &PURCHASE_PRICES);
+        is_cost && shape == Shape::Units
+            || values.most(Cell::has_digit)
+                && (is_count || is_lead_time || is_cost && (is_basis || is_better || self.is_unpriced()))
     }
 
     /// Returns the further options that a column requires if it is assigned to a field.
@@ -197,7 +278,9 @@ impl<'a> Audit<'a> {
         self.values(column).cells().any(|cell| {
             let word = folded(&cell.text);
             match self.columns.kind {
-                Kind::Stock => BLOCKED.contains(&word) || words::mentions_blocked(&cell.text),
+                Kind::Stock => {
+                    BLOCKED.contains(&word) || DOUBTFUL_STOCK.contains(&word) || words::mentions_blocked(&cell.text)
+                }
                 Kind::Bill => {
                     EXCLUDED.contains(&word)
                         || DOUBTFUL.contains(&word)
@@ -255,6 +338,7 @@ impl<'a> Audit<'a> {
             Shape::Dates => "dates",
             Shape::Flags => "flags",
             Shape::Units => "units",
+            Shape::Currencies => "currencies",
             Shape::References => "references",
             _ => "labels",
         };
@@ -263,9 +347,8 @@ impl<'a> Audit<'a> {
         let mut fields: BTreeMap<Field, &str> = suggested.iter().map(|field| (*field, "that field")).collect();
         for (field, contents) in groups(&OFFERS["parts"][offers]).filter_map(|offer| offer.split_once(": ")) {
             let field = Field::of_vocabulary(field);
-            let is_open = !self.columns.has(field)
-                || field.is_condition()
-                || field == Field::Quantity && self.columns.is_quantity_weak;
+            let is_open =
+                !self.columns.has(field) || field.is_condition() || matches!(field, Field::Quantity | Field::Price);
             if is_open || suggested.contains(&field) {
                 fields.insert(field, contents);
             }

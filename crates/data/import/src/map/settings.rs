@@ -144,6 +144,11 @@ impl Selection {
         self.0.iter().any(|(scope, range)| scope.is_empty() && *range.end() < usize::MAX)
     }
 
+    /// Returns the numbers that have a prefix.
+    pub fn scoped(&self) -> Self {
+        Self(self.0.iter().filter(|(scope, _)| !scope.is_empty()).cloned().collect())
+    }
+
     /// Returns the numbers that apply to a worksheet of a file.
     pub fn of(&self, file: &str, sheet: &str) -> Numbers {
         let names = ["", file, file.rsplit(['/', '\\']).next().unwrap_or(file), sheet.trim()];

@@ -7,6 +7,7 @@ use crate::base::question::Question;
 use crate::base::report::list;
 use crate::map::evidence::Values;
 use crate::map::headings::key;
+use crate::notation::vocabulary::{APPROVALS, BLOCKED, STATUS_HEADINGS, UNPOSTED};
 use crate::notation::vocabulary::{PACKS, QUALIFIERS, REMARKS, TEXT_HEADINGS, Words, folded};
 use crate::notation::words::{self, mentions};
 use crate::notation::{currencies, units};
@@ -42,6 +43,7 @@ pub enum Shape {
     Dates,
     Flags,
     Units,
+    Currencies,
 }
 
 fn is_figure(cell: &Cell) -> bool {
@@ -77,13 +79,11 @@ impl Shape {
             () if count >= NAMES_MIN && values.are_consecutive() => Self::Inert,
             () if count > 1 && values.are_row_letters() => Self::Inert,
             () if values.all(|cell| words::flag(&cell.text).is_some()) => Self::Flags,
+            () if values.most(|cell| currencies::of_label(&cell.text).is_some()) => Self::Currencies,
             () if values.are_dates() => Self::Dates,
             () if values.are_units() => Self::Units,
             () if mentions(heading, &REMARKS) && is_harmless_heading(heading, &[&REMARKS]) => Self::Text,
             () if values.cells().filter(|cell| is_figure(cell)).count() * 2 >= count => Self::Numbers,
-            () if values.all(|cell| cell.text.len() <= "USD".len() && currencies::in_heading(&cell.text).is_some()) => {
-                Self::Labels
-            }
             () if mentions(heading, &REMARKS) || mentions(heading, &TEXT_HEADINGS) => Self::Text,
             () if values.most(|cell| cell.text.contains("://") || cell.text.starts_with("www.")) => Self::Text,
             () if values.most(is_pack_size) => Self::Numbers,
@@ -114,7 +114,7 @@ pub fn is_harmless_heading(heading: &str, lists: &[&Words]) -> bool {
         || words.iter().any(is_listed) && words.iter().all(|word| is_listed(word) || is_qualifier(word))
 }
 
-fn split_camel_case(heading: &str) -> String {
+pub fn split_camel_case(heading: &str) -> String {
     let mut text = String::new();
     for letter in heading.chars() {
         if letter.is_uppercase() && text.ends_with(char::is_lowercase) {
@@ -136,4 +136,19 @@ pub fn column_question(heading: &str, values: Values<'_>) -> Question {
 /// Adds the last answer to a question about a column.
 pub fn or_ignore(question: Question, option: String) -> Question {
     question.answer(&option, "if every row is correct without it").assuming(option)
+}
+
+/// Returns whether a column of currencies names another one than `currency`.
+pub fn has_other_currency(values: Values<'_>, currency: &str) -> bool {
+    !values.all(|cell| currencies::of_label(&cell.text).is_some_and(|codes| currencies::includes(codes, currency)))
+}
+
+/// Returns whether a heading suggests that its column decides whether a row counts.
+pub fn is_status_heading(heading: &str) -> bool {
+    [&STATUS_HEADINGS, &APPROVALS, &UNPOSTED, &BLOCKED].iter().any(|words| mentions(&split_camel_case(heading), words))
+}
+
+/// Returns whether all rows have the same flag, so that it singles out none, under a heading that is no status.
+pub fn is_idle_flag(heading: &str, values: Values<'_>) -> bool {
+    values.rows.len() > 1 && values.is_constant() && !is_status_heading(heading)
 }

@@ -4,6 +4,7 @@ use crate::base::report::{LineRemarks, argument};
 use crate::map::header::Header;
 use crate::map::headings::Kind;
 use crate::map::settings::{Numbers, ReadSettings};
+use crate::map::titles::Title;
 use crate::read::table::Row;
 
 /// The settings for one worksheet or text file.
@@ -19,6 +20,8 @@ pub struct Sheet<'a> {
     pub scope: String,
     pub skipped: Numbers,
     pub kept: Numbers,
+    /// The rows above the first header, and the rows that have only one cell.
+    pub titles: Vec<Title>,
     /// The line and the value of a total quantity above the header.
     pub declared_count: Option<(usize, u64)>,
 }

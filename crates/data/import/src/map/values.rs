@@ -77,11 +77,12 @@ impl Binary {
 
     /// Returns a question for each unknown value of a column.
     pub fn questions(&self, heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
-        let with_answers = |(text, question): (&str, Question)| {
-            self.meanings.iter().fold(question, |question, it| question.answer(value_option(text, it.0), it.1))
-        };
         let is_known = |text: &str| self.read(text, settings).is_some();
-        unknown(heading, self.texts(values), is_known).map(with_answers).collect()
+        unknown(heading, self.texts(values), is_known).map(|it| self.with_answers(it)).collect()
+    }
+
+    fn with_answers(&self, (text, question): (&str, Question)) -> Question {
+        self.meanings.iter().fold(question, |question, it| question.answer(value_option(text, it.0), it.1))
     }
 
     /// Describes how a column's values would be read, so that one round of answers can assign both.
@@ -142,4 +143,10 @@ pub fn date_advice(values: Values<'_>, settings: &ReadSettings) -> &'static str 
     let is_ambiguous =
         |cell: &Cell| matches!(readings(&cell.text, settings.date_order)[..], [one, other] if one != other);
     if values.cells().any(is_ambiguous) { "; also specify --date-order dmy or mdy" } else { "" }
+}
+
+/// Returns a question for each location whose name suggests that its stock is blocked.
+pub fn blocked_locations(heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
+    let is_settled = |text: &str| !words::mentions_blocked(text) || settings.meaning(text).is_some();
+    unknown(heading, values.lines(), is_settled).map(|it| STOCK_STATUS.with_answers(it)).collect()
 }

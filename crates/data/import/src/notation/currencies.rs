@@ -2,11 +2,10 @@
 
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{WORDS, groups};
+use crate::notation::vocabulary::{WORDS, groups, text};
 
 /// The currency codes that are recognized in headings.
-const CODES: &str = "USD EUR GBP CHF JPY CNY INR CAD AUD NZD SGD HKD TWD MXN BRL CLP ARS SEK NOK DKK PLN CZK HUF RUB \
-                     UAH KRW ZAR IDR VND THB PHP";
+static CODES: LazyLock<&str> = LazyLock::new(|| text(&WORDS["currency_codes"]));
 
 /// Signs, and the codes that each can mean.
 pub static SIGNS: LazyLock<Vec<(&str, &str)>> =
@@ -21,7 +20,7 @@ pub fn in_heading(text: &str) -> Option<&'static str> {
     let mut words = text.split(|letter: char| !letter.is_ascii_alphabetic());
     let code = words.find_map(|word| {
         let is_suffix = |code: &&str| word.eq_ignore_ascii_case(code) || word.ends_with(code) && !word.ends_with("PHP");
-        CODES.split(' ').find(is_suffix).or((word == "Rp").then_some("IDR"))
+        CODES.split_whitespace().find(is_suffix).or((word == "Rp").then_some("IDR"))
     });
     code.or_else(|| SIGNS.iter().find(|(sign, _)| text.contains(sign)).map(|(_, codes)| *codes))
 }
@@ -34,7 +33,7 @@ pub fn of_price(text: &str) -> Option<&str> {
 /// Removes the currency code from the end of a folded heading such as `unitcostusd`.
 pub fn without_code(heading: &str) -> Option<&str> {
     let (stem, suffix) = heading.split_at_checked(heading.len().checked_sub(3)?)?;
-    CODES.split(' ').any(|code| code.eq_ignore_ascii_case(suffix)).then_some(stem)
+    CODES.split_whitespace().any(|code| code.eq_ignore_ascii_case(suffix)).then_some(stem)
 }
 
 /// Returns whether the import's currency is one of `codes`. A variant with more decimal places, such as `USD-FINE`,
@@ -43,4 +42,12 @@ pub fn without_code(heading: &str) -> Option<&str> {
 pub fn includes(codes: &str, currency: &str) -> bool {
     let code = currency.split(['-', '.', '_']).next().unwrap_or_default();
     !is_code(code) || codes.split(' ').any(|other| other == code)
+}
+
+/// Like [`in_heading`], for a text that is nothing but a currency, such as `(EUR)` or GnuCash's `CURRENCY::EUR`.
+pub fn of_label(text: &str) -> Option<&'static str> {
+    let label = text.rsplit(':').next()?.trim_matches(['(', ')', '.', ',']);
+    let is_alone = label.chars().count() <= "USD".len() && !label.contains(char::is_numeric)
+        || label.trim_end_matches('s') == "Euro";
+    is_alone.then(|| in_heading(label)).flatten()
 }

@@ -73,8 +73,7 @@ fn unknown_code_page(bytes: &[u8], offset: usize) -> Question {
     let line = (0..offset).filter(ends_line).count() + 1;
     Question::new(format!(
         "line {line}: the text is not UTF-8, and its code page is unknown. It reads {western}, and {other}. Specify the \
-             encoding that shows it correctly, or save the file as UTF-8"
-    ))
+             encoding that shows it correctly, or save the file as UTF-8")).assuming(format!("--encoding {}", guess.name()))
 }
 
 #[cfg(test)]

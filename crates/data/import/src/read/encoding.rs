@@ -51,7 +51,8 @@ pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static
         "is not UTF-8 and could be {name} ({:?}) or windows-1252 ({:?}): save it as UTF-8, or specify --encoding",
         around(&guessed),
         around(&western)
-    )))
+    ))
+    .assuming(format!("--encoding {name}")))
 }
 
 /// Returns whether the text is plausible only in windows-1252. The detector is unreliable for a parts list whose only

@@ -88,6 +88,12 @@ impl Row {
         self.cells.get(column).unwrap_or(&BLANK)
     }
 
+    /// Replaces a cell, and extends the row if it is too short.
+    pub fn set(&mut self, column: usize, cell: Cell) {
+        self.cells.resize(self.cells.len().max(column + 1), Cell::default());
+        self.cells[column] = cell;
+    }
+
     /// Returns the error for a row that has more fields than its header.
     pub fn too_wide(&self, expected: usize) -> Question {
         let reason =

@@ -1,19 +1,24 @@
 //! Compares a file's transactions with those that earlier imports with the same label recorded.
 
 use std::collections::{HashMap, HashSet};
-use std::path::Path;
 
 use counterfoil_client::{Client, api, dates};
 use counterfoil_core::types::CommandId;
 
 use crate::base::error::ImportError;
+use crate::base::error::unless_open;
 use crate::base::question::Question;
+use crate::base::report::argument;
 use crate::base::report::{list, listed};
 use crate::interpret::books::assets::Assets;
+use crate::interpret::books::keys::next_attempt;
 use crate::interpret::books::keys::{Identity, LABEL_KEY};
 use crate::interpret::books::legs::unit;
+use crate::interpret::books::transactions::lines_of;
 use crate::interpret::books::transactions::{Transaction, digest};
 use crate::map::books::headings::Field;
+use crate::map::books::options::BooksOptions;
+use crate::map::books::questions::keep_or_skip;
 use crate::map::books::roles::RowRole;
 use crate::map::books::sheet::{Sheet, identifier};
 use crate::notation::dates::{DateOrder, readings};
@@ -67,19 +72,20 @@ struct Comparison {
 /// version of one that the ledger has.
 pub async fn remove_imported(
     client: &Client,
-    transactions: Vec<Transaction>,
+    mut transactions: Vec<Transaction>,
     unposted: &UnpostedEntries,
-    path: &Path,
-    label: &str,
+    sheet: &Sheet,
+    options: &BooksOptions,
 ) -> Result<Vec<Transaction>, ImportError> {
+    let label = &options.label;
     let Comparison { is_imported, mut changed, missing, others, absent, voided } =
-        compare(client, &transactions, unposted, label).await?;
+        compare(client, &mut transactions, unposted, label).await?;
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
     let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
     let advice = "The ledger cannot change a transaction: restore its rows, and add a correcting transaction. If the \
                   file holds only other transactions, give it its own --label. Nothing was changed";
-    let path = path.display();
+    let path = sheet.path.display();
     if !changed.is_empty() {
         changed.sort_unstable();
         let describe = |it: &Transaction| format!("{} (line {})", it.identity.id().unwrap_or_default(), it.line);
@@ -116,28 +122,32 @@ pub async fn remove_imported(
              Restore their ids or, if they are new, give the file its own --label. Nothing was changed"
         )));
     }
-    let new_days: HashSet<String> = new.iter().map(|it| dates::format(it.day)).collect();
-    let is_covered = |date: &String| {
-        span.as_ref().is_some_and(|(first, last)| first < date && date < last || new_days.contains(date))
-    };
-    let removed = list(absent.iter().filter(|(date, _)| is_covered(date)).map(|(date, key)| format!("{key} ({date})")));
+    let reversed = lines_of(new.iter().filter(|it| it.first_attempt > 0 && !sheet.kept.contains(it.line)));
+    let mut questions =
+        Vec::from_iter(keep_or_skip(sheet, &reversed, "were imported and then reversed, and would be posted again"));
+    let covered =
+        absent.iter().filter(|(date, _)| span.as_ref().is_some_and(|(first, last)| first <= date && date <= last));
+    let removed: Vec<&str> =
+        covered.map(|(_, key)| key.as_str()).filter(|key| options.reading.meaning(key) != Some("keep")).collect();
     if !removed.is_empty() {
-        return Err(ImportError::Invalid(format!(
-            "{path}: these imported transactions are within the file's dates, but the file no longer has them: \
-             {removed}. If they were deleted or voided, reverse them with `transaction reverse` first. Otherwise \
-             restore their rows. Nothing was changed"
-        )));
+        let text = format!(
+            "{path}: these imported transactions are within the file's dates, but the file no longer has them: {}. \
+             If they were deleted or voided, reverse them with `transaction reverse` first",
+            list(&removed)
+        );
+        let option = format!("--value {}", argument(&(removed.join("=keep;") + "=keep")));
+        questions.push(Question::new(text).answer(option, "if they still count"));
     }
-    Ok(new)
+    unless_open(Ok(new), questions)
 }
 
 async fn compare(
     client: &Client,
-    transactions: &[Transaction],
+    transactions: &mut [Transaction],
     unposted: &UnpostedEntries,
     label: &str,
 ) -> Result<Comparison, ImportError> {
-    let indexes: HashMap<&Identity, usize> = transactions.iter().map(|it| &it.identity).zip(0..).collect();
+    let indexes: HashMap<Identity, usize> = transactions.iter().map(|it| it.identity.clone()).zip(0..).collect();
     let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
     let mut comparison = Comparison { is_imported: vec![false; transactions.len()], ..Comparison::default() };
     let request = api::ListTransactionsRequest {
@@ -151,18 +161,21 @@ async fn compare(
             let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
             let is_in_effect = earlier.legs.iter().any(|leg| leg.reversed < leg.posted);
             match indexes.get(&identity) {
+                Some(&index) if !is_in_effect => {
+                    let attempt = &mut transactions[index].first_attempt;
+                    *attempt = next_attempt(&earlier.key).max(*attempt);
+                }
                 Some(&index) if digest_of(earlier) == transactions[index].digest => {
                     comparison.is_imported[index] = true
                 }
                 Some(&index) => comparison.changed.push(index),
+                None if !is_in_effect => {}
                 None if unposted.includes(&identity, &earlier.effective_date) => {
-                    comparison.voided.extend(is_in_effect.then(|| earlier.key.clone()));
+                    comparison.voided.push(earlier.key.clone())
                 }
                 None if all_have_ids && identity.id().is_some() => {
-                    if is_in_effect {
-                        comparison.others.insert(digest_of(earlier));
-                        comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
-                    }
+                    comparison.others.insert(digest_of(earlier));
+                    comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
                 }
                 None => comparison.missing.push(format!("{} {:?}", earlier.effective_date, earlier.memo)),
             }

@@ -6,13 +6,16 @@ use crate::base::question::Question;
 use crate::base::report::{list, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::chart::Chart;
+use crate::interpret::books::journal::Entry;
 use crate::interpret::books::journal::Journal;
 use crate::interpret::books::legs::Posting;
 use crate::interpret::books::money::MoneyReader;
 use crate::interpret::books::transactions::Transaction;
+use crate::interpret::books::transactions::lines_of;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::questions::keep_or_skip;
 use crate::map::books::roles::RowRole;
-use crate::map::books::sheet::{Sheet, identifier};
+use crate::map::books::sheet::{Sheet, is_from_hledger};
 use crate::notation::numbers::format_finest;
 use crate::notation::vocabulary::{CREDITS, folded};
 use crate::read::table::Row;
@@ -154,10 +157,13 @@ pub fn check_balances<'a>(
 
 /// Asks about the balances in a chart of accounts that the import does not produce. `balances` has the results by
 /// account and asset. A chart can show either side as positive, and can include subaccounts.
+///
+/// If the journal changes all these accounts and confirms no balance, the chart is for another date, which is a note.
 pub fn check_chart(
     money: &MoneyReader<'_>,
     chart: &Chart,
     balances: &BTreeMap<(usize, u32), i128>,
+    notes: &mut Vec<String>,
 ) -> Option<Question> {
     let sheet = money.sheet;
     let mut sums: HashMap<(&str, u32), [i128; 2]> = HashMap::new();
@@ -170,18 +176,46 @@ pub fn check_chart(
     }
     let assets: BTreeSet<u32> = balances.keys().map(|key| key.1).collect();
     let mut differences = Vec::new();
-    for row in sheet.rows.iter().filter(|row| chart.reason_to_skip(sheet, row).is_none()) {
-        let Some(stated) = money.figure(row, Field::Balance).filter(|it| *it != 0) else { continue };
-        let name = identifier(sheet.cell(row, Field::Account));
-        let mut results = assets.iter().filter_map(|asset| sums.get(&(name, *asset)));
-        if !results.any(|[own, below]| [own.abs(), (own + below).abs()].contains(&stated.abs())) {
+    let mut is_relevant = false;
+    for (index, row) in chart.rows(sheet) {
+        let Some(stated) = money.figure(row, Field::Balance) else { continue };
+        let name = chart.name(index);
+        let results: Vec<_> = assets.iter().filter_map(|asset| sums.get(&(name, *asset))).collect();
+        let agrees = results.iter().any(|[own, below]| [own.abs(), (own + below).abs()].contains(&stated.abs()));
+        is_relevant |= stated != 0 && (agrees || results.is_empty());
+        if !agrees && (stated != 0 || !results.is_empty()) {
             differences.push(format!("{name} (line {})", row.line));
         }
     }
-    let text =
-        format!("the journal does not give the balances of {}. Check for missing opening balances", list(&differences));
-    let question = Question::new(text).answer("--account-columns balance=", "if they are for another date");
-    (!differences.is_empty()).then(|| question.at(sheet.path.display()))
+    if differences.is_empty() {
+        return None;
+    }
+    let text = format!(
+        "{}: the import does not give the balances of {}. Check for missing opening balances",
+        sheet.path.display(),
+        list(differences)
+    );
+    if !is_relevant || balances.is_empty() {
+        notes.push(text);
+        return None;
+    }
+    Some(Question::new(text).answer("--account-columns balance=", "if they are for another date"))
+}
+
+/// Asks about the entries in which every row appears more than once. hledger numbers each entry itself.
+pub fn check_duplicates(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question> {
+    let mut lines = Vec::new();
+    for entry in entries.iter().filter(|it| !it.is_scattered && !it.postings.is_empty() && !is_from_hledger(sheet)) {
+        let mut copies: HashMap<Vec<_>, Vec<usize>> = HashMap::new();
+        for row in &entry.rows {
+            copies.entry(row.filled().map(|(column, cell)| (column, &cell.text)).collect()).or_default().push(row.line);
+        }
+        let times = copies.values().map(Vec::len).min()?;
+        let extra = copies.values().flat_map(|same| &same[same.len() / times..]);
+        lines.extend(extra.filter(|line| !sheet.kept.contains(**line)));
+    }
+    lines.sort_unstable();
+    keep_or_skip(sheet, &ranges(&lines), "repeat the other rows of their transaction")
 }
 
 /// Asks about identical transactions without ids in different exports that were joined.
@@ -190,12 +224,5 @@ pub fn check_overlap(sheet: &Sheet, transactions: &[Transaction]) -> Option<Ques
     let unnumbered = transactions.iter().filter(|it| it.identity.id().is_none() && !sheet.kept.contains(it.line));
     let repeated = unnumbered
         .filter(|it| *exports.entry(it.digest).or_insert(sheet.export_of(it.line)) != sheet.export_of(it.line));
-    let lines: BTreeSet<usize> = repeated.map(|transaction| transaction.line).collect();
-    let lines = ranges(&Vec::from_iter(lines));
-    let text = format!(
-        "the transactions on lines {lines} also appear above the repeated header. If the exports overlap, remove them"
-    );
-    (!lines.is_empty()).then(|| {
-        Question::new(text).answer(format!("--keep-rows {lines}"), "if they occurred twice").at(sheet.path.display())
-    })
+    keep_or_skip(sheet, &lines_of(repeated), "also appear above the repeated header, so the exports may overlap")
 }

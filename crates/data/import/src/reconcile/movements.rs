@@ -1,7 +1,7 @@
 //! Stops the import of a stock list that records movements, or the balances of several days. Adding up its rows would
 //! not give the stock.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::question::Question;
 use crate::base::report;
@@ -10,6 +10,7 @@ use crate::map::evidence::Values;
 use crate::map::flows::{Flow, error, flow, flows};
 use crate::map::headings::{Field, IDENTITY, Kind, hints};
 use crate::map::sheet::Sheet;
+use crate::notation::dates::readings;
 use crate::notation::numbers::{DecimalMark, Style};
 use crate::notation::vocabulary::{COUNT_DATES, OTHER_DATES, PERIODS, folded};
 use crate::notation::words::{self, mentions};
@@ -44,7 +45,7 @@ pub fn check(columns: &Columns, rows: &[&Row], sheet: &Sheet<'_>) -> Result<(), 
     };
     let list = StockList { columns, rows, quantity };
     list.check_directions()?;
-    list.check_closing_balance()?;
+
     list.check_opening_balance()?;
     if columns.has_any(IDENTITY) { list.check_repeated_parts(sheet) } else { Ok(()) }
 }
@@ -81,27 +82,6 @@ impl<'a> StockList<'a> {
             }
         }
         Ok(())
-    }
-
-    /// Fails if the quantity is the opening balance of another column.
-    fn check_closing_balance(&self) -> Result<(), Question> {
-        let (columns, header) = (self.columns, &self.columns.header);
-        let Some(terms) = flows(header, columns.kind).filter(|_| !columns.is_chosen(Field::Quantity)) else {
-            return Ok(());
-        };
-        let is_closing = |column: &&usize| {
-            let is_sum = |row: &&&Row| adds_up(amount(row, self.quantity), row, terms, amount(row, **column));
-            let moved = || self.rows.iter().filter(|row| amount(row, self.quantity) != amount(row, **column));
-            !self.values(**column).is_empty() && moved().filter(is_sum).count() * 2 > moved().count()
-        };
-        let Some(&closing) = columns.ignored.iter().filter(|it| !terms.contains(it)).find(is_closing) else {
-            return Ok(());
-        };
-        let (opening, option) = (self.name(self.quantity), header.assign_option(Field::Quantity, closing));
-        let closing = self.name(closing);
-        Err(Question::new(format!(
-            "has the opening balance in {opening:?} and the closing balance in {closing:?}: specify {option}"
-        )))
     }
 
     /// Returns each row with the previous row of the same part, location and lot.
@@ -151,7 +131,8 @@ impl<'a> StockList<'a> {
         let name = self.name(column);
         let is_of_goods = mentions(&name, &OTHER_DATES) && !mentions(&name, &COUNT_DATES)
             || hints(&name, Kind::Stock).contains(&Field::Expiry);
-        PERIODS.contains(&folded(&name)) || mentions(&name, &PERIODS) && !is_of_goods && self.values(column).are_dates()
+        let is_time = mentions(&name, &PERIODS) || mentions(&name, &COUNT_DATES);
+        PERIODS.contains(&folded(&name)) || is_time && !is_of_goods && self.values(column).are_dates()
     }
 
     /// Fails if several rows of a part are its balances at different times.
@@ -160,14 +141,15 @@ impl<'a> StockList<'a> {
         if pairs.is_empty() {
             return Ok(());
         }
+        let earlier: BTreeSet<usize> = pairs.iter().map(|[one, _]| one.line).collect();
+        let lines = Some(report::ranges(&Vec::from_iter(earlier))).filter(|lines| lines.len() <= LINES_BYTES_MAX);
+        let skip = lines.map(|lines| sheet.option("--skip-rows", &lines));
         if self.is_running_balance(&pairs) {
-            let mut earlier: Vec<usize> = pairs.iter().map(|[one, _]| one.line).collect();
-            earlier.sort_unstable();
-            let lines = Some(report::ranges(&earlier)).filter(|lines| lines.len() <= LINES_BYTES_MAX);
-            let skip =
-                |lines: String| format!(", or keep only the last rows with {}", sheet.option("--skip-rows", &lines));
             let evidence = format!("{:?} is a running balance", self.name(self.quantity));
-            return Err(error(&evidence, &lines.map(skip).unwrap_or_default()));
+            return Err(error(
+                &evidence,
+                &skip.map(|it| format!(", or keep only the last rows with {it}")).unwrap_or_default(),
+            ));
         }
         for column in self.columns.ignored.iter().copied().filter(|column| self.is_period(*column)) {
             let differ = |[one, next]: &&[&Row; 2]| one.cell(column).text != next.cell(column).text;
@@ -177,11 +159,15 @@ impl<'a> StockList<'a> {
             if flows(header, Kind::Stock).is_some() {
                 return Err(error(&evidence, ""));
             }
-            return Err(Question::new(format!(
-                "may list the stock of several days: {evidence}. Keep only the latest row of each part. If the rows \
-                 are separate deliveries that are all in stock, specify {} to add them up",
-                header.ignore_option(column)
-            )));
+            let days = |row: &Row| readings(&row.cell(column).text, sheet.settings.date_order);
+            let mut question =
+                Question::new(format!("may list the stock of several days: {evidence}. Keep only the latest rows"));
+            if let Some(skip) = skip.filter(|_| pairs.iter().all(|[one, next]| days(one) < days(next))) {
+                question = question.answer(skip, "if the last row of each part is its stock");
+            }
+            return Err(
+                question.answer(header.ignore_option(column), "if the rows are deliveries that are all in stock")
+            );
         }
         Ok(())
     }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::base::question::Question;
 use crate::base::report::{argument, listed};
 use crate::interpret::cells::Reader;
+use crate::interpret::problems::is_text;
 use crate::interpret::rows::Entry;
 use crate::interpret::tree;
 use crate::map::headings::{Field, Kind, PARENTS};
@@ -39,8 +40,10 @@ impl PartsTable<'_> {
         questions.extend(self.extended_quantities(&multipliers));
         questions.extend(self.summed_prices());
         let mut differences = BTreeMap::from_iter(self.declared_count());
-        for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal] {
-            for (row, sum) in self.unexplained_totals(field) {
+        for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal, Field::Price] {
+            let totals =
+                if field == Field::Price { self.unexplained_costs() } else { self.unexplained_totals(field, false) };
+            for (row, sum) in totals {
                 let reason = format!(
                     "the total is {}, but the rows add up to {}",
                     self.reader.columns.text(row, field),
@@ -78,7 +81,7 @@ impl PartsTable<'_> {
 
     fn line_totals(&self, multipliers: &[f64]) -> Option<Question> {
         let columns = self.reader.columns;
-        let column = columns.column(Field::LineTotal).filter(|_| self.reader.price_field() == Field::Price)?;
+        let column = columns.column(Field::LineTotal)?;
         let trust_totals = if columns.is_chosen(Field::LineTotal) {
             columns.ignore_option(Field::Price)
         } else if columns.is_chosen(Field::Price) {
@@ -99,7 +102,7 @@ impl PartsTable<'_> {
 
     fn line_total(&self, entry: &Entry<'_>, multiplier: f64) -> Option<Question> {
         let fact = entry.fact.as_ref().filter(|fact| fact.price_unit.is_empty())?;
-        let price = fact.price?;
+        let price = fact.price.filter(|_| self.reader.price_field(entry.row) == Field::Price)?;
         let quantity = entry.quantity?;
         let total = self.reader.figure(entry.row, Field::LineTotal)?;
         let with_loss = 1.0 + entry.loss.map_or(0.0, |loss| f64::from(loss.attrition) / 1e6);
@@ -155,7 +158,8 @@ impl PartsTable<'_> {
         let columns = self.reader.columns;
         let is_open = columns.kind == Kind::Bill && !columns.is_chosen(Field::Price) && !columns.has(Field::LineTotal);
         let column = columns.column(Field::Price).filter(|_| is_open)?;
-        let unexplained: BTreeSet<usize> = self.unexplained_totals(Field::Price).iter().map(|it| it.0.line).collect();
+        let unexplained: BTreeSet<usize> =
+            self.unexplained_totals(Field::Price, false).iter().map(|it| it.0.line).collect();
         let mut totals =
             self.rows.iter().filter(|it| self.totals.contains(&it.line) && !unexplained.contains(&it.line));
         let row = totals.find(|row| self.reader.figure(row, Field::Price).is_some_and(|sum| !sum.is_zero()))?;
@@ -166,9 +170,19 @@ impl PartsTable<'_> {
         })
     }
 
+    /// Returns the labelled totals below the prices that are neither their sum nor the cost of all quantities.
+    fn unexplained_costs(&self) -> Vec<(&Row, i128)> {
+        let lines: BTreeSet<usize> = self.unexplained_totals(Field::Price, false).iter().map(|it| it.0.line).collect();
+        let mut totals = self.unexplained_totals(Field::Price, true);
+        totals.retain(|(row, _)| {
+            lines.contains(&row.line) && row.cells.iter().any(is_text) && !self.reader.columns.has(Field::LineTotal)
+        });
+        totals
+    }
+
     /// Returns the total rows that match no sum of a column, each with the sum of all imported rows. A total may cover
-    /// the imported rows, all rows, the top level or the lowest level.
-    fn unexplained_totals(&self, field: Field) -> Vec<(&Row, i128)> {
+    /// the imported rows, all rows, the top level or the lowest level. `is_extended` multiplies by the quantities.
+    fn unexplained_totals(&self, field: Field, is_extended: bool) -> Vec<(&Row, i128)> {
         if self.totals.is_empty() {
             return Vec::new();
         }
@@ -181,11 +195,10 @@ impl PartsTable<'_> {
         let mut terms = Vec::new();
         for row in self.rows {
             let part = parts.get(&row.line);
-            let value = self
-                .reader
-                .figure(row, field)
-                .or(part.and_then(|it| it.quantity).filter(|_| field == Field::Quantity))
-                .map(Decimal::at_finest_scale);
+            let quantity = part.and_then(|it| it.quantity);
+            let value = self.reader.figure(row, field).or(quantity.filter(|_| field == Field::Quantity));
+            let factor = quantity.filter(|_| is_extended).unwrap_or(Decimal::ONE);
+            let value = value.and_then(|it| it.times(factor)).map(Decimal::at_finest_scale);
             let is_top = part.is_some_and(|it| it.parent.is_none());
             let term = match value {
                 Some(total) if self.totals.contains(&row.line) => Term::Total(total),

@@ -110,7 +110,7 @@ fn suggested_columns_are_in_one_table() {
 fn a_name_above_several_sizes_is_filled_down_on_request() {
     let file = "Part,Details,Qty\nBolt,M3x15,4\n,M4x20,8\nNut,M3,2";
     assert!(error(file, &[]).contains("--fill-down Part"));
-    assert!(error(file, &[("fill-down", "Part")]).contains("specify --similar-rows separate"));
+    assert!(error(file, &[("fill-down", "Part")]).contains("--similar-rows separate"));
     let (bills, _) = read_with(file, &[("fill-down", "Part"), ("similar-rows", "separate")]);
     assert_eq!(bills, "BOARD = 4 Bolt M3x15 + 8 Bolt M4x20 + 2 Nut");
 }

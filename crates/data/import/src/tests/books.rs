@@ -147,8 +147,12 @@ fn overlapping_exports_are_an_error_but_scattered_rows_are_not() {
         let error = read_with("", &journal(&rows), options()).expect_err("a duplicate");
         assert_contains(&error, &[line, "repeats a posting of transaction 7, which starts on line 2"]);
     }
-    for rows in [[debit, other, debit, credit, credit], [debit, credit, debit, credit, other]] {
-        let books = read_with("", &journal(&rows), options()).expect("valid books");
+    let adjacent = [debit, credit, debit, credit, other];
+    assert_contains(&read_with("", &journal(&adjacent), options()).expect_err("a duplicate"), &["--skip-rows 4-5"]);
+    for (rows, kept) in [([debit, other, debit, credit, credit], ""), (adjacent, "4-5")] {
+        let mut options = options();
+        options.set("keep-rows", kept).expect("valid lines");
+        let books = read_with("", &journal(&rows), options).expect("valid books");
         assert_eq!(books.transactions, ["2024-01-31 [] [] a > b 1000 USD", "2024-01-31 [] [] a > b 100 USD"]);
     }
 }

@@ -112,8 +112,18 @@ fn a_line_is_neither_dropped_nor_added_by_a_guess() {
         ("Part,Qty,Category\nA,4,Required\nB,1,Optional", "Optional=?"),
         ("Part,Qty,Price\nA,4,1\nShipping box,,2", "line 3, Qty"),
         ("BOM ID,Parent,Component,Qty\nB1,K,A,4\nB1,K,B,1\nB2,K,C,4", "several bills of materials"),
+        ("Parent,Revision,Component,Qty\nK,A,Bolt,2\nK,B,Bolt,3", "another bill of materials"),
+        ("Quantities for 10 frames\nPart,Qty\nA,20", "may be a batch size"),
+        ("Part,Qty\nA,2\nShipping,1", "may be a charge"),
+        ("Part,Qty,Price\nA,2,1\nB,3,2\nTotal,,12", "add up to 8"),
         ("Part,Qty,Lead Time\nA,1,6\nA,2,1", "--columns lead-time="),
     ] {
         assert!(error(list, &[]).contains(cause), "{list}");
     }
+}
+
+#[test]
+fn flags_and_ratings_that_cannot_change_a_row_are_no_reason_to_stop() {
+    assert_eq!(stock("Part,Qty,Zork,is_taxable\nA,4,0,1\nB,2,0,0", &[]).as_deref(), Ok("4 A; 2 B"));
+    assert_eq!(read_with("Designator,Value,Footprint,Body\nR1,1k,R,3.3mm\nR2,1k,R,", &[]).0, "BOARD = 2 1k R");
 }

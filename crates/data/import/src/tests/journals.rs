@@ -90,8 +90,12 @@ fn any_column_can_exclude_an_entry() {
     for (heading, one, other, cause) in [
         ("Posted", "Yes", "", "(empty)=exclude"),
         ("Entry Type", "Actual", "Budget", "Budget=?"),
-        ("is_deleted", "1", "1", "status=is_deleted"),
-        ("Void", "", "*", "status=Void"),
+        ("is_deleted", "1", "1", "void=is_deleted"),
+        ("Void", "", "*", "void=Void"),
+        ("Void Reason", "", "Entered twice by mistake", "void=Void Reason"),
+        ("Entry Type", "Actual", "Scenario B", "Scenario B=?"),
+        ("Status Description", "Posted", "Awaiting approval", "Awaiting approval=?"),
+        ("Commodity/Currency", "CURRENCY::USD", "CURRENCY::EUR", "currency=Commodity/Currency"),
         ("Payee,Status", "Shop,Posted", "Total,Parked", "Parked=exclude"),
         ("Fee", "125500", "118250", "\"Fee\" is not read"),
     ] {
@@ -99,6 +103,9 @@ fn any_column_can_exclude_an_entry() {
     }
     assert_eq!(legs("", journal("Posted", "Yes", ""), &[("value", "(empty)=exclude")]), "a > b 500 USD");
     assert_contains(&legs("", journal("Check", "Posted", "Draft"), &[("metadata", "Check")]), &["status=Check"]);
+    assert_eq!(legs("", journal("Deleted", "No", "Yes"), &[("columns", "void=Deleted")]), "a > b 500 USD");
+    assert_contains(&legs("", journal("Curr", "USD", "EUR"), &[("metadata", "Curr")]), &["currency=Curr"]);
+    assert_eq!(legs("", journal("Zork,is_manual,Void", "0,1,0", "0,0,0"), &[]), "a > b 500 USD, a > b 700 USD");
     let both = journal("Status,Approval", "Posted,Approved", "Voided,Approved");
     assert_eq!(legs("", both, &[("columns", "status=Approval")]), "a > b 500 USD");
 }
@@ -117,4 +124,39 @@ fn headings_titles_and_totals_count() {
     assert_contains(&legs("", format!("{balances}2024-03-31,a,,6"), &[]), &["line 4 (a)"]);
     let unnamed = read_with("", &format!("{balances},,,9"), options()).expect("a journal");
     assert_eq!(unnamed.openings, ["an unnamed account"]);
+}
+
+#[test]
+fn sections_and_first_rows_apply_to_the_rows_below() {
+    let entry = "2024-03-01,a,5,\n2024-03-01,b,,5";
+    for (row, cause) in [
+        ("Draft", "do not count"),
+        ("Currency: EUR", "all amounts"),
+        ("In $'000", "all amounts"),
+        ("2024-03-31,Total,9,9", "the total is 9"),
+    ] {
+        assert_contains(&legs("", format!("Date,Account,Debit,Credit\n{entry}\n{row}\n{entry}"), &[]), &[cause]);
+    }
+    assert_eq!(legs("", "Date,Currency,Account,Amount\n2024-03-01,EUR,,\n,,a,5\n,,b,-5", &[]), "a > b 500 EUR");
+    let exchange = "Date,Memo,Account,Amount\n2024-03-01,Change,a,€4\n2024-03-01,Change,b,-5";
+    assert_contains(&legs("", exchange, &[("conversion-account", "fx")]), &["a > fx 400 EUR", "fx > b 500 USD"]);
+}
+
+#[test]
+fn different_accounts_are_never_merged() {
+    let coded = "Date,Debit,Credit,Amount\n2024-03-01,1,2,5";
+    for (chart, journal, expected) in [
+        ("Code,Name\n1,a\n2,a", coded, "a > a (2) 500 USD"),
+        ("Id,Name\n1,a\n2,b", coded, "a > b 500 USD"),
+        ("Name\n1\n2", coded, "Account 1 > Account 2 500 USD"),
+        ("Code,Name,Currency\n1,a,EUR\n2,b,EUR", coded, "keeps a in EUR"),
+        ("Code,Name,Type\n1,a,A\n2,b,E", coded, "--type E=expense"),
+        ("Code,Name\n1,a\n2,a", "Date,Debit,Credit,Amount\n2024-03-01,a,2,5", "several accounts named a"),
+        ("Code,Name\n1,a\n2,b", "Date,Account,Account Code,Amount\n2024-03-01,a,1,5\n,b,6,-5", "codes 2 and 6"),
+        ("", "Date,Account,Account Type,Amount\n2024-03-01,a,Expense,5\n,a,Revenue,-5", "types Expense and Revenue"),
+    ] {
+        assert_contains(&legs(chart, journal, &[]), &[expected]);
+    }
+    assert_eq!(legs("", coded, &[("unknown-accounts", "add")]), "Account 1 > Account 2 500 USD");
+    assert_eq!(legs("Code,Name\n1,a\n2,b\n2,c", coded, &[("skip-rows", "accounts.csv:4")]), "a > b 500 USD");
 }

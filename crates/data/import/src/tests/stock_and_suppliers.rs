@@ -40,7 +40,6 @@ fn stock_has_locations_lots_and_expiry_dates() {
         ("物料名称,仓库,批号,有效期至,库存数量\n胶水,一号,A1,2027年3月1日,4", "4 胶水 一号 A1 2027-03-01"),
         ("Name,In stock,Quantity\nCap,1,12\nHat,0,0", "12 Cap; 0 Hat"),
         ("Material Name,Product,Stock\nSyrup,Tonic,5\nBottle,Tonic,9", "5 Syrup; 9 Bottle"),
-        ("Name,Location,Qty,Value\nNut,A,4,2.00\nBolt,B,1,0.50", "4 Nut A; 1 Bolt B"),
     ] {
         assert_eq!(stock(text, &[]).as_deref(), Ok(expected));
     }
@@ -52,6 +51,11 @@ fn ambiguous_stock_names_its_option() {
         ("Part,Qty,Expiry\nGlue,1,01/02/2030", ("date-order", "dmy"), "1 Glue 2030-02-01"),
         ("Part,Qty,Vendor lot code\nGlue,1,L7", ("columns", "lot=Vendor lot code"), "1 Glue L7"),
         ("SKU,Qty,Site\nG-1,1,North\nG-1,2,South", ("columns", "location=Site"), "1 G-1 North; 2 G-1 South"),
+        ("Name,Location,Qty,Value\nNut,A,4,2.00\nBolt,B,1,0.50", ("columns", "line-total=Value"), "4 Nut A; 1 Bolt B"),
+        ("Part;Qty;Total\nGlue;1;1.234,50", ("columns", "line-total=Total"), "1 Glue"),
+        ("Part,Qty,Count\nGlue,20,18", ("columns", "quantity=Count"), "18 Glue"),
+        ("Part,Qty,Location\nGlue,2,Quarantine", ("value", "Quarantine=blocked"), "2 Glue Quarantine blocked"),
+        ("Part,Qty,Last Updated\nGlue,9,2026-11-30\nGlue,8,2026-12-31", ("skip-rows", "2"), "8 Glue"),
         ("Part,Qty\nGlue,-1\nTape,2", ("skip-rows", "2"), "2 Tape"),
     ] {
         assert!(stock(text, &[]).is_err_and(|error| error.contains(&format!("--{name}"))), "{text}");
@@ -82,7 +86,7 @@ fn blocked_stock_never_arrives_available() {
         let result = stock(text, &[]);
         assert!(result.as_ref().is_err_and(|error| error.contains(option)), "{text}: {result:?}");
     }
-    let harmless = "Part;Qty;Date received;Total;EAN\nGlue;1;2020-01-31;1.234,50;40170725";
+    let harmless = "Part;Qty;Date received;Weight;EAN\nGlue;1;2020-01-31;1.234,50;40170725";
     assert_eq!(stock(harmless, &[]).as_deref(), Ok("1 Glue"));
 }
 
@@ -130,4 +134,44 @@ fn shopify_exports_give_the_stock_of_each_variant() {
     let products = "Handle,Title,Option1 Value,Variant SKU,Variant Inventory Qty,Image Src\n\
                     shirt,Shirt,S,,5,a.png\nshirt,,M,,6,\nshirt,,,,,b.png";
     assert_eq!(stock(products, &[]).as_deref(), Ok("5 Shirt S; 6 Shirt M"));
+}
+
+#[test]
+fn stock_is_valued_at_its_cost() {
+    let price = |text: &str| {
+        rows(options(&[], &[text.as_bytes()], None), &[])
+            .map(|rows| format!("{}/{}", number(rows[0].price), number(rows[0].price_per)))
+    };
+    assert_eq!(price("Part,Qty,Unit Price,Purchase Price\nA,3,25,12").as_deref(), Ok("12/-"));
+    assert_eq!(price("Part,Qty,Unit Cost,Total Value\nA,3,,600\nB,2,4,8").as_deref(), Ok("600/3"));
+    for (text, advice) in [
+        ("Part,Qty,Price,Cost\nA,3,25,12", "price=Cost"),
+        ("Part,Qty,Price,Price Unit\nA,500,4,100", "price-per=Price Unit"),
+        ("Part,Qty,Unit,Price,Price Unit\nA,500,g,4,kg", "price-per=Price Unit"),
+        ("Prices in EUR\nPart,Qty,Price\nA,2,4", "may change all amounts"),
+        ("Part,Stock,Physical Count\nA,20,18", "quantity=Physical Count"),
+    ] {
+        assert!(price(text).is_err_and(|error| error.contains(advice)), "{text}");
+    }
+}
+
+#[test]
+fn a_part_id_next_to_a_name_is_the_part_number() {
+    let rows = rows(options(&[], &[b"part_id,part_name,stock\nP001,Pump,4"], None), &[]).expect("rows");
+    assert_eq!(rows[0].own_number, "P001");
+}
+
+#[test]
+fn no_term_of_a_supplier_is_dropped() {
+    for (headings, cells, advice) in [
+        ("Price,Curr", "100,JPY", "currency=Curr"),
+        ("Supplier Price", "12.00", "price=Supplier Price"),
+        ("Avg Lead Time", "20", "lead-time=Avg Lead Time"),
+        ("Price,Valid To", "2,2020-12-31", "may not apply today"),
+        ("Price,Status", "2,Discontinued", "Discontinued=exclude"),
+    ] {
+        let text = format!("Part,Supplier,{headings}\nA,Acme,{cells}");
+        let options = Options { suppliers: vec![file("suppliers", text.as_bytes())], ..options(&[], &[], None) };
+        assert!(rows(options, &[]).is_err_and(|error| error.contains(advice)), "{text}");
+    }
 }

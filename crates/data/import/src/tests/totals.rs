@@ -37,6 +37,7 @@ fn no_total_goes_unchecked() {
     assert_eq!(stock("Part,Qty,Notes\nA,10,\nB,5,\nTotal,15,Checked twice", &[]).as_deref(), Ok("10 A; 5 B"));
     assert!(error("Part,Qty\nA,10\nNuts:,\nB,5\nC,3\nGrand Total,8", &[]).contains("add up to 18"));
     assert!(error("Component Count:,28\nPart,Qty\nA,2", &[]).contains("the count is 28"));
+    assert_eq!(stock("Category,Part,Qty\nNuts,A,2\nNuts,B,3\nNuts,Nuts Total,5", &[]).as_deref(), Ok("2 A; 3 B"));
     let list = "Part,Qty,Foo,Bar\nA,100,5,50";
     let both = ("columns", "price=Foo,line-total=Bar");
     assert!(error(list, &[both]).contains("--ignore-columns Foo"));

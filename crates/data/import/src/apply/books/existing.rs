@@ -13,6 +13,7 @@ use crate::apply::known::QUERIES_IN_FLIGHT;
 use crate::base::error::ImportError;
 use crate::base::report::{list, listed};
 use crate::interpret::books::chart::{Account, CODE_KEY, Chart};
+use crate::map::books::headings::ACCOUNT_FIELDS;
 use crate::map::books::headings::Field;
 use crate::map::books::sheet::{Sheet, identifier};
 
@@ -128,7 +129,7 @@ fn conflict(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> 
 pub async fn stored_codes(client: &Client, sheet: &Sheet) -> Result<HashMap<String, String>, ImportError> {
     let mut codes = BTreeMap::new();
     for row in &sheet.rows {
-        for field in [Field::Account, Field::DebitAccount, Field::CreditAccount] {
+        for field in ACCOUNT_FIELDS {
             codes.insert(identifier(sheet.cell(row, field)), "");
         }
         codes.entry(identifier(sheet.cell(row, Field::Code))).or_insert(&sheet.cell(row, Field::Account).text);

@@ -318,8 +318,8 @@ impl PreparedBooks {
         };
         let mut detail = format!(
             "{}: {}. Add the missing opening balances, or give each new account its type with --accounts or \
-             --type NAME=TYPE, or have a controller set a credit limit (and allow the asset, if the account is \
-             restricted)",
+             --type NAME=TYPE (NAME can end in *), or have a controller set a credit limit (and allow the asset, if \
+             the account is restricted)",
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")
         );

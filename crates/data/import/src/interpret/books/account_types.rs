@@ -7,12 +7,17 @@ use crate::notation::vocabulary::{BOOKS, TYPE_QUALIFIERS, entries, groups};
 use crate::notation::words::{plain, words};
 
 /// The built-in words, and those that the user defined.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct TypeWords(Vec<(String, AccountType)>);
 
 impl TypeWords {
     pub fn new(defined: &[(String, AccountType)]) -> Self {
-        Self(defined.iter().map(|(word, kind)| (plain(word), *kind)).collect())
+        Self(
+            defined
+                .iter()
+                .map(|(word, kind)| (plain(word) + if word.ends_with('*') { "*" } else { "" }, *kind))
+                .collect(),
+        )
     }
 
     /// Returns the type that the first segment of a name implies.
@@ -28,8 +33,14 @@ impl TypeWords {
     }
 
     fn of_segment(&self, word: &str) -> Option<AccountType> {
-        let defined = self.0.iter().find(|(defined, _)| defined == word).map(|(_, kind)| *kind);
-        defined.or_else(|| built_in(word, 1))
+        self.defined(word).or_else(|| built_in(word, 1))
+    }
+
+    /// Returns the type that the user gave to a word, or else to its longest prefix, as in `Account 4*`.
+    pub fn defined(&self, word: &str) -> Option<AccountType> {
+        let matches =
+            self.0.iter().filter(|(it, _)| it.strip_suffix('*').map_or(it == word, |start| word.starts_with(start)));
+        matches.rev().max_by_key(|(it, _)| (it == word, it.len())).map(|(_, kind)| *kind)
     }
 }
 

@@ -12,9 +12,12 @@ use crate::base::error::ImportError;
 use crate::base::question::Question;
 use crate::base::report::{LineRemarks, argument};
 use crate::interpret::books::account_types::TypeWords;
+use crate::map::books::headings::ACCOUNT_FIELDS;
 use crate::map::books::headings::Field;
 use crate::map::books::options::BooksOptions;
+use crate::map::books::roles::entry_rows;
 use crate::map::books::sheet::{Sheet, identifier, is_total};
+use crate::notation::vocabulary::AMBIGUOUS_TYPES;
 use crate::notation::vocabulary::{BOOKS, entries};
 use crate::notation::words::plain;
 use crate::read::table::Row;
@@ -33,10 +36,15 @@ pub struct Account {
     pub open: api::OpenAccount,
     /// The line in the accounts file, or `None` if only transactions mention the account.
     pub line: Option<usize>,
+    /// The currency in the accounts file, or empty.
+    pub currency: String,
+    /// The code and the type that every row of the journal must agree with.
+    journal_code: Option<String>,
+    journal_type: Option<AccountType>,
 }
 
 /// The accounts of an import, and the texts by which transactions can refer to them.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Chart {
     pub accounts: Vec<Account>,
     by_name: HashMap<String, AccountIndex>,
@@ -44,8 +52,10 @@ pub struct Chart {
     by_code: HashMap<String, AccountIndex>,
     /// The names of the ledger's accounts, by the codes that the journal uses.
     pub stored_codes: HashMap<String, String>,
-    /// The code next to each name in the journal.
-    journal_codes: HashMap<AccountIndex, String>,
+    /// The names that the accounts file gives to several codes.
+    shared_names: HashSet<String>,
+    /// Whether a code that no account has opens an account.
+    adds_codes: bool,
     types: TypeWords,
     issuers: Vec<AccountName>,
 }
@@ -57,13 +67,10 @@ impl Chart {
             name_prefix(text, "").ok().flatten().ok_or(ImportError::InvalidOption { option: "--issuer", reason })
         };
         Ok(Self {
-            accounts: Vec::new(),
-            by_name: HashMap::new(),
-            by_code: HashMap::new(),
-            stored_codes: HashMap::new(),
-            journal_codes: HashMap::new(),
+            adds_codes: options.adds_unknown_accounts,
             types: TypeWords::new(&options.types),
             issuers: options.issuers.iter().map(prefix).collect::<Result<_, _>>()?,
+            ..Self::default()
         })
     }
 
@@ -73,11 +80,14 @@ impl Chart {
 
     /// Returns a question for each unknown value in the type column.
     pub fn unknown_types(&self, sheet: &Sheet) -> Vec<Question> {
+        let is_hledger = sheet.rows.iter().any(|row| sheet.cell(row, Field::Type).text.eq_ignore_ascii_case("x"));
         let mut seen = HashSet::new();
         let mut questions = Vec::new();
         for row in sheet.rows.iter().filter(|row| self.reason_to_skip(sheet, row).is_none()) {
             let word = identifier(sheet.cell(row, Field::Type));
-            if word.is_empty() || !seen.insert(word) || self.types.of_value(word).is_some() {
+            let is_ambiguous = !is_hledger && AMBIGUOUS_TYPES.contains(&plain(word));
+            let kind = if is_ambiguous { self.types.defined(&plain(word)) } else { self.types.of_value(word) };
+            if word.is_empty() || !seen.insert(word) || kind.is_some() {
                 continue;
             }
             let question =
@@ -98,10 +108,23 @@ impl Chart {
                 skipped.add(row.line, remark);
                 continue;
             }
-            let account = self.parse(sheet, row)?;
+            let [written, code] = [Field::Account, Field::Code].map(|field| identifier(sheet.cell(row, field)));
+            let mut name = account_name(written);
+            if self.by_name.contains_key(&name) && !code.is_empty() && !self.by_code.contains_key(code) {
+                self.shared_names.insert(written.to_owned());
+                name = format!("{name} ({code})");
+            }
+            if name != written {
+                skipped.add(row.line, "renamed, because a name must be unique and must not be a number");
+            }
+            let account = self.parse(sheet, row, &name)?;
             if let Some(first) = self.by_name.get(account.name.as_str()).map(|index| &self.accounts[*index]) {
                 if first.open != account.open {
-                    let reason = format!("{} is defined differently on line {}", first.name, first.line.unwrap_or(0));
+                    let reason = format!(
+                        "{} is defined differently on line {}: rename one",
+                        first.name,
+                        first.line.unwrap_or(0)
+                    );
                     return Err(sheet.invalid(row, Field::Account, reason));
                 }
                 skipped.add(row.line, "skipped as a repeated account");
@@ -111,15 +134,49 @@ impl Chart {
                 return Err(sheet.invalid(row, Field::Number, "another account has the same number"));
             }
             let index = self.push(account);
-            let code = identifier(sheet.cell(row, Field::Code));
-            self.index_code(code, index).map_err(|reason| sheet.invalid(row, Field::Code, reason))?;
+            self.index_code(code, written, index).map_err(|reason| sheet.invalid(row, Field::Code, reason))?;
         }
         skipped.report(&sheet.path, notes);
         Ok(())
     }
 
+    /// Returns the accounts of the accounts file, each with its row.
+    pub fn rows<'a>(&self, sheet: &'a Sheet) -> Vec<(AccountIndex, &'a Row)> {
+        let row =
+            |account: &Account| sheet.rows.get(sheet.rows.binary_search_by_key(&account.line?, |it| it.line).ok()?);
+        self.accounts.iter().enumerate().filter_map(|(index, account)| Some((index, row(account)?))).collect()
+    }
+
+    /// Determines whether a journal uses the codes or the ids of the accounts file.
+    pub fn link(&mut self, sheet: &Sheet, journal: &Sheet) {
+        let listed = self.rows(sheet);
+        if journal.rows.iter().any(|row| self.by_code.contains_key(identifier(journal.cell(row, Field::Code)))) {
+            for (index, row) in &listed {
+                self.accounts[*index].journal_code =
+                    Some(identifier(sheet.cell(row, Field::Code)).to_owned()).filter(|it| !it.is_empty());
+            }
+        }
+        let ids: HashMap<String, _> =
+            listed.iter().map(|(index, row)| (identifier(sheet.cell(row, Field::Id)).to_owned(), *index)).collect();
+        let cells = entry_rows(journal).into_iter().flat_map(|row| ACCOUNT_FIELDS.map(|it| journal.cell(row, it)));
+        let used: HashSet<&str> = cells.map(identifier).filter(|text| !text.is_empty()).collect();
+        let has_unknown = used.iter().any(|it| !self.by_name.contains_key(*it) && !self.by_code.contains_key(*it));
+        if has_unknown
+            && ids.len() == listed.len()
+            && !ids.contains_key("")
+            && used.iter().all(|it| ids.contains_key(*it))
+        {
+            self.by_code = ids;
+        }
+    }
+
     /// Returns the account that a transaction refers to by name or by code, and adds it if it is new.
-    pub fn resolve(&mut self, text: &str) -> Result<AccountIndex, String> {
+    pub fn resolve(&mut self, text: &str) -> Result<AccountIndex, Question> {
+        if self.shared_names.contains(text) {
+            return Err(
+                format!("the chart has several accounts named {text}: specify --columns account-code=HEADING").into()
+            );
+        }
         if let Some(index) = self.by_name.get(text).or_else(|| self.by_code.get(text)) {
             return Ok(*index);
         }
@@ -128,39 +185,57 @@ impl Chart {
             self.by_code.insert(text.to_owned(), index);
             return Ok(index);
         }
-        if text.parse::<u64>().is_ok() {
-            return Err(format!("no account has the code {text}: list it in the file for --accounts"));
+        let name = account_name(text);
+        if let Some(index) = self.by_name.get(&name) {
+            return Ok(*index);
         }
-        let account = self.account(text, None)?;
+        let mut account = self.account(&name, None)?;
+        if name != text {
+            if !self.adds_codes {
+                let reason =
+                    format!("no account has the code {text}: check --accounts and --account-columns code=HEADING");
+                return Err(Question::new(reason).answer("--unknown-accounts add", format!("to open it as {name:?}")));
+            }
+            account.open.metadata = metadata([(CODE_KEY, text)].into_iter());
+        }
         Ok(self.push(account))
     }
 
     /// Like [`Self::resolve`], for a row that may also give the account's code and type.
-    pub fn resolve_described(&mut self, name: &str, code: &str, kind: &str) -> Result<AccountIndex, String> {
+    pub fn resolve_described(&mut self, name: &str, code: &str, kind: &str) -> Result<AccountIndex, Question> {
         if self.stored_codes.contains_key(code) {
             self.resolve(code)?;
         }
         if let Some(&index) = self.by_code.get(code) {
-            return match self.by_name.get(name) {
-                Some(other) if *other != index && !self.name(index).ends_with(name) => {
-                    Err(format!("the code {code} belongs to {}, not to {name}", self.name(index)))
-                }
-                _ => Ok(index),
-            };
+            self.accounts[index].journal_code.get_or_insert_with(|| code.to_owned());
+            let own = self.name(index).trim_end_matches(&format!(" ({code})"));
+            if self.by_name.get(name).is_some_and(|other| *other != index && !own.ends_with(name)) {
+                let question = Question::new(format!("the code {code} belongs to {own}, not to {name}"));
+                return Err(question.answer("--columns account-code=", "if the names are correct"));
+            }
+            return Ok(index);
         }
         let index = self.resolve(name)?;
-        if !code.is_empty() {
-            let first = self.journal_codes.entry(index).or_insert_with(|| code.to_owned());
-            if first != code {
-                return Err(format!(
-                    "{name} has the codes {first} and {code}: specify --accounts with a name for each code, or \
-                     --columns account-code= if they are one account"
-                ));
-            }
+        let account = &mut self.accounts[index];
+        let conflict = |difference: String, field: &str| {
+            let question = Question::new(format!("{name} has the {difference}: give each account its own name"));
+            Err(question.answer(format!("--columns {field}="), "if they are one account"))
+        };
+        if !code.is_empty()
+            && let first = account.journal_code.get_or_insert_with(|| code.to_owned())
+            && first != code
+        {
+            return conflict(format!("codes {first} and {code}"), "account-code");
         }
-        let open = &mut self.accounts[index].open;
-        if !kind.is_empty() && open.r#type() == AccountType::Unspecified {
-            open.set_type(self.types.of_value(kind).unwrap_or_default());
+        let Some(kind) = Some(kind).filter(|it| !it.is_empty()).and_then(|it| self.types.of_value(it)) else {
+            return Ok(index);
+        };
+        let first = *account.journal_type.get_or_insert(kind);
+        if first != kind {
+            return conflict(format!("types {first:?} and {kind:?}"), "account-type");
+        }
+        if account.open.r#type() == AccountType::Unspecified {
+            account.open.set_type(kind);
         }
         Ok(index)
     }
@@ -182,7 +257,7 @@ impl Chart {
 
     /// Like [`Self::resolve`], for the account that balances currency exchanges. The account is made an issuer, because
     /// it goes below zero in every asset that is sold.
-    pub fn resolve_conversion(&mut self, text: &str) -> Result<AccountIndex, String> {
+    pub fn resolve_conversion(&mut self, text: &str) -> Result<AccountIndex, Question> {
         let index = self.resolve(text)?;
         let open = &mut self.accounts[index].open;
         open.issuer = true;
@@ -192,7 +267,7 @@ impl Chart {
         Ok(index)
     }
 
-    pub fn reason_to_skip(&self, sheet: &Sheet, row: &Row) -> Option<&'static str> {
+    fn reason_to_skip(&self, sheet: &Sheet, row: &Row) -> Option<&'static str> {
         let has_type = !sheet.cell(row, Field::Type).is_blank();
         if !has_type && row.cells.iter().find(|cell| !cell.is_blank()).is_some_and(is_total) {
             return Some("skipped as a total");
@@ -203,13 +278,13 @@ impl Chart {
         (is_alone && (name.is_empty() || !could_be_account)).then_some("skipped as a title or comment")
     }
 
-    fn parse(&self, sheet: &Sheet, row: &Row) -> Result<Account, ImportError> {
+    fn parse(&self, sheet: &Sheet, row: &Row, name: &str) -> Result<Account, ImportError> {
         if sheet.cell(row, Field::Account).is_multiline {
             return Err(sheet.invalid(row, Field::Account, "the name has a line break: check for a misplaced quote"));
         }
         let text = |field| identifier(sheet.cell(row, field));
         let kind = self.types.of_value(text(Field::Type));
-        let account = self.account(text(Field::Account), kind);
+        let account = self.account(name, kind);
         let mut account = account.map_err(|reason| sheet.invalid(row, Field::Account, reason))?;
         let open = &mut account.open;
         match plain(text(Field::Issuer)).as_str() {
@@ -228,7 +303,7 @@ impl Chart {
         let body = Some(api::command::Body::OpenAccount(open.clone()));
         command(&api::Command { id: id_to_bytes(random_id()), linked: false, body })
             .map_err(|invalid| sheet.invalid_line(row.line, invalid.to_string()))?;
-        Ok(Account { line: Some(row.line), ..account })
+        Ok(Account { line: Some(row.line), currency: text(Field::Currency).to_owned(), ..account })
     }
 
     fn account(&self, text: &str, kind: Option<AccountType>) -> Result<Account, String> {
@@ -237,7 +312,7 @@ impl Chart {
         let kind = kind.or_else(|| self.types.of_name(text)).unwrap_or_default();
         let issuer = self.issuers.iter().any(|prefix| name.is_within(prefix));
         let open = api::OpenAccount { name: name.to_string(), r#type: kind.into(), issuer, ..Default::default() };
-        Ok(Account { name, open, line: None })
+        Ok(Account { name, open, line: None, currency: String::new(), journal_code: None, journal_type: None })
     }
 
     fn push(&mut self, account: Account) -> AccountIndex {
@@ -247,14 +322,13 @@ impl Chart {
     }
 
     /// Registers a code, and the combinations of code and name that the reports of QuickBooks and Xero show.
-    fn index_code(&mut self, code: &str, index: AccountIndex) -> Result<(), String> {
+    fn index_code(&mut self, code: &str, name: &str, index: AccountIndex) -> Result<(), String> {
         if code.is_empty() {
             return Ok(());
         }
         if let Some(other) = self.by_code.insert(code.to_owned(), index) {
             return Err(format!("{} has the same code", self.name(other)));
         }
-        let name = self.accounts[index].name.as_str();
         let combinations = [" ", " · ", " - "].map(|separator| format!("{code}{separator}{name}"));
         self.by_code.extend(combinations.into_iter().chain([format!("{name} ({code})")]).map(|text| (text, index)));
         Ok(())
@@ -269,4 +343,9 @@ pub fn metadata<'a>(entries: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<ap
         .into_iter()
         .map(|(key, value)| api::MetadataEntry { key: key.to_owned(), value: value.to_owned() })
         .collect()
+}
+
+/// Returns the name in the ledger, where a name cannot be a number.
+fn account_name(text: &str) -> String {
+    if text.parse::<u64>().is_ok() { format!("Account {text}") } else { text.to_owned() }
 }

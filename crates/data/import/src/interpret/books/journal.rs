@@ -11,6 +11,7 @@ use counterfoil_core::types::Memo;
 use crate::base::error::ImportError;
 use crate::base::question::Question;
 use crate::base::report::LineRemarks;
+use crate::interpret::books::chart::Account;
 use crate::interpret::books::chart::{AccountIndex, Chart};
 use crate::interpret::books::legs::{Imbalance, Posting};
 use crate::interpret::books::money::MoneyReader;
@@ -19,6 +20,7 @@ use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{RowRole, classify, has_no_amount};
 use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger};
 use crate::map::values::SIDE;
+use crate::notation::currencies;
 use crate::notation::dates::{DateStyle, has_two_digit_year, readings};
 use crate::read::table::{Cell, Row};
 
@@ -35,37 +37,36 @@ pub struct Entry<'a> {
     pub day: i32,
     /// In a file of movements: a debit and a credit for each row.
     pub postings: Vec<Posting>,
-    pub memo: Texts<'a>,
-    pub reference: Texts<'a>,
-    /// The values of each metadata column.
-    pub metadata: Vec<Texts<'a>>,
+    pub rows: Vec<&'a Row>,
+    /// Whether other entries lie between its rows.
+    pub is_scattered: bool,
     /// Whether the entry ends as soon as its postings balance, because no id or date marks its end.
     pub ends_by_balance: bool,
 }
 
-/// The distinct values that the rows of an entry have for one field.
-#[derive(Debug, Default, Clone)]
-pub struct Texts<'a> {
-    values: Vec<&'a str>,
-    bytes: usize,
-}
-
-impl<'a> Texts<'a> {
-    fn add(&mut self, cell: &'a Cell, notes: &mut LineRemarks, line: usize) {
-        if cell.is_multiline {
-            notes.add(line, "joined text of several lines into one line");
+impl Entry<'_> {
+    /// Joins the distinct texts in some columns. Runs of spaces become one, because programs store line breaks in
+    /// different ways.
+    pub fn text(&self, columns: &[usize], notes: &mut LineRemarks) -> String {
+        let mut values: Vec<&str> = Vec::new();
+        let mut bytes = 0;
+        for (line, cell) in self.rows.iter().flat_map(|row| columns.iter().map(|it| (row.line, row.cell(*it)))) {
+            if cell.is_multiline {
+                notes.add(line, "joined text of several lines into one line");
+            }
+            // Text beyond the length of a memo would be cut off anyway. The limit also bounds the search for duplicates.
+            if !cell.is_blank() && bytes <= Memo::LEN_MAX && !values.contains(&cell.text.as_str()) {
+                values.push(&cell.text);
+                bytes += cell.text.len();
+            }
         }
-        // Stop collecting values at the length of a memo, which is the longest field: further text would be cut off
-        // anyway. This limit also bounds the search for duplicates.
-        if !cell.is_blank() && self.bytes <= Memo::LEN_MAX && !self.values.contains(&cell.text.as_str()) {
-            self.values.push(&cell.text);
-            self.bytes += cell.text.len();
-        }
+        values.join("; ").split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// Joins the values. Runs of spaces become one, because programs store line breaks in different ways.
-    pub fn joined(&self) -> String {
-        self.values.join("; ").split_whitespace().collect::<Vec<_>>().join(" ")
+    /// Returns whether all rows have the same description.
+    pub fn has_one_memo(&self, sheet: &Sheet) -> bool {
+        let first = sheet.cell(self.rows[0], Field::Memo);
+        !first.is_blank() && self.rows.iter().all(|row| sheet.cell(row, Field::Memo) == first)
     }
 }
 
@@ -190,6 +191,7 @@ impl<'a> Reader<'a, '_> {
             self.notes.add(row.line, "no posting, because the amount is blank or zero");
         }
         self.check_not_repeated(row, index, &postings)?;
+        postings.iter().try_for_each(|posting| self.check_currency(row, posting))?;
         self.check_posting_date(row)?;
         self.previous_line = row.line;
         if let Some(first) = postings.first().filter(|_| sheet.columns.has(Field::Balance)) {
@@ -205,12 +207,27 @@ impl<'a> Reader<'a, '_> {
             entry.postings.reserve_exact(POSTINGS_USUAL);
         }
         entry.postings.extend(postings);
-        sheet.columns.of(Field::Memo).for_each(|column| entry.memo.add(row.cell(column), self.notes, row.line));
-        entry.reference.add(sheet.cell(row, Field::Reference), self.notes, row.line);
-        for (texts, cell) in entry.metadata.iter_mut().zip(sheet.metadata_cells(row)) {
-            texts.add(cell, self.notes, row.line);
-        }
+        entry.rows.push(row);
+        entry.is_scattered = self.resumed.contains_key(&index);
         Ok(())
+    }
+
+    /// Fails if an amount has only the default currency, and the chart gives its account another one.
+    fn check_currency(&self, row: &Row, posting: &Posting) -> Result<(), ImportError> {
+        let Account { name, currency, .. } = &self.chart.accounts[posting.account];
+        let default = self.options.currency.as_deref().unwrap_or_default();
+        if currencies::of_price(currency).is_none_or(|codes| currencies::includes(codes, default))
+            || !self.sheet.has_bare_amount(row)
+        {
+            return Ok(());
+        }
+        let question = Question::new(format!(
+            "the amount has no currency, and the chart keeps {name} in {currency}: check --currency"
+        ));
+        Err(self.sheet.invalid_line(
+            row.line,
+            question.answer("--account-columns currency=", format!("if all amounts are in {default}")),
+        ))
     }
 
     /// Fails if an hledger posting has a date of its own, as `date:2024-02-02` or `[2024-02-02]` in its comment.
@@ -280,8 +297,14 @@ impl<'a> Reader<'a, '_> {
         }
         let can_continue = id.is_empty() && !has_movements(sheet);
         if let Some((index, imbalance)) = self.current.as_ref().filter(|_| can_continue) {
-            let is_open = !self.has_continuations && !imbalance.0.is_empty();
-            if day.is_none_or(|day| is_open && day == self.entries[*index].day) {
+            // An exchange never balances, so it ends with its description.
+            let entry = &self.entries[*index];
+            let ends_exchange = self.options.conversion_account.is_some()
+                && imbalance.is_exchange()
+                && entry.rows.last().is_some_and(|last| sheet.cell(last, Field::Memo) != sheet.cell(row, Field::Memo))
+                && entry.has_one_memo(sheet);
+            let is_open = !self.has_continuations && !imbalance.0.is_empty() && !ends_exchange;
+            if day.is_none_or(|day| is_open && day == entry.day) {
                 return Ok(*index);
             }
         }
@@ -289,9 +312,8 @@ impl<'a> Reader<'a, '_> {
         if !id.is_empty() {
             self.by_id.insert(id, self.entries.len());
         }
-        let metadata = vec![Texts::default(); sheet.metadata_keys().count()];
         let ends_by_balance = can_continue && !self.has_continuations;
-        self.entries.push(Entry { line: row.line, id, day, metadata, ends_by_balance, ..Entry::default() });
+        self.entries.push(Entry { line: row.line, id, day, ends_by_balance, ..Entry::default() });
         Ok(self.entries.len() - 1)
     }
 
@@ -358,11 +380,11 @@ impl<'a> Reader<'a, '_> {
         let cell = self.sheet.cell(row, field);
         let enclosed = |open, close| cell.text.strip_prefix(open)?.strip_suffix(close).filter(|_| self.is_from_hledger);
         let account = if cell.is_blank() {
-            Err("the account is missing".to_owned())
+            Err("the account is missing".into())
         } else if cell.is_multiline {
-            Err("the account has a line break: check for a misplaced quote".to_owned())
+            Err("the account has a line break: check for a misplaced quote".into())
         } else if enclosed('(', ')').is_some() {
-            Err("unbalanced virtual postings cannot be imported: export with hledger print --real".to_owned())
+            Err("unbalanced virtual postings cannot be imported: export with hledger print --real".into())
         } else {
             // hledger puts balanced virtual postings in brackets, which are not part of the name.
             let name = enclosed('[', ']').unwrap_or(identifier(cell));

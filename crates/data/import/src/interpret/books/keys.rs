@@ -22,6 +22,12 @@ pub fn check_label(label: &str) -> Result<(), ImportError> {
     Err(ImportError::InvalidOption { option: "--label", reason })
 }
 
+/// Returns the number of the attempt that follows the one with this key.
+pub fn next_attempt(key: &str) -> u32 {
+    let attempt = key.strip_prefix("import.").and_then(|rest| rest.split(':').next()?.parse::<u32>().ok());
+    attempt.map_or(1, |attempt| attempt.saturating_add(1))
+}
+
 /// The part of a key that identifies a transaction within its books.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Identity(Box<str>);

@@ -113,7 +113,7 @@ impl<'a> MoneyReader<'a> {
     /// Returns the asset of an amount that has this symbol.
     pub fn asset(&self, row: &Row, field: Field, symbol: &str) -> Result<&'a api::Asset, Question> {
         let default = self.options.currency.as_deref().unwrap_or_default();
-        let of_row = self.sheet.cell(row, Field::Currency).text.as_str();
+        let of_row = self.sheet.cell(row, Field::Currency).text.trim_start_matches("CURRENCY::");
         let size = |field| amounts::read(self.sheet.cell(row, field), self.shared, |_| false).map(|it| it.value).ok();
         let is_converted = self.sheet.cell(row, Field::ForeignAmount).text.contains(|it| matches!(it, '1'..='9'))
             && size(Field::ForeignAmount) != size(field);

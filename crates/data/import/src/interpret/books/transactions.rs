@@ -9,11 +9,13 @@ use counterfoil_proto::convert::command::command;
 use crate::base::error::ImportError;
 use crate::base::question::Question;
 use crate::base::report::LineRemarks;
+use crate::base::report::ranges;
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, Chart};
-use crate::interpret::books::journal::{self, Entry};
+use crate::interpret::books::journal::Entry;
 use crate::interpret::books::keys::{Identity, LABEL_KEY};
 use crate::interpret::books::legs::{self, Imbalance, Leg, Posting};
+use crate::map::books::headings::Field;
 use crate::map::books::options::BooksOptions;
 use crate::map::books::sheet::{Sheet, has_movements, is_from_hledger};
 use crate::notation::numbers::format_finest;
@@ -23,6 +25,10 @@ use crate::notation::numbers::format_finest;
 pub struct Transaction {
     /// The line of its first row.
     pub line: usize,
+    /// The lines of all its rows.
+    pub lines: Box<[usize]>,
+    /// The first attempt whose key no reversed transaction has.
+    pub first_attempt: u32,
     pub identity: Identity,
     /// The result of [`digest`].
     pub digest: CommandId,
@@ -40,7 +46,11 @@ impl Transaction {
         let mut transaction = self.message(chart);
         transaction.metadata.push(api::MetadataEntry { key: LABEL_KEY.to_owned(), value: label.to_owned() });
         let body = Some(api::command::Body::Transaction(transaction));
-        api::Command { id: self.identity.key(label, attempt).into(), linked: false, body }
+        api::Command {
+            id: self.identity.key(label, self.first_attempt.saturating_add(attempt)).into(),
+            linked: false,
+            body,
+        }
     }
 
     fn message(&self, chart: &Chart) -> api::Transaction {
@@ -121,12 +131,13 @@ impl Builder<'_> {
                 return Ok(None);
             }
         }
-        let (mut memo, reference) = (entry.memo.joined(), entry.reference.joined());
+        let [mut memo, reference] = [Field::Memo, Field::Reference]
+            .map(|field| entry.text(&Vec::from_iter(self.sheet.columns.of(field)), self.notes));
         if memo.len() > Memo::LEN_MAX {
             memo.truncate(memo.floor_char_boundary(Memo::LEN_MAX));
             self.notes.add(line, "shortened the memo to the maximum length");
         }
-        let values: Vec<String> = entry.metadata.iter().map(journal::Texts::joined).collect();
+        let values: Vec<String> = self.sheet.metadata.iter().map(|column| entry.text(&[*column], self.notes)).collect();
         let metadata = chart::metadata(self.sheet.metadata_keys().zip(values.iter().map(String::as_str)));
 
         let named = |leg: &Leg| (self.chart.name(leg.debit), self.chart.name(leg.credit), leg.asset, leg.amount);
@@ -136,9 +147,14 @@ impl Builder<'_> {
         } else {
             let occurrence = self.occurrences.entry(digest).or_default();
             *occurrence += 1;
+            if *occurrence > 1 {
+                self.notes.add(line, "imported although identical to an earlier transaction");
+            }
             Identity::of_content(digest, *occurrence)
         };
-        let transaction = Transaction { line, identity, digest, day, legs, memo, reference, metadata };
+        let lines = entry.rows.iter().map(|row| row.line).collect();
+        let transaction =
+            Transaction { line, lines, first_attempt: 0, identity, digest, day, legs, memo, reference, metadata };
         if !transaction.legs.is_empty() {
             command(&transaction.command(self.chart, &self.options.label, 0)).map_err(|invalid| invalid.to_string())?;
         }
@@ -172,7 +188,9 @@ impl Builder<'_> {
                 ". If the id column only numbers the rows, specify --columns id="
             }
             (false, _) => "",
-            (true, _) if entry.ends_by_balance => ". If it is a currency exchange, give its rows a transaction id",
+            (true, _) if entry.ends_by_balance && !entry.has_one_memo(self.sheet) => {
+                ". If it is a currency exchange, give its rows a transaction id"
+            }
             (true, None) => {
                 assumption = Some("--conversion-account equity:conversion");
                 ". If it is a currency exchange, specify --conversion-account, such as equity:conversion"
@@ -193,4 +211,11 @@ impl Builder<'_> {
         let text = format!("the transaction does not balance: {}{advice}", excesses.join(", and "));
         Err(assumption.into_iter().fold(Question::new(text), Question::assuming))
     }
+}
+
+/// Formats the lines of transactions for `--skip-rows`.
+pub fn lines_of<'a>(transactions: impl Iterator<Item = &'a Transaction>) -> String {
+    let mut lines: Vec<usize> = transactions.flat_map(|it| it.lines.iter().copied()).collect();
+    lines.sort_unstable();
+    ranges(&lines)
 }

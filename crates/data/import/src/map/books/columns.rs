@@ -1,9 +1,12 @@
 //! Finds the header of a table, and assigns its columns to fields.
 
 use crate::base::question::Question;
+use crate::base::report::argument;
 use crate::base::report::listed;
 use crate::map::books::headings::{Field, Layout};
+use crate::map::evidence::Values;
 use crate::map::header;
+use crate::map::shape::Shape;
 use crate::notation::vocabulary::{BOOKS, text};
 use crate::notation::words::plain;
 use crate::read::table::{Row, Table};
@@ -42,7 +45,11 @@ impl Columns {
         }
         best.settle_shape(mapping);
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
-            return Err(Question::new(format!("has the headings {}, but requires {}", headings(), layout.requirement)));
+            let question =
+                Question::new(format!("has the headings {}, but requires {}", headings(), layout.requirement));
+            let suggestions = layout.shapes.iter().filter_map(|shape| best.suggest(table, layout, shape));
+            let options = suggestions.map(|pairs| format!("{} {}", layout.columns_option, argument(&pairs.join(","))));
+            return Err(options.fold(question, |question, option| question.answer(option, "if that is what they hold")));
         }
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
         {
@@ -57,6 +64,31 @@ impl Columns {
             return Err(Question::new(format!("has several columns named {heading:?}: rename all but one")));
         }
         Ok(best)
+    }
+
+    /// Returns an assignment for each missing field of `shape`, if headings or values suggest columns for all of them.
+    fn suggest(&self, table: &Table, layout: &Layout, shape: &[Field]) -> Option<Vec<String>> {
+        let rows: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(HEADER_ROWS_MAX).collect();
+        let mut free: Vec<_> = table.rows[self.header]
+            .filled()
+            .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column))
+            .collect();
+        let mut pairs = Vec::new();
+        for (field, name) in layout.fields.iter().filter(|it| shape.contains(&it.0) && !self.has(it.0)) {
+            let keyword = name.split('-').next()?;
+            let fits = |column| {
+                matches!(
+                    (field, Shape::of("", Values { rows: &rows, column })),
+                    (Field::Date, Shape::Dates)
+                        | (Field::Amount, Shape::Numbers)
+                        | (Field::Account, Shape::Labels | Shape::Text)
+                )
+            };
+            let named = free.iter().position(|(_, cell)| plain(&cell.text).contains(keyword));
+            let (_, cell) = free.remove(named.or_else(|| free.iter().position(|it| fits(it.0)))?);
+            pairs.push(format!("{name}={}", cell.text.replace(',', " ")));
+        }
+        Some(pairs)
     }
 
     pub fn has(&self, field: Field) -> bool {

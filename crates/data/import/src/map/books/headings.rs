@@ -22,6 +22,8 @@ pub enum Field {
     Currency,
     /// Whether the entry counts.
     Status,
+    /// A mark of an entry that does not count.
+    Void,
     /// The account's balance after the row.
     Balance,
     /// The amount in the row's currency, if the other amounts are converted to the currency of the books.
@@ -63,6 +65,8 @@ pub const CHART: Layout = Layout {
         (Field::Type, "type"),
         (Field::Code, "code"),
         (Field::Number, "number"),
+        (Field::Id, "id"),
+        (Field::Currency, "currency"),
         (Field::Issuer, "issuer"),
         (Field::Balance, "balance"),
     ],
@@ -84,6 +88,7 @@ pub const JOURNAL: Layout = Layout {
         (Field::Credit, "credit"),
         (Field::Amount, "amount"),
         (Field::Side, "side"),
+        (Field::Void, "void"),
         (Field::Status, "status"),
         (Field::Balance, "balance"),
         (Field::Code, "account-code"),
@@ -105,3 +110,5 @@ pub const JOURNAL: Layout = Layout {
 };
 
 pub const AMOUNT_FIELDS: [Field; 3] = [Field::Debit, Field::Credit, Field::Amount];
+
+pub const ACCOUNT_FIELDS: [Field; 3] = [Field::Account, Field::DebitAccount, Field::CreditAccount];

@@ -1,19 +1,24 @@
 //! Accounts for every populated column of a chart of accounts or a journal, and returns the questions that remain.
 
 use crate::base::question::Question;
-use crate::base::report::{argument, listed, ranges};
+use crate::base::report::{argument, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
+use crate::map::books::roles::{RowRole, is_mark, title_or_total};
 use crate::map::books::roles::{entry_rows, status_rows};
 use crate::map::books::sheet::Sheet;
 use crate::map::evidence::{Values, whole};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
+use crate::map::shape::{has_other_currency, is_idle_flag, is_status_heading, split_camel_case};
+use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, date_advice};
-use crate::notation::currencies;
+use crate::notation::words::words;
+
 use crate::notation::vocabulary::{
-    APPROVALS, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, NON_POSTING, OFFERS, SCALES, UNPOSTED, folded, text,
+    HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
+    STATUS_HEADINGS, UNPOSTED, folded, text,
 };
 use crate::notation::words::mentions;
 use crate::read::table::{Cell, Row};
@@ -39,8 +44,16 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
 pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     let settings = &options.reading;
     let rows = entry_rows(sheet);
-    let mut questions: Vec<Question> = sheet.titles.iter().filter_map(|row| of_title(row, options)).collect();
-    questions.extend(unread(sheet, &rows, settings).filter_map(|(name, it)| of_column(sheet, &name, it, settings)));
+    let currency = options.currency.as_deref().unwrap_or_default();
+    let sections = sheet.rows.iter().filter(|row| title_or_total(sheet, row) == Some(RowRole::Title));
+    let mut questions = Vec::new();
+    for row in sheet.titles.iter().chain(sections) {
+        let title = Title::new(row, format!("--skip-rows {}", row.line));
+        questions.extend(
+            title.check_money(currency).or_else(|| title.check_status().filter(|_| !sheet.columns.has(Field::Status))),
+        );
+    }
+    questions.extend(unread(sheet, &rows, settings).filter_map(|(name, it)| of_column(sheet, &name, it, options)));
     for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Side, &SIDE)] {
         for column in sheet.columns.of(field) {
             let values = Values { rows: &status_rows(sheet, &rows, column), column };
@@ -49,16 +62,16 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     }
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
     let lines = ranges(&concealed.map(|row| row.line).filter(|line| !sheet.kept.contains(*line)).collect::<Vec<_>>());
-    if !lines.is_empty() {
-        questions.push(keep_or_skip(format!("lines {lines} are hidden or struck out"), &lines));
-    }
-    questions.into_iter().map(|question| question.at(sheet.path.display())).collect()
+    let located = questions.into_iter().map(|question| question.at(sheet.path.display()));
+    located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
 }
 
-fn keep_or_skip(text: String, lines: &str) -> Question {
-    Question::new(text)
+/// Asks whether some lines count, if there are any.
+pub fn keep_or_skip(sheet: &Sheet, lines: &str, reason: &str) -> Option<Question> {
+    let question = Question::new(format!("{}: lines {lines} {reason}", sheet.path.display()))
         .answer(format!("--keep-rows {lines}"), "if these rows count")
-        .answer(format!("--skip-rows {lines}"), "if they do not")
+        .answer(format!("--skip-rows {lines}"), "if they do not");
+    (!lines.is_empty()).then_some(question)
 }
 
 /// Returns the headings and values of the columns that are neither read nor ignored by the user.
@@ -90,16 +103,6 @@ fn repeats_amounts(sheet: &Sheet, values: Values<'_>) -> bool {
     })
 }
 
-/// Asks about a title that scales the amounts or gives them another currency.
-fn of_title(row: &Row, options: &BooksOptions) -> Option<Question> {
-    let title = listed(row.filled().map(|(_, cell)| &cell.text), " ");
-    let named = ["in ", "In ", "Currency"].iter().find_map(|word| currencies::in_heading(title.split_once(word)?.1));
-    let is_foreign = named.zip(options.currency.as_ref()).is_some_and(|(codes, own)| !currencies::includes(codes, own));
-    let text = format!("line {}: {title:?} may change all amounts. Write them in full, and check --currency", row.line);
-    let question = Question::new(text).answer(format!("--skip-rows {}", row.line), "if the title does not apply");
-    (is_foreign || mentions(&title, &SCALES)).then_some(question)
-}
-
 /// In books, a number of any length can be an amount, unless its heading calls it a reference.
 fn shape_of(name: &str, values: Values<'_>) -> Shape {
     match Shape::of(name, values) {
@@ -108,7 +111,22 @@ fn shape_of(name: &str, values: Values<'_>) -> Shape {
     }
 }
 
-fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, settings: &ReadSettings) -> Option<Question> {
+/// Returns whether a column's heading or values suggest that some entries do not count.
+fn may_exclude_entries(heading: &str, shape: Shape, values: Values<'_>) -> bool {
+    let is_kind = KIND_HEADINGS.contains(&folded(heading));
+    let is_status = mentions(heading, &STATUS_HEADINGS) && shape != Shape::Dates;
+    let is_doubtful = |text: &str| {
+        UNPOSTED.contains(&folded(text))
+            || NON_POSTING.contains(&folded(text))
+            || is_kind && (!mentions(text, &POSTING_KINDS) || mentions(text, &NON_POSTING) || mentions(text, &UNPOSTED))
+            || is_status && ENTRY_STATUS.read(text, &ReadSettings::default()) != Some(true)
+    };
+    shape == Shape::Flags && is_status_heading(heading) || values.distinct_texts().into_iter().any(is_doubtful)
+}
+
+fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptions) -> Option<Question> {
+    let settings = &options.reading;
+    let heading = split_camel_case(name);
     // A note that the postings of an entry repeat counts once.
     let mut entries = values.rows.to_vec();
     entries.dedup_by_key(|row| [sheet.cell(row, Field::Id), sheet.cell(row, Field::Date), row.cell(values.column)]);
@@ -116,26 +134,35 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, settings: &ReadSetti
         Shape::Labels if Shape::of(name, Values { rows: &entries, ..values }) == Shape::Text => Shape::Text,
         shape => shape,
     };
-    let excludes_rows =
-        values.cells().map(|cell| folded(&cell.text)).any(|it| UNPOSTED.contains(&it) || NON_POSTING.contains(&it))
-            || matches!(shape, Shape::Flags | Shape::Labels) && mentions(name, &UNPOSTED)
-            || shape == Shape::Flags && mentions(name, &APPROVALS);
     let has_sides = !sheet.columns.has(Field::Debit)
         && !sheet.columns.has(Field::Side)
         && values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some());
     let is_signed = || values.rows.iter().any(|row| sheet.cell(row, Field::Amount).text.contains(['-', '(']));
     let offers: &[&str] = match () {
-        () if excludes_rows => &["status"],
+        () if mentions(&heading, &UNPOSTED) && values.cells().any(|cell| is_mark(&cell.text)) => &["void"],
+        () if mentions(&heading, &UNPOSTED) => return None,
         () if has_sides && !is_signed() => &["side"],
+        () if may_exclude_entries(&heading, shape, values) => &["status"],
+        () if shape == Shape::Currencies
+            && values.rows.iter().any(|row| sheet.has_bare_amount(row))
+            && options.currency.as_ref().is_none_or(|own| has_other_currency(values, own)) =>
+        {
+            &["currency"]
+        }
+        // A reference to another record, such as `property_id`.
+        () if words(&heading).last().is_some_and(|word| word == "id") && !heading.to_lowercase().contains("curr") => {
+            return None;
+        }
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
         () if sheet.columns.fields.iter().any(|(_, column)| values.equal(*column)) => return None,
         () if sheet.metadata.contains(&values.column) => return None,
         () => match shape {
-            Shape::Inert | Shape::Text | Shape::Codes => return None,
+            Shape::Inert | Shape::Text | Shape::Codes | Shape::Currencies => return None,
+            Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],
-            Shape::Flags => &["status"],
+            Shape::Flags => &["status", "void"],
             Shape::Labels | Shape::Units | Shape::References => &["status", "currency", "id", "memo"],
         },
     };
@@ -155,8 +182,8 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, settings: &ReadSetti
         let condition = format!("if it holds {}{advice}", text(&OFFERS["books"][*field]));
         question = question.answer(format!("--columns {option}"), condition);
     }
-    // Without its sides, no entry balances.
-    let sides = question.assumption.clone().filter(|_| offers == ["side"]);
+    // The later questions depend on the sides and the currencies.
+    let sides = question.assumption.clone().filter(|_| offers == ["side"] || offers == ["currency"]);
     let ignore = ignore_option(name, values);
     Some(or_ignore(question, ignore.clone()).assuming(sides.unwrap_or(ignore)))
 }

@@ -2,17 +2,17 @@
 
 use std::collections::{HashMap, HashSet};
 
+use crate::map::books::headings::ACCOUNT_FIELDS;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
 use crate::map::books::sheet::{Sheet, identifier, is_total};
 use crate::map::settings::ReadSettings;
 use crate::map::values::ENTRY_STATUS;
 use crate::notation::dates::looks_like_date;
 use crate::notation::numbers::MINUS_SIGNS;
+use crate::notation::words::{flag, is_placeholder};
 use crate::read::table::{Cell, Row};
 
-const ACCOUNT_FIELDS: [Field; 3] = [Field::Account, Field::DebitAccount, Field::CreditAccount];
-
-fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
+pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
     let cell = |field| sheet.cell(row, field);
     let has_amount = AMOUNT_FIELDS.iter().any(|field| !has_no_amount(cell(*field)));
     let has_account = ACCOUNT_FIELDS.iter().any(|field| !cell(*field).is_blank() && !is_total(cell(*field)));
@@ -30,7 +30,9 @@ fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
         return (is_sum && cell(Field::Account).text.to_lowercase().contains("total")).then_some(RowRole::Total);
     }
     let starts_with_total = |cell: &Cell| is_total(cell) || cell.text.to_lowercase().starts_with("total ");
-    let has_label = starts_with_total(cell(Field::Date)) || !has_date && row.cells.iter().any(starts_with_total);
+    let has_both_sides = !has_no_amount(cell(Field::Debit)) && cell(Field::Debit) == cell(Field::Credit);
+    let has_label = starts_with_total(cell(Field::Date))
+        || (!has_date || has_both_sides) && row.cells.iter().any(starts_with_total);
     (has_label || is_sum).then_some(RowRole::Total)
 }
 
@@ -70,9 +72,12 @@ pub fn status_rows<'a>(sheet: &Sheet, rows: &[&'a Row], column: usize) -> Vec<&'
 pub fn classify(sheet: &Sheet, settings: &ReadSettings) -> Vec<RowRole> {
     let rows = entry_rows(sheet);
     let mut unposted = HashSet::new();
-    for column in sheet.columns.of(Field::Status) {
+    for &(field, column) in sheet.columns.fields.iter().filter(|it| matches!(it.0, Field::Status | Field::Void)) {
         for (row, source) in rows.iter().zip(status_rows(sheet, &rows, column)) {
-            if ENTRY_STATUS.read(&source.cell(column).text, settings) == Some(false) {
+            let text = &source.cell(column).text;
+            let is_unposted =
+                if field == Field::Void { is_mark(text) } else { ENTRY_STATUS.read(text, settings) == Some(false) };
+            if is_unposted {
                 unposted.insert(row.line);
             }
         }
@@ -84,4 +89,9 @@ pub fn classify(sheet: &Sheet, settings: &ReadSettings) -> Vec<RowRole> {
 /// Returns whether a cell has no amount. Accounting formats show zero as a dash.
 pub fn has_no_amount(cell: &Cell) -> bool {
     cell.is_blank() || cell.text.trim_matches(['$', '€', '£', ' ']).strip_prefix(MINUS_SIGNS) == Some("")
+}
+
+/// Returns whether a cell of a column such as `Voided` or `Void reason` marks its row.
+pub fn is_mark(text: &str) -> bool {
+    !is_placeholder(text) && flag(text) != Some(false)
 }

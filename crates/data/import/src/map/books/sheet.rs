@@ -7,9 +7,11 @@ use crate::base::limits::{BOOKS_BYTES_MAX, WorkbookLimits};
 use crate::base::question::Question;
 use crate::base::report::{LineRemarks, list};
 use crate::map::books::columns::{Columns, Mapping, assign, normalized};
+use crate::map::books::headings::AMOUNT_FIELDS;
 use crate::map::books::headings::{Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
 use crate::map::settings::Numbers;
+use crate::notation::currencies;
 use crate::notation::words::plain;
 use crate::read::table::{Cell, Row, Table};
 use crate::read::{code_page, delimited, encoding, source, workbook};
@@ -76,10 +78,13 @@ impl Sheet {
             skipped.add(*line, "skipped as a repeated header");
         }
         let name = file.path.display().to_string();
-        let unwanted = options.reading.skipped_rows.of(&name, &table.sheet);
+        // Line numbers without a prefix refer to the journal, if there is one.
+        let selection = &options.reading.skipped_rows;
+        let is_main = layout.name == JOURNAL.name || options.transactions.is_none();
+        let unwanted = if is_main { selection.clone() } else { selection.scoped() }.of(&name, &table.sheet);
         titles.retain(|row| !unwanted.contains(row.line));
         let kept = options.reading.kept_rows.of(&name, &table.sheet);
-        for row in rows.extract_if(.., |row| layout.name == JOURNAL.name && unwanted.contains(row.line)) {
+        for row in rows.extract_if(.., |row| unwanted.contains(row.line)) {
             skipped.add(row.line, "skipped with --skip-rows");
         }
         // A merged amount counts once, and a merged date or id starts only one entry.
@@ -98,9 +103,49 @@ impl Sheet {
         let metadata = (0..header.cells.len()).filter(|column| is_wanted(header.cell(*column))).collect();
         let usual = assign(&header, layout, &Mapping::new(), &[]).into_iter();
         let overridden = usual.filter(|it| mapping.iter().any(|(field, _)| *field == it.0)).map(|it| it.1).collect();
-        let sheet = Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata, titles };
+        let mut sheet =
+            Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata, titles };
+        sheet.inherit_currencies();
         notes.extend(sheet.ignored_columns());
         Ok(sheet)
+    }
+
+    /// Copies the currency of an entry to its postings. A currency is that of the entry if its row has no amount, or
+    /// if exactly the rows with a date have one.
+    fn inherit_currencies(&mut self) {
+        let Some(column) = self.columns.of(Field::Currency).next().filter(|_| self.columns.has(Field::Date)) else {
+            return;
+        };
+        let is_per_entry =
+            self.rows.iter().all(|row| self.cell(row, Field::Date).has_digit() != row.cell(column).is_blank());
+        let mut source: Option<Row> = None;
+        for index in 0..self.rows.len() {
+            let row = &self.rows[index];
+            let continues = |first: &Row| {
+                [Field::Id, Field::Date]
+                    .iter()
+                    .all(|it| self.cell(row, *it).is_blank() || self.cell(row, *it) == self.cell(first, *it))
+            };
+            source = source.filter(continues);
+            if !row.cell(column).is_blank() {
+                source = (is_per_entry || self.amounts(row).next().is_none()).then(|| row.clone());
+            } else if let Some(first) = source.as_ref().filter(|_| self.has_bare_amount(row)) {
+                self.rows[index].set(column, first.cell(column).clone());
+            }
+        }
+    }
+
+    fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
+        AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
+    }
+
+    /// Returns whether a row has an amount for which neither its cell, its heading nor its row names a currency.
+    pub fn has_bare_amount(&self, row: &Row) -> bool {
+        let is_bare = |(field, cell): (Field, &Cell)| {
+            let has_code = cell.text.matches(char::is_alphabetic).count() > "CR".len();
+            !has_code && currencies::in_heading(&cell.text).or(currencies::in_heading(self.heading(field))).is_none()
+        };
+        self.cell(row, Field::Currency).is_blank() && self.amounts(row).any(is_bare)
     }
 
     /// Returns a row's cell for a field, or a blank cell if no column has the field.

@@ -1,0 +1,56 @@
+//! Titles, section headings and footnotes are not imported, so they must not change the meaning of the other rows.
+
+use crate::base::question::Question;
+use crate::base::report::listed;
+use crate::notation::vocabulary::{BATCH_LABELS, CURRENCY_LABELS, NON_POSTING, SCALES, TOTALS, UNPOSTED, folded};
+use crate::notation::words::mentions;
+use crate::notation::{currencies, units};
+use crate::read::table::Row;
+
+/// The text of a row that is not data.
+#[derive(Debug, Clone)]
+pub struct Title {
+    pub line: usize,
+    text: String,
+    /// The option that skips the row.
+    skip: String,
+}
+
+impl Title {
+    pub fn new(row: &Row, skip: String) -> Self {
+        Self { line: row.line, text: listed(row.filled().map(|(_, cell)| &cell.text), " "), skip }
+    }
+
+    fn question(&self, effect: &str) -> Question {
+        Question::new(format!("line {}: {:?} {effect}", self.line, self.text))
+            .answer(&self.skip, "if the title does not apply")
+    }
+
+    /// Asks about a title that scales the amounts, or gives them another currency than `currency`.
+    pub fn check_money(&self, currency: &str) -> Option<Question> {
+        let is_labelled = mentions(&self.text, &CURRENCY_LABELS) || !self.text.contains(' ');
+        let words = || self.text.split_whitespace();
+        let mut named = words().filter(|word| is_labelled || word.starts_with('(')).filter_map(currencies::of_label);
+        let is_scaled = mentions(&self.text, &SCALES)
+            || words().any(|it| it.contains("000") && it.matches(char::is_numeric).count() == 3 && it != "000");
+        (is_scaled || named.any(|codes| !currencies::includes(codes, currency)))
+            .then(|| self.question("may change all amounts. Write them in full, and check --currency"))
+    }
+
+    /// Asks about a title such as `Drafts`.
+    pub fn check_status(&self) -> Option<Question> {
+        (mentions(&self.text, &UNPOSTED) || mentions(&self.text, &NON_POSTING))
+            .then(|| self.question("may mean that the entries below it do not count. If so, skip their lines too"))
+    }
+
+    /// Asks about a title such as `For 10 frames` or `Batch size: 10`.
+    pub fn check_batch(&self) -> Option<Question> {
+        let words: Vec<String> = self.text.split_whitespace().chain([""]).map(folded).collect();
+        let is_batch = |phrase: &[String]| {
+            let is_counted = phrase[2].is_empty() || phrase[2].ends_with('s') || units::is_known(&phrase[2]);
+            BATCH_LABELS.contains(&phrase[0]) && phrase[1].parse::<u16>().is_ok_and(|count| count > 1) && is_counted
+        };
+        (words.windows(3).any(is_batch) && !mentions(&self.text, &TOTALS))
+            .then(|| self.question("may be a batch size. If so, add the columns Assembly and Batch size"))
+    }
+}
