@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use crate::base::report::argument;
+
 /// Something that the files do not settle.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Question {
@@ -52,6 +54,15 @@ impl Question {
 
     pub(crate) fn in_cell(self, line: usize, heading: &str) -> Self {
         self.at(format_args!("line {line}, {heading}"))
+    }
+
+    /// Asks whether some lines count, if there are any. `scope` is their prefix in an option.
+    pub(crate) fn keep_or_skip(scope: &str, lines: &str, reason: &str) -> Option<Self> {
+        let numbers = argument(&format!("{scope}{lines}"));
+        let question = Self::new(format!("lines {lines} {reason}"))
+            .answer(format!("--keep-rows {numbers}"), "if these rows count")
+            .answer(format!("--skip-rows {numbers}"), "if they do not");
+        (!lines.is_empty()).then_some(question)
     }
 
     /// Creates a question whose reason continues the name of a part.

@@ -12,6 +12,7 @@ use crate::map::columns::Columns;
 use crate::map::evidence;
 use crate::map::headings::{Field, Heading, Kind};
 use crate::map::sheet::Sheet;
+use crate::map::values::value_option;
 use crate::map::values::{LINE_STATUS, STOCK_STATUS};
 use crate::notation::dates::{DateStyle, readings, today};
 use crate::notation::numbers::{Decimal, DecimalMark, Number, PLACES_MAX, Style};
@@ -63,7 +64,11 @@ pub struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     pub fn new(columns: &'a Columns, sheet: &'a Sheet<'a>, rows: &[Row], currency: &'a str) -> Self {
-        let listed = |row: &Row| Some((row.line, currencies::of_price(columns.text(row, Field::Currency))?.to_owned()));
+        let listed = |row: &Row| {
+            let text = columns.text(row, Field::Currency);
+            let text = sheet.settings.meaning(text).unwrap_or(text);
+            (!text.is_empty()).then(|| (row.line, currencies::of_price(text).unwrap_or(text).to_owned()))
+        };
         // If a row inherits its assembly from the rows above, read the currency from skipped rows too. A skipped row
         // may be the only one that names the assembly's currency.
         let is_read = |row: &&Row| columns.continues || !sheet.skipped.contains(row.line);
@@ -98,7 +103,11 @@ impl<'a> Reader<'a> {
             table::Kind::Text => Ok(self.style),
         };
         let text = if field == self.price_field(row) { without_excess_places(text) } else { text.to_owned() };
-        style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))
+        let mut number = style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))?;
+        if let Some(factor) = self.sheet.settings.factor(&self.columns.name(field)) {
+            number.value = number.value.times(factor).ok_or((field, "is out of range".to_owned()))?;
+        }
+        Ok(number)
     }
 
     /// Parses a cell that may be empty. It must be a plain number, or have one of the given suffixes.
@@ -257,7 +266,12 @@ impl<'a> Reader<'a> {
         let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied) else { return Ok(()) };
         let (code, used) = (codes.split(' ').next().unwrap_or_default(), self.currency);
         let ignore = self.columns.ignore_option(field);
-        let reason = format!("is in {code} but the import uses {used}: specify --currency {code}, or {ignore}");
+        let option = if currencies::of_price(code).is_some() {
+            format!("--currency {code}")
+        } else {
+            value_option(codes, "CODE")
+        };
+        let reason = format!("is in {code} but the import uses {used}: specify {option}, or {ignore}");
         Err(self.columns.invalid(row, field, reason).assuming(ignore))
     }
 

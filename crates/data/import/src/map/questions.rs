@@ -17,6 +17,7 @@ use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
 use crate::map::shape::{has_other_currency, is_idle_flag};
 use crate::map::titles::Title;
 use crate::map::values::blocked_locations;
+use crate::map::values::of_scale;
 use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, date_advice, unit_questions};
 use crate::notation::currencies;
 use crate::notation::vocabulary::{
@@ -66,6 +67,11 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result
         let suffixes = table.values(column).lines().filter_map(|(line, text)| Some((line, unit_suffix(text)?)));
         questions.extend(unit_questions(&table.header.name(column), suffixes, settings));
     }
+    questions.extend(
+        [Field::Quantity, Field::Price, Field::LineTotal]
+            .iter()
+            .filter_map(|it| of_scale(&columns.name(*it), settings)),
+    );
     // Stock without a price would lose the value that the file states.
     let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
     let value = columns.column(Field::LineTotal).filter(|it| table.is_unpriced() && is_value(*it));
@@ -270,7 +276,10 @@ impl<'a> Audit<'a> {
                     list(unit_questions("", values.lines(), self.settings).into_iter().filter_map(|it| it.assumption));
                 if unknown.is_empty() { unknown } else { format!("; confirm each new unit with {unknown}") }
             }
-            _ => String::new(),
+            _ => of_scale(&self.header.name(values.column), self.settings)
+                .and_then(|it| it.assumption)
+                .map(|option| format!("; give their factor, as in {option}"))
+                .unwrap_or_default(),
         }
     }
 

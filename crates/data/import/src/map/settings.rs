@@ -67,6 +67,11 @@ impl ReadSettings {
         self.values.get(&text.to_lowercase()).map(String::as_str)
     }
 
+    /// Returns the factor that the user gave to the amounts under a heading.
+    pub(crate) fn factor(&self, heading: &str) -> Option<Decimal> {
+        Decimal::read(self.meaning(heading)?).ok()
+    }
+
     /// Sets one of the [`READ_SETTINGS`] from its text on the command line, or adds to it if it is a list. An empty
     /// value changes nothing.
     ///
@@ -75,8 +80,9 @@ impl ReadSettings {
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), ImportError> {
         let value = if name == "sheet" { value } else { value.trim() };
         let headings = || value.split(',').map(|heading| heading.trim().to_owned()).filter(|it| !it.is_empty());
-        let invalid = |option, reason| ImportError::InvalidOption { option, reason };
-        let expected = |option, forms: &str| invalid(option, format!("expected {forms}, but found {value:?}"));
+
+        let expected =
+            |option, forms: &str| ImportError::option(option, format!("expected {forms}, but found {value:?}"));
         match (name, value.to_lowercase().as_str()) {
             (_, "") => {}
             ("columns", _) => self.columns.extend(ColumnMapping::parse(value)?),
@@ -107,8 +113,10 @@ impl ReadSettings {
             ("date-order", "mdy") => self.date_order = Some(DateOrder::MonthFirst),
             ("date-order", "ymd") => self.date_order = Some(DateOrder::YearFirst),
             ("date-order", _) => return Err(expected("--date-order", "dmy, mdy or ymd")),
-            ("encoding", _) => self.encoding = Some(encoding::by_name(value).map_err(|it| invalid("--encoding", it))?),
-            _ => return Err(invalid("option", format!("{name:?} is not a setting for reading files"))),
+            ("encoding", _) => {
+                self.encoding = Some(encoding::by_name(value).map_err(|it| ImportError::option("--encoding", it))?)
+            }
+            _ => return Err(ImportError::option("option", format!("{name:?} is not a setting for reading files"))),
         }
         Ok(())
     }

@@ -6,10 +6,12 @@ use crate::base::question::Question;
 use crate::base::report::{argument, list};
 use crate::map::evidence::Values;
 use crate::map::settings::ReadSettings;
+use crate::map::shape::split_camel_case;
 use crate::notation::dates::readings;
 use crate::notation::vocabulary::{
     APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, POSTED, UNPOSTED, USABLE, Words, folded,
 };
+use crate::notation::vocabulary::{MINOR_UNITS, SCALES};
 use crate::notation::{units, words};
 use crate::read::table::Cell;
 
@@ -149,4 +151,14 @@ pub fn date_advice(values: Values<'_>, settings: &ReadSettings) -> &'static str 
 pub fn blocked_locations(heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
     let is_settled = |text: &str| !words::mentions_blocked(text) || settings.meaning(text).is_some();
     unknown(heading, values.lines(), is_settled).map(|it| STOCK_STATUS.with_answers(it)).collect()
+}
+
+/// Asks about a heading such as `amount_cents`.
+pub fn of_scale(heading: &str, settings: &ReadSettings) -> Option<Question> {
+    let is_scaled = [&MINOR_UNITS, &SCALES].iter().any(|it| words::mentions(&split_camel_case(heading), it))
+        || words::words(heading).any(|it| it == "000");
+    let question = Question::new(format!("the amounts in column {heading:?} may require a factor"))
+        .answer(value_option(heading, "0.01"), "if they are hundredths; or give another factor, such as 1000")
+        .answer(value_option(heading, "1"), "if they are written in full");
+    (is_scaled && settings.factor(heading).is_none()).then_some(question)
 }

@@ -88,6 +88,10 @@ impl Row {
         self.cells.get(column).unwrap_or(&BLANK)
     }
 
+    pub fn texts(&self) -> Vec<&str> {
+        self.cells.iter().map(|cell| cell.text.as_str()).collect()
+    }
+
     /// Replaces a cell, and extends the row if it is too short.
     pub fn set(&mut self, column: usize, cell: Cell) {
         self.cells.resize(self.cells.len().max(column + 1), Cell::default());

@@ -208,7 +208,7 @@ pub fn check_duplicates(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question
     for entry in entries.iter().filter(|it| !it.is_scattered && !it.postings.is_empty() && !is_from_hledger(sheet)) {
         let mut copies: HashMap<Vec<_>, Vec<usize>> = HashMap::new();
         for row in &entry.rows {
-            copies.entry(row.filled().map(|(column, cell)| (column, &cell.text)).collect()).or_default().push(row.line);
+            copies.entry(row.texts()).or_default().push(row.line);
         }
         let times = copies.values().map(Vec::len).min()?;
         let extra = copies.values().flat_map(|same| &same[same.len() / times..]);
@@ -218,11 +218,14 @@ pub fn check_duplicates(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question
     keep_or_skip(sheet, &ranges(&lines), "repeat the other rows of their transaction")
 }
 
-/// Asks about identical transactions without ids in different exports that were joined.
+/// Asks about identical transactions without ids that have a reference, or are in different exports that were joined.
 pub fn check_overlap(sheet: &Sheet, transactions: &[Transaction]) -> Option<Question> {
-    let mut exports = HashMap::new();
+    let mut firsts = HashMap::new();
     let unnumbered = transactions.iter().filter(|it| it.identity.id().is_none() && !sheet.kept.contains(it.line));
-    let repeated = unnumbered
-        .filter(|it| *exports.entry(it.digest).or_insert(sheet.export_of(it.line)) != sheet.export_of(it.line));
-    keep_or_skip(sheet, &lines_of(repeated), "also appear above the repeated header, so the exports may overlap")
+    let repeated = unnumbered.filter(|it| {
+        let first = *firsts.entry(it.digest).or_insert(it.line);
+        sheet.export_of(first) != sheet.export_of(it.line)
+            || first != it.line && !it.reference.is_empty() && !is_from_hledger(sheet)
+    });
+    keep_or_skip(sheet, &lines_of(repeated), "also appear above, as they do if two exports overlap")
 }

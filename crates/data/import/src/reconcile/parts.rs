@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::question::Question;
+use crate::base::report::ranges;
 use crate::base::report::{argument, listed};
 use crate::interpret::cells::Reader;
 use crate::interpret::problems::is_text;
@@ -38,6 +39,7 @@ impl PartsTable<'_> {
         let multipliers = self.multipliers();
         let mut questions = Vec::from_iter(self.line_totals(&multipliers));
         questions.extend(self.extended_quantities(&multipliers));
+        questions.extend(self.repeated_rows());
         questions.extend(self.summed_prices());
         let mut differences = BTreeMap::from_iter(self.declared_count());
         for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal, Field::Price] {
@@ -54,6 +56,30 @@ impl PartsTable<'_> {
         }
         questions.extend(wrong_totals(&differences, |lines| self.reader.sheet.option("--skip-rows", lines)));
         questions
+    }
+
+    /// Asks about rows that repeat another in every cell, unless a bill of materials may just use the part again.
+    fn repeated_rows(&self) -> Option<Question> {
+        let Reader { columns, sheet, .. } = self.reader;
+        let counted: Vec<_> = self
+            .entries
+            .iter()
+            .filter(|it| it.fact.is_some() && it.group.is_some() && it.quantity != Some(Decimal::default()))
+            .collect();
+        let mut seen = BTreeSet::new();
+        let copies: Vec<&Row> =
+            counted.iter().filter(|it| !seen.insert((it.group, it.row.texts()))).map(|it| it.row).collect();
+        let is_unique = |row: &Row| {
+            columns.kind == Kind::Stock
+                || [Field::Designators, Field::ItemNumber].iter().any(|it| columns.cell(row, *it).has_digit())
+        };
+        let is_doubled = copies.len() > 1 && copies.len() * 2 == counted.len();
+        let lines: Vec<usize> = copies
+            .iter()
+            .filter(|row| (is_doubled || is_unique(row)) && !sheet.kept.contains(row.line))
+            .map(|row| row.line)
+            .collect();
+        Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows")
     }
 
     /// Returns the line of a count above the header that the rows do not reach, and the reason.

@@ -56,6 +56,10 @@ fn amounts_keep_their_currency_their_side_and_their_exact_value() {
     let flagged = "Date,Debit,Credit,Amount,Flag\n2024-03-01,a,b,3,C";
     assert_contains(&legs("", flagged, &[]), &["--columns side=Flag"]);
     assert_eq!(legs("", flagged, &[("columns", "side=Flag")]), "b > a 300 USD");
+    let cents = "Date,Debit,Credit,amount_cents\n2024-03-01,a,b,250";
+    let assigned = ("columns", "amount=amount_cents");
+    assert_contains(&legs("", cents, &[assigned]), &["--value amount_cents=0.01"]);
+    assert_eq!(legs("", cents, &[assigned, ("value", "amount_cents=0.01")]), "a > b 250 USD");
     let thirds = "Date,Account,Amount\n2024-03-01,a,0.333\n,b,0.333\n,c,0.334\n,bank,-1.00";
     assert_eq!(legs("", thirds, &[]), "a > bank 33 USD, b > bank 33 USD, c > bank 34 USD");
 }
@@ -64,6 +68,7 @@ fn amounts_keep_their_currency_their_side_and_their_exact_value() {
 fn lost_repeated_and_redated_rows_stop_the_import() {
     for (journal, cause) in [
         ("Date,Debit,Credit,Amount,Memo\n2024-03-02,a,b,2,\"\n2024-03-03,a,b,3,\"\n".to_owned(), "line 2: unclosed"),
+        ("Date,Debit,Credit,Amount,Ref".to_owned() + &"\n2024-01-31,a,b,4,J1".repeat(2), "lines 3 also appear"),
         ("Id,Date,Account,Amount\n2,2024-01-31,a,4\n2,2024-01-31,b,-4\n".repeat(2), "line 5: the row repeats"),
         ("Date,Debit,Credit,Amount\n2024-01-31,a,b,4\n".repeat(2), "lines 4 also appear"),
         (

@@ -56,6 +56,7 @@ fn ambiguous_stock_names_its_option() {
         ("Part,Qty,Count\nGlue,20,18", ("columns", "quantity=Count"), "18 Glue"),
         ("Part,Qty,Location\nGlue,2,Quarantine", ("value", "Quarantine=blocked"), "2 Glue Quarantine blocked"),
         ("Part,Qty,Last Updated\nGlue,9,2026-11-30\nGlue,8,2026-12-31", ("skip-rows", "2"), "8 Glue"),
+        ("Part,Qty\nGlue,2\nGlue,2", ("skip-rows", "3"), "2 Glue"),
         ("Part,Qty\nGlue,-1\nTape,2", ("skip-rows", "2"), "2 Tape"),
     ] {
         assert!(stock(text, &[]).is_err_and(|error| error.contains(&format!("--{name}"))), "{text}");
@@ -165,6 +166,7 @@ fn a_part_id_next_to_a_name_is_the_part_number() {
 fn no_term_of_a_supplier_is_dropped() {
     for (headings, cells, advice) in [
         ("Price,Curr", "100,JPY", "currency=Curr"),
+        ("Price,Currency", "100,yen", "--value yen=CODE"),
         ("Supplier Price", "12.00", "price=Supplier Price"),
         ("Avg Lead Time", "20", "lead-time=Avg Lead Time"),
         ("Price,Valid To", "2,2020-12-31", "may not apply today"),

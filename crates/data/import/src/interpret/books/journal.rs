@@ -9,6 +9,7 @@ use counterfoil_client::dates;
 use counterfoil_core::types::Memo;
 
 use crate::base::error::ImportError;
+use crate::base::error::unless_open;
 use crate::base::question::Question;
 use crate::base::report::LineRemarks;
 use crate::interpret::books::chart::Account;
@@ -23,9 +24,6 @@ use crate::map::values::SIDE;
 use crate::notation::currencies;
 use crate::notation::dates::{DateStyle, has_two_digit_year, readings};
 use crate::read::table::{Cell, Row};
-
-/// The number of postings that most entries have.
-const POSTINGS_USUAL: usize = 2;
 
 /// The rows of one transaction.
 #[derive(Debug, Default)]
@@ -98,6 +96,7 @@ pub fn read<'a>(
             RowRole::Title => notes.add(row.line, "skipped as a title or comment"),
         }
     }
+    unless_open(Ok(()), money.missing_assets(&rows))?;
     let cells = |field| rows.iter().map(move |row| sheet.cell(row, field));
     let date_texts = rows.iter().map(|row| (row.line, sheet.cell(row, Field::Date).text.as_str()));
     let dates = DateStyle::of(options.reading.date_order, today, date_texts.clone());
@@ -192,7 +191,7 @@ impl<'a> Reader<'a, '_> {
         }
         self.check_not_repeated(row, index, &postings)?;
         postings.iter().try_for_each(|posting| self.check_currency(row, posting))?;
-        self.check_posting_date(row)?;
+
         self.previous_line = row.line;
         if let Some(first) = postings.first().filter(|_| sheet.columns.has(Field::Balance)) {
             let amount = postings.iter().filter(|it| it.account == first.account).map(|it| it.amount).sum();
@@ -203,9 +202,6 @@ impl<'a> Reader<'a, '_> {
         postings.iter().for_each(|posting| imbalance.add(posting));
 
         let entry = &mut self.entries[index];
-        if entry.postings.is_empty() {
-            entry.postings.reserve_exact(POSTINGS_USUAL);
-        }
         entry.postings.extend(postings);
         entry.rows.push(row);
         entry.is_scattered = self.resumed.contains_key(&index);
@@ -227,29 +223,6 @@ impl<'a> Reader<'a, '_> {
         Err(self.sheet.invalid_line(
             row.line,
             question.answer("--account-columns currency=", format!("if all amounts are in {default}")),
-        ))
-    }
-
-    /// Fails if an hledger posting has a date of its own, as `date:2024-02-02` or `[2024-02-02]` in its comment.
-    fn check_posting_date(&self, row: &Row) -> Result<(), ImportError> {
-        let sheet = self.sheet;
-        let column = sheet.columns.of(Field::Memo).find(|it| sheet.header.cell(*it).text == "posting-comment");
-        let Some(comment) = column.map(|column| &row.cell(column).text) else { return Ok(()) };
-        let is_date = |text: &str| {
-            text.starts_with(char::is_numeric) && text.contains(['-', '/', '.']) && !text.contains(char::is_alphabetic)
-        };
-        let has_date = comment.split([' ', ',']).any(|word| word.starts_with("date:"))
-            || comment.split('[').skip(1).filter_map(|rest| rest.split_once(']')).any(|it| is_date(it.0));
-        if !has_date || comment.contains(&sheet.cell(row, Field::Date).text) || sheet.kept.contains(row.line) {
-            return Ok(());
-        }
-        Err(sheet.invalid_line(
-            row.line,
-            format!(
-                "the posting has its own date ({comment}), but a transaction has one date. Split the transaction in \
-             two through a clearing account, or specify --keep-rows {} to use the transaction's date",
-                row.line
-            ),
         ))
     }
 

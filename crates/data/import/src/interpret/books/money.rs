@@ -1,11 +1,12 @@
 //! Reads the amounts of a journal, each with the decimal separator of its own currency.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 
 use counterfoil_client::api;
 
 use crate::base::question::Question;
 use crate::interpret::books::amounts::{self, Money};
+use crate::interpret::books::assets::ASSUMED_SCALE;
 use crate::interpret::books::assets::Assets;
 use crate::map::books::columns::split_currency;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
@@ -32,13 +33,7 @@ pub struct MoneyReader<'a> {
 
 impl<'a> MoneyReader<'a> {
     pub fn new(sheet: &'a Sheet, assets: &'a Assets, options: &'a BooksOptions) -> Self {
-        let places = || {
-            sheet
-                .rows
-                .iter()
-                .flat_map(|row| AMOUNT_FIELDS.map(|field| (row, field)))
-                .filter(|it| sheet.cell(it.0, it.1).has_digit())
-        };
+        let places = || sheet.rows.iter().flat_map(|row| sheet.amounts(row).map(move |(field, _)| (row, field)));
         let specified = options.reading.decimal;
         let shared = amounts::style(specified, places().map(|(row, field)| sheet.cell(row, field)));
         let codes = |heading| split_currency(heading).map(|it| it.1).or_else(|| currencies::in_heading(heading));
@@ -70,7 +65,36 @@ impl<'a> MoneyReader<'a> {
         reader
     }
 
+    /// Returns a question for each currency that the ledger does not have.
+    pub fn missing_assets(&self, rows: &[&'a Row]) -> Vec<Question> {
+        let mut missing = BTreeMap::new();
+        for (row, field) in rows.iter().flat_map(|row| self.sheet.amounts(row).map(move |it| (row, it.0))) {
+            if let Err(question) = self.asset(row, field, amounts::symbol(self.sheet.cell(row, field)))
+                && let Ok(money) = self.read(row, field)
+                && !money.value.is_zero()
+                && !self.assets.has(money.symbol)
+            {
+                let (_, places) = missing
+                    .entry(question.text.clone())
+                    .or_insert((question.in_cell(row.line, self.sheet.heading(field)), 0));
+                *places = money.value.places().max(*places);
+            }
+        }
+        missing
+            .into_values()
+            .map(|(question, places)| with_places(question, places).at(self.sheet.path.display()))
+            .collect()
+    }
+
     pub fn read(&self, row: &'a Row, field: Field) -> Result<Money<'a>, String> {
+        let mut money = self.parse(row, field)?;
+        if let Some(factor) = self.options.reading.factor(self.sheet.heading(field)) {
+            money.value = money.value.times(factor).ok_or("the amount is out of range")?;
+        }
+        Ok(money)
+    }
+
+    fn parse(&self, row: &'a Row, field: Field) -> Result<Money<'a>, String> {
         let cell = self.sheet.cell(row, field);
         let read = |style| amounts::read(cell, style, |text| self.assets.has(text));
         let Ok(asset) = self.asset(row, field, amounts::symbol(cell)) else { return read(self.shared) };
@@ -132,4 +156,14 @@ impl<'a> MoneyReader<'a> {
             };
         self.assets.of_amount(symbol, stated, default)
     }
+}
+
+/// Adds the decimal places that a missing currency requires to the question about it.
+fn with_places(mut question: Question, places: u32) -> Question {
+    if places > ASSUMED_SCALE {
+        question.text = format!("{}. Its amounts have {places} decimal places", question.text);
+        question.assumption =
+            question.assumption.map(|it| it.replace(&format!("={ASSUMED_SCALE}"), &format!("={places}")));
+    }
+    question
 }

@@ -36,7 +36,7 @@ pub struct Transaction {
     /// Empty if the transaction changes no balance. It is then only compared with earlier imports, and never sent.
     pub legs: Box<[Leg]>,
     memo: String,
-    reference: String,
+    pub reference: String,
     metadata: Vec<api::MetadataEntry>,
 }
 

@@ -1,6 +1,7 @@
 //! Accounts for every populated column of a chart of accounts or a journal, and returns the questions that remain.
 
 use crate::base::question::Question;
+use crate::base::report::lines;
 use crate::base::report::{argument, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL};
@@ -13,6 +14,7 @@ use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
 use crate::map::shape::{has_other_currency, is_idle_flag, is_status_heading, split_camel_case};
 use crate::map::titles::Title;
+use crate::map::values::of_scale;
 use crate::map::values::{ENTRY_STATUS, SIDE, date_advice};
 use crate::notation::words::words;
 
@@ -44,7 +46,8 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
 pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     let settings = &options.reading;
     let rows = entry_rows(sheet);
-    let currency = options.currency.as_deref().unwrap_or_default();
+    let currency =
+        options.currency.as_deref().filter(|_| rows.iter().any(|row| sheet.has_bare_amount(row))).unwrap_or_default();
     let sections = sheet.rows.iter().filter(|row| title_or_total(sheet, row) == Some(RowRole::Title));
     let mut questions = Vec::new();
     for row in sheet.titles.iter().chain(sections) {
@@ -60,18 +63,35 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
             questions.extend(meanings.questions(&sheet.header.cell(column).text, values, settings));
         }
     }
+    questions.extend(AMOUNT_FIELDS.iter().filter_map(|field| of_scale(sheet.heading(*field), settings)));
+    questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
     let lines = ranges(&concealed.map(|row| row.line).filter(|line| !sheet.kept.contains(*line)).collect::<Vec<_>>());
     let located = questions.into_iter().map(|question| question.at(sheet.path.display()));
     located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
 }
 
+/// Asks about the hledger postings that have their own date, as `date:2024-02-02` or `[2024-02-02]` in a comment.
+fn of_posting_dates(sheet: &Sheet) -> Option<Question> {
+    let column = sheet.columns.of(Field::Memo).find(|it| sheet.header.cell(*it).text == "posting-comment")?;
+    let is_date = |text: &str| {
+        text.starts_with(char::is_numeric) && text.contains(['-', '/', '.']) && !text.contains(char::is_alphabetic)
+    };
+    let mut numbers = Vec::new();
+    for row in sheet.rows.iter().filter(|row| !sheet.kept.contains(row.line)) {
+        let comment = &row.cell(column).text;
+        let has_date = comment.split([' ', ',']).any(|word| word.starts_with("date:"))
+            || comment.split('[').skip(1).filter_map(|rest| rest.split_once(']')).any(|it| is_date(it.0));
+        numbers.extend((has_date && !comment.contains(&sheet.cell(row, Field::Date).text)).then_some(row.line));
+    }
+    let question = Question::new("the posting has its own date. Split its transaction through a clearing account")
+        .answer(format!("--keep-rows {}", ranges(&numbers)), "to use the transaction's date");
+    (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
+}
+
 /// Asks whether some lines count, if there are any.
 pub fn keep_or_skip(sheet: &Sheet, lines: &str, reason: &str) -> Option<Question> {
-    let question = Question::new(format!("{}: lines {lines} {reason}", sheet.path.display()))
-        .answer(format!("--keep-rows {lines}"), "if these rows count")
-        .answer(format!("--skip-rows {lines}"), "if they do not");
-    (!lines.is_empty()).then_some(question)
+    Some(Question::keep_or_skip("", lines, reason)?.at(sheet.path.display()))
 }
 
 /// Returns the headings and values of the columns that are neither read nor ignored by the user.

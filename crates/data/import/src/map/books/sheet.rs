@@ -135,7 +135,8 @@ impl Sheet {
         }
     }
 
-    fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
+    /// Returns a row's cells that have an amount.
+    pub fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
         AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
     }
 
