@@ -11,25 +11,18 @@ use crate::apply::books::existing::{self, ExistingAccount};
 pub use crate::apply::books::prepared::PreparedBooks;
 use crate::apply::books::prepared::net_debits;
 use crate::apply::books::{preflight, send};
-use crate::base::error::{ImportError, after_completion, unless_open};
-use crate::base::question::Question;
-use crate::base::report::{ControlTotal, LineRemarks, list, listed};
-use crate::base::round::Round;
-use crate::interpret::books::assets::{ASSUMED_SCALE, Assets, UNKNOWN};
-use crate::interpret::books::chart::{Account, Chart};
-use crate::interpret::books::money::MoneyReader;
-use crate::interpret::books::transactions::{self, Transaction};
-use crate::interpret::books::{journal, keys};
-use crate::map::books::headings::{CHART, JOURNAL};
+use crate::base::{
+    ControlTotal, ImportError, LineRemarks, Question, Round, after_completion, list, listed, unless_open,
+};
+use crate::interpret::books::{
+    ASSUMED_SCALE, Account, Assets, Chart, MoneyReader, Transaction, UNKNOWN, journal, keys, transactions,
+};
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
-use crate::map::books::questions::{of_chart, of_journal};
-use crate::map::books::sheet::Sheet;
+use crate::map::books::{CHART, JOURNAL, Sheet, of_chart, of_journal};
 pub use crate::notation::dates::DateOrder;
-use crate::notation::dates::today;
-use crate::notation::words::plain;
+use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
-use crate::reconcile::journal::check_duplicates;
-use crate::reconcile::journal::{Opening, check_balances, check_chart, check_overlap, check_totals};
+use crate::reconcile::journal::{Opening, check_balances, check_chart, check_duplicates, check_overlap, check_totals};
 
 /// What an import adds to the ledger, and what the ledger already has.
 #[derive(Debug)]
@@ -202,10 +195,7 @@ impl Files {
             options.transactions.as_ref().map(|file| Sheet::read(file, &JOURNAL, options, notes)).transpose()?;
         let keys: Vec<String> = accounts.iter().chain(&journal).flat_map(Sheet::metadata_keys).map(plain).collect();
         if let Some(heading) = options.metadata.iter().find(|heading| !keys.contains(&plain(heading))) {
-            return Err(ImportError::InvalidOption {
-                option: "--metadata",
-                reason: format!("no file has a column {heading:?}"),
-            });
+            return Err(ImportError::option("--metadata", format!("no file has a column {heading:?}")));
         }
         let mut chart = Chart::new(options)?;
         let mut questions = Vec::new();

@@ -2,28 +2,18 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::error::{ImportError, unless_open};
-use crate::base::limits::{FILE_BYTES_MAX, WorkbookLimits, too_large};
-use crate::base::question::Question;
-use crate::base::report::{self, LineRemarks, Report, TableReport};
+use crate::base::{
+    FILE_BYTES_MAX, ImportError, LineRemarks, Question, Report, TableReport, WorkbookLimits, report, too_large,
+    unless_open,
+};
 use crate::interpret::bills::{self, Bills};
-use crate::interpret::cells::Reader;
-use crate::interpret::lists::List;
 use crate::interpret::member::Member;
-use crate::interpret::problems::row_questions;
-use crate::interpret::rows::{self, Entry};
-use crate::interpret::{duplicates, exports};
-use crate::map::columns::{self, Columns};
+use crate::interpret::{Entry, List, Reader, duplicates, exports, row_questions, rows};
 use crate::map::header::{self, Header};
-use crate::map::headings::{Field, Kind};
-use crate::map::options::Options;
-use crate::map::questions::of_columns;
-use crate::map::questions::of_titles;
-use crate::map::sheet::{Block, Sheet};
+use crate::map::questions::{of_columns, of_titles};
+use crate::map::{Block, Columns, Field, Kind, Options, Sheet, columns};
 use crate::notation::vocabulary::{DECLARED_COUNTS, folded};
-use crate::read::source::InputFile;
-use crate::read::table::{Row, Table};
-use crate::read::{delimited, encoding, workbook};
+use crate::read::{InputFile, Row, Table, delimited, encoding, workbook};
 use crate::reconcile::movements;
 use crate::reconcile::parts::PartsTable;
 
@@ -59,7 +49,7 @@ fn read_files(options: &Options, report: &mut Report, questions: &mut Vec<Questi
         {
             let reason = "the import has several files or worksheets: prefix the numbers with a name, as in bom.csv:7"
                 .to_owned();
-            return Err(ImportError::InvalidOption { option, reason });
+            return Err(ImportError::option(option, reason));
         }
     }
     for (index, file) in options.stocks.iter().enumerate() {
@@ -68,7 +58,7 @@ fn read_files(options: &Options, report: &mut Report, questions: &mut Vec<Questi
                 "{} and {} are identical, so their stock would be counted twice: remove one",
                 same.name, file.name
             );
-            return Err(ImportError::InvalidOption { option: "--stock", reason });
+            return Err(ImportError::option("--stock", reason));
         }
     }
     let mut lists = Vec::new();

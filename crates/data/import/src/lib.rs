@@ -41,15 +41,14 @@ pub use crate::apply::prepared::PreparedImport;
 pub use crate::apply::preview::{Action, Entry};
 pub use crate::apply::work::Counts;
 use crate::apply::{ledger, preflight, preview};
-use crate::base::error::after_completion;
-use crate::base::round::Round;
+use crate::base::{Round, after_completion};
+use crate::interpret::merge;
+use crate::map::Kind;
 
 pub use crate::base::error::ImportError;
 pub use crate::base::question::{Answer, Question, split_option};
 pub use crate::base::report::{ColumnReport, ControlTotal, Report, TableReport};
 pub use crate::interpret::lists::DEFAULT_PRODUCT;
-use crate::interpret::merge;
-use crate::map::headings::Kind;
 pub use crate::map::mapping::{Answers, ColumnMapping};
 pub use crate::map::options::{Options, UnknownLocations, UnknownParts, UnlistedLots};
 pub use crate::map::settings::{READ_SETTINGS, ReadSettings};

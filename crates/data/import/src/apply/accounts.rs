@@ -9,10 +9,9 @@ use counterfoil_core::types::{AccountName, CommandId};
 use crate::apply::identity::{nth_number, was_applied};
 use crate::apply::known::{LedgerState, found};
 use crate::apply::work::Step;
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::part::AccountRef;
-use crate::notation::words::alike;
+use crate::base::{ImportError, list};
+use crate::interpret::AccountRef;
+use crate::notation::alike;
 
 /// The maximum number of accounts in one `GetAccountNames` request.
 const LOOKUP_MAX: usize = 1_000;

@@ -7,8 +7,8 @@ use counterfoil_core::command::DefineBom;
 
 use crate::apply::identity::Parts;
 use crate::apply::known::LedgerState;
-use crate::base::error::ImportError;
-use crate::interpret::catalogue::Catalogue;
+use crate::base::ImportError;
+use crate::interpret::Catalogue;
 
 /// Checks the new bills of materials for too many lines, too many levels and cycles, taking the ledger's existing
 /// products and versions into account.

@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::types::Code;
 
-use crate::base::ids::number;
-use crate::interpret::catalogue::{BY_NAME, Part, PartKey};
-use crate::notation::words::{ascii, written};
+use crate::base::number;
+use crate::interpret::{BY_NAME, Part, PartKey};
+use crate::notation::{ascii, written};
 
 /// The length of the hash suffix that makes a code unique as a last resort.
 const OWN_LETTERS: usize = 6;

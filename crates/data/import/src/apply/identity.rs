@@ -18,10 +18,9 @@ use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::apply::codes;
 use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
-use crate::base::error::ImportError;
-use crate::base::ids::{DERIVED, number, retry_id, unrestricted};
-use crate::interpret::catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
-use crate::notation::words::written;
+use crate::base::{DERIVED, ImportError, number, retry_id, unrestricted};
+use crate::interpret::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
+use crate::notation::written;
 
 /// The number of derived ids probed for each part. Fewer than about 1 in 10,000 parts needs its second id.
 const IDS_PROBED: u32 = 8;

@@ -8,11 +8,10 @@ use counterfoil_core::types::{Line, LongText, Text, UnitName};
 use crate::apply::known::LedgerState;
 use crate::apply::suppliers::{Sourcing, Suppliers};
 use crate::apply::work::{ItemChange, Step};
-use crate::base::error::ImportError;
-use crate::interpret::catalogue::Part;
-use crate::interpret::lists::LotSize;
-use crate::map::options::Options;
-use crate::notation::numbers::Decimal;
+use crate::base::ImportError;
+use crate::interpret::{LotSize, Part};
+use crate::map::Options;
+use crate::notation::Decimal;
 
 /// A part with its asset, which may be new.
 #[derive(Debug)]

@@ -6,8 +6,8 @@ use counterfoil_client::{Client, ClientError, api};
 use counterfoil_core::command::{Body, DescribeItem};
 use futures::{StreamExt as _, TryStreamExt as _};
 
-use crate::base::error::ImportError;
-use crate::notation::words::alike;
+use crate::base::ImportError;
+use crate::notation::alike;
 
 /// The maximum number of concurrent queries.
 pub const QUERIES_IN_FLIGHT: usize = 32;

@@ -17,9 +17,9 @@ use crate::apply::stock::Counter;
 use crate::apply::suppliers::Suppliers;
 use crate::apply::work::{Counts, Step, Work};
 use crate::apply::{check, recipe, stock_units, unknown};
-use crate::base::error::ImportError;
-use crate::interpret::catalogue::{Catalogue, PartKey};
-use crate::map::options::Options;
+use crate::base::ImportError;
+use crate::interpret::{Catalogue, PartKey};
+use crate::map::Options;
 
 /// The scale of a currency that the import creates.
 const CURRENCY_SCALE: u32 = 2;
@@ -92,7 +92,7 @@ impl Currencies<'_> {
         if Code::new(name).is_none() {
             let reason =
                 format!("{name:?} is not a valid code for a new currency: use 1 to 24 ASCII characters, no spaces");
-            return Err(ImportError::InvalidOption { option: "--currency", reason });
+            return Err(ImportError::option("--currency", reason));
         }
         let others = || self.parts.ids.values().chain(self.new.iter().map(|asset| &asset.asset_id));
         let is_free = |id: &u32| !self.known.assets.contains_key(id) && others().all(|other| other != id);
@@ -130,7 +130,7 @@ fn items<'a>(
             );
             return Err(match part.currency {
                 Some(_) => ImportError::Invalid(reason),
-                None => ImportError::InvalidOption { option: "--currency", reason },
+                None => ImportError::option("--currency", reason),
             });
         }
         let wants_lots = part.settings.as_ref().map_or(options.lot_tracked, |it| it.lot_tracked) || part.has_lots();
@@ -165,7 +165,7 @@ fn boms(
             let day = dates::format(from_day);
             let reason =
                 format!("a version of the bill of materials of {name} already starts on {day}: choose another day");
-            return Err(ImportError::InvalidOption { option: "--from", reason });
+            return Err(ImportError::option("--from", reason));
         }
         let version = before.iter().map(|bom| bom.version).max().map_or(1, |last| last + 1);
         boms.push((name.clone(), api::DefineBom { product_id, version, from_day, ..wanted }));

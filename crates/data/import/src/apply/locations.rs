@@ -11,12 +11,10 @@ use crate::apply::accounts::{Directory, NewAccounts, imported};
 use crate::apply::identity::free_number;
 use crate::apply::known::LedgerState;
 use crate::apply::work::Step;
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::catalogue::Catalogue;
-use crate::interpret::part::AccountRef;
-use crate::map::options::{Options, UnknownLocations};
-use crate::notation::words::alike;
+use crate::base::{ImportError, list};
+use crate::interpret::{AccountRef, Catalogue};
+use crate::map::{Options, UnknownLocations};
+use crate::notation::alike;
 
 /// The plant as it will be after the import.
 #[derive(Debug)]
@@ -52,7 +50,7 @@ impl Site {
             Some(location) if plant.location_ids.contains(&location) => location,
             Some(location) => {
                 let reason = format!("account {location} is not a location of plant {}", plant.name);
-                return Err(ImportError::InvalidOption { option: "--location", reason });
+                return Err(ImportError::option("--location", reason));
             }
         };
         let stock = catalogue.parts.values().flat_map(|part| &part.stock);
@@ -89,7 +87,7 @@ impl Site {
                     list(hidden.iter()),
                     hidden[0]
                 );
-                return Err(ImportError::InvalidOption { option: "--map-location", reason });
+                return Err(ImportError::option("--map-location", reason));
             }
             None => {
                 let fits = site.plant.location_ids.len() + unknown.len() <= DefinePlant::LOCATIONS_MAX;
@@ -99,7 +97,7 @@ impl Site {
                      their stock at --location; or assign each with --map-location NAME=ACCOUNT",
                     site.plant.name
                 );
-                return Err(ImportError::InvalidOption { option: "--unknown-locations", reason });
+                return Err(ImportError::option("--unknown-locations", reason));
             }
         }
         Ok(site)
@@ -111,7 +109,7 @@ impl Site {
         listed: &BTreeSet<&'a AccountRef>,
         map: &[(String, String)],
     ) -> Result<Vec<&'a AccountRef>, ImportError> {
-        let invalid = |reason| ImportError::InvalidOption { option: "--map-location", reason };
+        let invalid = |reason| ImportError::option("--map-location", reason);
         let mut mapped = BTreeMap::new();
         for (name, account) in map {
             let id = self.locations.find(&AccountRef { text: account.clone(), exported_name: None })?;
@@ -157,7 +155,7 @@ impl Site {
                         unknown.len(),
                         DefinePlant::LOCATIONS_MAX
                     );
-                    return Err(ImportError::InvalidOption { option: "--unknown-locations", reason });
+                    return Err(ImportError::option("--unknown-locations", reason));
                 }
                 None => {
                     let (id, name) = accounts.add(client, known, location, &self.plant.name, false).await?;
@@ -220,7 +218,7 @@ async fn new_plant(
             "plant {name} does not exist, and that is not a valid name for a new plant: use 1 to 24 ASCII \
              characters without spaces, and not a number"
         );
-        return Err(ImportError::InvalidOption { option: "--plant", reason });
+        return Err(ImportError::option("--plant", reason));
     }
     Ok(api::DefinePlant {
         plant_id: free_number(&["plant", name], |id| known.plants.iter().all(|plant| plant.plant_id != *id)),

@@ -10,7 +10,7 @@ use counterfoil_client::{Client, api, rejections};
 use crate::apply::accounts;
 use crate::apply::prepared::PreparedImport;
 use crate::apply::work::Step;
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 
 /// Fails if the caller is missing a required role, or if a stock count would change a frozen or closed account.
 pub async fn check(client: &Client, import: &PreparedImport) -> Result<(), ImportError> {

@@ -4,7 +4,7 @@ use crate::apply::identity::Parts;
 use crate::apply::known::LedgerState;
 use crate::apply::locations::Site;
 use crate::apply::work::Work;
-use crate::interpret::catalogue::Catalogue;
+use crate::interpret::Catalogue;
 
 /// An import that has been read, validated and compared with the ledger, but not yet sent.
 #[derive(Debug)]

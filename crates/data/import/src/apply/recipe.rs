@@ -10,9 +10,9 @@ use std::collections::BTreeMap;
 use counterfoil_client::api;
 
 use crate::apply::identity::Parts;
-use crate::base::error::ImportError;
-use crate::interpret::catalogue::{Catalogue, PartKey};
-use crate::notation::numbers::Decimal;
+use crate::base::ImportError;
+use crate::interpret::{Catalogue, PartKey};
+use crate::notation::Decimal;
 
 /// A non-negative rational number.
 #[derive(Debug, Clone, Copy)]
@@ -39,10 +39,6 @@ fn common(mut one: u128, mut other: u128) -> u128 {
         (one, other) = (other, one % other);
     }
     one.max(1)
-}
-
-fn power(places: u32) -> u64 {
-    10_u64.pow(places)
 }
 
 /// Returns the version of a product's bill of materials that the files describe. `before` is the preceding version.
@@ -110,7 +106,8 @@ pub fn version(
 /// Returns the quantity of a component, in its smallest unit, for a run that produces `output`.
 fn per_run(quantity: &Decimal, scale: u32, output: u64, unit: u64) -> Option<Fraction> {
     let digits = quantity.at(quantity.places()).ok()?;
-    let whole = Fraction { above: u128::from(digits), below: 1 }.times(power(scale), power(quantity.places()))?;
+    let whole =
+        Fraction { above: u128::from(digits), below: 1 }.times(10_u64.pow(scale), 10_u64.pow(quantity.places()))?;
     whole.times(output, unit)
 }
 

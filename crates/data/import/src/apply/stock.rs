@@ -19,11 +19,9 @@ use crate::apply::items::Item;
 use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 use crate::apply::locations::Site;
 use crate::apply::work::{Count, Step};
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::part::Holding;
-use crate::interpret::prices;
-use crate::map::options::UnlistedLots;
+use crate::base::{ImportError, list};
+use crate::interpret::{Holding, prices};
+use crate::map::UnlistedLots;
 
 /// The reason code of counts and quarantines.
 const REASON: &str = "IMPORT";
@@ -369,7 +367,7 @@ impl Counter<'_> {
                     item.part.name,
                     list(held.keys())
                 );
-                Err(ImportError::InvalidOption { option: "--unlisted-lots", reason })
+                Err(ImportError::option("--unlisted-lots", reason))
             }
         }
     }

@@ -9,11 +9,11 @@ use counterfoil_core::types::UnitName;
 
 use crate::apply::identity::Parts;
 use crate::apply::known::LedgerState;
-use crate::base::error::ImportError;
-use crate::interpret::catalogue::{Catalogue, Part, PartKey};
+use crate::base::ImportError;
 use crate::interpret::conversion::Converter;
 use crate::interpret::prices::Price;
-use crate::notation::units::is_measure;
+use crate::interpret::{Catalogue, Part, PartKey};
+use crate::notation::is_measure;
 
 /// Converts the catalogue's quantities in place. Fails if a unit is unknown or a conversion is not exact.
 pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Result<(), ImportError> {

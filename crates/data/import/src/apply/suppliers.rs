@@ -9,12 +9,10 @@ use counterfoil_core::types::Text;
 
 use crate::apply::accounts::{self, Directory, NewAccounts};
 use crate::apply::known::LedgerState;
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::catalogue::{Catalogue, Part};
-use crate::interpret::part::{AccountRef, Offer, agree};
-use crate::map::options::UnknownParts;
-use crate::notation::numbers::Decimal;
+use crate::base::{ImportError, list};
+use crate::interpret::{AccountRef, Catalogue, Offer, Part, agree};
+use crate::map::UnknownParts;
+use crate::notation::Decimal;
 
 /// The name prefix of the accounts of new suppliers.
 const PREFIX: &str = "suppliers";

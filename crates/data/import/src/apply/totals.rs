@@ -8,9 +8,8 @@ use counterfoil_client::{Client, api};
 use crate::apply::prepared::PreparedImport;
 use crate::apply::stock::load_levels;
 use crate::apply::work::Count;
-use crate::base::error::ImportError;
-use crate::base::report::ControlTotal;
-use crate::interpret::catalogue::PartKey;
+use crate::base::{ControlTotal, ImportError};
+use crate::interpret::PartKey;
 
 impl PreparedImport {
     /// Compares the files' stock and bills of materials with the ledger's.

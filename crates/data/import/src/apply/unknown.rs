@@ -5,11 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::apply::identity::{Parts, is_made};
 use crate::apply::known::LedgerState;
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::catalogue::{BY_CODE, Catalogue, INVENTREE, PartKey};
-use crate::map::options::UnknownParts;
-use crate::notation::words::{alike, written};
+use crate::base::{ImportError, list};
+use crate::interpret::{BY_CODE, Catalogue, INVENTREE, PartKey};
+use crate::map::UnknownParts;
+use crate::notation::{alike, written};
 
 /// Matches unknown rows to existing assets by code, part number or name, ignoring case, spaces, hyphens and
 /// underscores, and applies `choice` to the rest. Without a choice, remaining unknown parts are an error.
@@ -79,5 +78,5 @@ fn choice_required(catalogue: &Catalogue, unmatched: &[PartKey]) -> ImportError 
          to ignore them",
         list(unmatched.iter().map(describe))
     );
-    ImportError::InvalidOption { option: "--unknown-parts", reason }
+    ImportError::option("--unknown-parts", reason)
 }

@@ -7,8 +7,7 @@ use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejections};
 use counterfoil_core::types::CommandId;
 
-use crate::base::error::ImportError;
-use crate::base::ids::{retry_id, unrestricted};
+use crate::base::{ImportError, retry_id, unrestricted};
 
 /// The number of commands per request.
 const BATCH: usize = 500;

@@ -57,6 +57,10 @@ pub enum ImportError {
 }
 
 impl ImportError {
+    pub(crate) fn option(option: &'static str, reason: String) -> Self {
+        Self::InvalidOption { option, reason }
+    }
+
     pub(crate) fn in_file(path: impl Into<PathBuf>, source: Question) -> Self {
         Self::File { path: path.into(), source }
     }

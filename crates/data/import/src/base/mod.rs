@@ -6,3 +6,12 @@ pub mod limits;
 pub mod question;
 pub mod report;
 pub mod round;
+
+pub use error::{ImportError, after_completion, unless_open};
+pub use ids::{DERIVED, number, retry_id, unrestricted};
+pub use limits::{
+    BOOKS_BYTES_MAX, CELLS_MAX, COLUMNS_MAX, FILE_BYTES_MAX, ROWS_MAX, WorkbookLimits, too_large, too_many_cells,
+};
+pub use question::{Answer, Question};
+pub use report::{ColumnReport, ControlTotal, LineRemarks, Report, TableReport, argument, lines, list, listed, ranges};
+pub use round::Round;

@@ -1,7 +1,7 @@
 //! The report of how an import understood its files.
 
 use std::collections::BTreeMap;
-use std::fmt::{self, Display, Write as _};
+use std::fmt::{self, Display};
 use std::path::Path;
 
 use counterfoil_client::amounts;
@@ -85,14 +85,11 @@ impl LineRemarks {
 
 /// Formats ascending line numbers as `3,5-7`, which is also the syntax of `--skip-rows`.
 pub fn ranges(numbers: &[usize]) -> String {
-    let mut text = String::new();
-    for run in numbers.chunk_by(|one, next| *next <= one + 1) {
-        let (first, last) = (run[0], run[run.len() - 1]);
-        let comma = if text.is_empty() { "" } else { "," };
-        // Writing to a string cannot fail.
-        let _ = if first == last { write!(text, "{comma}{first}") } else { write!(text, "{comma}{first}-{last}") };
-    }
-    text
+    let range = |run: &[usize]| match run {
+        [first, .., last] if first != last => format!("{first}-{last}"),
+        _ => run[0].to_string(),
+    };
+    numbers.chunk_by(|one, next| *next <= one + 1).map(range).collect::<Vec<_>>().join(",")
 }
 
 /// Formats ascending line numbers as `line 3` or `lines 3,5-7`.

@@ -5,13 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::command::DefineBom;
 
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
+use crate::base::{LineRemarks, Question};
 use crate::interpret::member::{Key, Member};
 use crate::interpret::naming;
-use crate::map::headings::{Kind, PARENTS};
-use crate::map::settings::SimilarRows;
-use crate::notation::numbers::Decimal;
+use crate::map::{Kind, PARENTS, SimilarRows};
+use crate::notation::Decimal;
 
 /// Deeper lists are rejected later, so the searches can stop at this depth.
 const LEVELS_MAX: usize = DefineBom::LEVELS_MAX as usize;

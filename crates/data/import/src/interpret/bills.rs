@@ -4,21 +4,16 @@ use std::collections::btree_map::Entry as Slot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 
-use crate::base::question::Question;
-use crate::base::report::{LineRemarks, argument};
+use crate::base::{LineRemarks, Question, argument};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
 use crate::interpret::tree;
-use crate::map::columns::Columns;
-use crate::map::headings::{Field, Kind, PARENTS};
-use crate::notation::numbers::Decimal;
-use crate::notation::words::plain;
-use crate::read::table::Row;
-
-/// Odoo's names for a product that is never stocked.
-const KITS: &[&str] = &["phantom", "kit"];
+use crate::map::{Columns, Field, Kind, PARENTS};
+use crate::notation::vocabulary::KITS;
+use crate::notation::{Decimal, plain};
+use crate::read::Row;
 
 fn hash(value: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
@@ -248,7 +243,7 @@ impl Bills {
                     let own =
                         [&product.number, &product.name].into_iter().find_map(|it| outputs.get(it.as_str()).copied());
                     let output = positive(reader, row, Field::Output)?.or(own).unwrap_or(Decimal::ONE);
-                    let kit = KITS.contains(&plain(&columns.cell(row, Field::Kit).text).as_str());
+                    let kit = KITS.contains(&plain(&columns.cell(row, Field::Kit).text));
                     self.bills.push(Bill { product: product.clone(), output, kit, needs: Vec::new() });
                     *slot.insert(self.bills.len() - 1)
                 }

@@ -6,14 +6,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
 pub use crate::interpret::part::Part;
-use crate::map::headings::Kind;
-use crate::notation::numbers::Decimal;
-use crate::notation::words::{alike, written};
+use crate::map::Kind;
+use crate::notation::{Decimal, alike, written};
 
 /// A part's identity: the kind of identifier and its value. Both are inputs to derived ids.
 pub type PartKey = (&'static str, String);

@@ -4,21 +4,15 @@ use std::collections::HashSet;
 
 use counterfoil_client::dates;
 
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
+use crate::base::{LineRemarks, Question};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
-use crate::map::columns::Columns;
-use crate::map::evidence;
-use crate::map::headings::{Field, Heading, Kind};
-use crate::map::sheet::Sheet;
-use crate::map::values::value_option;
-use crate::map::values::{LINE_STATUS, STOCK_STATUS};
-use crate::notation::dates::{DateStyle, readings, today};
-use crate::notation::numbers::{Decimal, DecimalMark, Number, PLACES_MAX, Style};
+use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, folded};
-use crate::notation::{currencies, designators, units, words};
-use crate::read::table::{self, Row};
+use crate::notation::{
+    DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, readings, today, units, words,
+};
+use crate::read::{Row, table};
 
 /// The number of decimal places at which a percentage is parsed to give millionths: 5% becomes 50,000.
 const PER_CENT: u32 = 4;
@@ -99,7 +93,7 @@ impl<'a> Reader<'a> {
             table::Kind::Date => {
                 Err(format!("is the date {}; a spreadsheet may have converted a number to a date", cell.text))
             }
-            table::Kind::Number => Ok(Style::of(Some(DecimalMark::Point), None, std::iter::empty())),
+            table::Kind::Number => Ok(Style::fixed(DecimalMark::Point)),
             table::Kind::Text => Ok(self.style),
         };
         let text = if field == self.price_field(row) { without_excess_places(text) } else { text.to_owned() };

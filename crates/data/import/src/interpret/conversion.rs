@@ -6,8 +6,7 @@ use counterfoil_core::production::UnitError;
 use counterfoil_core::types::UnitName;
 
 use crate::interpret::lists::Loss;
-use crate::notation::numbers::Decimal;
-use crate::notation::units::canonical;
+use crate::notation::{Decimal, canonical};
 
 /// The maximum number of decimal places of a converted quantity when the part's scale is not known yet.
 const PLACES: u8 = 6;

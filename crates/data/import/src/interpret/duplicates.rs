@@ -5,13 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::question::Question;
-use crate::base::report::{LineRemarks, lines};
+use crate::base::{LineRemarks, Question, lines};
 use crate::interpret::member::Member;
 use crate::interpret::{assemblies, naming};
-use crate::map::columns::Columns;
-use crate::map::headings::{Field, Kind};
-use crate::map::settings::SimilarRows;
+use crate::map::{Columns, Field, Kind, SimilarRows};
 use crate::notation::words;
 use crate::read::table;
 

@@ -6,14 +6,13 @@
 use counterfoil_client::{api, dates};
 use counterfoil_core::types::Code;
 
-use crate::base::question::Question;
-use crate::base::report::{ColumnReport, TableReport, lines};
+use crate::base::{ColumnReport, Question, TableReport, lines};
 use crate::interpret::lists::{ExportRow, ItemSettings, List, LotSize, PartRow};
 use crate::interpret::naming::PartName;
-use crate::map::headings::Kind;
-use crate::notation::numbers::{Decimal, PLACES_MAX};
+use crate::map::Kind;
 use crate::notation::vocabulary::{EXPORTS, text};
-use crate::read::table::{Row, Table};
+use crate::notation::{Decimal, PLACES_MAX};
+use crate::read::{Row, Table};
 
 /// Returns what a table lists, if it has the headings of an export.
 fn subject_of(table: &Table) -> Option<&'static str> {

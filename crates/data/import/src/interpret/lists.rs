@@ -3,8 +3,8 @@
 use counterfoil_client::api;
 
 use crate::interpret::naming::PartName;
-use crate::map::headings::Kind;
-use crate::notation::numbers::Decimal;
+use crate::map::Kind;
+use crate::notation::Decimal;
 
 /// The product name for a list with an assembly multiplier column, if the user specifies none.
 pub const DEFAULT_PRODUCT: &str = "PRODUCT";

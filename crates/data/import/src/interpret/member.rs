@@ -1,10 +1,9 @@
 //! A row that describes a part, as it is compared with the other rows of its file.
 
 use crate::interpret::lists::PartRow;
-use crate::map::columns::Columns;
-use crate::map::sheet::Sheet;
-use crate::notation::numbers::Decimal;
-use crate::read::table::Row;
+use crate::map::{Columns, Sheet};
+use crate::notation::Decimal;
+use crate::read::Row;
 
 /// A row that describes a part.
 #[derive(Debug)]

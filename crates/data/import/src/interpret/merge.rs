@@ -1,9 +1,9 @@
 //! Merges the lists of all files into one catalogue.
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 use crate::interpret::catalogue::Catalogue;
 use crate::interpret::lists::List;
-use crate::map::headings::Kind;
+use crate::map::Kind;
 
 /// Merges named lists. Each file can refer to parts in another, so the lists that define parts come first: bills of
 /// materials, then item lists, then stock and suppliers.

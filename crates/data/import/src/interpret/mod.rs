@@ -17,3 +17,10 @@ pub mod prices;
 pub mod problems;
 pub mod rows;
 pub mod tree;
+
+pub use catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
+pub use cells::Reader;
+pub use lists::{List, LotSize};
+pub use part::{AccountRef, Holding, Offer, agree};
+pub use problems::{is_text, row_questions};
+pub use rows::Entry;

@@ -1,10 +1,10 @@
 //! Extracts the identifiers of a row's part and assembly.
 
-use crate::map::columns::Columns;
-use crate::map::headings::{Field, IDENTITY, Kind as ListKind};
-use crate::notation::vocabulary::{CAD_NAMES, folded};
-use crate::notation::words::is_placeholder;
-use crate::read::table::{Cell, Kind, Row};
+use crate::map::headings::Kind as ListKind;
+use crate::map::{Columns, Field, IDENTITY};
+use crate::notation::is_placeholder;
+use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, folded};
+use crate::read::{Cell, Kind, Row};
 
 /// The identifiers of a part. Unspecified identifiers are empty.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -115,9 +115,8 @@ pub fn footprint(text: &str) -> &str {
 
 /// Returns the name of a CAD file without its directory and extension, or `None` if the text is no such path.
 pub fn cad_file(text: &str) -> Option<&str> {
-    const EXTENSIONS: [&str; 9] = ["fcstd", "sldasm", "sldprt", "iam", "ipt", "f3d", "step", "stp", "catproduct"];
     let (stem, extension) = text.rsplit(['/', '\\']).next()?.rsplit_once('.')?;
-    EXTENSIONS.iter().any(|known| known.eq_ignore_ascii_case(extension)).then_some(stem)
+    CAD_EXTENSIONS.contains(&extension.to_lowercase()).then_some(stem)
 }
 
 /// Returns whether a name is one that a CAD program generates, such as `Body001` or `Part 2`.

@@ -1,13 +1,11 @@
 //! Everything that the files say about one part: its names, price, stock and suppliers.
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
 use crate::interpret::prices::Price;
-use crate::map::headings::Kind;
-use crate::notation::numbers::Decimal;
-use crate::notation::units::canonical;
-use crate::notation::words::alike;
+use crate::map::Kind;
+use crate::notation::{Decimal, alike, canonical};
 
 /// A material or product.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

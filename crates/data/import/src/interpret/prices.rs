@@ -3,7 +3,7 @@
 use counterfoil_client::amounts::FINE_PLACES;
 use counterfoil_client::api;
 
-use crate::notation::numbers::Decimal;
+use crate::notation::Decimal;
 
 /// The number of millionths in the currency's smallest unit.
 const FINE_UNIT: u128 = 10_u128.pow(FINE_PLACES);

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::question::{Answer, Question};
-use crate::base::report::{argument, listed, ranges};
+use crate::base::{Answer, Question, argument, listed, ranges};
 use crate::interpret::cells::{Invalid, Reader};
-use crate::map::headings::{Field, IDENTITY};
-use crate::map::sheet::Sheet;
+use crate::map::{Field, IDENTITY, Sheet};
 use crate::notation::{units, words};
-use crate::read::table::{Cell, Row};
+use crate::read::{Cell, Row};
 
 /// The answer that imports a doubtful row. [`row_questions`] adds the lines.
 pub const KEEP_ROWS: &str = "--keep-rows";

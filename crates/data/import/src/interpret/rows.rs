@@ -3,23 +3,18 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
+use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
 use crate::interpret::tree;
-use crate::map::columns::Columns;
-use crate::map::evidence::is_number;
-use crate::map::headings::{Field, IDENTITY, Kind, PARENTS};
 use crate::map::shape::is_harmless_heading;
-use crate::notation::numbers::{Decimal, Number};
+use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number};
 use crate::notation::vocabulary::{
     CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, OPTIONAL, TOTALS, folded,
 };
-use crate::notation::words::{self, mentions};
-use crate::notation::{designators, units};
-use crate::read::table::{Cell, Row};
+use crate::notation::{Decimal, Number, designators, mentions, units, words};
+use crate::read::{Cell, Row};
 
 /// A table is wide if its typical row has at least this many filled cells. In a wide table, a row with only a name is
 /// more likely to be a heading than a part.

@@ -3,11 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::question::Question;
-use crate::map::columns::Columns;
-use crate::map::evidence::{is_position, level, position};
-use crate::map::headings::{Field, IDENTITY};
-use crate::read::table::Row;
+use crate::base::Question;
+use crate::map::{Columns, Field, IDENTITY, is_position, level, position};
+use crate::read::Row;
 
 fn item(columns: &Columns, row: &Row, field: Field) -> String {
     position(&columns.cell(row, field).text)

@@ -2,18 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::limits::{CELLS_MAX, too_many_cells};
-use crate::base::question::Question;
-use crate::base::report::{ColumnReport, list};
+use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
 use crate::map::options::Options;
 use crate::map::{flows, products};
-use crate::notation::currencies;
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS, TOTALS, folded};
-use crate::notation::words::{self, mentions};
-use crate::read::table::{Cell, Row};
+use crate::notation::{currencies, mentions, words};
+use crate::read::{Cell, Row};
 
 /// The fields that must map to exactly one column. If two columns match such a field equally well and their values
 /// differ, the import fails and the user must choose.

@@ -2,9 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::notation::dates::readings;
-use crate::notation::{designators, units, words};
-use crate::read::table::{Cell, Kind, Row};
+use crate::notation::{designators, readings, units, words};
+use crate::read::{Cell, Kind, Row};
 
 /// The values of one column in the rows that describe parts.
 #[derive(Debug, Clone, Copy)]

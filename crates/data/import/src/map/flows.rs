@@ -1,6 +1,6 @@
 //! The opening, incoming and outgoing quantities of a stock list.
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::map::header::Header;
 use crate::map::headings::Kind;
 use crate::notation::vocabulary::{FLOW_QUALIFIERS, INWARD, OPENING, OUTWARD, Words, folded};

@@ -5,8 +5,8 @@ use crate::map::evidence;
 use crate::map::headings::{FALLBACK_RANK, Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind, key, lookup};
 use crate::map::programs::{self, Program};
 use crate::map::settings::ReadSettings;
-use crate::notation::words::plain;
-use crate::read::table::{Cell, Row};
+use crate::notation::plain;
+use crate::read::{Cell, Row};
 
 /// A field that a column may hold. Rank 0 is the best match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,10 +43,22 @@ pub fn position(wanted: &str) -> Option<usize> {
 }
 
 /// Returns the column that an option gives by heading or position.
-pub fn find(names: &[String], wanted: &str) -> Option<usize> {
+pub fn find(names: &[impl AsRef<str>], wanted: &str) -> Option<usize> {
+    let names = || names.iter().map(AsRef::as_ref);
     let letters = plain(wanted);
-    let nearly = || names.iter().position(|name| !letters.is_empty() && plain(name) == letters);
-    position(wanted).or_else(|| names.iter().position(|name| name == wanted && !name.is_empty())).or_else(nearly)
+    let nearly = || names().position(|name| !letters.is_empty() && plain(name) == letters);
+    position(wanted).or_else(|| names().position(|name| name == wanted && !name.is_empty())).or_else(nearly)
+}
+
+/// Returns the heading of a column, or its position if an option cannot refer to that heading.
+pub fn reference(names: &[impl AsRef<str>], column: usize) -> String {
+    let name = names.get(column).map_or("", AsRef::as_ref);
+    let is_usable = find(names, name) == Some(column) && !name.contains([',', '=']) && name.len() <= HEADING_BYTES_MAX;
+    if is_usable { name.to_owned() } else { format!("#{}", column + 1) }
+}
+
+pub fn ignore_option(names: &[impl AsRef<str>], column: usize) -> String {
+    format!("--ignore-columns {}", report::argument(&reference(names, column)))
 }
 
 impl Header {
@@ -161,12 +173,7 @@ impl Header {
 
     /// Returns the text by which an option can refer to a column.
     pub fn reference(&self, column: usize) -> String {
-        let name = self.name(column);
-        if find(&self.names, &name) == Some(column) && !name.contains([',', '=']) {
-            name
-        } else {
-            format!("#{}", column + 1)
-        }
+        reference(&self.names, column)
     }
 
     /// Returns the option that assigns a column to a field.
@@ -176,6 +183,6 @@ impl Header {
 
     /// Returns the option that ignores a column.
     pub fn ignore_option(&self, column: usize) -> String {
-        format!("--ignore-columns {}", report::argument(&self.reference(column)))
+        ignore_option(&self.names, column)
     }
 }

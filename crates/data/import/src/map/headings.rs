@@ -3,20 +3,20 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{FILLERS, HEADINGS, entries, folded, groups, set};
-use crate::notation::words::{is_east_asian, mentions};
-use crate::notation::{currencies, units};
+use crate::notation::vocabulary::{FILLERS, HEADINGS, PER, entries, folded, groups, set};
+use crate::notation::{currencies, is_east_asian, mentions, units};
 
 /// Defines `Field`, and `FIELDS` with the name of each field in options, reports and the vocabulary.
 macro_rules! fields {
-    ($($(#[$doc:meta])* $field:ident = $name:literal,)*) => {
+    ($($(#[$doc:meta])* $field:ident = $($name:literal)|+,)*) => {
         /// The meaning of a column.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Field { $($(#[$doc])* $field,)* }
 
-        pub const FIELDS: &[(&str, Field)] = &[$(($name, Field::$field),)*];
+        pub const FIELDS: &[(&str, Field)] = &[$($(($name, Field::$field),)+)*];
     };
 }
+pub(crate) use fields;
 
 fields! {
     /// The row's assembly, by `InvenTree` id, part number or name.
@@ -185,8 +185,6 @@ const PARTIAL_RANK: usize = 10;
 /// The smallest number in a heading such as `Price per 100` that is a quantity and does not just number the column.
 const PRICE_PER_MIN: u64 = 10;
 
-const PER: [&str; 4] = ["per", "pro", "par", "je"];
-
 /// The number of ranks by which the quantity and price headings of a stock list precede the general ones.
 pub const STOCK_RANKS: usize = 2;
 
@@ -258,7 +256,7 @@ impl Heading {
             text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
         let (count, mut is_numbered, mut has_currency) = (words.len(), false, false);
         // `Qty per pack` is not a quantity in packs.
-        let is_ratio = text.contains('/') || words.iter().any(|word| PER.contains(&folded(word).as_str()));
+        let is_ratio = text.contains('/') || words.iter().any(|word| PER.contains(&folded(word)));
         while heading.meanings.is_empty()
             && let Some(word) = words.pop()
         {

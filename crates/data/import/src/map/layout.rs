@@ -1,6 +1,6 @@
 //! Splits a worksheet or text file into its tables.
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::map::evidence::is_number;
 use crate::map::header::{self, Candidate, Header};
 use crate::map::headings::{Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind};
@@ -10,7 +10,7 @@ use crate::map::sheet::{Block, Sheet};
 use crate::map::titles::Title;
 use crate::map::{columns, side_by_side};
 use crate::notation::words;
-use crate::read::table::{Cell, Row};
+use crate::read::{Cell, Row};
 
 /// The number of rows searched for the first header, which may be preceded by titles.
 const ROWS_BEFORE: usize = 100;

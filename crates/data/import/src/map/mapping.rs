@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 use crate::map::headings::Field;
 
 /// Pairs of a field and its column's heading or position. An empty heading means that no column has the field.
@@ -19,7 +19,7 @@ type ColumnChoices = Vec<(Field, String)>;
 type SavedMappings = BTreeMap<String, BTreeMap<String, String>>;
 
 fn wrong(reason: String) -> ImportError {
-    ImportError::InvalidOption { option: "--columns", reason }
+    ImportError::option("--columns", reason)
 }
 
 /// Explicit assignments of fields to column headings. The default mapping is empty, so all columns are detected.
@@ -120,10 +120,9 @@ impl Answers {
     /// Returns an error if the file is unreadable or invalid.
     pub fn load(path: &Path) -> Result<Self, ImportError> {
         let text = std::fs::read_to_string(path).map_err(|source| ImportError::Io { path: path.to_owned(), source })?;
-        toml::from_str(&text).map(Self).map_err(|error| ImportError::InvalidOption {
-            option: "--mapping",
-            reason: format!("{}: {error}", path.display()),
-        })
+        toml::from_str(&text)
+            .map(Self)
+            .map_err(|error| ImportError::option("--mapping", format!("{}: {error}", path.display())))
     }
 
     /// Writes a mapping file. Line numbers and the product are left out, because the next file has others.
@@ -131,7 +130,7 @@ impl Answers {
     /// # Errors
     /// Returns an error if the file cannot be written, or exists and is not a mapping file.
     pub fn save(&self, path: &Path) -> Result<(), ImportError> {
-        let invalid = |reason| ImportError::InvalidOption { option: "--save-mapping", reason };
+        let invalid = |reason| ImportError::option("--save-mapping", reason);
         if path.exists() && Self::load(path).is_err() {
             return Err(invalid(format!("{} exists and is not a mapping file", path.display())));
         }

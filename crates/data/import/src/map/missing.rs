@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::question::Question;
-use crate::base::report::argument;
+use crate::base::{Question, argument};
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, hints};
 use crate::map::{flows, products, side_by_side};
+use crate::notation::mentions;
 use crate::notation::vocabulary::{BALANCES, COMPONENTS, LIMITS, NOT_IDENTIFYING, REMARKS};
-use crate::notation::words::mentions;
-use crate::read::table::{Cell, Row};
+use crate::read::{Cell, Row};
 
 /// Returns the error for a table without a part column or a quantity column. It suggests columns by their values.
 pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field) -> bool) -> Question {

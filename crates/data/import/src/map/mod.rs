@@ -19,3 +19,11 @@ pub mod sheet;
 pub mod side_by_side;
 pub mod titles;
 pub mod values;
+
+pub use columns::Columns;
+pub use evidence::{Values, is_number, is_position, level, position};
+pub use headings::{Field, Heading, IDENTITY, Kind, PARENTS, hints};
+pub use options::{Options, UnknownLocations, UnknownParts, UnlistedLots};
+pub use settings::SimilarRows;
+pub use sheet::{Block, Sheet};
+pub use values::{LINE_STATUS, SIDE, STOCK_STATUS, value_option};

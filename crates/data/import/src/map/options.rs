@@ -1,8 +1,8 @@
 //! The parameters of an import.
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 use crate::map::settings::ReadSettings;
-use crate::read::source::InputFile;
+use crate::read::InputFile;
 
 /// The files to import, how to read them, and where their contents go.
 #[derive(Debug, Clone, Default)]

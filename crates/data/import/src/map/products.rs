@@ -1,13 +1,12 @@
 //! Recognizes lists in which `Product` is not the row's part but the product that contains it.
 
-use crate::base::question::Question;
-use crate::base::report::{argument, listed};
+use crate::base::{Question, argument, listed};
 use crate::map::evidence::Values;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, key};
 use crate::notation::vocabulary::{ASSEMBLIES, COMPONENTS, PRODUCTS, VAGUE_COMPONENTS, Words};
 use crate::notation::words;
-use crate::read::table::Row;
+use crate::read::Row;
 
 /// Returns whether a heading is one of `nouns`, and if so, whether it names a number rather than a name.
 pub fn is_number_of(heading: &str, nouns: &Words) -> Option<bool> {

@@ -3,9 +3,8 @@
 use std::sync::LazyLock;
 
 use crate::map::headings::Field;
-use crate::notation::currencies;
 use crate::notation::vocabulary::{LAYOUTS, entries, groups, text};
-use crate::notation::words::plain;
+use crate::notation::{currencies, plain};
 
 /// A program's export format. Headings are in their [plain](crate::notation::words::plain) form.
 #[derive(Debug)]

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::question::Question;
-use crate::base::report::list;
+use crate::base::{Question, list};
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, is_number};
 use crate::map::flows;
@@ -13,20 +12,16 @@ use crate::map::missing::incomplete;
 use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
-use crate::map::shape::{has_other_currency, is_idle_flag};
+use crate::map::shape::{Shape, column_question, has_other_currency, is_harmless_heading, is_idle_flag, or_ignore};
 use crate::map::titles::Title;
-use crate::map::values::blocked_locations;
-use crate::map::values::of_scale;
-use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, date_advice, unit_questions};
-use crate::notation::currencies;
+use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, blocked_locations, date_advice, of_scale, unit_questions};
 use crate::notation::vocabulary::{
-    BILL_IDS, BLOCKED, COSTS, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK,
-    HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, SALES_PRICES, Words, folded, groups,
+    BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
+    HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
+    Words, folded, groups,
 };
-use crate::notation::vocabulary::{DOUBTFUL_STOCK, PURCHASE_PRICES, REVISIONS};
-use crate::notation::words::{self, mentions};
-use crate::read::table::{Cell, Row};
+use crate::notation::{currencies, mentions, words};
+use crate::read::{Cell, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
 const INDENT_MIN: u8 = 2;

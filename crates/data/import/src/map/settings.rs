@@ -5,10 +5,9 @@ use std::ops::RangeInclusive;
 
 use encoding_rs::Encoding;
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 use crate::map::mapping::ColumnMapping;
-use crate::notation::dates::DateOrder;
-use crate::notation::numbers::{Decimal, DecimalMark};
+use crate::notation::{DateOrder, Decimal, DecimalMark};
 use crate::read::encoding;
 
 /// The names that [`ReadSettings::set`] accepts, each with a description.
@@ -139,7 +138,7 @@ impl Selection {
                 (Ok(first @ 1..), Ok(last)) if first <= last => first..=last,
                 _ => {
                     let reason = format!("{part:?} is not a number such as 7, a range such as 12-15, or all");
-                    return Err(ImportError::InvalidOption { option, reason });
+                    return Err(ImportError::option(option, reason));
                 }
             };
             self.0.push((scope.trim().to_owned(), range));

@@ -3,15 +3,14 @@
 
 use std::collections::HashSet;
 
-use crate::base::question::Question;
-use crate::base::report::list;
+use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
-use crate::notation::vocabulary::{APPROVALS, BLOCKED, STATUS_HEADINGS, UNPOSTED};
-use crate::notation::vocabulary::{PACKS, QUALIFIERS, REMARKS, TEXT_HEADINGS, Words, folded};
-use crate::notation::words::{self, mentions};
-use crate::notation::{currencies, units};
-use crate::read::table::Cell;
+use crate::notation::vocabulary::{
+    APPROVALS, BLOCKED, PACKS, QUALIFIERS, REMARKS, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, Words, folded,
+};
+use crate::notation::{currencies, mentions, units, words};
+use crate::read::Cell;
 
 /// The number of values that a question shows, and their maximum length.
 const SAMPLES_MAX: usize = 4;

@@ -1,11 +1,11 @@
 //! A worksheet or text file, and the tables in it.
 
-use crate::base::report::{LineRemarks, argument};
+use crate::base::{LineRemarks, argument};
 use crate::map::header::Header;
 use crate::map::headings::Kind;
 use crate::map::settings::{Numbers, ReadSettings};
 use crate::map::titles::Title;
-use crate::read::table::Row;
+use crate::read::Row;
 
 /// The settings for one worksheet or text file.
 #[derive(Debug, Clone)]

@@ -3,16 +3,14 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::base::limits::{CELLS_MAX, too_many_cells};
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
+use crate::base::{CELLS_MAX, LineRemarks, Question, too_many_cells};
 use crate::map::evidence::Values;
 use crate::map::header::{self, Header};
 use crate::map::headings::{Field, IDENTITY};
 use crate::map::sheet::{Block, Sheet};
 use crate::notation::vocabulary::NOT_IDENTIFYING;
-use crate::notation::words::{mentions, plain};
-use crate::read::table::{Cell, Row};
+use crate::notation::{mentions, plain};
+use crate::read::{Cell, Row};
 
 /// The maximum number of tables side by side.
 const TABLES_MAX: usize = 8;

@@ -1,11 +1,9 @@
 //! Titles, section headings and footnotes are not imported, so they must not change the meaning of the other rows.
 
-use crate::base::question::Question;
-use crate::base::report::listed;
+use crate::base::{Question, listed};
 use crate::notation::vocabulary::{BATCH_LABELS, CURRENCY_LABELS, NON_POSTING, SCALES, TOTALS, UNPOSTED, folded};
-use crate::notation::words::mentions;
-use crate::notation::{currencies, units};
-use crate::read::table::Row;
+use crate::notation::{currencies, mentions, units};
+use crate::read::Row;
 
 /// The text of a row that is not data.
 #[derive(Debug, Clone)]

@@ -2,18 +2,16 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use crate::base::question::Question;
-use crate::base::report::{argument, list};
+use crate::base::{Question, argument, list};
 use crate::map::evidence::Values;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::split_camel_case;
-use crate::notation::dates::readings;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, POSTED, UNPOSTED, USABLE, Words, folded,
+    APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, MINOR_UNITS, POSTED, SCALES, UNPOSTED, USABLE, Words,
+    folded,
 };
-use crate::notation::vocabulary::{MINOR_UNITS, SCALES};
-use crate::notation::{units, words};
-use crate::read::table::Cell;
+use crate::notation::{readings, units, words};
+use crate::read::Cell;
 
 /// The maximum number of unknown values of one column that are asked about at a time.
 const VALUES_MAX: usize = 40;

@@ -7,3 +7,9 @@ pub mod numbers;
 pub mod units;
 pub mod vocabulary;
 pub mod words;
+
+pub use currencies::SIGNS;
+pub use dates::{DateOrder, DateStyle, has_two_digit_year, looks_like_date, readings, today};
+pub use numbers::{Decimal, DecimalMark, MINUS_SIGNS, Number, PLACES_MAX, Style, format_finest};
+pub use units::{canonical, is_measure};
+pub use words::{alike, ascii, flag, is_east_asian, is_placeholder, mentions, plain, words, written};

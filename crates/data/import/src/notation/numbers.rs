@@ -268,6 +268,10 @@ pub struct Style {
 }
 
 impl Style {
+    pub fn fixed(mark: DecimalMark) -> Self {
+        Self { specified: Some(mark), inferred: None }
+    }
+
     /// Infers the format from all numbers in a file. In a comma-separated file, the point in an ambiguous number such
     /// as `1.234` is taken as a decimal point. Such files rarely use decimal commas, because every fractional number
     /// would have to be quoted.

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use deunicode::deunicode_with_tofu;
 
-use crate::notation::vocabulary::{AMBIGUOUS_STATES, BLOCKED, NO, YES, folded};
+use crate::notation::vocabulary::{AMBIGUOUS_STATES, BLOCKED, NEGATIONS, NO, YES, folded};
 
 /// Splits a text into folded words.
 pub fn words(text: &str) -> impl Iterator<Item = String> {
@@ -59,9 +59,7 @@ pub fn is_formula_error(text: &str) -> bool {
 
 /// Returns whether each word is negated, and the word. A negation applies only to the word after it.
 pub fn with_negations(text: &str) -> impl Iterator<Item = (bool, String)> {
-    const NEGATIONS: [&str; 6] = ["not", "no", "non", "nicht", "pas", "never"];
-    words(text)
-        .scan(false, |is_negated, word| Some((std::mem::replace(is_negated, NEGATIONS.contains(&word.as_str())), word)))
+    words(text).scan(false, |is_negated, word| Some((std::mem::replace(is_negated, NEGATIONS.contains(&word)), word)))
 }
 
 /// Returns whether a text calls stock blocked, expired or otherwise unusable. "Used to hold the cable" does not.

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use encoding_rs::{Encoding, UTF_8, WINDOWS_1250, WINDOWS_1252};
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::read::{encoding, workbook};
 
 /// The windows-1252 bytes of `€`, `¢`, `£`, `¤` and `¥`.

@@ -1,8 +1,7 @@
 //! Parses delimited text (RFC 4180) and its common variants: semicolon or tab separators, an inch mark inside an
 //! unquoted field, and Excel's `sep=` line.
 
-use crate::base::limits::{CELLS_MAX, COLUMNS_MAX, ROWS_MAX, too_many_cells};
-use crate::base::question::Question;
+use crate::base::{CELLS_MAX, COLUMNS_MAX, Question, ROWS_MAX, too_many_cells};
 use crate::read::table::{Cell, Row, Table};
 
 /// The supported field separators, most common first.

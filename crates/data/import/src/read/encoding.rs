@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-use crate::base::question::Question;
+use crate::base::Question;
 
 /// The number of characters shown around the first difference between two decodings.
 const SAMPLE_CHARS: usize = 12;

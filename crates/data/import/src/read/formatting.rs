@@ -8,7 +8,7 @@ use std::ops::Range;
 use quick_xml::XmlVersion;
 use quick_xml::events::{BytesStart, Event};
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::notation::{currencies, numbers, units};
 use crate::read::table::{Cell, Kind};
 

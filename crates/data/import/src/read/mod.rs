@@ -7,3 +7,6 @@ pub mod formatting;
 pub mod source;
 pub mod table;
 pub mod workbook;
+
+pub use source::InputFile;
+pub use table::{Cell, Kind, Row, Table};

@@ -2,8 +2,7 @@
 
 use std::path::Path;
 
-use crate::base::error::ImportError;
-use crate::base::limits::{FILE_BYTES_MAX, too_large};
+use crate::base::{FILE_BYTES_MAX, ImportError, too_large};
 
 /// A text file or a workbook to import.
 #[derive(Debug, Clone, Default)]

@@ -2,7 +2,7 @@
 
 use unicode_normalization::{UnicodeNormalization as _, is_nfc};
 
-use crate::base::question::Question;
+use crate::base::Question;
 
 /// The type of a cell's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]

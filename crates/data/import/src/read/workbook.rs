@@ -5,8 +5,7 @@ use std::io::{Cursor, Read as _};
 
 use calamine::{Data, DataRef, Reader as _, SheetType, SheetVisible, Sheets, Xls, Xlsx};
 
-use crate::base::limits::{COLUMNS_MAX, ROWS_MAX, WorkbookLimits, too_many_cells};
-use crate::base::question::Question;
+use crate::base::{COLUMNS_MAX, Question, ROWS_MAX, WorkbookLimits, too_many_cells};
 use crate::notation::numbers;
 use crate::read::formatting::{self, Archive, CellFormat, Formatting, wrong};
 use crate::read::table::{Cell, Kind, Row, Table};

@@ -5,23 +5,11 @@ use std::collections::{HashMap, HashSet};
 use counterfoil_client::{Client, api, dates};
 use counterfoil_core::types::CommandId;
 
-use crate::base::error::ImportError;
-use crate::base::error::unless_open;
-use crate::base::question::Question;
-use crate::base::report::argument;
-use crate::base::report::{list, listed};
-use crate::interpret::books::assets::Assets;
-use crate::interpret::books::keys::next_attempt;
-use crate::interpret::books::keys::{Identity, LABEL_KEY};
-use crate::interpret::books::legs::unit;
-use crate::interpret::books::transactions::lines_of;
-use crate::interpret::books::transactions::{Transaction, digest};
-use crate::map::books::headings::Field;
-use crate::map::books::options::BooksOptions;
-use crate::map::books::questions::keep_or_skip;
-use crate::map::books::roles::RowRole;
-use crate::map::books::sheet::{Sheet, identifier};
-use crate::notation::dates::{DateOrder, readings};
+use crate::base::{ImportError, Question, argument, list, listed, unless_open};
+use crate::interpret::books::keys::{Identity, LABEL_KEY, next_attempt};
+use crate::interpret::books::{Assets, Transaction, digest, lines_of, unit};
+use crate::map::books::{BooksOptions, Field, RowRole, Sheet, identifier, keep_or_skip};
+use crate::notation::{DateOrder, readings};
 use crate::reconcile::journal::Opening;
 
 /// The entries that a file lists as drafts or as voided.

@@ -2,23 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use crate::base::question::Question;
-use crate::base::report::{list, ranges};
+use crate::base::{Question, list, ranges};
 use crate::interpret::books::amounts::symbol;
-use crate::interpret::books::chart::Chart;
-use crate::interpret::books::journal::Entry;
-use crate::interpret::books::journal::Journal;
-use crate::interpret::books::legs::Posting;
-use crate::interpret::books::money::MoneyReader;
-use crate::interpret::books::transactions::Transaction;
-use crate::interpret::books::transactions::lines_of;
-use crate::map::books::headings::{AMOUNT_FIELDS, Field};
-use crate::map::books::questions::keep_or_skip;
-use crate::map::books::roles::RowRole;
-use crate::map::books::sheet::{Sheet, is_from_hledger};
-use crate::notation::numbers::format_finest;
+use crate::interpret::books::journal::{Entry, Journal};
+use crate::interpret::books::{Chart, MoneyReader, Posting, Transaction, lines_of};
+use crate::map::books::{AMOUNT_FIELDS, Field, RowRole, Sheet, is_from_hledger, keep_or_skip};
+use crate::notation::format_finest;
 use crate::notation::vocabulary::{CREDITS, folded};
-use crate::read::table::Row;
+use crate::read::Row;
 use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
 
 /// A balance that an account must have before the file's first day, for the file's balances to be correct.

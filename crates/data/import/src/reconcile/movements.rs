@@ -3,18 +3,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::question::Question;
-use crate::base::report;
-use crate::map::columns::Columns;
-use crate::map::evidence::Values;
+use crate::base::{Question, report};
 use crate::map::flows::{Flow, error, flow, flows};
-use crate::map::headings::{Field, IDENTITY, Kind, hints};
-use crate::map::sheet::Sheet;
-use crate::notation::dates::readings;
-use crate::notation::numbers::{DecimalMark, Style};
+use crate::map::{Columns, Field, IDENTITY, Kind, Sheet, Values, hints};
 use crate::notation::vocabulary::{COUNT_DATES, OTHER_DATES, PERIODS, folded};
-use crate::notation::words::{self, mentions};
-use crate::read::table::Row;
+use crate::notation::{DecimalMark, Style, mentions, readings, words};
+use crate::read::Row;
 
 /// The length of the longest list of lines that an error message suggests.
 const LINES_BYTES_MAX: usize = 300;
@@ -25,7 +19,7 @@ fn amount(row: &Row, column: usize) -> Option<f64> {
     if words::is_placeholder(text) {
         return Some(0.0);
     }
-    let read = |mark| Style::of(Some(mark), None, std::iter::empty()).read(text.trim_start_matches(['-', '+'])).ok();
+    let read = |mark| Style::fixed(mark).read(text.trim_start_matches(['-', '+'])).ok();
     let size = read(DecimalMark::Point).or_else(|| read(DecimalMark::Comma))?.value.approximate();
     Some(if text.starts_with('-') { -size } else { size })
 }

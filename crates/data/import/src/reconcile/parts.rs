@@ -2,16 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::question::Question;
-use crate::base::report::ranges;
-use crate::base::report::{argument, listed};
-use crate::interpret::cells::Reader;
-use crate::interpret::problems::is_text;
-use crate::interpret::rows::Entry;
-use crate::interpret::tree;
-use crate::map::headings::{Field, Kind, PARENTS};
-use crate::notation::numbers::{Decimal, PLACES_MAX, format_finest};
-use crate::read::table::Row;
+use crate::base::{Question, argument, listed, ranges};
+use crate::interpret::{Entry, Reader, is_text, tree};
+use crate::map::{Field, Kind, PARENTS};
+use crate::notation::{Decimal, PLACES_MAX, format_finest};
+use crate::read::Row;
 use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
 
 /// The number of decimal places to which a file is assumed to round money, unless it shows more.

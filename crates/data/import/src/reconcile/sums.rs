@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::question::Question;
-use crate::base::report::{listed, ranges};
-use crate::interpret::problems::is_text;
+use crate::base::{Question, listed, ranges};
+use crate::interpret::is_text;
 use crate::notation::vocabulary::{GRAND_TOTALS, folded};
-use crate::read::table::Row;
+use crate::read::Row;
 
 /// The number of selections of rows that a total may cover. The first is the imported rows, the second all rows.
 const SELECTIONS: usize = 4;

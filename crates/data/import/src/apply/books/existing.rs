@@ -10,12 +10,9 @@ use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::apply::accounts;
 use crate::apply::known::QUERIES_IN_FLIGHT;
-use crate::base::error::ImportError;
-use crate::base::report::{list, listed};
-use crate::interpret::books::chart::{Account, CODE_KEY, Chart};
-use crate::map::books::headings::ACCOUNT_FIELDS;
-use crate::map::books::headings::Field;
-use crate::map::books::sheet::{Sheet, identifier};
+use crate::base::{ImportError, list, listed};
+use crate::interpret::books::{Account, CODE_KEY, Chart};
+use crate::map::books::{ACCOUNT_FIELDS, Field, Sheet, identifier};
 
 /// The maximum number of names in one `GetAccountNames` request.
 const NAMES_MAX: usize = 1_000;

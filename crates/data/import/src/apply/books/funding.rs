@@ -5,8 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use crate::interpret::books::chart::AccountIndex;
-use crate::interpret::books::legs::Leg;
+use crate::interpret::books::{AccountIndex, Leg};
 
 /// An account and an asset.
 pub type BalanceKey = (AccountIndex, u32);

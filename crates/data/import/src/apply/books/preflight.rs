@@ -10,10 +10,8 @@ use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;
-use crate::base::error::ImportError;
-use crate::base::report::{list, listed};
-use crate::interpret::books::chart::AccountIndex;
-use crate::interpret::books::legs::Leg;
+use crate::base::{ImportError, list, listed};
+use crate::interpret::books::{AccountIndex, Leg};
 
 /// The feature level that introduced named accounts and transactions.
 const FEATURE_LEVEL: u32 = 3;
@@ -60,6 +58,13 @@ impl PreparedBooks {
     fn has_role(&self, role: Role, account: AccountIndex) -> bool {
         let number = self.existing[account].as_ref().map_or(0, |existing| existing.number);
         self.caller.may_account(role, number, self.chart.name(account))
+    }
+
+    /// Returns whether an account is an issuer, and its type. An account that the caller may not read has neither.
+    fn terms(&self, index: AccountIndex) -> (bool, AccountType) {
+        let open = &self.chart.accounts[index].open;
+        let Some(existing) = &self.existing[index] else { return (open.issuer, open.r#type()) };
+        existing.account.as_ref().map(|it| (it.issuer, it.r#type())).unwrap_or_default()
     }
 
     fn legs(&self) -> impl Iterator<Item = &Leg> {
@@ -158,11 +163,8 @@ impl PreparedBooks {
     fn limit_debit_balances(&self, items: &BTreeSet<u32>, funds: &mut Funds) {
         for leg in self.legs() {
             let existing = self.existing[leg.debit].as_ref();
-            let open = &self.chart.accounts[leg.debit].open;
-            let (is_issuer, is_restricted, kind) = match existing.and_then(|it| it.account.as_ref()) {
-                Some(account) => (account.issuer, account.restricted, account.r#type()),
-                None => (open.issuer, open.restricted, open.r#type()),
-            };
+            let (is_issuer, kind) = self.terms(leg.debit);
+            let is_restricted = existing.and_then(|it| it.account.as_ref()).is_some_and(|it| it.restricted);
             if !matches!(kind, api::AccountType::Asset | api::AccountType::Expense) {
                 continue;
             }
@@ -186,11 +188,8 @@ impl PreparedBooks {
         notes: &mut Vec<String>,
     ) -> Result<Vec<usize>, ImportError> {
         let mut funds = Funds { is_unlimited: Vec::new(), exceptions: HashMap::new(), spendable: HashMap::new() };
-        for (index, (wanted, existing)) in self.chart.accounts.iter().zip(&self.existing).enumerate() {
-            let (is_issuer, kind) = match existing {
-                Some(existing) => existing.account.as_ref().map(|it| (it.issuer, it.r#type())).unwrap_or_default(),
-                None => (wanted.open.issuer, wanted.open.r#type()),
-            };
+        for (index, existing) in self.existing.iter().enumerate() {
+            let (is_issuer, kind) = self.terms(index);
             funds.is_unlimited.push(is_issuer || matches!(kind, api::AccountType::Asset | api::AccountType::Expense));
             for balance in existing.iter().flat_map(|existing| &existing.balances) {
                 let is_limited = !is_issuer && balance.credit_limit > 0;
@@ -233,12 +232,10 @@ impl PreparedBooks {
     /// must name it.
     fn may_get_credit(&self, key: BalanceKey) -> bool {
         let name = self.chart.name(key.0);
-        let declared = self.chart.accounts[key.0].open.r#type();
-        let actual = self.existing[key.0].as_ref().and_then(|existing| existing.account.as_ref());
         let has_role = |role| self.has_role(role, key.0);
         let is_allowed = self.caller.may(Role::Operator, Over::Everything(true))
             || has_role(Role::Operator) && has_role(Role::Controller);
-        let kind = actual.map_or(declared, api::Account::r#type);
+        let (_, kind) = self.terms(key.0);
         let has_type = matches!(kind, AccountType::Equity | AccountType::Revenue | AccountType::Liability);
         let is_wanted = self.existing[key.0].is_none() || self.credit_accounts.iter().any(|it| it == name);
         is_allowed && is_wanted && has_type && self.assets.get(key.1).kind() == api::AssetKind::Currency

@@ -7,12 +7,8 @@ use counterfoil_client::{Client, api};
 
 use crate::apply::books::existing::{self, ExistingAccount};
 use crate::apply::books::funding::BalanceKey;
-use crate::base::error::ImportError;
-use crate::base::report::ControlTotal;
-use crate::interpret::books::assets::Assets;
-use crate::interpret::books::chart::{Account, Chart};
-use crate::interpret::books::legs::{Leg, unit};
-use crate::interpret::books::transactions::Transaction;
+use crate::base::{ControlTotal, ImportError};
+use crate::interpret::books::{Account, Assets, Chart, Leg, Transaction, unit};
 
 /// Books that have been read, validated and compared with the ledger, but not yet sent.
 #[derive(Debug)]

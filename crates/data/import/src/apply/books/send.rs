@@ -9,7 +9,7 @@ use prost::Message as _;
 
 use crate::apply::books::prepared::PreparedBooks;
 use crate::apply::known::found;
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 
 /// The number of commands, and their size in bytes, at which a request is full.
 const REQUEST_COMMANDS: usize = 250;

@@ -2,9 +2,9 @@
 
 use counterfoil_client::api::AccountType;
 
-use crate::map::books::options::account_type;
+use crate::map::books::account_type;
 use crate::notation::vocabulary::{BOOKS, TYPE_QUALIFIERS, entries, groups};
-use crate::notation::words::{plain, words};
+use crate::notation::{plain, words};
 
 /// The built-in words, and those that the user defined.
 #[derive(Debug, Default)]

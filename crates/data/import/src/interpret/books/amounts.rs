@@ -1,7 +1,7 @@
 //! Parses signed amounts of money, such as `-$1,200.50`, `(1.200,50 €)`, `1200.50-` and `1200.50 CR`.
 
-use crate::notation::numbers::{Decimal, DecimalMark, MINUS_SIGNS, Style};
-use crate::read::table::{Cell, Kind};
+use crate::notation::{Decimal, DecimalMark, MINUS_SIGNS, Style};
+use crate::read::{Cell, Kind};
 
 const EXPONENT_LETTERS: [char; 4] = ['e', 'E', 'ｅ', 'Ｅ'];
 
@@ -30,7 +30,7 @@ pub fn read(cell: &Cell, style: Style, is_asset: impl Fn(&str) -> bool) -> Resul
     let invalid = || format!("{:?} is not an amount", cell.text);
     let style = match cell.kind {
         Kind::Text => style,
-        Kind::Number => Style::of(Some(DecimalMark::Point), None, std::iter::empty()),
+        Kind::Number => Style::fixed(DecimalMark::Point),
         Kind::Date => return Err(invalid()),
     };
     let side = split_side(&cell.text).filter(|(_, suffix)| !is_asset(suffix));

@@ -5,11 +5,9 @@ use std::collections::BTreeMap;
 use counterfoil_client::{api, id_to_bytes, random_id};
 use counterfoil_proto::convert::command::command;
 
-use crate::base::error::ImportError;
-use crate::base::ids;
-use crate::base::question::Question;
-use crate::map::books::options::BooksOptions;
-use crate::notation::currencies::SIGNS;
+use crate::base::{ImportError, Question, ids};
+use crate::map::books::BooksOptions;
+use crate::notation::SIGNS;
 
 /// The code and the scale of a currency that the user has yet to specify, while further questions are collected.
 pub const UNKNOWN: &str = "(unknown)";
@@ -34,7 +32,7 @@ impl Assets {
             new: Vec::new(),
         };
         for (code, scale) in &options.new_assets {
-            assets.add(code, *scale).map_err(|reason| ImportError::InvalidOption { option: "--new-asset", reason })?;
+            assets.add(code, *scale).map_err(|reason| ImportError::option("--new-asset", reason))?;
         }
         Ok(assets)
     }

@@ -8,19 +8,12 @@ use counterfoil_core::types::AccountName;
 use counterfoil_proto::convert::accounting::{name_prefix, new_account_name};
 use counterfoil_proto::convert::command::command;
 
-use crate::base::error::ImportError;
-use crate::base::question::Question;
-use crate::base::report::{LineRemarks, argument};
+use crate::base::{ImportError, LineRemarks, Question, argument};
 use crate::interpret::books::account_types::TypeWords;
-use crate::map::books::headings::ACCOUNT_FIELDS;
-use crate::map::books::headings::Field;
-use crate::map::books::options::BooksOptions;
-use crate::map::books::roles::entry_rows;
-use crate::map::books::sheet::{Sheet, identifier, is_total};
-use crate::notation::vocabulary::AMBIGUOUS_TYPES;
-use crate::notation::vocabulary::{BOOKS, entries};
-use crate::notation::words::plain;
-use crate::read::table::Row;
+use crate::map::books::{ACCOUNT_FIELDS, BooksOptions, Field, Sheet, entry_rows, identifier, is_total};
+use crate::notation::plain;
+use crate::notation::vocabulary::{AMBIGUOUS_TYPES, BOOKS, entries};
+use crate::read::Row;
 
 /// The metadata key for an account's code in the old books.
 pub const CODE_KEY: &str = "code";
@@ -64,7 +57,7 @@ impl Chart {
     pub fn new(options: &BooksOptions) -> Result<Self, ImportError> {
         let prefix = |text: &String| {
             let reason = format!("{text:?} is not an account name or a prefix of names");
-            name_prefix(text, "").ok().flatten().ok_or(ImportError::InvalidOption { option: "--issuer", reason })
+            name_prefix(text, "").ok().flatten().ok_or(ImportError::option("--issuer", reason))
         };
         Ok(Self {
             adds_codes: options.adds_unknown_accounts,

@@ -8,22 +8,17 @@ use std::collections::{HashMap, HashSet};
 use counterfoil_client::dates;
 use counterfoil_core::types::Memo;
 
-use crate::base::error::ImportError;
-use crate::base::error::unless_open;
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
-use crate::interpret::books::chart::Account;
-use crate::interpret::books::chart::{AccountIndex, Chart};
+use crate::base::{ImportError, LineRemarks, Question, unless_open};
+use crate::interpret::books::chart::{Account, AccountIndex, Chart};
 use crate::interpret::books::legs::{Imbalance, Posting};
 use crate::interpret::books::money::MoneyReader;
-use crate::map::books::headings::{AMOUNT_FIELDS, Field};
-use crate::map::books::options::BooksOptions;
-use crate::map::books::roles::{RowRole, classify, has_no_amount};
-use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger};
-use crate::map::values::SIDE;
-use crate::notation::currencies;
-use crate::notation::dates::{DateStyle, has_two_digit_year, readings};
-use crate::read::table::{Cell, Row};
+use crate::map::SIDE;
+use crate::map::books::{
+    AMOUNT_FIELDS, BooksOptions, Field, RowRole, Sheet, classify, has_movements, has_no_amount, identifier,
+    is_from_hledger,
+};
+use crate::notation::{DateStyle, currencies, has_two_digit_year, readings};
+use crate::read::{Cell, Row};
 
 /// The rows of one transaction.
 #[derive(Debug, Default)]

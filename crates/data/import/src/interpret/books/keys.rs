@@ -6,7 +6,7 @@
 
 use counterfoil_core::types::CommandId;
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 
 /// The metadata key under which every imported transaction has its label.
 pub const LABEL_KEY: &str = "import";
@@ -19,7 +19,7 @@ pub fn check_label(label: &str) -> Result<(), ImportError> {
         return Ok(());
     }
     let reason = format!("must be 1 to {LABEL_BYTES_MAX} bytes, without colons or control characters");
-    Err(ImportError::InvalidOption { option: "--label", reason })
+    Err(ImportError::option("--label", reason))
 }
 
 /// Returns the number of the attempt that follows the one with this key.

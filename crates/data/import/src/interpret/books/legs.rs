@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::interpret::books::chart::AccountIndex;
-use crate::notation::numbers::PLACES_MAX;
+use crate::notation::PLACES_MAX;
 
 /// A debit or, if the amount is negative, a credit. The amount has [`PLACES_MAX`] decimal places, whatever the asset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

@@ -9,3 +9,9 @@ pub mod keys;
 pub mod legs;
 pub mod money;
 pub mod transactions;
+
+pub use assets::{ASSUMED_SCALE, Assets, UNKNOWN};
+pub use chart::{Account, AccountIndex, CODE_KEY, Chart};
+pub use legs::{Leg, Posting, unit};
+pub use money::MoneyReader;
+pub use transactions::{Transaction, digest, lines_of};

@@ -4,17 +4,13 @@ use std::collections::{BTreeMap, HashMap};
 
 use counterfoil_client::api;
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::interpret::books::amounts::{self, Money};
-use crate::interpret::books::assets::ASSUMED_SCALE;
-use crate::interpret::books::assets::Assets;
+use crate::interpret::books::assets::{ASSUMED_SCALE, Assets};
 use crate::map::books::columns::split_currency;
-use crate::map::books::headings::{AMOUNT_FIELDS, Field};
-use crate::map::books::options::BooksOptions;
-use crate::map::books::sheet::{Sheet, is_from_hledger};
-use crate::notation::currencies::{self, SIGNS};
-use crate::notation::numbers::{DecimalMark, Style};
-use crate::read::table::{Cell, Row};
+use crate::map::books::{AMOUNT_FIELDS, BooksOptions, Field, Sheet, is_from_hledger};
+use crate::notation::{DecimalMark, SIGNS, Style, currencies};
+use crate::read::{Cell, Row};
 
 /// An asset with fewer decimal places than this cannot have the amount 1.234.
 const GROUP_DIGITS: u32 = 3;
@@ -103,7 +99,7 @@ impl<'a> MoneyReader<'a> {
             Err(reason) => reason,
         };
         let mark = if cell.text.contains(',') { DecimalMark::Comma } else { DecimalMark::Point };
-        match (read(amounts::style(Some(mark), std::iter::empty())), read(self.shared)) {
+        match (read(Style::fixed(mark)), read(self.shared)) {
             // hledger writes no thousands separators in CSV.
             (Ok(money), _) if self.is_ungrouped => Ok(money),
             (_, Ok(money)) if asset.scale < GROUP_DIGITS && money.value.approximate() >= 1e3 => Ok(money),
@@ -119,7 +115,7 @@ impl<'a> MoneyReader<'a> {
     pub fn figure(&self, row: &'a Row, field: Field) -> Option<i128> {
         let cell = Some(self.sheet.cell(row, field)).filter(|cell| cell.has_digit())?;
         let mark = if cell.text.contains(',') { DecimalMark::Point } else { DecimalMark::Comma };
-        let grouped = |_| amounts::read(cell, amounts::style(Some(mark), std::iter::empty()), |_| false);
+        let grouped = |_| amounts::read(cell, Style::fixed(mark), |_| false);
         Some(self.read(row, field).or_else(grouped).ok()?.signed())
     }
 

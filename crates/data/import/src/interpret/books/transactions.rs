@@ -6,19 +6,14 @@ use counterfoil_client::{DerivedIds, api, dates};
 use counterfoil_core::types::{CommandId, Memo};
 use counterfoil_proto::convert::command::command;
 
-use crate::base::error::ImportError;
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
-use crate::base::report::ranges;
+use crate::base::{ImportError, LineRemarks, Question, ranges};
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, Chart};
 use crate::interpret::books::journal::Entry;
 use crate::interpret::books::keys::{Identity, LABEL_KEY};
 use crate::interpret::books::legs::{self, Imbalance, Leg, Posting};
-use crate::map::books::headings::Field;
-use crate::map::books::options::BooksOptions;
-use crate::map::books::sheet::{Sheet, has_movements, is_from_hledger};
-use crate::notation::numbers::format_finest;
+use crate::map::books::{BooksOptions, Field, Sheet, has_movements, is_from_hledger};
+use crate::notation::format_finest;
 
 /// A transaction of the file.
 #[derive(Debug)]

@@ -1,15 +1,13 @@
 //! Finds the header of a table, and assigns its columns to fields.
 
-use crate::base::question::Question;
-use crate::base::report::argument;
-use crate::base::report::listed;
+use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
 use crate::map::evidence::Values;
 use crate::map::header;
 use crate::map::shape::Shape;
+use crate::notation::plain;
 use crate::notation::vocabulary::{BOOKS, text};
-use crate::notation::words::plain;
-use crate::read::table::{Row, Table};
+use crate::read::{Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
 const HEADER_ROWS_MAX: usize = 50;
@@ -74,7 +72,7 @@ impl Columns {
             .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column))
             .collect();
         let mut pairs = Vec::new();
-        for (field, name) in layout.fields.iter().filter(|it| shape.contains(&it.0) && !self.has(it.0)) {
+        for (field, name) in layout.fields().filter(|it| shape.contains(&it.0) && !self.has(it.0)) {
             let keyword = name.split('-').next()?;
             let fits = |column| {
                 matches!(
@@ -145,7 +143,7 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
     let is_mapped =
         |column: usize| ignored.contains(&column) || mapping.iter().any(|(_, heading)| *heading == names[column]);
     let mut fields = Vec::new();
-    for &(field, name) in layout.fields {
+    for (field, name) in layout.fields() {
         let usual = text(&BOOKS[layout.name][name]);
         let mapped: Vec<&str> = mapping.iter().filter(|it| it.0 == field).map(|it| it.1.as_str()).collect();
         // An assigned status adds to the usual ones, because each of them can exclude a row.
@@ -170,6 +168,5 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
 
 /// Returns the columns that an option gives by heading or position.
 pub fn find_all(row: &Row, wanted: &[String]) -> Vec<usize> {
-    let names: Vec<String> = row.cells.iter().map(|cell| cell.text.clone()).collect();
-    wanted.iter().filter_map(|wanted| header::find(&names, wanted)).collect()
+    wanted.iter().filter_map(|wanted| header::find(&row.texts(), wanted)).collect()
 }

@@ -1,36 +1,36 @@
 //! The fields of charts of accounts and of journals.
 
-/// The meaning of a column.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Field {
-    Account,
-    Type,
-    /// The account's code in the old books.
-    Code,
-    /// The account's number in the ledger.
-    Number,
-    Issuer,
-    Id,
-    Date,
-    DebitAccount,
-    CreditAccount,
-    Debit,
-    Credit,
-    Amount,
-    /// Whether the amount is a debit or a credit.
-    Side,
-    Currency,
-    /// Whether the entry counts.
-    Status,
-    /// A mark of an entry that does not count.
-    Void,
-    /// The account's balance after the row.
-    Balance,
-    /// The amount in the row's currency, if the other amounts are converted to the currency of the books.
-    ForeignAmount,
+use crate::map::headings::fields;
+use crate::notation::vocabulary::BOOKS;
 
-    Memo,
-    Reference,
+fields! {
+    Id = "id",
+    Date = "date",
+    Account = "account" | "name",
+    DebitAccount = "debit-account",
+    CreditAccount = "credit-account",
+    Debit = "debit",
+    Credit = "credit",
+    Amount = "amount",
+    /// Whether the amount is a debit or a credit.
+    Side = "side",
+    /// Whether the entry counts.
+    Status = "status",
+    /// A mark of an entry that does not count.
+    Void = "void",
+    /// The account's balance after the row.
+    Balance = "balance",
+    /// The account's code in the old books.
+    Code = "account-code" | "code",
+    Type = "account-type" | "type",
+    /// The account's number in the ledger.
+    Number = "number",
+    Issuer = "issuer",
+    /// The amount in the row's currency, if the other amounts are converted to the currency of the books.
+    ForeignAmount = "foreign-amount",
+    Currency = "currency",
+    Memo = "memo",
+    Reference = "reference",
 }
 
 impl Field {
@@ -45,8 +45,6 @@ impl Field {
 pub struct Layout {
     /// The table in `vocabulary/books.toml` that has the headings.
     pub name: &'static str,
-    /// Each field with its name in a column mapping.
-    pub fields: &'static [(Field, &'static str)],
     /// The combinations of fields that make a file usable.
     pub shapes: &'static [&'static [Field]],
     /// A description of `shapes`, with an example of a column mapping.
@@ -55,21 +53,18 @@ pub struct Layout {
     pub sheet_option: &'static str,
 }
 
+impl Layout {
+    /// Returns each field with its name in a column mapping.
+    pub fn fields(&self) -> impl Iterator<Item = (Field, &'static str)> {
+        FIELDS.iter().filter(|(name, _)| BOOKS[self.name].get(name).is_some()).map(|(name, field)| (*field, *name))
+    }
+}
+
 /// hledger's id column. It holds a transaction's position in the journal, which changes when another is inserted.
 pub const POSITION: &str = "txnidx";
 
 pub const CHART: Layout = Layout {
     name: "chart",
-    fields: &[
-        (Field::Account, "name"),
-        (Field::Type, "type"),
-        (Field::Code, "code"),
-        (Field::Number, "number"),
-        (Field::Id, "id"),
-        (Field::Currency, "currency"),
-        (Field::Issuer, "issuer"),
-        (Field::Balance, "balance"),
-    ],
     shapes: &[&[Field::Account]],
     requirement: "a column of account names. Specify it, as in --account-columns name=Konto,type=Art",
     columns_option: "--account-columns",
@@ -78,26 +73,6 @@ pub const CHART: Layout = Layout {
 
 pub const JOURNAL: Layout = Layout {
     name: "journal",
-    fields: &[
-        (Field::Id, "id"),
-        (Field::Date, "date"),
-        (Field::Account, "account"),
-        (Field::DebitAccount, "debit-account"),
-        (Field::CreditAccount, "credit-account"),
-        (Field::Debit, "debit"),
-        (Field::Credit, "credit"),
-        (Field::Amount, "amount"),
-        (Field::Side, "side"),
-        (Field::Void, "void"),
-        (Field::Status, "status"),
-        (Field::Balance, "balance"),
-        (Field::Code, "account-code"),
-        (Field::Type, "account-type"),
-        (Field::ForeignAmount, "foreign-amount"),
-        (Field::Currency, "currency"),
-        (Field::Memo, "memo"),
-        (Field::Reference, "reference"),
-    ],
     shapes: &[
         &[Field::Date, Field::Account, Field::Debit, Field::Credit],
         &[Field::Date, Field::Account, Field::Amount],

@@ -6,3 +6,9 @@ pub mod options;
 pub mod questions;
 pub mod roles;
 pub mod sheet;
+
+pub use headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, CHART, Field, JOURNAL};
+pub use options::{BooksOptions, account_type};
+pub use questions::{keep_or_skip, of_chart, of_journal};
+pub use roles::{RowRole, classify, entry_rows, has_no_amount};
+pub use sheet::{Sheet, has_movements, identifier, is_from_hledger, is_total};

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use counterfoil_client::api::AccountType;
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 use crate::map::settings::ReadSettings;
 
 /// A text file or a workbook to read.
@@ -63,10 +63,7 @@ impl BooksOptions {
     /// # Errors
     /// Returns [`ImportError::InvalidOption`] if the name or the value is invalid.
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), ImportError> {
-        let invalid = || ImportError::InvalidOption {
-            option: "--mapping",
-            reason: format!("--{name} {value} does not apply to books"),
-        };
+        let invalid = || ImportError::option("--mapping", format!("--{name} {value} does not apply to books"));
         let pair = |text: &str| {
             text.split_once('=').map(|(key, it)| (key.trim().to_owned(), it.trim().to_owned())).ok_or_else(invalid)
         };

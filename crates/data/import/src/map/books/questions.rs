@@ -1,29 +1,26 @@
 //! Accounts for every populated column of a chart of accounts or a journal, and returns the questions that remain.
 
-use crate::base::question::Question;
-use crate::base::report::lines;
-use crate::base::report::{argument, ranges};
+use crate::base::{Question, argument, lines, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
-use crate::map::books::roles::{RowRole, is_mark, title_or_total};
-use crate::map::books::roles::{entry_rows, status_rows};
+use crate::map::books::roles::{RowRole, entry_rows, is_mark, status_rows, title_or_total};
 use crate::map::books::sheet::Sheet;
 use crate::map::evidence::{Values, whole};
+use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
-use crate::map::shape::{has_other_currency, is_idle_flag, is_status_heading, split_camel_case};
+use crate::map::shape::{
+    Shape, column_question, has_other_currency, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore,
+    split_camel_case,
+};
 use crate::map::titles::Title;
-use crate::map::values::of_scale;
-use crate::map::values::{ENTRY_STATUS, SIDE, date_advice};
-use crate::notation::words::words;
-
+use crate::map::values::{ENTRY_STATUS, SIDE, date_advice, of_scale};
 use crate::notation::vocabulary::{
     HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
     STATUS_HEADINGS, UNPOSTED, folded, text,
 };
-use crate::notation::words::mentions;
-use crate::read::table::{Cell, Row};
+use crate::notation::{mentions, words};
+use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts. Only an opening balance could be lost from it.
 pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
@@ -34,8 +31,10 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
             && shape_of(&name, values) == Shape::Numbers
             && !is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_IN_BOOKS, &HARMLESS_IN_CHARTS])
         {
-            let question = column_question(&name, values)
-                .answer(ignore_option(&name, values), "if it holds no opening balances, or the journal has them too");
+            let question = column_question(&name, values).answer(
+                ignore_option(&sheet.header.texts(), values.column),
+                "if it holds no opening balances, or the journal has them too",
+            );
             questions.push(question.at(sheet.path.display()));
         }
     }
@@ -104,14 +103,6 @@ fn unread<'a>(
     let columns =
         sheet.unread_columns().into_iter().filter(move |it| !ignored.contains(it) && !sheet.overridden.contains(it));
     columns.map(move |column| (sheet.header.cell(column).text.clone(), Values { rows, column }))
-}
-
-fn reference(name: &str, values: Values<'_>) -> String {
-    if name.is_empty() || name.contains(',') { format!("#{}", values.column + 1) } else { name.to_owned() }
-}
-
-fn ignore_option(name: &str, values: Values<'_>) -> String {
-    format!("--ignore-columns {}", argument(&reference(name, values)))
 }
 
 /// Returns whether a column only repeats the amounts, with or without their signs.
@@ -186,11 +177,11 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Labels | Shape::Units | Shape::References => &["status", "currency", "id", "memo"],
         },
     };
-    let mut question = column_question(&reference(name, values), values);
+    let mut question = column_question(&reference(&sheet.header.texts(), values.column), values);
     let is_open = |offer: &&&str| {
         offers.len() == 1
             || **offer == "status"
-            || JOURNAL.fields.iter().any(|it| it.1 == **offer && !sheet.columns.has(it.0))
+            || JOURNAL.fields().any(|it| it.1 == **offer && !sheet.columns.has(it.0))
     };
     for field in offers.iter().filter(is_open).filter(|_| !name.is_empty()) {
         let option = argument(&format!("{field}={}", name.replace(',', " ")));
@@ -204,6 +195,6 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
     }
     // The later questions depend on the sides and the currencies.
     let sides = question.assumption.clone().filter(|_| offers == ["side"] || offers == ["currency"]);
-    let ignore = ignore_option(name, values);
+    let ignore = ignore_option(&sheet.header.texts(), values.column);
     Some(or_ignore(question, ignore.clone()).assuming(sides.unwrap_or(ignore)))
 }

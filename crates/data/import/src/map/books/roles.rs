@@ -2,15 +2,12 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::map::books::headings::ACCOUNT_FIELDS;
-use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::sheet::{Sheet, identifier, is_total};
 use crate::map::settings::ReadSettings;
 use crate::map::values::ENTRY_STATUS;
-use crate::notation::dates::looks_like_date;
-use crate::notation::numbers::MINUS_SIGNS;
-use crate::notation::words::{flag, is_placeholder};
-use crate::read::table::{Cell, Row};
+use crate::notation::{MINUS_SIGNS, flag, is_placeholder, looks_like_date};
+use crate::read::{Cell, Row};
 
 pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
     let cell = |field| sheet.cell(row, field);

@@ -1,27 +1,20 @@
 //! Reads a file into rows whose cells can be looked up by field, and reports the columns that are not used.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use crate::base::error::ImportError;
-use crate::base::limits::{BOOKS_BYTES_MAX, WorkbookLimits};
-use crate::base::question::Question;
-use crate::base::report::{LineRemarks, list};
+use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, list};
 use crate::map::books::columns::{Columns, Mapping, assign, normalized};
-use crate::map::books::headings::AMOUNT_FIELDS;
-use crate::map::books::headings::{Field, JOURNAL, Layout, POSITION};
+use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
 use crate::map::settings::Numbers;
-use crate::notation::currencies;
-use crate::notation::words::plain;
-use crate::read::table::{Cell, Row, Table};
-use crate::read::{code_page, delimited, encoding, source, workbook};
-
-/// The normalized labels of rows that add up other rows.
-const TOTALS: [&str; 6] = ["total", "totals", "subtotal", "grandtotal", "sum", "summe"];
+use crate::notation::vocabulary::JOURNAL_TOTALS;
+use crate::notation::{currencies, plain};
+use crate::read::{Cell, Row, Table, code_page, delimited, encoding, source, workbook};
 
 /// Returns whether a cell holds nothing but the label of a total.
 pub fn is_total(cell: &Cell) -> bool {
-    cell.text.len() <= "Grand total:".len() && TOTALS.contains(&plain(&cell.text).as_str())
+    cell.text.len() <= "Grand total:".len() && JOURNAL_TOTALS.contains(&plain(&cell.text))
 }
 
 /// Returns an id or a code without the `.0` that data tools append to whole numbers.
@@ -185,15 +178,9 @@ impl Sheet {
 
     /// Returns the unused columns that have a heading or a value.
     pub fn unread_columns(&self) -> Vec<usize> {
-        let mut is_ignored = Vec::new();
-        for row in self.rows.iter().chain([&self.header]) {
-            is_ignored.resize(is_ignored.len().max(row.cells.len()), false);
-            is_ignored.iter_mut().zip(&row.cells).for_each(|(ignored, cell)| *ignored |= !cell.is_blank());
-        }
-        for (_, column) in &self.columns.fields {
-            is_ignored[*column] = false;
-        }
-        (0..is_ignored.len()).filter(|column| is_ignored[*column]).collect()
+        let mut columns = BTreeSet::new();
+        columns.extend(self.rows.iter().chain([&self.header]).flat_map(Row::filled).map(|(column, _)| column));
+        columns.into_iter().filter(|column| self.columns.fields.iter().all(|it| it.1 != *column)).collect()
     }
 
     fn ignored_columns(&self) -> Option<String> {
@@ -211,11 +198,9 @@ impl Sheet {
 
 fn mapping(file: &InputFile, layout: &Layout) -> Result<Mapping, ImportError> {
     let resolve = |(name, heading): &(String, String)| {
-        let known = layout.fields.iter().find(|(_, known)| known == name);
-        known.map(|(field, ..)| (*field, normalized(heading))).ok_or_else(|| {
-            let names: Vec<&str> = layout.fields.iter().map(|(_, name)| *name).collect();
-            let reason = format!("unknown field {name:?}; the fields are {}", names.join(", "));
-            ImportError::InvalidOption { option: layout.columns_option, reason }
+        layout.fields().find(|it| it.1 == name).map(|it| (it.0, normalized(heading))).ok_or_else(|| {
+            let reason = format!("unknown field {name:?}; the fields are {}", list(layout.fields().map(|it| it.1)));
+            ImportError::option(layout.columns_option, reason)
         })
     };
     file.columns.iter().map(resolve).collect()
