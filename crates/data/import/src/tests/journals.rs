@@ -152,6 +152,8 @@ fn different_accounts_are_never_merged() {
     let coded = "Date,Debit,Credit,Amount\n2024-03-01,1,2,5";
     for (chart, journal, expected) in [
         ("Code,Name\n1,a\n2,a", coded, "a > a (2) 500 USD"),
+        ("Code,Name\n1,a: x\n2,b", coded, "a:x > b 500 USD"),
+        ("Code,Name\n1,a\n2,a", "Date,Code,Account,Amount\n2024-03-01,1,a,5\n,2,a,-5", "a > a (2) 500 USD"),
         ("Id,Name\n1,a\n2,b", coded, "a > b 500 USD"),
         ("Name\n1\n2", coded, "Account 1 > Account 2 500 USD"),
         ("Code,Name,Currency\n1,a,EUR\n2,b,EUR", coded, "keeps a in EUR"),

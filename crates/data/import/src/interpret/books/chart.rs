@@ -108,7 +108,10 @@ impl Chart {
                 name = format!("{name} ({code})");
             }
             if name != written {
-                skipped.add(row.line, "renamed, because a name must be unique and must not be a number");
+                skipped.add(
+                    row.line,
+                    "renamed, because the name is repeated, is a number, or has a space next to a colon",
+                );
             }
             let account = self.parse(sheet, row, &name)?;
             if let Some(first) = self.by_name.get(account.name.as_str()).map(|index| &self.accounts[*index]) {
@@ -183,7 +186,7 @@ impl Chart {
             return Ok(*index);
         }
         let mut account = self.account(&name, None)?;
-        if name != text {
+        if text.parse::<u64>().is_ok() {
             if !self.adds_codes {
                 let reason =
                     format!("no account has the code {text}: check --accounts and --account-columns code=HEADING");
@@ -192,6 +195,11 @@ impl Chart {
             account.open.metadata = metadata([(CODE_KEY, text)].into_iter());
         }
         Ok(self.push(account))
+    }
+
+    /// Returns whether a text is the code of one of several accounts that share a name.
+    pub fn tells_apart(&self, name: &str, code: &str) -> bool {
+        self.shared_names.contains(name) && self.by_code.contains_key(&format!("{name} ({code})"))
     }
 
     /// Like [`Self::resolve`], for a row that may also give the account's code and type.
@@ -338,7 +346,11 @@ pub fn metadata<'a>(entries: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<ap
         .collect()
 }
 
-/// Returns the name in the ledger, where a name cannot be a number.
+/// Returns the name in the ledger, where a name cannot be a number or have spaces around its colons.
 fn account_name(text: &str) -> String {
-    if text.parse::<u64>().is_ok() { format!("Account {text}") } else { text.to_owned() }
+    if text.parse::<u64>().is_ok() {
+        format!("Account {text}")
+    } else {
+        text.split(':').map(str::trim).collect::<Vec<_>>().join(":")
+    }
 }

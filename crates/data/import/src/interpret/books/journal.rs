@@ -357,7 +357,13 @@ impl<'a> Reader<'a, '_> {
             // hledger puts balanced virtual postings in brackets, which are not part of the name.
             let name = enclosed('[', ']').unwrap_or(identifier(cell));
             let detail = |other| if field == Field::Account { identifier(self.sheet.cell(row, other)) } else { "" };
-            self.chart.resolve_described(name, detail(Field::Code), detail(Field::Type))
+            // A bare `Code` is read as the reference, but can be the account's.
+            let is_code = detail(Field::Code).is_empty() && self.chart.tells_apart(name, detail(Field::Reference));
+            self.chart.resolve_described(
+                name,
+                detail(if is_code { Field::Reference } else { Field::Code }),
+                detail(Field::Type),
+            )
         };
         account.map_err(|reason| self.sheet.invalid(row, field, reason))
     }

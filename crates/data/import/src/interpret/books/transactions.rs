@@ -183,7 +183,11 @@ impl Builder<'_> {
                 ". If the id column only numbers the rows, specify --columns id="
             }
             (false, _) => "",
-            (true, _) if entry.ends_by_balance && !entry.has_one_memo(self.sheet) => {
+            (true, account)
+                if entry.ends_by_balance
+                    && !entry.has_one_memo(self.sheet)
+                    && (account.is_some() || !self.sheet.columns.has(Field::Memo)) =>
+            {
                 ". If it is a currency exchange, give its rows a transaction id"
             }
             (true, None) => {
