@@ -275,3 +275,16 @@ async fn lots_and_plain_prices_are_imported_at_feature_level_2() {
     firm.import("--suppliers", "Part,Supplier,Lead time,Price\nSCREW,1,4,0.01\n");
     assert_eq!(firm.suppliers(), ["SCREW,,,4,,,,0.01,1"]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn an_import_that_created_only_some_assets_resumes() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let list = "Part,Qty\nOIL,5\nWAX,7\n";
+    let preview = firm.import("--dry-run --stock", list);
+    let oil = preview["entries"].as_array().expect("entries").iter().find(|it| it["code"] == "OIL").expect("a part");
+    firm.ctl(&format!(
+        "asset create --asset-id {} --code OIL --scale 0 --kind material",
+        oil["create_asset"]["asset_id"]
+    ));
+    assert_eq!(firm.import("--stock", list)["balances_counted"], 2);
+}

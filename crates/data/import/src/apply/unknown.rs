@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::apply::identity::{Parts, is_made};
 use crate::apply::known::LedgerState;
-use crate::base::{ImportError, list};
+use crate::base::{DERIVED, ImportError, list};
 use crate::interpret::{BY_CODE, Catalogue, INVENTREE, PartKey};
 use crate::map::UnknownParts;
 use crate::notation::{alike, written};
@@ -53,7 +53,12 @@ pub fn settle(
         catalogue.notes.push(format!("{} was matched to {}", part.name, asset.code));
         false
     });
-    let brings_its_parts = catalogue.boms.is_empty() && unmatched.len() == listed.len();
+    // An interrupted import leaves assets without items. Their parts are still new.
+    let is_unfinished = |key: &&PartKey| {
+        is_there(key, parts) && parts.ids[*key] & DERIVED != 0 && !known.items.contains_key(&parts.ids[*key])
+    };
+    let brings_its_parts =
+        catalogue.boms.is_empty() && unmatched.len() + listed.iter().filter(is_unfinished).count() == listed.len();
     match choice {
         None if unmatched.is_empty() || brings_its_parts => {}
         None => return Err(choice_required(catalogue, &unmatched)),

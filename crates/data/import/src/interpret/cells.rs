@@ -10,7 +10,8 @@ use crate::interpret::naming;
 use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, folded};
 use crate::notation::{
-    DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, readings, today, units, words,
+    DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, format_finest, readings,
+    today, units, words,
 };
 use crate::read::{Row, table};
 
@@ -293,6 +294,7 @@ impl<'a> Reader<'a> {
         let heading = self.heading(field).cloned().unwrap_or_default();
         let (per_field, per) =
             if per.is_empty() { (Field::PricePer, self.columns.text(row, Field::PricePer)) } else { (field, per) };
+        let per = per.trim_start_matches("per ").trim_start_matches("Per ");
         let (count, unit) = match per {
             "" if field == Field::LineTotal => (quantity, String::new()),
             "" => (heading.per.map(Decimal::whole), heading.unit),
@@ -310,9 +312,30 @@ impl<'a> Reader<'a> {
         if is_per_piece && !fact.unit.is_empty() {
             return Err((field, format!("is per piece, but the quantity is in {}", fact.unit)));
         }
-        (fact.price, fact.price_per) = (Some(price.value), count.filter(|count| *count != Decimal::ONE));
+        (fact.price, fact.price_per) =
+            (Some(self.discounted(row, price.value)?), count.filter(|count| *count != Decimal::ONE));
         fact.price_unit = Some(units::canonical(&unit)).filter(|unit| *unit != fact.unit).unwrap_or_default();
         Ok(())
+    }
+
+    /// Deducts the row's discount from its unit price. A line total already includes the discount.
+    fn discounted(&self, row: &Row, price: Decimal) -> Result<Decimal, Invalid> {
+        let discount = self.number_with(row, Field::Discount, |unit| unit == "%")?;
+        let Some(Number { value, unit }) = discount.filter(|_| self.price_field(row) == Field::Price) else {
+            return Ok(price);
+        };
+        if unit.is_empty() && !value.is_zero() && value.approximate() < 1.0 {
+            let option = value_option(&self.columns.name(Field::Discount), "100");
+            return Err((
+                Field::Discount,
+                format!("{value} can be a fraction or a percentage: add a percent sign, or specify {option}"),
+            ));
+        }
+        let share = Decimal::read(&format_finest(Decimal::ONE.at_finest_scale() - value.at_finest_scale() / 100));
+        share
+            .ok()
+            .and_then(|share| price.times(share))
+            .ok_or((Field::Discount, format!("{value}% cannot be deducted from {price}")))
     }
 
     /// Returns the row's losses, or `None` if the file has no columns for them.
@@ -395,7 +418,9 @@ impl<'a> Reader<'a> {
         let text = Some(self.columns.text(row, Field::LeadTime)).filter(|text| !text.is_empty())?;
         let days = self.parse(row, Field::LeadTime, text).ok().and_then(|number| {
             let heading = self.heading(Field::LeadTime).map_or("", |heading| &heading.unit);
-            let unit = [number.unit.as_str(), heading].into_iter().find(|unit| !unit.is_empty());
+            let unit = [number.unit.as_str(), self.columns.text(row, Field::LeadUnit), heading]
+                .into_iter()
+                .find(|unit| !unit.is_empty());
             u32::try_from(number.value.at(0).ok()?).ok()?.checked_mul(unit.map_or(Some(1), units::working_days)?)
         });
         if days.is_none() {

@@ -16,6 +16,7 @@ pub mod part;
 pub mod prices;
 pub mod problems;
 pub mod rows;
+pub mod sections;
 pub mod tree;
 
 pub use catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};

@@ -67,7 +67,12 @@ pub fn row_questions(problems: &[(usize, Question)], sheet: &Sheet<'_>) -> Vec<Q
             let option = if option == KEEP_ROWS { sheet.option(option, &lines) } else { option.clone() };
             question = question.answer(option, condition);
         }
-        questions.push(question.answer(sheet.option("--skip-rows", &lines), "if these rows do not count"));
+        questions.push(
+            question.answer(
+                sheet.option("--skip-rows", &lines),
+                "if these rows do not count, and do not affect the others",
+            ),
+        );
     }
     questions
 }

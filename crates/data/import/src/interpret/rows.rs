@@ -7,13 +7,12 @@ use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
+use crate::interpret::sections::{self, Section};
 use crate::interpret::tree;
 use crate::map::shape::is_harmless_heading;
 use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number};
-use crate::notation::vocabulary::{
-    CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, OPTIONAL, TOTALS, folded,
-};
-use crate::notation::{Decimal, Number, designators, mentions, units, words};
+use crate::notation::vocabulary::{CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, TOTALS, folded};
+use crate::notation::{Decimal, Number, designators, mentions, words};
 use crate::read::{Cell, Row};
 
 /// A table is wide if its typical row has at least this many filled cells. In a wide table, a row with only a name is
@@ -94,6 +93,7 @@ struct Classifier<'a, 'r> {
     follows_text: bool,
     /// Whether a row has been read as a part, with or without success.
     has_begun: bool,
+    section: Section<'a>,
 }
 
 /// Returns a table's entries and the lines of its totals. The rows that stop the import are added to `problems`.
@@ -118,6 +118,7 @@ pub fn read<'a>(
         last_part: rows.iter().rposition(|row| columns.cell(row, reader.quantity_field()).has_digit()).unwrap_or(0),
         follows_text: false,
         has_begun: false,
+        section: Section::Plain,
     };
     let name = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field)).unwrap_or(Field::Name);
     let is_named = |row: &&Row| row.line > columns.header.line && !columns.cell(row, name).is_blank();
@@ -147,29 +148,13 @@ fn doubt(reason: impl std::fmt::Display) -> Stop {
     Stop::Row(Question::new(format!(" {reason}")).answer(KEEP_ROWS, "if these rows count"))
 }
 
-/// Returns whether a heading has a multiplier, as in `Leg (x4)`, `Leg x 4`, `Leg (4 pcs)` or `Leg (4)`.
-fn has_multiplier(text: &str) -> bool {
-    let letters: Vec<char> = text.chars().collect();
-    let class = |letter: &char| (letter.is_ascii_digit(), letter.is_alphabetic(), letter.is_whitespace());
-    let runs = letters.chunk_by(|one, next| class(one) == class(next)).filter(|run| !run[0].is_whitespace());
-    let tokens: Vec<String> = runs.map(|run| run.iter().collect::<String>().to_lowercase()).collect();
-    let token = |index: Option<usize>| index.and_then(|index| tokens.get(index)).map_or("", String::as_str);
-    let is_times =
-        |word: &str| word.contains(['×', '*']) || ["x", "qty", "times", "off", "mal", "fois"].contains(&word);
-    (0..tokens.len()).filter(|index| tokens[*index].parse::<u32>().is_ok_and(|times| times > 1)).any(|index| {
-        let (before, after) = (token(index.checked_sub(1)), token(Some(index + 1)));
-        let is_counted = units::is_known(after) && !units::is_measure(after);
-        is_times(before)
-            || is_times(after)
-            || is_counted
-            || before.ends_with(['(', '（']) && after.starts_with([')', '）'])
-    })
-}
-
 impl<'a> Classifier<'a, '_> {
     fn row(&mut self, index: usize) -> Result<(), Stop> {
         let (row, sheet) = (&self.rows[index], self.reader.sheet);
         if sheet.skipped.contains(row.line) {
+            if row.filled().nth(1).is_none() {
+                self.section = Section::Plain;
+            }
             self.exclude(row, "--skip-rows");
             return Ok(());
         }
@@ -191,6 +176,8 @@ impl<'a> Classifier<'a, '_> {
         }
         let exclusion = match self.columns.kind {
             Kind::Bill if is_kept => None,
+            // A row with one cell may be the next heading, so it remains a question.
+            _ if self.section == Section::Excluded && row.filled().nth(1).is_some() => Some("excluded by its section"),
             Kind::Bill if !self.is_placed(row)? => Some("not placed"),
             Kind::Bill => self.reader.exclusion(row),
             Kind::Supplier if !is_kept => self.reader.exclusion(row),
@@ -214,7 +201,12 @@ impl<'a> Classifier<'a, '_> {
             self.check_certain(index, value)?;
         }
         self.reader.check_currency(row).map_err(Stop::File)?;
-        let fact = self.reader.part(row, quantity.as_ref(), self.remarks)?;
+        let mut fact = self.reader.part(row, quantity.as_ref(), self.remarks)?;
+        match self.section {
+            Section::Blocked => fact.is_blocked = true,
+            Section::Location(name) => name.clone_into(&mut fact.location),
+            Section::Plain | Section::Excluded => {}
+        }
         let (optional, loss) = (self.reader.flag(row, Field::Optional)?, self.reader.loss(row, &fact.unit)?);
         self.note(&fact, row, value);
         value.into_iter().for_each(|value| self.quantities.add(value));
@@ -257,7 +249,8 @@ impl<'a> Classifier<'a, '_> {
 
     /// Returns the reason to ignore a row that is not a part, such as "total or charge". Returns `None` for a part.
     fn other_than_part(&mut self, index: usize, is_kept: bool) -> Result<Option<&'static str>, Stop> {
-        let (row, columns) = (&self.rows[index], self.columns);
+        let row = &self.rows[index];
+        let columns = self.columns;
         if !row.cells.iter().any(|cell| cell.text.contains(char::is_alphanumeric)) {
             return Ok(Some("ruled line"));
         }
@@ -283,31 +276,26 @@ impl<'a> Classifier<'a, '_> {
         let is_counted =
             quantity.is_some() && self.reader.quantity_field() == Field::Designators && second.is_some_and(is_text);
         let has_designators = is_counted || designators::is_list(columns.text(row, Field::Designators));
-        if second.is_none()
-            && !is_number(first)
-            && (is_above || !has_quantity && !has_designators && (!is_named || self.is_heading(index, first)))
-        {
-            let changes_parts = has_multiplier(&first.text)
-                || mentions(&first.text, &OPTIONAL)
-                || mentions(&first.text, &NOT_PLACED)
-                || units::is_measure(&first.text);
+        if second.is_none() && !is_number(first) && (is_above || !has_quantity && !has_designators) {
+            let settings = self.reader.sheet.settings;
+            let is_heading = is_above || !is_named || self.is_heading(index, first);
             let has_parts = self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
-            if has_parts && columns.kind == Kind::Stock && words::mentions_blocked(&first.text) {
-                let reason = format!(
-                    ": {:?} may mean that the stock below it is blocked, which requires a status column. Without this \
-                     row, that stock is available",
-                    first.text
-                );
-                return Err(Stop::Row(reason.into()));
+            let section = Section::of(&first.text, settings);
+            if let Some(question) = sections::question(&first.text, columns).filter(|_| has_parts && section.is_none())
+            {
+                if is_heading {
+                    return Err(Stop::Row(question));
+                }
+                if settings.missing_quantity.is_none() || !question.answers.is_empty() {
+                    return Err(Stop::Row(
+                        question.answer(KEEP_ROWS, "if the row is a part; also specify --missing-quantity"),
+                    ));
+                }
             }
-            if changes_parts && has_parts && columns.kind.has_quantities() {
-                let reason = format!(
-                    ": {:?} may change the quantities below it. If they are already correct, this row can be ignored",
-                    first.text
-                );
-                return Err(Stop::Row(reason.into()));
+            if is_heading || section.is_some() {
+                self.section = section.unwrap_or_default();
+                return Ok(Some(HEADING));
             }
-            return Ok(Some(HEADING));
         }
         let is_label = first.text.ends_with([':', '：']) && cells.next().is_none() && !has_quantity;
         let is_empty = !is_named && !has_designators && (!has_quantity || quantity.is_some_and(Decimal::is_zero));
@@ -468,6 +456,13 @@ impl<'a> Classifier<'a, '_> {
         }
         if self.columns.kind == Kind::Bill && CHARGES.contains(&folded(self.name(row))) {
             return Err(doubt(format_args!("may be a charge ({:?}) or a part", self.name(row))));
+        }
+        if self.columns.kind == Kind::Supplier
+            && self.columns.has(Field::Supplier)
+            && self.columns.cell(row, Field::Supplier).is_blank()
+            && self.columns.cell(row, Field::Price).has_digit()
+        {
+            return Err(doubt("has a price but no supplier, unless you specify --fill-down"));
         }
         if row.is_hidden {
             return Err(doubt("is hidden"));

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::notation::{designators, readings, units, words};
+use crate::notation::vocabulary::LEVEL_LABELS;
+use crate::notation::{DecimalMark, Style, designators, readings, units, words};
 use crate::read::{Cell, Kind, Row};
 
 /// The values of one column in the rows that describe parts.
@@ -193,9 +194,19 @@ pub fn level(text: &str) -> Option<u32> {
         return u32::try_from(text.chars().filter(|letter| *letter != ' ').count()).ok().filter(|count| *count > 0);
     }
     let (word, number) = rest.split_at(rest.find(|letter: char| letter.is_ascii_digit())?);
-    let is_word =
-        ["", "l", "lv", "lvl", "level", "ebene", "stufe", "niveau"].contains(&word.trim().to_lowercase().as_str());
+    let is_word = word.trim().is_empty() || LEVEL_LABELS.contains(&word.trim().to_lowercase());
     number.parse::<u16>().ok().filter(|_| is_word).map(u32::from)
+}
+
+/// Reads a cell as a number for comparisons only. An empty cell is 0.
+pub fn amount(row: &Row, column: usize) -> Option<f64> {
+    let text = &row.cell(column).text;
+    if words::is_placeholder(text) {
+        return Some(0.0);
+    }
+    let read = |mark| Style::fixed(mark).read(text.trim_start_matches(['-', '+'])).ok();
+    let size = read(DecimalMark::Point).or_else(|| read(DecimalMark::Comma))?.value.approximate();
+    Some(if text.starts_with('-') { -size } else { size })
 }
 
 #[cfg(test)]

@@ -91,6 +91,9 @@ fields! {
     Status = "status",
     Supplier = "supplier",
     LeadTime = "lead-time",
+    LeadUnit = "lead-time-unit",
+    /// A percentage that is deducted from the price.
+    Discount = "discount",
     OrderMinimum = "order-minimum",
     OrderMultiple = "order-multiple",
     /// The quantity from which a supplier's price applies.
@@ -155,7 +158,7 @@ impl Field {
             ParentId | ParentNumber | ParentName | Times | Output | Designators | Level | RowId | Optional
             | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
             | TotalQuantity | AlternateFor => kind == Kind::Bill,
-            ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
+            ValidFrom | ValidTo | Discount => matches!(kind, Kind::Bill | Kind::Supplier),
             Status => kind != Kind::Item,
             Location | Lot | Expiry | Blocked => kind == Kind::Stock,
             Quantity | LineTotal => kind.has_quantities(),
@@ -293,7 +296,7 @@ fn exact(text: &str, kind: Kind) -> Vec<Meaning> {
     let tables: &[(&str, usize)] = match kind {
         Kind::Bill => &[("bill-otherwise", PARTIAL_RANK)],
         Kind::Stock => &[("stock", 0), ("stock-otherwise", PARTIAL_RANK)],
-        Kind::Supplier => &[("supplier", 0)],
+        Kind::Supplier => &[("supplier", 0), ("supplier-otherwise", PARTIAL_RANK)],
         Kind::Item => &[],
     };
     for (table, penalty) in tables {

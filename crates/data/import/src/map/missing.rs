@@ -1,4 +1,4 @@
-//! Suggests columns for a table in which no part or no quantity was recognized.
+//! Suggests columns for a table in which no part, quantity or line total was recognized.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, hints};
 use crate::map::{flows, products, side_by_side};
 use crate::notation::mentions;
-use crate::notation::vocabulary::{BALANCES, COMPONENTS, LIMITS, NOT_IDENTIFYING, REMARKS};
+use crate::notation::vocabulary::{BALANCES, COMPONENTS, LIMITS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES};
 use crate::read::{Cell, Row};
 
 /// Returns the error for a table without a part column or a quantity column. It suggests columns by their values.
@@ -87,4 +87,25 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     }
     Question::new(text + &other)
         .answer(format!("--columns {option}"), "if that is what they hold; otherwise name other columns")
+}
+
+/// Returns an unread column of money in which at least half of the rows have their quantity times their price.
+pub fn line_total(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usize> {
+    const HALF_CENT: f64 = 0.005;
+    let column_of = |field| fields.iter().find(|it| it.0 == field).map(|it| it.1);
+    let quantity = column_of(Field::Quantity).filter(|_| column_of(Field::LineTotal).is_none())?;
+    let price = column_of(Field::Price)?;
+    let agrees = |row: &Row, column| {
+        let total = evidence::amount(row, column).filter(|total| *total > 0.0)?;
+        Some((evidence::amount(row, quantity)? * evidence::amount(row, price)? - total).abs() < HALF_CENT)
+    };
+    let unread = (0..header.names.len())
+        .filter(|column| !header.dismissed.contains(column) && fields.iter().all(|it| it.1 != *column));
+    unread.filter(|it| mentions(&header.names[*it], &MONEY) && !mentions(&header.names[*it], &SALES_PRICES)).find(
+        |column| {
+            let multiples = rows.iter().filter(|row| evidence::whole(&row.cell(quantity).text) != Some(1));
+            let results: Vec<bool> = multiples.filter_map(|row| agrees(row, *column)).collect();
+            results.contains(&true) && results.iter().filter(|it| **it).count() * 2 >= results.len()
+        },
+    )
 }

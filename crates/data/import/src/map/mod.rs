@@ -21,7 +21,7 @@ pub mod titles;
 pub mod values;
 
 pub use columns::Columns;
-pub use evidence::{Values, is_number, is_position, level, position};
+pub use evidence::{Values, amount, is_number, is_position, level, position};
 pub use headings::{Field, Heading, IDENTITY, Kind, PARENTS, hints};
 pub use options::{Options, UnknownLocations, UnknownParts, UnlistedLots};
 pub use settings::SimilarRows;

@@ -20,7 +20,7 @@ use crate::notation::vocabulary::{
     HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
     Words, folded, groups,
 };
-use crate::notation::{currencies, mentions, words};
+use crate::notation::{currencies, mentions, units, words};
 use crate::read::{Cell, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
@@ -71,16 +71,20 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result
     let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
     let value = columns.column(Field::LineTotal).filter(|it| table.is_unpriced() && is_value(*it));
     questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
-    questions.extend([table.counted_designators(), table.row_numbers(), table.indentation()].into_iter().flatten());
+    questions.extend(
+        [table.missing_supplier(), table.counted_designators(), table.row_numbers(), table.indentation()]
+            .into_iter()
+            .flatten(),
+    );
     Ok(questions)
 }
 
 /// Returns the questions about the titles that may change a table's prices or quantities.
 pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Question> {
-    let currency = if columns.has_any(&[Field::Price, Field::LineTotal]) { currency } else { "" };
+    let is_priced = columns.has_any(&[Field::Price, Field::LineTotal]);
     let mut questions = Vec::new();
     for title in titles {
-        questions.extend(title.check_money(currency));
+        questions.extend(title.check_money(|codes| is_priced && !currencies::includes(codes, currency)));
         if columns.kind == Kind::Bill
             && !columns.has_any(&[Field::Output, Field::Designators, Field::TotalQuantity])
             && title.line < columns.header.line
@@ -147,8 +151,11 @@ impl<'a> Audit<'a> {
         let columns = self.columns;
         let name = self.header.name(column);
         let values = self.values(column);
+        let is_hinted = hints(&name, columns.kind)
+            .iter()
+            .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
         if values.is_empty()
-            || self.is_copy(column)
+            || self.is_copy(column) && !is_hinted
             || self.header.program.is_some_and(|program| program.is_harmless(&name))
         {
             return None;
@@ -174,9 +181,6 @@ impl<'a> Audit<'a> {
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
         let is_reference = columns.kind == Kind::Bill && parts.any(|part| values.refer_to(part));
         let shape = if is_reference { Shape::References } else { Shape::of(&name, values) };
-        let is_hinted = hints(&name, columns.kind)
-            .iter()
-            .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
         let matters = match shape {
             Shape::Currencies => {
                 columns.has_any(&[Field::Price, Field::LineTotal])
@@ -194,17 +198,16 @@ impl<'a> Audit<'a> {
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
             Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
-            Shape::Flags if is_idle_flag(&name, values) && (columns.kind == Kind::Bill || values.all(is_number)) => {
+            Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
                 is_hinted
             }
             Shape::Numbers | Shape::Units => true,
-            _ if !columns.kind.has_quantities() => false,
+            _ if columns.kind == Kind::Item => false,
             Shape::Codes if columns.kind == Kind::Stock && !columns.has(Field::Lot) => true,
-            Shape::Inert => is_hinted && !values.all(is_number),
-            Shape::Text | Shape::Codes => is_hinted,
+            Shape::Inert | Shape::Text | Shape::Codes => is_hinted,
             // A label that all lines share does not single out any of them.
             Shape::Labels
-                if columns.kind == Kind::Bill
+                if columns.kind != Kind::Stock
                     && values.is_constant()
                     && self.rows.len() > 1
                     && !values.all(|cell| currencies::of_price(&cell.text).is_some()) =>
@@ -237,16 +240,23 @@ impl<'a> Audit<'a> {
                 words::flag(&row.cell(column).text) == Some(false) && self.columns.text(row, Field::Quantity) != "0"
             };
             let is_attribute = is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS, &LIMITS]);
-            return is_stock && !is_attribute && self.rows.iter().any(is_denied);
+            return (is_stock || self.columns.kind == Kind::Supplier)
+                && !is_attribute
+                && self.rows.iter().any(is_denied);
         }
         let is_quantity = self.meanings(column).contains(&Field::Quantity) && !self.columns.is_chosen(Field::Quantity);
         // Next to incoming and outgoing quantities, `Balance` or `Available` may be the closing stock.
         let is_derived =
             lookup("stock-otherwise", &key(&name)).is_some() && flows::flows(self.header, Kind::Stock).is_none();
         let is_count = is_stock && is_quantity && !is_derived && !flows::is_term(self.header, Kind::Stock, column);
-        let is_lead_time = self.columns.kind == Kind::Supplier
-            && !self.columns.has(Field::LeadTime)
-            && hints(&name, Kind::Supplier).contains(&Field::LeadTime);
+        let is_missing_term = |field: &Field| {
+            (*field == Field::Discount || self.columns.kind == Kind::Supplier) && !self.columns.has(*field)
+        };
+        let is_term =
+            hints(&name, self.columns.kind).iter().any(is_missing_term) && !values.all(|cell| cell.text == "0");
+        let is_unit = self.columns.has(Field::LeadTime)
+            && values.most(|cell| units::working_days(&cell.text).is_some())
+            || self.columns.has(Field::Price) && values.most(|cell| cell.text.to_lowercase().starts_with("per "));
         let is_cost = mentions(&name, &COSTS) && !mentions(&name, &SALES_PRICES);
         let is_basis = key(&name).ends_with("per") || values.all(|cell| cell.text.trim_end_matches('0') == "1");
         // Next to a cost, a price is usually the sales price.
@@ -255,9 +265,10 @@ impl<'a> Audit<'a> {
             && self.columns.has(Field::Price)
             && mentions(&name, &PURCHASE_PRICES)
             && !mentions(&self.columns.name(Field::Price), &PURCHASE_PRICES);
-        is_cost && shape == Shape::Units
+        is_unit
+            || is_cost && shape == Shape::Units
             || values.most(Cell::has_digit)
-                && (is_count || is_lead_time || is_cost && (is_basis || is_better || self.is_unpriced()))
+                && (is_count || is_term || is_cost && (is_basis || is_better || self.is_unpriced()))
     }
 
     /// Returns the further options that a column requires if it is assigned to a field.
@@ -285,12 +296,12 @@ impl<'a> Audit<'a> {
                 Kind::Stock => {
                     BLOCKED.contains(&word) || DOUBTFUL_STOCK.contains(&word) || words::mentions_blocked(&cell.text)
                 }
-                Kind::Bill => {
+                Kind::Bill | Kind::Supplier => {
                     EXCLUDED.contains(&word)
                         || DOUBTFUL.contains(&word)
                         || OPTIONAL.contains(&word) && !self.columns.has(Field::Optional)
                 }
-                Kind::Supplier | Kind::Item => false,
+                Kind::Item => false,
             }
         })
     }
@@ -328,7 +339,7 @@ impl<'a> Audit<'a> {
             | Field::LeadTime
             | Field::Structure => true,
             Field::Location | Field::Lot | Field::ParentName if columns.has(field) => true,
-            Field::Expiry | Field::ValidTo | Field::Blocked | Field::TotalQuantity => !columns.kind.has_quantities(),
+            Field::Expiry | Field::ValidTo | Field::Blocked | Field::TotalQuantity => columns.kind == Kind::Item,
             _ => !field.applies_to(columns.kind),
         }
     }
@@ -365,6 +376,26 @@ impl<'a> Audit<'a> {
             question = question.answer(self.header.assign_option(field, column), condition);
         }
         or_ignore(question, self.header.ignore_option(column))
+    }
+
+    /// Asks about a supplier list that names no suppliers, and so would store no terms.
+    fn missing_supplier(&self) -> Option<Question> {
+        let columns = self.columns;
+        if columns.kind != Kind::Supplier
+            || columns.has(Field::Supplier)
+            || self.settings.columns.0.iter().any(|it| it.0 == Field::Supplier)
+        {
+            return None;
+        }
+        let mut question = Question::new("has no supplier column");
+        for column in columns
+            .columns(Field::SupplierNumber)
+            .chain(columns.columns(Field::Maker))
+            .chain(columns.ignored.iter().copied())
+        {
+            question = question.answer(self.header.assign_option(Field::Supplier, column), "if it names the suppliers");
+        }
+        Some(question.answer("--columns supplier=", "to import only the items, with their costs and lead times"))
     }
 
     /// Asks before it counts the entries of a column that may not hold designators.

@@ -24,14 +24,14 @@ impl Title {
             .answer(&self.skip, "if the title does not apply")
     }
 
-    /// Asks about a title that scales the amounts, or gives them another currency than `currency`.
-    pub fn check_money(&self, currency: &str) -> Option<Question> {
+    /// Asks about a title that scales the amounts, or gives them a currency whose codes `is_foreign` accepts.
+    pub fn check_money(&self, is_foreign: impl Fn(&str) -> bool) -> Option<Question> {
         let is_labelled = mentions(&self.text, &CURRENCY_LABELS) || !self.text.contains(' ');
         let words = || self.text.split_whitespace();
         let mut named = words().filter(|word| is_labelled || word.starts_with('(')).filter_map(currencies::of_label);
         let is_scaled = mentions(&self.text, &SCALES)
             || words().any(|it| it.contains("000") && it.matches(char::is_numeric).count() == 3 && it != "000");
-        (is_scaled || named.any(|codes| !currencies::includes(codes, currency)))
+        (is_scaled || named.any(is_foreign))
             .then(|| self.question("may change all amounts. Write them in full, and check --currency"))
     }
 

@@ -10,7 +10,7 @@ use crate::notation::vocabulary::{
     APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, MINOR_UNITS, POSTED, SCALES, UNPOSTED, USABLE, Words,
     folded,
 };
-use crate::notation::{readings, units, words};
+use crate::notation::{readings, today, units, words};
 use crate::read::Cell;
 
 /// The maximum number of unknown values of one column that are asked about at a time.
@@ -22,8 +22,8 @@ const EMPTY: &str = "(empty)";
 pub struct Binary {
     /// For true and for false: the meaning in `--value`, its condition, and the known values.
     meanings: [(&'static str, &'static str, &'static Words); 2],
-    /// The marks that mean true. If there are any, yes and no are accepted too.
-    marks: &'static [&'static str],
+    /// Reads the marks and flags that are not words.
+    mark: fn(&str) -> Option<bool>,
     /// Whether an empty cell can mean that the row is not approved yet.
     requires_approval: bool,
 }
@@ -31,12 +31,12 @@ pub struct Binary {
 pub static STOCK_STATUS: Binary = Binary {
     meanings: [("available", "if that stock can be used", &USABLE), ("blocked", "if it cannot", &BLOCKED)],
     requires_approval: true,
-    marks: &["", "-"],
+    mark: status_mark,
 };
 pub static LINE_STATUS: Binary = Binary {
     meanings: [("include", "if the product requires such lines", &INCLUDED), ("exclude", "if it does not", &EXCLUDED)],
     requires_approval: false,
-    marks: &["", "-"],
+    mark: status_mark,
 };
 pub static ENTRY_STATUS: Binary = Binary {
     meanings: [
@@ -46,13 +46,28 @@ pub static ENTRY_STATUS: Binary = Binary {
     requires_approval: true,
 
     // hledger marks cleared and pending entries, and counts both.
-    marks: &["", "-", "*", "!"],
+    mark: |text| ["*", "!"].contains(&text).then_some(true).or(status_mark(text)),
 };
+pub static VOID: Binary = Binary { meanings: ENTRY_STATUS.meanings, requires_approval: false, mark: void_mark };
 pub static SIDE: Binary = Binary {
     meanings: [("debit", "if it marks a debit", &DEBITS), ("credit", "if it marks a credit", &CREDITS)],
     requires_approval: false,
-    marks: &[],
+    mark: |_| None,
 };
+
+fn status_mark(text: &str) -> Option<bool> {
+    // Codes differ between programs: `N` can mean new, and `x` done or deleted.
+    let is_code = text.contains(char::is_numeric) || ["x", "n"].contains(&folded(text).as_str());
+    ["", "-"].contains(&text).then_some(true).or(words::flag(text).filter(|_| !is_code))
+}
+
+/// Returns whether an entry counts, given its cell under a heading such as `Voided` or `Deleted at`.
+fn void_mark(text: &str) -> Option<bool> {
+    // Databases use 1970 or 9999 for "never".
+    let is_event = readings(text, None).iter().any(|day| (1..=today()).contains(day));
+    let flag = words::flag(text).or(is_event.then_some(true));
+    words::is_placeholder(text).then_some(true).or(flag.map(|is_void| !is_void))
+}
 
 impl Binary {
     /// Returns whether a value has the first meaning, or `None` if it is unknown.
@@ -69,10 +84,7 @@ impl Binary {
         if text.split_once(['(', '-', ':']).is_some_and(|(status, _)| self.meanings[1].2.contains(&folded(status))) {
             return Some(false);
         }
-        // Codes differ between programs: `N` can mean new, and `x` done or deleted.
-        let is_code = text.contains(char::is_numeric) || word == "x" || word == "n";
-        let flag = words::flag(text).filter(|_| !is_code && !self.marks.is_empty());
-        self.marks.contains(&text).then_some(true).or(flag)
+        (self.mark)(text)
     }
 
     /// Returns a question for each unknown value of a column.

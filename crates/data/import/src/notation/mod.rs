@@ -12,4 +12,4 @@ pub use currencies::SIGNS;
 pub use dates::{DateOrder, DateStyle, has_two_digit_year, looks_like_date, readings, today};
 pub use numbers::{Decimal, DecimalMark, MINUS_SIGNS, Number, PLACES_MAX, Style, format_finest};
 pub use units::{canonical, is_measure};
-pub use words::{alike, ascii, flag, is_east_asian, is_placeholder, mentions, plain, words, written};
+pub use words::{alike, ascii, is_east_asian, is_placeholder, mentions, plain, words, written};

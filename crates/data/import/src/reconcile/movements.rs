@@ -5,24 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::{Question, report};
 use crate::map::flows::{Flow, error, flow, flows};
-use crate::map::{Columns, Field, IDENTITY, Kind, Sheet, Values, hints};
+use crate::map::{Columns, Field, IDENTITY, Kind, Sheet, Values, amount, hints};
 use crate::notation::vocabulary::{COUNT_DATES, OTHER_DATES, PERIODS, folded};
-use crate::notation::{DecimalMark, Style, mentions, readings, words};
+use crate::notation::{mentions, readings};
 use crate::read::Row;
 
 /// The length of the longest list of lines that an error message suggests.
 const LINES_BYTES_MAX: usize = 300;
-
-/// Reads a cell as a number for comparisons only. An empty cell is 0.
-fn amount(row: &Row, column: usize) -> Option<f64> {
-    let text = &row.cell(column).text;
-    if words::is_placeholder(text) {
-        return Some(0.0);
-    }
-    let read = |mark| Style::fixed(mark).read(text.trim_start_matches(['-', '+'])).ok();
-    let size = read(DecimalMark::Point).or_else(|| read(DecimalMark::Comma))?.value.approximate();
-    Some(if text.starts_with('-') { -size } else { size })
-}
 
 /// Returns whether `end` is `start` plus the incoming and less the outgoing quantity in a row.
 fn adds_up(start: Option<f64>, row: &Row, [inward, outward]: [usize; 2], end: Option<f64>) -> bool {

@@ -196,7 +196,9 @@ impl PartsTable<'_> {
         let lines: BTreeSet<usize> = self.unexplained_totals(Field::Price, false).iter().map(|it| it.0.line).collect();
         let mut totals = self.unexplained_totals(Field::Price, true);
         totals.retain(|(row, _)| {
-            lines.contains(&row.line) && row.cells.iter().any(is_text) && !self.reader.columns.has(Field::LineTotal)
+            lines.contains(&row.line)
+                && (row.cells.iter().any(is_text) || self.totals.contains(&(row.line - 1)))
+                && !self.reader.columns.has(Field::LineTotal)
         });
         totals
     }

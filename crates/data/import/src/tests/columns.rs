@@ -8,6 +8,10 @@ fn lines_that_a_product_does_not_require_are_left_out() {
     for list in ["Part,Qty,Alternate For\nA,4,\nB,4,A", "Part,Qty,Status\nB,4,Removed\nA,4,Active"] {
         assert_eq!(read_with(list, &[]).0, "BOARD = 4 A");
     }
+    assert_settled("Part,Qty\nA,4\nDo not populate,\nB,1", ("value", "Do not populate=exclude"), "BOARD = 4 A");
+    let sections = "Part,Qty\nA,4\nSpares,\nB,1\nFrame,\nC,2";
+    assert!(error(sections, &[("value", "Spares=exclude")]).contains("--skip-rows 5"));
+    assert_eq!(read_with(sections, &[("value", "Spares=exclude"), ("skip-rows", "5")]).0, "BOARD = 4 A + 2 C");
     assert_settled("Part,Qty,SMT Populate\nA,4,Yes\nB,3,No", ("columns", "placed=SMT Populate"), "BOARD = 4 A");
     assert_settled("Part,Qty,Status\nA,4,Active\nB,3,Old", ("value", "Old=exclude"), "BOARD = 4 A");
     assert_settled(
@@ -116,6 +120,8 @@ fn a_line_is_neither_dropped_nor_added_by_a_guess() {
         ("Quantities for 10 frames\nPart,Qty\nA,20", "may be a batch size"),
         ("Part,Qty\nA,2\nShipping,1", "may be a charge"),
         ("Part,Qty,Price\nA,2,1\nB,3,2\nTotal,,12", "add up to 8"),
+        ("Part,Qty,Price\nA,2,1\nB,3,2\n,,Total\n,,12", "add up to 8"),
+        ("Part,Qty,Unit price,Material cost\nA,70,0.62,4.34\nB,2,1,2", "4.34 is not 70 at 0.62"),
         ("Part,Qty,Lead Time\nA,1,6\nA,2,1", "--columns lead-time="),
     ] {
         assert!(error(list, &[]).contains(cause), "{list}");

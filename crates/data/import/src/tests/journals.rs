@@ -111,6 +111,10 @@ fn any_column_can_exclude_an_entry() {
     assert_eq!(legs("", journal("Deleted", "No", "Yes"), &[("columns", "void=Deleted")]), "a > b 500 USD");
     assert_contains(&legs("", journal("Curr", "USD", "EUR"), &[("metadata", "Curr")]), &["currency=Curr"]);
     assert_eq!(legs("", journal("Zork,is_manual,Void", "0,1,0", "0,0,0"), &[]), "a > b 500 USD, a > b 700 USD");
+    let void = ("columns", "void=Voided");
+    assert_contains(&legs("", journal("Voided", "f", "t"), &[void]), &["--value f=include"]);
+    assert_eq!(legs("", journal("Voided", "f", "t"), &[void, ("value", "f=include;t=exclude")]), "a > b 500 USD");
+    assert_contains(&legs("", journal("Curr", "USD", "CAD").replace(",7,", ",$7,"), &[]), &["currency=Curr"]);
     let both = journal("Status,Approval", "Posted,Approved", "Voided,Approved");
     assert_eq!(legs("", both, &[("columns", "status=Approval")]), "a > b 500 USD");
 }
@@ -154,6 +158,9 @@ fn different_accounts_are_never_merged() {
         ("Code,Name\n1,a\n2,a", coded, "a > a (2) 500 USD"),
         ("Code,Name\n1,a: x\n2,b", coded, "a:x > b 500 USD"),
         ("Code,Name\n1,a\n2,a", "Date,Code,Account,Amount\n2024-03-01,1,a,5\n,2,a,-5", "a > a (2) 500 USD"),
+        ("", "Date,Account,Account name,Amount\n2024-03-01,1,a,5\n,2,b,-5", "a > b 500 USD"),
+        ("", "Date,Zork,Account,Foo,Bar\n2024-03-01,1001,a,5,\n2024-03-01,1001,b,,5", "debit=Foo,credit=Bar"),
+        ("", "txnidx,date,account,amount\n1,2024-03-01,(a),5", "--skip-rows 2"),
         ("Id,Name\n1,a\n2,b", coded, "a > b 500 USD"),
         ("Name\n1\n2", coded, "Account 1 > Account 2 500 USD"),
         ("Code,Name,Currency\n1,a,EUR\n2,b,EUR", coded, "keeps a in EUR"),

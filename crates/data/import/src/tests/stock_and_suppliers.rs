@@ -57,6 +57,12 @@ fn ambiguous_stock_names_its_option() {
         ("Part,Qty,Location\nGlue,2,Quarantine", ("value", "Quarantine=blocked"), "2 Glue Quarantine blocked"),
         ("Part,Qty,Last Updated\nGlue,9,2026-11-30\nGlue,8,2026-12-31", ("skip-rows", "2"), "8 Glue"),
         ("Part,Qty\nGlue,2\nGlue,2", ("skip-rows", "3"), "2 Glue"),
+        (
+            "Part,Qty\nTape,1\nQuarantine,\nGlue,2\nShop:,\nWax,7",
+            ("value", "Quarantine=blocked"),
+            "1 Tape; 2 Glue blocked; 7 Wax",
+        ),
+        ("SKU,warehouse_id,Qty\n1,1,5\n2,2,7\n3,3,4", ("columns", "location=warehouse_id"), "5 1 1; 7 2 2; 4 3 3"),
         ("Part,Qty\nGlue,-1\nTape,2", ("skip-rows", "2"), "2 Tape"),
     ] {
         assert!(stock(text, &[]).is_err_and(|error| error.contains(&format!("--{name}"))), "{text}");
@@ -167,6 +173,10 @@ fn no_term_of_a_supplier_is_dropped() {
     for (headings, cells, advice) in [
         ("Price,Curr", "100,JPY", "currency=Curr"),
         ("Price,Currency", "100,yen", "--value yen=CODE"),
+        ("Price,Approved", "2,No", "status=Approved"),
+        ("Price,Quote Expires", "2,2020-01-31", "valid-to=Quote Expires"),
+        ("Price,Price Basis", "12,per 100", "price-per=Price Basis"),
+        ("Price,Discount", "10,40", "discount=Discount"),
         ("Supplier Price", "12.00", "price=Supplier Price"),
         ("Avg Lead Time", "20", "lead-time=Avg Lead Time"),
         ("Price,Valid To", "2,2020-12-31", "may not apply today"),
@@ -176,4 +186,14 @@ fn no_term_of_a_supplier_is_dropped() {
         let options = Options { suppliers: vec![file("suppliers", text.as_bytes())], ..options(&[], &[], None) };
         assert!(rows(options, &[]).is_err_and(|error| error.contains(advice)), "{text}");
     }
+}
+
+#[test]
+fn other_columns_qualify_the_terms_of_a_supplier() {
+    let list = |text: &str| Options { suppliers: vec![file("suppliers", text.as_bytes())], ..options(&[], &[], None) };
+    let text = "Part,supplier_id,Price,Basis,Discount,Lead Time,Lead Time Unit\nA,S-7,10,per 100,40,6,weeks";
+    let row = rows(list(text), &[("columns", "price-per=Basis,discount=Discount")]).expect("rows").remove(0);
+    assert_eq!([row.supplier, number(row.price), number(row.price_per)], ["S-7", "6", "100"]);
+    assert_eq!(row.lead_days, Some(30));
+    assert!(rows(list("Part,Company,Price\nA,Acme,2"), &[]).is_err_and(|error| error.contains("supplier=Company")));
 }

@@ -146,7 +146,9 @@ impl Chart {
     /// Determines whether a journal uses the codes or the ids of the accounts file.
     pub fn link(&mut self, sheet: &Sheet, journal: &Sheet) {
         let listed = self.rows(sheet);
-        if journal.rows.iter().any(|row| self.by_code.contains_key(identifier(journal.cell(row, Field::Code)))) {
+        if journal.rows.iter().any(|row| {
+            [Field::Code, Field::Account].iter().any(|it| self.by_code.contains_key(identifier(journal.cell(row, *it))))
+        }) {
             for (index, row) in &listed {
                 self.accounts[*index].journal_code =
                     Some(identifier(sheet.cell(row, Field::Code)).to_owned()).filter(|it| !it.is_empty());
@@ -195,6 +197,10 @@ impl Chart {
             account.open.metadata = metadata([(CODE_KEY, text)].into_iter());
         }
         Ok(self.push(account))
+    }
+
+    pub fn is_unknown_code(&self, text: &str) -> bool {
+        text.parse::<u64>().is_ok() && !self.by_code.contains_key(text) && !self.stored_codes.contains_key(text)
     }
 
     /// Returns whether a text is the code of one of several accounts that share a name.

@@ -206,18 +206,15 @@ impl<'a> Reader<'a, '_> {
     /// Fails if an amount has only the default currency, and the chart gives its account another one.
     fn check_currency(&self, row: &Row, posting: &Posting) -> Result<(), ImportError> {
         let Account { name, currency, .. } = &self.chart.accounts[posting.account];
-        let default = self.options.currency.as_deref().unwrap_or_default();
-        if currencies::of_price(currency).is_none_or(|codes| currencies::includes(codes, default))
-            || !self.sheet.has_bare_amount(row)
-        {
+        if !currencies::of_price(currency).is_some_and(|codes| self.sheet.contradicts(row, codes, self.options)) {
             return Ok(());
         }
         let question = Question::new(format!(
-            "the amount has no currency, and the chart keeps {name} in {currency}: check --currency"
+            "the amount has no currency code, and the chart keeps {name} in {currency}: check --currency"
         ));
         Err(self.sheet.invalid_line(
             row.line,
-            question.answer("--account-columns currency=", format!("if all amounts are in {default}")),
+            question.answer("--account-columns currency=", "if the amounts are already converted"),
         ))
     }
 
@@ -347,16 +344,18 @@ impl<'a> Reader<'a, '_> {
     fn account(&mut self, row: &Row, field: Field) -> Result<AccountIndex, ImportError> {
         let cell = self.sheet.cell(row, field);
         let enclosed = |open, close| cell.text.strip_prefix(open)?.strip_suffix(close).filter(|_| self.is_from_hledger);
+        let detail = |other| if field == Field::Account { identifier(self.sheet.cell(row, other)) } else { "" };
         let account = if cell.is_blank() {
             Err("the account is missing".into())
         } else if cell.is_multiline {
             Err("the account has a line break: check for a misplaced quote".into())
-        } else if enclosed('(', ')').is_some() {
-            Err("unbalanced virtual postings cannot be imported: export with hledger print --real".into())
+        } else if self.chart.is_unknown_code(identifier(cell))
+            && let Some(name) = self.sheet.name_of_code(row, field)
+        {
+            self.chart.resolve_described(name, identifier(cell), detail(Field::Type))
         } else {
             // hledger puts balanced virtual postings in brackets, which are not part of the name.
             let name = enclosed('[', ']').unwrap_or(identifier(cell));
-            let detail = |other| if field == Field::Account { identifier(self.sheet.cell(row, other)) } else { "" };
             // A bare `Code` is read as the reference, but can be the account's.
             let is_code = detail(Field::Code).is_empty() && self.chart.tells_apart(name, detail(Field::Reference));
             self.chart.resolve_described(

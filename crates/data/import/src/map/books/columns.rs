@@ -2,7 +2,7 @@
 
 use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
-use crate::map::evidence::Values;
+use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
 use crate::map::shape::Shape;
 use crate::notation::plain;
@@ -74,14 +74,7 @@ impl Columns {
         let mut pairs = Vec::new();
         for (field, name) in layout.fields().filter(|it| shape.contains(&it.0) && !self.has(it.0)) {
             let keyword = name.split('-').next()?;
-            let fits = |column| {
-                matches!(
-                    (field, Shape::of("", Values { rows: &rows, column })),
-                    (Field::Date, Shape::Dates)
-                        | (Field::Amount, Shape::Numbers)
-                        | (Field::Account, Shape::Labels | Shape::Text)
-                )
-            };
+            let fits = |column| fits(field, Values { rows: &rows, column });
             let named = free.iter().position(|(_, cell)| plain(&cell.text).contains(keyword));
             let (_, cell) = free.remove(named.or_else(|| free.iter().position(|it| fits(it.0)))?);
             pairs.push(format!("{name}={}", cell.text.replace(',', " ")));
@@ -169,4 +162,18 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
 /// Returns the columns that an option gives by heading or position.
 pub fn find_all(row: &Row, wanted: &[String]) -> Vec<usize> {
     wanted.iter().filter_map(|wanted| header::find(&row.texts(), wanted)).collect()
+}
+
+/// Returns whether a column's values suit a required field. Amounts of postings have signs, or an empty side.
+fn fits(field: Field, values: Values<'_>) -> bool {
+    let amounts = || values.rows.iter().filter_map(|row| amount(row, values.column));
+    match field {
+        Field::Date => values.are_dates(),
+        Field::Amount => values.most(is_number) && amounts().any(|it| it < 0.0 || it.fract() > 0.0),
+        Field::Debit | Field::Credit => {
+            values.most(is_number) && amounts().any(|it| it > 0.0) && amounts().any(|it| it == 0.0)
+        }
+        Field::Account => matches!(Shape::of("", values), Shape::Labels | Shape::Text),
+        _ => false,
+    }
 }

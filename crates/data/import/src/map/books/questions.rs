@@ -4,22 +4,21 @@ use crate::base::{Question, argument, lines, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
-use crate::map::books::roles::{RowRole, entry_rows, is_mark, status_rows, title_or_total};
-use crate::map::books::sheet::Sheet;
+use crate::map::books::roles::{RowRole, entry_rows, status_rows, title_or_total};
+use crate::map::books::sheet::{Sheet, is_from_hledger};
 use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, column_question, has_other_currency, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore,
-    split_camel_case,
+    Shape, column_question, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore, split_camel_case,
 };
 use crate::map::titles::Title;
-use crate::map::values::{ENTRY_STATUS, SIDE, date_advice, of_scale};
+use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale};
 use crate::notation::vocabulary::{
     HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
     STATUS_HEADINGS, UNPOSTED, folded, text,
 };
-use crate::notation::{mentions, words};
+use crate::notation::{currencies, mentions, words};
 use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts. Only an opening balance could be lost from it.
@@ -45,29 +44,43 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
 pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     let settings = &options.reading;
     let rows = entry_rows(sheet);
-    let currency =
-        options.currency.as_deref().filter(|_| rows.iter().any(|row| sheet.has_bare_amount(row))).unwrap_or_default();
+    let is_foreign = |codes: &str| rows.iter().any(|row| sheet.contradicts(row, codes, options));
     let sections = sheet.rows.iter().filter(|row| title_or_total(sheet, row) == Some(RowRole::Title));
     let mut questions = Vec::new();
     for row in sheet.titles.iter().chain(sections) {
         let title = Title::new(row, format!("--skip-rows {}", row.line));
         questions.extend(
-            title.check_money(currency).or_else(|| title.check_status().filter(|_| !sheet.columns.has(Field::Status))),
+            title
+                .check_money(is_foreign)
+                .or_else(|| title.check_status().filter(|_| !sheet.columns.has(Field::Status))),
         );
     }
     questions.extend(unread(sheet, &rows, settings).filter_map(|(name, it)| of_column(sheet, &name, it, options)));
-    for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Side, &SIDE)] {
+    for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Void, &VOID), (Field::Side, &SIDE)] {
         for column in sheet.columns.of(field) {
             let values = Values { rows: &status_rows(sheet, &rows, column), column };
             questions.extend(meanings.questions(&sheet.header.cell(column).text, values, settings));
         }
     }
     questions.extend(AMOUNT_FIELDS.iter().filter_map(|field| of_scale(sheet.heading(*field), settings)));
+    questions.extend(of_virtual_postings(sheet));
     questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
     let lines = ranges(&concealed.map(|row| row.line).filter(|line| !sheet.kept.contains(*line)).collect::<Vec<_>>());
     let located = questions.into_iter().map(|question| question.at(sheet.path.display()));
     located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
+}
+
+/// Asks about hledger's unbalanced virtual postings, whose accounts are in parentheses.
+fn of_virtual_postings(sheet: &Sheet) -> Option<Question> {
+    let is_virtual = |name: &str| name.starts_with('(') && name.ends_with(')') && is_from_hledger(sheet);
+    let rows = sheet.rows.iter().filter(|row| {
+        is_virtual(&sheet.cell(row, Field::Account).text) && sheet.amounts(row).any(|it| it.1.text != "0")
+    });
+    let numbers: Vec<usize> = rows.map(|row| row.line).collect();
+    let question = Question::new("unbalanced virtual postings cannot be imported")
+        .answer(format!("--skip-rows {}", ranges(&numbers)), "to leave them out, like hledger print --real");
+    (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
 }
 
 /// Asks about the hledger postings that have their own date, as `date:2024-02-02` or `[2024-02-02]` in a comment.
@@ -149,17 +162,21 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         && !sheet.columns.has(Field::Side)
         && values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some());
     let is_signed = || values.rows.iter().any(|row| sheet.cell(row, Field::Amount).text.contains(['-', '(']));
+    let is_foreign = |row: &&Row| {
+        sheet.has_no_currency(row, options)
+            || currencies::of_label(&row.cell(values.column).text)
+                .is_some_and(|codes| sheet.contradicts(row, codes, options))
+    };
     let offers: &[&str] = match () {
-        () if mentions(&heading, &UNPOSTED) && values.cells().any(|cell| is_mark(&cell.text)) => &["void"],
+        () if mentions(&heading, &UNPOSTED)
+            && values.cells().any(|cell| VOID.read(&cell.text, settings) != Some(true)) =>
+        {
+            &["void"]
+        }
         () if mentions(&heading, &UNPOSTED) => return None,
         () if has_sides && !is_signed() => &["side"],
         () if may_exclude_entries(&heading, shape, values) => &["status"],
-        () if shape == Shape::Currencies
-            && values.rows.iter().any(|row| sheet.has_bare_amount(row))
-            && options.currency.as_ref().is_none_or(|own| has_other_currency(values, own)) =>
-        {
-            &["currency"]
-        }
+        () if shape == Shape::Currencies && values.rows.iter().any(is_foreign) => &["currency"],
         // A reference to another record, such as `property_id`.
         () if words(&heading).last().is_some_and(|word| word == "id") && !heading.to_lowercase().contains("curr") => {
             return None;
@@ -187,6 +204,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         let option = argument(&format!("{field}={}", name.replace(',', " ")));
         let advice = match *field {
             "status" => ENTRY_STATUS.preview(values, settings),
+            "void" => VOID.preview(values, settings),
             "date" => date_advice(values, settings).to_owned(),
             _ => String::new(),
         };

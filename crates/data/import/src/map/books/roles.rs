@@ -5,8 +5,8 @@ use std::collections::{HashMap, HashSet};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::sheet::{Sheet, identifier, is_total};
 use crate::map::settings::ReadSettings;
-use crate::map::values::ENTRY_STATUS;
-use crate::notation::{MINUS_SIGNS, flag, is_placeholder, looks_like_date};
+use crate::map::values::{ENTRY_STATUS, VOID};
+use crate::notation::{MINUS_SIGNS, looks_like_date};
 use crate::read::{Cell, Row};
 
 pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
@@ -71,10 +71,8 @@ pub fn classify(sheet: &Sheet, settings: &ReadSettings) -> Vec<RowRole> {
     let mut unposted = HashSet::new();
     for &(field, column) in sheet.columns.fields.iter().filter(|it| matches!(it.0, Field::Status | Field::Void)) {
         for (row, source) in rows.iter().zip(status_rows(sheet, &rows, column)) {
-            let text = &source.cell(column).text;
-            let is_unposted =
-                if field == Field::Void { is_mark(text) } else { ENTRY_STATUS.read(text, settings) == Some(false) };
-            if is_unposted {
+            let meanings = if field == Field::Void { &VOID } else { &ENTRY_STATUS };
+            if meanings.read(&source.cell(column).text, settings) == Some(false) {
                 unposted.insert(row.line);
             }
         }
@@ -86,9 +84,4 @@ pub fn classify(sheet: &Sheet, settings: &ReadSettings) -> Vec<RowRole> {
 /// Returns whether a cell has no amount. Accounting formats show zero as a dash.
 pub fn has_no_amount(cell: &Cell) -> bool {
     cell.is_blank() || cell.text.trim_matches(['$', '€', '£', ' ']).strip_prefix(MINUS_SIGNS) == Some("")
-}
-
-/// Returns whether a cell of a column such as `Voided` or `Void reason` marks its row.
-pub fn is_mark(text: &str) -> bool {
-    !is_placeholder(text) && flag(text) != Some(false)
 }

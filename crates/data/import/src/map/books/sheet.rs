@@ -122,7 +122,9 @@ impl Sheet {
             source = source.filter(continues);
             if !row.cell(column).is_blank() {
                 source = (is_per_entry || self.amounts(row).next().is_none()).then(|| row.clone());
-            } else if let Some(first) = source.as_ref().filter(|_| self.has_bare_amount(row)) {
+            } else if let Some(first) = source.as_ref().filter(|first| {
+                self.open_sign(row, currencies::of_label(&first.cell(column).text).unwrap_or_default()).is_some()
+            }) {
                 self.rows[index].set(column, first.cell(column).clone());
             }
         }
@@ -133,13 +135,35 @@ impl Sheet {
         AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
     }
 
-    /// Returns whether a row has an amount for which neither its cell, its heading nor its row names a currency.
-    pub fn has_bare_amount(&self, row: &Row) -> bool {
-        let is_bare = |(field, cell): (Field, &Cell)| {
-            let has_code = cell.text.matches(char::is_alphabetic).count() > "CR".len();
-            !has_code && currencies::in_heading(&cell.text).or(currencies::in_heading(self.heading(field))).is_none()
-        };
-        self.cell(row, Field::Currency).is_blank() && self.amounts(row).any(is_bare)
+    /// Returns the sign next to a row's amount, or an empty text, if that amount could be in one of `codes`. Returns
+    /// `None` if its cell, its heading or its row settles the currency.
+    fn open_sign(&self, row: &Row, codes: &str) -> Option<&'static str> {
+        let (field, cell) = self.amounts(row).next().filter(|_| self.cell(row, Field::Currency).is_blank())?;
+        match currencies::in_heading(&cell.text).or(currencies::in_heading(self.heading(field))) {
+            None => (cell.text.matches(char::is_alphabetic).count() <= "CR".len()).then_some(""),
+            Some(own) => {
+                currencies::SIGNS.iter().find(|it| it.1 == own && own != codes && own.contains(codes)).map(|it| it.0)
+            }
+        }
+    }
+
+    /// Returns whether a row's amount could be in one of `codes`, but would be posted in another currency.
+    pub fn contradicts(&self, row: &Row, codes: &str, options: &BooksOptions) -> bool {
+        let Some(sign) = self.open_sign(row, codes) else { return false };
+        let mapped = options.symbols.iter().rfind(|it| it.0 == sign).map(|it| &it.1);
+        mapped.or(options.currency.as_ref()).is_some_and(|used| !currencies::includes(codes, &used.to_uppercase()))
+    }
+
+    /// Returns whether nothing gives a row's amount a currency.
+    pub fn has_no_currency(&self, row: &Row, options: &BooksOptions) -> bool {
+        options.currency.is_none() && self.open_sign(row, "") == Some("")
+    }
+
+    /// Returns the name next to an account's code, as `Debit account name` is next to `Debit account`.
+    pub fn name_of_code<'a>(&self, row: &'a Row, field: Field) -> Option<&'a str> {
+        let wanted = plain(self.heading(field)) + "name";
+        let column = self.header.cells.iter().position(|cell| plain(&cell.text) == wanted)?;
+        Some(row.cell(column).text.as_str()).filter(|name| !name.is_empty())
     }
 
     /// Returns a row's cell for a field, or a blank cell if no column has the field.

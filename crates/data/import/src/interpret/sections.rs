@@ -1,0 +1,76 @@
+//! Section headings that change the rows below them, up to the next heading.
+
+use crate::base::Question;
+use crate::map::settings::ReadSettings;
+use crate::map::{Columns, Field, Kind, hints, value_option};
+use crate::notation::vocabulary::{DOUBTFUL_STOCK, EXCLUDED, NOT_PLACED, OPTIONAL, folded};
+use crate::notation::{mentions, units, words};
+
+/// What a heading means for its rows.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub enum Section<'a> {
+    #[default]
+    Plain,
+    Excluded,
+    Blocked,
+    Location(&'a str),
+}
+
+impl<'a> Section<'a> {
+    /// Returns the meaning that the user gave to a heading.
+    pub fn of(heading: &'a str, settings: &ReadSettings) -> Option<Self> {
+        match settings.meaning(heading)? {
+            "include" | "available" => Some(Self::Plain),
+            "exclude" => Some(Self::Excluded),
+            "blocked" => Some(Self::Blocked),
+            "location" => Some(Self::Location(heading.trim_end_matches(':'))),
+            _ => None,
+        }
+    }
+}
+
+/// Returns the question about a heading that may change its rows. The text continues the line number.
+pub fn question(heading: &str, columns: &Columns) -> Option<Question> {
+    let is_stock = columns.kind == Kind::Stock;
+    let question = Question::new(format!(": {heading:?} may apply to the rows below it, up to the next heading"));
+    if is_stock && words::mentions_blocked(heading) {
+        Some(question.answer(value_option(heading, "blocked"), "if their stock cannot be used"))
+    } else if columns.kind == Kind::Item {
+        None
+    } else if [&OPTIONAL, &NOT_PLACED, &EXCLUDED].iter().any(|words| mentions(heading, words))
+        || is_stock && DOUBTFUL_STOCK.contains(&folded(heading))
+    {
+        Some(question.answer(value_option(heading, "exclude"), "if they do not count"))
+    } else if !columns.has(Field::Location) && hints(heading, columns.kind).contains(&Field::Location) {
+        Some(
+            question.answer(
+                value_option(heading, "location"),
+                "if it is their location; also specify --unknown-locations add",
+            ),
+        )
+    } else {
+        let changes_quantities =
+            columns.kind.has_quantities() && (has_multiplier(heading) || units::is_measure(heading));
+        changes_quantities
+            .then(|| format!(": {heading:?} may change the quantities below it. If so, correct them").into())
+    }
+}
+
+/// Returns whether a heading has a multiplier, as in `Leg (x4)`, `Leg x 4`, `Leg (4 pcs)` or `Leg (4)`.
+fn has_multiplier(text: &str) -> bool {
+    let letters: Vec<char> = text.chars().collect();
+    let class = |letter: &char| (letter.is_ascii_digit(), letter.is_alphabetic(), letter.is_whitespace());
+    let runs = letters.chunk_by(|one, next| class(one) == class(next)).filter(|run| !run[0].is_whitespace());
+    let tokens: Vec<String> = runs.map(|run| run.iter().collect::<String>().to_lowercase()).collect();
+    let token = |index: Option<usize>| index.and_then(|index| tokens.get(index)).map_or("", String::as_str);
+    let is_times =
+        |word: &str| word.contains(['×', '*']) || ["x", "qty", "times", "off", "mal", "fois"].contains(&word);
+    (0..tokens.len()).filter(|index| tokens[*index].parse::<u32>().is_ok_and(|times| times > 1)).any(|index| {
+        let (before, after) = (token(index.checked_sub(1)), token(Some(index + 1)));
+        let is_counted = units::is_known(after) && !units::is_measure(after);
+        is_times(before)
+            || is_times(after)
+            || is_counted
+            || before.ends_with(['(', '（']) && after.starts_with([')', '）'])
+    })
+}
