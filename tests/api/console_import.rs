@@ -81,6 +81,8 @@ async fn upload_is_previewed_and_applied_once_with_the_users_permissions() {
     expect(&cem, leader, &[recount], 403, "the planner role over the plant is required").await;
     expect(&ann, leader, &[("file", "Item,Quantity\nNut,1\n")], 403, "the operator role over everything").await;
     expect(&ann, leader, &[("file", &STOCK.replace("Yard", "Cellar"))], 400, "may not read the names").await;
+    let priced = ("file", "Item,Location,Quantity,Unit cost\n<b>Glue,Shelf,12,3.00\n");
+    expect(&ann, leader, &[priced], 200, "standard costs are unchanged").await;
     let preview = expect(&ann, leader, &[recount], 200, "8 counted, 10 on hand").await;
     expect(&ann, leader, &[recount, ("confirm", value(&preview, "confirm"))], 200, "Balances counted: 1").await;
     cluster.stop().await;

@@ -340,3 +340,26 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
     books.assert_fails(journal, &[], 1, &["no longer has them: import:books:id:2"]);
     assert_eq!(books.import(journal, &["--value", "import:books:id:2=keep"]), [0, 1]);
 }
+
+#[test]
+fn codes_vouchers_and_reversals_carry_over_to_later_imports() {
+    let books = Books::start();
+    let coded = |id: u32, debit: &str| {
+        format!("Id,Date,Account Code,Account,Amount\n{id},2024-01-0{id},{debit},5\n,,40,income:sales,-5\n")
+    };
+    assert_eq!(books.import(coded(1, "10,assets:bank"), &[]), [1, 0]);
+    books.assert_fails(&coded(2, "11,assets:bank"), &[], 1, &["assets:bank has the code 10"]);
+    let renamed = coded(2, "10,assets:giro");
+    books.assert_fails(&renamed, &[], 1, &["--value assets:giro=assets:bank"]);
+    assert_eq!(books.import(&renamed, &["--value", "assets:giro=assets:bank"]), [1, 0]);
+    assert_eq!(books.balance("assets:bank", ""), 1_000);
+
+    let first = format!("{NUMBERED}1,2024-01-01,10,40,5\n");
+    books.assert_fails(&format!("{first}3,2024-01-01,10,40,6\n"), &[], 1, &["no longer has them: import:books:id:2"]);
+    books.dev.ctl(&["transaction", "reverse", "import:books:id:1", "2.00"]);
+    assert!(books.run(&first, &[]).2.contains("5.00 in the files, 3.00 in the ledger"));
+
+    let voucher = "Voucher No,Date,Debit,Credit,Amount\nJ1,2024-03-01,10,40,5\n";
+    assert_eq!([(); 2].map(|()| books.import(voucher, &["--label", "till"])), [[1, 0], [0, 1]]);
+    books.assert_fails(&voucher.replace("J1", "J2"), &["--label", "till"], 1, &["changed or missing"]);
+}

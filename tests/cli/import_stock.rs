@@ -185,6 +185,10 @@ async fn supplier_lists_change_only_what_they_give() {
     let bom = "Part number,Qty,Supplier,Unit price\nR-1,2,North,0.05\nC-1,1,West,0.10\n";
     firm.import("--product BOARD --bom", bom);
     assert_eq!(firm.suppliers(), before);
+
+    firm.import("--suppliers", "Part number,Supplier,Preferred\nR-1,North,no\nR-1,South,yes\n");
+    let listed = firm.ctl("--output csv production item suppliers");
+    assert!(listed.find("South") < listed.find("North"), "{listed}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

@@ -77,7 +77,7 @@ impl PreparedBooks {
         let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
         let mut files = Files::open(options, notes)?;
         if let Some(sheet) = files.journal.as_ref().filter(|_| options.accounts.is_none()) {
-            files.chart.stored_codes = existing::stored_codes(client, sheet).await?;
+            files.chart.stored_codes = existing::stored_codes(client, sheet, options).await?;
         }
         let mut transactions = files.transactions(options, &assets, today(), notes)?;
         let Files { chart, mut questions, openings, accounts, unposted, journal } = files;
@@ -93,8 +93,10 @@ impl PreparedBooks {
         let label = options.label.clone();
         let file_balances = net_debits(&transactions);
         let in_file = transactions.iter().filter(|it| !it.legs.is_empty()).count();
+        let mut reversals = earlier::Reversals::new();
         if let Some(sheet) = journal {
-            transactions = earlier::remove_imported(client, transactions, &unposted, &sheet, options).await?;
+            (transactions, reversals) =
+                earlier::remove_imported(client, transactions, &unposted, &sheet, options).await?;
         }
         let already_imported = in_file - transactions.len();
         let mut books = Self {
@@ -110,6 +112,7 @@ impl PreparedBooks {
             credit_limits: BTreeMap::new(),
             credit_accounts: options.credit_accounts.clone(),
             file_balances,
+            reversals,
         };
         if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);

@@ -39,6 +39,7 @@ pub async fn plan(
     unknown::settle(&mut catalogue, &mut parts, &known, options.unknown_parts)?;
     notes.append(&mut catalogue.notes);
     stock_units::convert(&mut catalogue, &parts, &known)?;
+    notes.extend(keep_standard_costs(&mut catalogue, &parts, &known));
     let products = catalogue.boms.keys().map(|key| parts.ids[key]).collect();
     known.load_boms(client, &products, parts.ids.values().copied()).await?;
     let mut accounts = NewAccounts::new(&known);
@@ -72,6 +73,21 @@ pub async fn plan(
     let has_strict_ids = known.caller.strict_command_ids;
     let work = Work { basics, assets, items: changes, boms, stock, counts, has_strict_ids };
     Ok(PreparedImport { catalogue, parts, known, site, work })
+}
+
+/// Lets a caller who may not change items count priced stock. Returns a note if that leaves out a standard cost.
+fn keep_standard_costs(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Option<String> {
+    if known.caller.may(api::Role::Planner, api::right::Over::Everything(true)) {
+        return None;
+    }
+    let mut has_costs = false;
+    for (key, part) in &mut catalogue.parts {
+        if part.only_in_stock.is_some() && !part.stock.is_empty() && known.items.contains_key(&parts.ids[key]) {
+            has_costs |= part.cost.take().is_some();
+        }
+    }
+    has_costs
+        .then(|| "standard costs are unchanged: changing them requires the planner role over everything".to_owned())
 }
 
 /// The currencies of an import.
@@ -118,7 +134,9 @@ fn items<'a>(
         let (asset_id, is_made) = (parts.ids[key], catalogue.boms.contains_key(key));
         let before = known.items.get(&asset_id);
         let own = before.and_then(|item| known.assets.get(&item.currency_asset_id));
-        let is_priced = part.cost.is_some() || part.offers.iter().any(|offer| offer.price.is_some());
+        let is_priced = part.cost.is_some()
+            || part.stock.iter().any(|holding| holding.price.is_some())
+            || part.offers.iter().any(|offer| offer.price.is_some());
         let currency = match own {
             Some(own) if !(is_priced || is_made || components.contains(key)) => own.clone(),
             _ => currencies.get(part.currency.as_ref().unwrap_or(&options.currency))?,

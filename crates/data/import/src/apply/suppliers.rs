@@ -81,7 +81,7 @@ impl Suppliers {
     }
 
     /// Merges a part's offers into its item's suppliers. Returns `None` if nothing changes. Suppliers that the files do
-    /// not mention stay, and new ones come last.
+    /// not mention stay, and new ones come last unless they are preferred.
     pub fn merge(
         &self,
         part: &Part,
@@ -110,6 +110,15 @@ impl Suppliers {
             }
             if after.suppliers.len() > DescribeItem::SUPPLIERS_MAX {
                 return Err(format!("has more than {} suppliers", DescribeItem::SUPPLIERS_MAX));
+            }
+        }
+        if let Some((id, _)) = offers().find(|(_, offer)| offer.is_preferred)
+            && after.suppliers[0].account_id != id
+        {
+            after.suppliers.sort_by_key(|supplier| supplier.account_id != id);
+            let name = self.accounts.label(id);
+            if !changed.contains(&name) {
+                changed.push(name);
             }
         }
         let api::ItemDetails { suppliers, exact_prices, .. } = after;

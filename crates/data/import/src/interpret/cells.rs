@@ -417,14 +417,16 @@ impl<'a> Reader<'a> {
     fn lead_days(&self, row: &Row, remarks: &mut LineRemarks) -> Option<u32> {
         let text = Some(self.columns.text(row, Field::LeadTime)).filter(|text| !text.is_empty())?;
         let days = self.parse(row, Field::LeadTime, text).ok().and_then(|number| {
-            let heading = self.heading(Field::LeadTime).map_or("", |heading| &heading.unit);
+            let named = words::words(&self.columns.name(Field::LeadTime)).find(|it| units::working_days(it).is_some());
+            let heading =
+                named.as_deref().or(self.heading(Field::LeadTime).map(|it| it.unit.as_str())).unwrap_or_default();
             let unit = [number.unit.as_str(), self.columns.text(row, Field::LeadUnit), heading]
                 .into_iter()
                 .find(|unit| !unit.is_empty());
             u32::try_from(number.value.at(0).ok()?).ok()?.checked_mul(unit.map_or(Some(1), units::working_days)?)
         });
         if days.is_none() {
-            remarks.add(row.line, "the lead time is not a whole number of days or weeks, and is ignored");
+            remarks.add(row.line, "the lead time is not a whole number of days, weeks or months, and is ignored");
         }
         days
     }
@@ -465,6 +467,7 @@ impl<'a> Reader<'a> {
             lot: text(Field::Lot),
             expiry: self.expiry(row)?,
             is_blocked: columns.kind == Kind::Stock && self.is_blocked(row)?,
+            is_preferred: self.flag(row, Field::Preferred)?,
             supplier: text(Field::Supplier),
             supplier_number: text(if is_single { Field::SupplierNumber } else { Field::CatalogNumber }),
             lead_days: self.lead_days(row, remarks),

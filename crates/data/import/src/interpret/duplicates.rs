@@ -221,7 +221,7 @@ impl Resolver<'_, '_> {
             .answer("--similar-rows merge", "to add them up");
         let Columns { header, unknown, kind, .. } = first.columns;
         for column in unknown.iter().filter(|column| headings.contains(&header.name(**column))) {
-            for field in [Field::Number, Field::Location, Field::Lot]
+            for field in [Field::Number, Field::ParentName, Field::Location, Field::Lot]
                 .into_iter()
                 .filter(|it| it.applies_to(*kind) && !first.columns.has(*it))
             {

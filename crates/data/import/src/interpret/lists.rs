@@ -70,6 +70,7 @@ pub struct PartRow {
     pub expiry: Option<i32>,
     pub is_blocked: bool,
     pub supplier: String,
+    pub is_preferred: bool,
     pub supplier_number: String,
     /// The lead time in working days.
     pub lead_days: Option<u32>,

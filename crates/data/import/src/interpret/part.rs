@@ -95,6 +95,7 @@ pub struct Offer {
     /// Whether the row is from a supplier list. A row from another list only fills in the terms that the item does not
     /// have yet.
     pub is_listed: bool,
+    pub is_preferred: bool,
     /// The supplier's number for the part, or empty.
     pub code: String,
     pub lead_days: Option<u32>,
@@ -180,6 +181,7 @@ impl Part {
             line: row.line,
             supplier: account(&row.supplier),
             is_listed,
+            is_preferred: row.is_preferred,
             code: row.supplier_number.clone(),
             lead_days: row.lead_days,
             minimum: row.order_minimum,

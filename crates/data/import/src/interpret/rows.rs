@@ -10,7 +10,7 @@ use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
 use crate::interpret::sections::{self, Section};
 use crate::interpret::tree;
 use crate::map::shape::is_harmless_heading;
-use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number};
+use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::{CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, TOTALS, folded};
 use crate::notation::{Decimal, Number, designators, mentions, words};
 use crate::read::{Cell, Row};
@@ -152,9 +152,6 @@ impl<'a> Classifier<'a, '_> {
     fn row(&mut self, index: usize) -> Result<(), Stop> {
         let (row, sheet) = (&self.rows[index], self.reader.sheet);
         if sheet.skipped.contains(row.line) {
-            if row.filled().nth(1).is_none() {
-                self.section = Section::Plain;
-            }
             self.exclude(row, "--skip-rows");
             return Ok(());
         }
@@ -176,8 +173,7 @@ impl<'a> Classifier<'a, '_> {
         }
         let exclusion = match self.columns.kind {
             Kind::Bill if is_kept => None,
-            // A row with one cell may be the next heading, so it remains a question.
-            _ if self.section == Section::Excluded && row.filled().nth(1).is_some() => Some("excluded by its section"),
+            _ if self.section == Section::Excluded => Some("excluded by its section"),
             Kind::Bill if !self.is_placed(row)? => Some("not placed"),
             Kind::Bill => self.reader.exclusion(row),
             Kind::Supplier if !is_kept => self.reader.exclusion(row),
@@ -279,7 +275,8 @@ impl<'a> Classifier<'a, '_> {
         if second.is_none() && !is_number(first) && (is_above || !has_quantity && !has_designators) {
             let settings = self.reader.sheet.settings;
             let is_heading = is_above || !is_named || self.is_heading(index, first);
-            let has_parts = self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
+            let has_parts =
+                index < self.last_part || self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
             let section = Section::of(&first.text, settings);
             if let Some(question) = sections::question(&first.text, columns).filter(|_| has_parts && section.is_none())
             {
@@ -291,6 +288,13 @@ impl<'a> Classifier<'a, '_> {
                         question.answer(KEEP_ROWS, "if the row is a part; also specify --missing-quantity"),
                     ));
                 }
+            }
+            if self.section != Section::Plain && section.is_none() && has_parts {
+                let question =
+                    Question::new(format!(": {:?} may end the section above, or be a subheading to skip", first.text));
+                return Err(Stop::Row(
+                    question.answer(value_option(&first.text, "include"), "if ordinary rows follow it"),
+                ));
             }
             if is_heading || section.is_some() {
                 self.section = section.unwrap_or_default();

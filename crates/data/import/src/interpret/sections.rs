@@ -1,8 +1,7 @@
 //! Section headings that change the rows below them, up to the next heading.
 
 use crate::base::Question;
-use crate::map::settings::ReadSettings;
-use crate::map::{Columns, Field, Kind, hints, value_option};
+use crate::map::{Columns, Field, Kind, ReadSettings, hints, value_option};
 use crate::notation::vocabulary::{DOUBTFUL_STOCK, EXCLUDED, NOT_PLACED, OPTIONAL, folded};
 use crate::notation::{mentions, units, words};
 

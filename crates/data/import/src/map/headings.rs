@@ -90,6 +90,8 @@ fields! {
     Blocked = "blocked",
     Status = "status",
     Supplier = "supplier",
+    /// Whether the supplier comes first among those of its part.
+    Preferred = "preferred",
     LeadTime = "lead-time",
     LeadUnit = "lead-time-unit",
     /// A percentage that is deducted from the price.
@@ -158,8 +160,9 @@ impl Field {
             ParentId | ParentNumber | ParentName | Times | Output | Designators | Level | RowId | Optional
             | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
             | TotalQuantity | AlternateFor => kind == Kind::Bill,
-            ValidFrom | ValidTo | Discount => matches!(kind, Kind::Bill | Kind::Supplier),
-            Status => kind != Kind::Item,
+            ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
+            Status | Discount => kind != Kind::Item,
+            Preferred => kind == Kind::Supplier,
             Location | Lot | Expiry | Blocked => kind == Kind::Stock,
             Quantity | LineTotal => kind.has_quantities(),
             _ => true,

@@ -24,6 +24,6 @@ pub use columns::Columns;
 pub use evidence::{Values, amount, is_number, is_position, level, position};
 pub use headings::{Field, Heading, IDENTITY, Kind, PARENTS, hints};
 pub use options::{Options, UnknownLocations, UnknownParts, UnlistedLots};
-pub use settings::SimilarRows;
+pub use settings::{ReadSettings, SimilarRows};
 pub use sheet::{Block, Sheet};
 pub use values::{LINE_STATUS, SIDE, STOCK_STATUS, value_option};

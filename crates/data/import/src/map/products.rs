@@ -4,7 +4,7 @@ use crate::base::{Question, argument, listed};
 use crate::map::evidence::Values;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, key};
-use crate::notation::vocabulary::{ASSEMBLIES, COMPONENTS, PRODUCTS, VAGUE_COMPONENTS, Words};
+use crate::notation::vocabulary::{ASSEMBLIES, COMPONENTS, PRODUCTS, SKUS, VAGUE_COMPONENTS, Words};
 use crate::notation::words;
 use crate::read::Row;
 
@@ -38,6 +38,14 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     if is_sap {
         products.push(components.remove(0));
     }
+    // A SKU is usually the part's own, unless it has several components.
+    let has_several = |sku: &(usize, bool)| {
+        values(sku.0).cells().count() == rows.len() && components.iter().any(|it| !values(sku.0).determine(it.0))
+    };
+    let is_sku = products.is_empty();
+    if is_sku {
+        products.extend(find(header, rows, &SKUS).into_iter().filter(has_several));
+    }
     components.sort_by_key(is_vague);
     products.retain(|it| header.chosen.iter().all(|chosen| chosen.1 != it.0));
     let (Some(&(product, _)), Some(component)) = (products.first(), components.first()) else { return Ok(Vec::new()) };
@@ -45,12 +53,13 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     let count = values(product).distinct();
     let is_numbered = |columns: &[(usize, bool)]| columns.iter().any(|it| it.1);
     let are_both_numbered = is_numbered(&products) && is_numbered(&components);
-    let repeats = if is_sap || are_both_numbered { count < rows.len() } else { count * 2 <= rows.len() };
+    let repeats = if is_sap || is_sku || are_both_numbered { count < rows.len() } else { count * 2 <= rows.len() };
     let groups_rows = repeats && components.iter().any(|it| values(it.0).distinct() > 1);
     // A product's number cannot be matched with a component that has only a name.
     let is_comparable = is_numbered(&components) || products.iter().any(|it| !it.1);
     let is_distinct = !is_vague(component) && (count < rows.len() || product < component.0);
     let is_certain = !is_sap
+        && !is_sku
         && is_comparable
         && (is_explicit || is_distinct || groups_rows && are_both_numbered && product < component.0);
     if count == 1 && has_product && !is_part(product) || !is_certain && !groups_rows {
@@ -75,7 +84,7 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     let pairs =
         listed(fields.iter().map(|(field, column)| format!("{}={}", field.name(), header.reference(*column))), ",");
     let otherwise = if is_part(product) && !is_sap {
-        header.assign_option(Field::Name, product)
+        header.assign_option(if is_sku { Field::Number } else { Field::Name }, product)
     } else {
         header.ignore_option(product)
     };

@@ -84,6 +84,8 @@ pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Que
     let is_priced = columns.has_any(&[Field::Price, Field::LineTotal]);
     let mut questions = Vec::new();
     for title in titles {
+        questions.extend(title.check_price_basis().filter(|_| is_priced && !columns.has(Field::PricePer)));
+        questions.extend(title.check_unit().filter(|_| columns.has(Field::Quantity) && !columns.has(Field::Unit)));
         questions.extend(title.check_money(|codes| is_priced && !currencies::includes(codes, currency)));
         if columns.kind == Kind::Bill
             && !columns.has_any(&[Field::Output, Field::Designators, Field::TotalQuantity])
@@ -250,7 +252,8 @@ impl<'a> Audit<'a> {
             lookup("stock-otherwise", &key(&name)).is_some() && flows::flows(self.header, Kind::Stock).is_none();
         let is_count = is_stock && is_quantity && !is_derived && !flows::is_term(self.header, Kind::Stock, column);
         let is_missing_term = |field: &Field| {
-            (*field == Field::Discount || self.columns.kind == Kind::Supplier) && !self.columns.has(*field)
+            (*field == Field::Discount && self.columns.has(Field::Price) || self.columns.kind == Kind::Supplier)
+                && !self.columns.has(*field)
         };
         let is_term =
             hints(&name, self.columns.kind).iter().any(is_missing_term) && !values.all(|cell| cell.text == "0");
@@ -276,6 +279,9 @@ impl<'a> Audit<'a> {
         match field {
             Field::Status => self.status().preview(values, self.settings),
             Field::Expiry | Field::ValidFrom | Field::ValidTo => date_advice(values, self.settings).to_owned(),
+            Field::Quantity if self.columns.kind == Kind::Stock => {
+                "; if each location has a column, import them one at a time with --location".to_owned()
+            }
             Field::Location => "; --unknown-locations add creates the missing ones".to_owned(),
             Field::Unit => {
                 let unknown =

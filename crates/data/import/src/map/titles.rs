@@ -1,8 +1,10 @@
 //! Titles, section headings and footnotes are not imported, so they must not change the meaning of the other rows.
 
 use crate::base::{Question, listed};
-use crate::notation::vocabulary::{BATCH_LABELS, CURRENCY_LABELS, NON_POSTING, SCALES, TOTALS, UNPOSTED, folded};
-use crate::notation::{currencies, mentions, units};
+use crate::notation::vocabulary::{
+    BATCH_LABELS, CURRENCY_LABELS, NON_POSTING, PER, QUANTITY_LABELS, SCALES, TOTALS, UNPOSTED, folded,
+};
+use crate::notation::{currencies, mentions, units, words};
 use crate::read::Row;
 
 /// The text of a row that is not data.
@@ -33,6 +35,23 @@ impl Title {
             || words().any(|it| it.contains("000") && it.matches(char::is_numeric).count() == 3 && it != "000");
         (is_scaled || named.any(is_foreign))
             .then(|| self.question("may change all amounts. Write them in full, and check --currency"))
+    }
+
+    /// Asks about a title such as `Prices per 100` or `Prices per kg`.
+    pub fn check_price_basis(&self) -> Option<Question> {
+        let words: Vec<String> = words::words(&self.text).collect();
+        let is_basis = |word: &str| {
+            word.starts_with(char::is_numeric) || units::is_known(word) && !units::canonical(word).is_empty()
+        };
+        let has_basis = words.windows(2).any(|pair| PER.contains(&pair[0]) && is_basis(&pair[1]));
+        has_basis.then(|| self.question("may change all prices. If so, write it in their heading: Price per 100"))
+    }
+
+    /// Asks about a title such as `Quantities in grams`.
+    pub fn check_unit(&self) -> Option<Question> {
+        let has_unit = words::words(&self.text).any(|word| word != "in" && units::is_measure(&word));
+        (has_unit && mentions(&self.text, &QUANTITY_LABELS))
+            .then(|| self.question("may give the unit of all quantities. If so, write it in their heading: Qty (g)"))
     }
 
     /// Asks about a title such as `Drafts`.

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{DAYS, PACKS, PIECES, WEEKS, WORDS, folded, groups};
+use crate::notation::vocabulary::{DAYS, MONTH_UNITS, PACKS, PIECES, WEEKS, WORDS, folded, groups};
 
 static SPELLINGS: LazyLock<HashMap<String, &str>> = LazyLock::new(|| {
     let of_unit = |spellings: &'static str| {
@@ -40,5 +40,8 @@ pub fn is_known(unit: &str) -> bool {
 /// Returns the number of working days in a unit of time.
 pub fn working_days(unit: &str) -> Option<u32> {
     let word = folded(unit);
-    DAYS.contains(&word).then_some(1).or(WEEKS.contains(&word).then_some(5))
+    DAYS.contains(&word)
+        .then_some(1)
+        .or(WEEKS.contains(&word).then_some(5))
+        .or(MONTH_UNITS.contains(&word).then_some(22))
 }

@@ -6,7 +6,7 @@ use counterfoil_client::{Client, api, dates};
 use counterfoil_core::types::CommandId;
 
 use crate::base::{ImportError, Question, argument, list, listed, unless_open};
-use crate::interpret::books::keys::{Identity, LABEL_KEY, next_attempt};
+use crate::interpret::books::keys::{Identity, LABEL_KEY, VOUCHER_KEY, next_attempt};
 use crate::interpret::books::{Assets, Transaction, digest, lines_of, unit};
 use crate::map::books::{BooksOptions, Field, RowRole, Sheet, identifier, keep_or_skip};
 use crate::notation::{DateOrder, readings};
@@ -39,6 +39,9 @@ impl UnpostedEntries {
     }
 }
 
+/// The net debits that partial reversals removed from imported transactions, by account name and asset.
+pub type Reversals = HashMap<(String, u32), i128>;
+
 /// The result of the comparison.
 #[derive(Debug, Default)]
 struct Comparison {
@@ -54,6 +57,7 @@ struct Comparison {
     absent: Vec<(String, String)>,
     /// The keys of the transactions that the file has voided, unless they are reversed.
     voided: Vec<String>,
+    reversals: Reversals,
 }
 
 /// Returns the transactions that have legs and that the ledger does not have yet. Fails if a transaction may be a changed
@@ -64,9 +68,9 @@ pub async fn remove_imported(
     unposted: &UnpostedEntries,
     sheet: &Sheet,
     options: &BooksOptions,
-) -> Result<Vec<Transaction>, ImportError> {
+) -> Result<(Vec<Transaction>, Reversals), ImportError> {
     let label = &options.label;
-    let Comparison { is_imported, mut changed, missing, others, absent, voided } =
+    let Comparison { is_imported, mut changed, missing, others, absent, voided, reversals } =
         compare(client, &mut transactions, unposted, label).await?;
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
@@ -113,20 +117,23 @@ pub async fn remove_imported(
     let reversed = lines_of(new.iter().filter(|it| it.first_attempt > 0 && !sheet.kept.contains(it.line)));
     let mut questions =
         Vec::from_iter(keep_or_skip(sheet, &reversed, "were imported and then reversed, and would be posted again"));
-    let covered =
-        absent.iter().filter(|(date, _)| span.as_ref().is_some_and(|(first, last)| first <= date && date <= last));
+    // A new transaction may replace the last one of its period, which then lies after the file's last day.
+    let precision = if new.is_empty() { "YYYY-MM-DD" } else { "YYYY-MM" }.len();
+    let covered = absent.iter().filter(|(date, _)| {
+        span.as_ref().is_some_and(|(first, last)| first <= date && date.get(..precision) <= last.get(..precision))
+    });
     let removed: Vec<&str> =
         covered.map(|(_, key)| key.as_str()).filter(|key| options.reading.meaning(key) != Some("keep")).collect();
     if !removed.is_empty() {
         let text = format!(
-            "{path}: these imported transactions are within the file's dates, but the file no longer has them: {}. \
+            "{path}: these imported transactions are within the file's period, but the file no longer has them: {}. \
              If they were deleted or voided, reverse them with `transaction reverse` first",
             list(&removed)
         );
         let option = format!("--value {}", argument(&(removed.join("=keep;") + "=keep")));
         questions.push(Question::new(text).answer(option, "if they still count"));
     }
-    unless_open(Ok(new), questions)
+    unless_open(Ok((new, reversals)), questions)
 }
 
 async fn compare(
@@ -148,13 +155,21 @@ async fn compare(
         for earlier in response.transactions.iter().filter(|it| it.state() == api::TransactionState::Posted) {
             let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
             let is_in_effect = earlier.legs.iter().any(|leg| leg.reversed < leg.posted);
-            match indexes.get(&identity) {
+            let voucher = earlier.metadata.iter().find(|entry| entry.key == VOUCHER_KEY && is_in_effect);
+            let is_same = |own: &String| voucher.is_none_or(|entry| own.is_empty() || *own == entry.value);
+            match indexes.get(&identity).filter(|index| is_same(&transactions[**index].voucher)) {
                 Some(&index) if !is_in_effect => {
                     let attempt = &mut transactions[index].first_attempt;
                     *attempt = next_attempt(&earlier.key).max(*attempt);
                 }
                 Some(&index) if digest_of(earlier) == transactions[index].digest => {
-                    comparison.is_imported[index] = true
+                    comparison.is_imported[index] = true;
+                    for leg in earlier.legs.iter().filter(|leg| leg.reversed > 0) {
+                        for (account, sign) in [(&leg.debit_account, 1), (&leg.credit_account, -1)] {
+                            *comparison.reversals.entry((account.clone(), leg.asset_id)).or_default() +=
+                                sign * i128::from(leg.reversed);
+                        }
+                    }
                 }
                 Some(&index) => comparison.changed.push(index),
                 None if !is_in_effect => {}

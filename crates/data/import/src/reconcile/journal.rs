@@ -209,14 +209,14 @@ pub fn check_duplicates(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question
     keep_or_skip(sheet, &ranges(&lines), "repeat the other rows of their transaction")
 }
 
-/// Asks about identical transactions without ids that have a reference, or are in different exports that were joined.
+/// Asks about identical transactions without ids that have a number, or are in different exports that were joined.
 pub fn check_overlap(sheet: &Sheet, transactions: &[Transaction]) -> Option<Question> {
     let mut firsts = HashMap::new();
     let unnumbered = transactions.iter().filter(|it| it.identity.id().is_none() && !sheet.kept.contains(it.line));
     let repeated = unnumbered.filter(|it| {
-        let first = *firsts.entry(it.digest).or_insert(it.line);
+        let first = *firsts.entry((it.digest, &it.voucher)).or_insert(it.line);
         sheet.export_of(first) != sheet.export_of(it.line)
-            || first != it.line && !it.reference.is_empty() && !is_from_hledger(sheet)
+            || first != it.line && !(it.reference.is_empty() && it.voucher.is_empty()) && !is_from_hledger(sheet)
     });
     keep_or_skip(sheet, &lines_of(repeated), "also appear above, as they do if two exports overlap")
 }

@@ -11,8 +11,8 @@ use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
 
 /// The number of decimal places to which a file is assumed to round money, unless it shows more.
 const MONEY_PLACES: u32 = 2;
-/// The fraction of a row's stock value that the rounding of its price may explain.
-const VALUE_ERROR_MAX: f64 = 0.01;
+/// Further decimal places are the noise of floating-point arithmetic.
+const SIGNIFICANT_PLACES: u32 = 8;
 
 /// A table whose rows have been interpreted.
 pub struct PartsTable<'a> {
@@ -25,7 +25,7 @@ pub struct PartsTable<'a> {
 
 /// Returns the largest error of a number that was rounded for display.
 fn rounding_error(number: Decimal) -> f64 {
-    0.501 / 10_f64.powf(number.places().max(MONEY_PLACES).into())
+    0.501 / 10_f64.powf(number.places().clamp(MONEY_PLACES, SIGNIFICANT_PLACES).into())
 }
 
 impl PartsTable<'_> {
@@ -129,12 +129,12 @@ impl PartsTable<'_> {
         let with_loss = 1.0 + entry.loss.map_or(0.0, |loss| f64::from(loss.attrition) / 1e6);
         let extended = self.reader.figure(entry.row, Field::TotalQuantity).map(Decimal::approximate);
         let mut counts = [1.0, multiplier, with_loss].into_iter().map(|it| it * quantity.approximate()).chain(extended);
-        // The value of stock is posted, so a rounded price must not change it materially.
-        let error_max = if fact.counted.is_some() { total.approximate() * VALUE_ERROR_MAX } else { f64::INFINITY };
+        // The value of stock is posted, so a rounded price must not change it.
+        let price_error =
+            if fact.counted.is_some() && price.places() < SIGNIFICANT_PLACES { 0.0 } else { rounding_error(price) };
         let agrees = counts.any(|count| {
             let packs = count / fact.price_per.map_or(1.0, Decimal::approximate);
-            (packs * price.approximate() - total.approximate()).abs()
-                <= (packs * rounding_error(price)).min(error_max) + rounding_error(total)
+            (packs * price.approximate() - total.approximate()).abs() <= packs * price_error + rounding_error(total)
         });
         (!agrees).then(|| {
             self.reader.columns.invalid(entry.row, Field::LineTotal, format!("{total} is not {quantity} at {price}"))

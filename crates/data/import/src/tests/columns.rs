@@ -10,8 +10,8 @@ fn lines_that_a_product_does_not_require_are_left_out() {
     }
     assert_settled("Part,Qty\nA,4\nDo not populate,\nB,1", ("value", "Do not populate=exclude"), "BOARD = 4 A");
     let sections = "Part,Qty\nA,4\nSpares,\nB,1\nFrame,\nC,2";
-    assert!(error(sections, &[("value", "Spares=exclude")]).contains("--skip-rows 5"));
-    assert_eq!(read_with(sections, &[("value", "Spares=exclude"), ("skip-rows", "5")]).0, "BOARD = 4 A + 2 C");
+    assert!(error(sections, &[("value", "Spares=exclude")]).contains("--value Frame=include"));
+    assert_eq!(read_with(sections, &[("value", "Spares=exclude;Frame=include")]).0, "BOARD = 4 A + 2 C");
     assert_settled("Part,Qty,SMT Populate\nA,4,Yes\nB,3,No", ("columns", "placed=SMT Populate"), "BOARD = 4 A");
     assert_settled("Part,Qty,Status\nA,4,Active\nB,3,Old", ("value", "Old=exclude"), "BOARD = 4 A");
     assert_settled(
@@ -76,6 +76,7 @@ fn a_column_that_may_group_or_exclude_rows_is_a_question() {
     let rows = "\nP1,A,2\nP1,B,1\nP2,C,1";
     let expected = "P1 = 2 A + 1 B; P2 = 1 C";
     assert_eq!(read_with(format!("product_id,material_id,qty{rows}"), &[]).0, expected);
+    assert_settled(format!("sku,component_id,qty{rows}"), ("columns", "assembly=sku,number=component_id"), expected);
     assert_settled(format!("product_id,sku,qty{rows}"), ("columns", "assembly=product_id"), expected);
     assert_settled("Product,Part No,Qty\nBolt,B1,2\nBolt,B2,1", ("columns", "part=Product"), "BOARD = 2 Bolt + 1 Bolt");
     assert!(error("Part,Qty,Use\nA,2,Not for this build\nB,1,OK", &[]).contains("status=Use"));
@@ -122,6 +123,7 @@ fn a_line_is_neither_dropped_nor_added_by_a_guess() {
         ("Part,Qty,Price\nA,2,1\nB,3,2\nTotal,,12", "add up to 8"),
         ("Part,Qty,Price\nA,2,1\nB,3,2\n,,Total\n,,12", "add up to 8"),
         ("Part,Qty,Unit price,Material cost\nA,70,0.62,4.34\nB,2,1,2", "4.34 is not 70 at 0.62"),
+        ("Part,Qty,Price,Ext.: (USD)\nA,1,0.82,8.20", "8.2 is not 1 at 0.82"),
         ("Part,Qty,Lead Time\nA,1,6\nA,2,1", "--columns lead-time="),
     ] {
         assert!(error(list, &[]).contains(cause), "{list}");

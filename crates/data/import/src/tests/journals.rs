@@ -97,6 +97,8 @@ fn any_column_can_exclude_an_entry() {
         ("Entry Type", "Actual", "Budget", "Budget=?"),
         ("is_deleted", "1", "1", "void=is_deleted"),
         ("Void", "", "*", "void=Void"),
+        ("scenario_id", "ACT", "BUD", "BUD=?"),
+        ("Voucher No", "J1\n2024-03-01,a,b,5,J1", "J2", "lines 3 also appear"),
         ("Void Reason", "", "Entered twice by mistake", "void=Void Reason"),
         ("Entry Type", "Actual", "Scenario B", "Scenario B=?"),
         ("Status Description", "Posted", "Awaiting approval", "Awaiting approval=?"),
@@ -173,4 +175,13 @@ fn different_accounts_are_never_merged() {
     }
     assert_eq!(legs("", coded, &[("unknown-accounts", "add")]), "Account 1 > Account 2 500 USD");
     assert_eq!(legs("Code,Name\n1,a\n2,b\n2,c", coded, &[("skip-rows", "accounts.csv:4")]), "a > b 500 USD");
+}
+
+#[test]
+fn columns_can_be_assigned_by_position() {
+    for header in ["", "Date,,Amount\n"] {
+        let journal = format!("{header}2024-03-01,a,5\n2024-03-01,b,-5");
+        assert_eq!(legs("", journal, &[("columns", "date=#1,account=#2,amount=#3")]), "a > b 500 USD");
+    }
+    assert_contains(&legs("", "Firm,Date,Zork,Amount\nX,2024-03-01,till,5\nX,2024-03-01,b,-5", &[]), &["account=Zork"]);
 }

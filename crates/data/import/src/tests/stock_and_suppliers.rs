@@ -59,7 +59,7 @@ fn ambiguous_stock_names_its_option() {
         ("Part,Qty\nGlue,2\nGlue,2", ("skip-rows", "3"), "2 Glue"),
         (
             "Part,Qty\nTape,1\nQuarantine,\nGlue,2\nShop:,\nWax,7",
-            ("value", "Quarantine=blocked"),
+            ("value", "Quarantine=blocked;Shop:=include"),
             "1 Tape; 2 Glue blocked; 7 Wax",
         ),
         ("SKU,warehouse_id,Qty\n1,1,5\n2,2,7\n3,3,4", ("columns", "location=warehouse_id"), "5 1 1; 7 2 2; 4 3 3"),
@@ -155,6 +155,12 @@ fn stock_is_valued_at_its_cost() {
         ("Part,Qty,Price,Cost\nA,3,25,12", "price=Cost"),
         ("Part,Qty,Price,Price Unit\nA,500,4,100", "price-per=Price Unit"),
         ("Part,Qty,Unit,Price,Price Unit\nA,500,g,4,kg", "price-per=Price Unit"),
+        ("Prices per 100\nPart,Qty,Price\nA,2,4", "may change all prices"),
+        ("Quantities in grams\nPart,Qty\nA,500", "unit of all quantities"),
+        ("Part,Qty,Unit cost,Total value\nA,10000,0.50,5040", "line-total=Total value"),
+        ("Part,Qty,Unit cost,Discount\nA,2,4,10%", "discount=Discount"),
+        ("Part,Qty,North\nA,2,4", "--location"),
+        ("Part,Qty\nA,2\nQuarantine:\nResins:\nB,7", "Quarantine:=blocked"),
         ("Prices in EUR\nPart,Qty,Price\nA,2,4", "may change all amounts"),
         ("Part,Stock,Physical Count\nA,20,18", "quantity=Physical Count"),
     ] {
@@ -164,8 +170,10 @@ fn stock_is_valued_at_its_cost() {
 
 #[test]
 fn a_part_id_next_to_a_name_is_the_part_number() {
-    let rows = rows(options(&[], &[b"part_id,part_name,stock\nP001,Pump,4"], None), &[]).expect("rows");
+    let rows =
+        rows(options(&[], &[b"part_id,part_name,stock,reorder_threshold\nP001,Pump,4,20"], None), &[]).expect("rows");
     assert_eq!(rows[0].own_number, "P001");
+    assert_eq!(number(rows[0].minimum), "20");
 }
 
 #[test]
@@ -194,6 +202,8 @@ fn other_columns_qualify_the_terms_of_a_supplier() {
     let text = "Part,supplier_id,Price,Basis,Discount,Lead Time,Lead Time Unit\nA,S-7,10,per 100,40,6,weeks";
     let row = rows(list(text), &[("columns", "price-per=Basis,discount=Discount")]).expect("rows").remove(0);
     assert_eq!([row.supplier, number(row.price), number(row.price_per)], ["S-7", "6", "100"]);
+    let months = rows(list("Part,Supplier,Lead time (months)\nA,Acme,2"), &[]).expect("rows");
+    assert_eq!(months[0].lead_days, Some(44));
     assert_eq!(row.lead_days, Some(30));
     assert!(rows(list("Part,Company,Price\nA,Acme,2"), &[]).is_err_and(|error| error.contains("supplier=Company")));
 }

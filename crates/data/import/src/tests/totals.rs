@@ -7,6 +7,7 @@ use super::{assert_settled, error, read_with};
 fn line_totals_are_checked_within_their_rounding() {
     assert_eq!(read_with("Part,Qty,Unit Price,Total\nA,3,0.33,1.00\nShipping,,,5\nTotal,,,6", &[]).0, "BOARD = 3 A");
     assert!(error("Part,Qty,Unit Price,Total\nA,4,0.50,20.00", &[]).contains("line 2, Total: 20 is not 4 at 0.5"));
+    assert_eq!(read_with("Part,Qty,Price,Total\nA,12,5.031575999999999,60.37891199999999", &[]).0, "BOARD = 12 A");
     let per_100 = "Part,Qty,Unit Cost,Total Value\nA,400,5.00,20.00\nB,200,3.00,6.00\nTotal,600,,26.00";
     assert!(stock(per_100, &[]).is_err_and(|error| error.contains("line-total=Total Value")));
     assert_eq!(stock(per_100, &[("columns", "line-total=Total Value")]).as_deref(), Ok("400 A; 200 B"));

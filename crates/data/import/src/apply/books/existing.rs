@@ -10,15 +10,13 @@ use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::apply::accounts;
 use crate::apply::known::QUERIES_IN_FLIGHT;
-use crate::base::{ImportError, list, listed};
-use crate::interpret::books::{Account, CODE_KEY, Chart};
-use crate::map::books::{ACCOUNT_FIELDS, Field, Sheet, identifier};
+use crate::base::{ImportError, Question, list, listed, unless_open};
+use crate::interpret::books::{Account, CODE_BYTES_MAX, CODE_KEY, Chart, account_name};
+use crate::map::books::{ACCOUNT_FIELDS, BooksOptions, Field, Sheet, identifier};
+use crate::map::value_option;
 
 /// The maximum number of names in one `GetAccountNames` request.
 const NAMES_MAX: usize = 1_000;
-
-/// The length of the longest text that is looked up as a code.
-const CODE_BYTES_MAX: usize = 32;
 
 /// An account that the ledger has.
 #[derive(Debug)]
@@ -85,6 +83,15 @@ pub fn compare(
     let (mut conflicts, mut incomplete) = (Vec::new(), Vec::new());
     for (wanted, existing) in chart.accounts.iter().zip(existing) {
         let actual = existing.as_ref().and_then(|existing| existing.account.as_ref());
+        if let Some(reason) =
+            actual.filter(|_| wanted.line.is_none()).and_then(|actual| other_code(&wanted.open, actual))
+        {
+            let question = Question::new(format!(
+                "{} {reason} in the ledger, but another in the journal: rename one",
+                wanted.name
+            ));
+            return unless_open(Ok(()), vec![question.answer("--columns account-code=", "if they are one account")]);
+        }
         let (Some(line), Some(actual), open) = (wanted.line, actual, &wanted.open) else { continue };
         if let Some(conflict) = conflict(open, actual) {
             conflicts.push(format!("{} (line {line}) {conflict}", wanted.name));
@@ -107,7 +114,6 @@ pub fn compare(
 }
 
 fn conflict(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> {
-    let code = |entries: &[api::MetadataEntry]| entries.iter().find(|it| it.key == CODE_KEY).map(|it| it.value.clone());
     let types = [wanted.r#type(), actual.r#type()];
     if types[0] != types[1] && !types.contains(&AccountType::Unspecified) {
         return Some(format!("has the type {}", enum_name(types[1].as_str_name(), "ACCOUNT_TYPE")));
@@ -118,36 +124,60 @@ fn conflict(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> 
     if wanted.issuer && !actual.issuer {
         return Some("is not an issuer, and cannot become one".to_owned());
     }
+    other_code(wanted, actual)
+}
+
+fn other_code(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> {
+    let code = |entries: &[api::MetadataEntry]| entries.iter().find(|it| it.key == CODE_KEY).map(|it| it.value.clone());
     let (wanted, actual) = code(&wanted.metadata).zip(code(&actual.metadata))?;
     (wanted != actual).then(|| format!("has the code {actual}"))
 }
 
 /// Returns the names of the ledger's accounts whose codes a journal uses.
-pub async fn stored_codes(client: &Client, sheet: &Sheet) -> Result<HashMap<String, String>, ImportError> {
+pub async fn stored_codes(
+    client: &Client,
+    sheet: &Sheet,
+    options: &BooksOptions,
+) -> Result<HashMap<String, String>, ImportError> {
     let mut codes = BTreeMap::new();
     for row in &sheet.rows {
         for field in ACCOUNT_FIELDS {
             codes.insert(identifier(sheet.cell(row, field)), "");
         }
-        codes.entry(identifier(sheet.cell(row, Field::Code))).or_insert(&sheet.cell(row, Field::Account).text);
+        let name = &sheet.cell(row, Field::Account).text;
+        codes.entry(identifier(sheet.cell(row, Field::Code))).or_insert(name);
     }
     codes.retain(|code, _| !code.is_empty() && code.len() <= CODE_BYTES_MAX && !code.contains(':'));
-    let query = async |(code, name): (&str, &str)| {
+    let query = async |code: &str| {
         let request = api::ListNamedAccountsRequest {
             metadata_key: CODE_KEY.to_owned(),
             metadata_value: code.to_owned(),
             ..Default::default()
         };
         let accounts = client.list(request).await?.into_iter().filter_map(|it| it.account);
-        // Other books can use the same code, so a name next to the code must match too.
-        let names: Vec<String> = accounts.map(|it| it.name).filter(|it| !it.is_empty() && it.ends_with(name)).collect();
-        if names.len() > 1 {
-            return Err(ImportError::Invalid(format!(
-                "several accounts have the code {code} ({}): specify --accounts",
-                list(names)
-            )));
-        }
-        Ok(names.into_iter().map(|name| (code.to_owned(), name)).collect::<HashMap<_, _>>())
+        let names: Vec<String> = accounts.map(|it| it.name).filter(|it| !it.is_empty()).collect();
+        Ok::<_, ImportError>(names)
     };
-    futures::stream::iter(codes).map(query).buffered(QUERIES_IN_FLIGHT).try_concat().await
+    let responses: Vec<_> =
+        futures::stream::iter(codes.keys().copied()).map(query).buffered(QUERIES_IN_FLIGHT).try_collect().await?;
+    let mut stored = HashMap::new();
+    let mut questions = Vec::new();
+    for ((code, name), names) in codes.into_iter().zip(responses) {
+        // Other books can use the same code, so a name next to the code must match too.
+        let meaning = options.reading.meaning(name);
+        let wanted = account_name(meaning.unwrap_or(name));
+        let matches: Vec<&String> = names.iter().filter(|it| it.ends_with(&wanted)).collect();
+        match (&matches[..], names.first()) {
+            ([only], _) => stored.extend([(code.to_owned(), (*only).clone())]),
+            ([], Some(other)) if meaning.is_none() => questions.push(
+                Question::new(format!("{name} has the code {code}, like {} in the ledger", list(&names)))
+                    .answer(value_option(name, other), "if that account was renamed")
+                    .answer(value_option(name, name), "if it is another account"),
+            ),
+            ([], _) => {}
+            _ => questions
+                .push(format!("several accounts have the code {code} ({}): specify --accounts", list(matches)).into()),
+        }
+    }
+    unless_open(Ok(stored), questions)
 }

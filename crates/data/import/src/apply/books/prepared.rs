@@ -9,6 +9,7 @@ use crate::apply::books::existing::{self, ExistingAccount};
 use crate::apply::books::funding::BalanceKey;
 use crate::base::{ControlTotal, ImportError};
 use crate::interpret::books::{Account, Assets, Chart, Leg, Transaction, unit};
+use crate::reconcile::earlier::Reversals;
 
 /// Books that have been read, validated and compared with the ledger, but not yet sent.
 #[derive(Debug)]
@@ -32,6 +33,7 @@ pub struct PreparedBooks {
     pub(crate) credit_accounts: Vec<String>,
     /// Debits minus credits over all of the file's transactions, including those imported earlier.
     pub(crate) file_balances: BTreeMap<BalanceKey, i128>,
+    pub(crate) reversals: Reversals,
 }
 
 impl PreparedBooks {
@@ -73,7 +75,8 @@ impl PreparedBooks {
                 .entry(&asset.code)
                 .or_insert_with(|| ControlTotal::new(format!("net debits in {}", asset.code), asset.scale));
             // The earlier transactions were read from the ledger, and matched the file's.
-            let earlier = in_file - sent.get(key).unwrap_or(&0);
+            let reversed = self.reversals.get(&(self.chart.name(key.0).to_owned(), key.1)).unwrap_or(&0);
+            let earlier = in_file - reversed - sent.get(key).unwrap_or(&0);
             total.in_files += in_file;
             total.in_ledger += earlier + posted(self.balance(*key)) - posted(balance_in(&after, *key));
         }

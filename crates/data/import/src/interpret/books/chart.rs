@@ -18,6 +18,9 @@ use crate::read::Row;
 /// The metadata key for an account's code in the old books.
 pub const CODE_KEY: &str = "code";
 
+/// The length of the longest code that a journal can store or look up.
+pub const CODE_BYTES_MAX: usize = 32;
+
 /// An account's position in a [`Chart`].
 pub type AccountIndex = usize;
 
@@ -234,6 +237,9 @@ impl Chart {
         {
             return conflict(format!("codes {first} and {code}"), "account-code");
         }
+        if account.line.is_none() && account.open.metadata.is_empty() && code.len() <= CODE_BYTES_MAX {
+            account.open.metadata = metadata([(CODE_KEY, code)].into_iter());
+        }
         let Some(kind) = Some(kind).filter(|it| !it.is_empty()).and_then(|it| self.types.of_value(it)) else {
             return Ok(index);
         };
@@ -353,7 +359,7 @@ pub fn metadata<'a>(entries: impl Iterator<Item = (&'a str, &'a str)>) -> Vec<ap
 }
 
 /// Returns the name in the ledger, where a name cannot be a number or have spaces around its colons.
-fn account_name(text: &str) -> String {
+pub fn account_name(text: &str) -> String {
     if text.parse::<u64>().is_ok() {
         format!("Account {text}")
     } else {

@@ -10,9 +10,11 @@ use crate::base::ImportError;
 
 /// The metadata key under which every imported transaction has its label.
 pub const LABEL_KEY: &str = "import";
+/// The metadata key for the voucher number of a transaction without an id.
+pub const VOUCHER_KEY: &str = "import-voucher";
 /// The maximum lengths of a label and of an id in bytes. Together they leave room for the rest of a key.
 const LABEL_BYTES_MAX: usize = 32;
-const ID_BYTES_MAX: usize = 72;
+pub const ID_BYTES_MAX: usize = 72;
 
 pub fn check_label(label: &str) -> Result<(), ImportError> {
     if (1..=LABEL_BYTES_MAX).contains(&label.len()) && !label.contains(|it: char| it == ':' || it.is_control()) {

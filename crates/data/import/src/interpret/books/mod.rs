@@ -11,7 +11,7 @@ pub mod money;
 pub mod transactions;
 
 pub use assets::{ASSUMED_SCALE, Assets, UNKNOWN};
-pub use chart::{Account, AccountIndex, CODE_KEY, Chart};
+pub use chart::{Account, AccountIndex, CODE_BYTES_MAX, CODE_KEY, Chart, account_name};
 pub use legs::{Leg, Posting, unit};
 pub use money::MoneyReader;
 pub use transactions::{Transaction, digest, lines_of};

@@ -10,9 +10,9 @@ use crate::base::{ImportError, LineRemarks, Question, ranges};
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, Chart};
 use crate::interpret::books::journal::Entry;
-use crate::interpret::books::keys::{Identity, LABEL_KEY};
+use crate::interpret::books::keys::{ID_BYTES_MAX, Identity, LABEL_KEY, VOUCHER_KEY};
 use crate::interpret::books::legs::{self, Imbalance, Leg, Posting};
-use crate::map::books::{BooksOptions, Field, Sheet, has_movements, is_from_hledger};
+use crate::map::books::{BooksOptions, Field, Sheet, has_movements, identifier, is_from_hledger};
 use crate::notation::format_finest;
 
 /// A transaction of the file.
@@ -32,6 +32,8 @@ pub struct Transaction {
     pub legs: Box<[Leg]>,
     memo: String,
     pub reference: String,
+    /// The voucher number, if the transaction has one but no id.
+    pub voucher: String,
     metadata: Vec<api::MetadataEntry>,
 }
 
@@ -133,7 +135,10 @@ impl Builder<'_> {
             self.notes.add(line, "shortened the memo to the maximum length");
         }
         let values: Vec<String> = self.sheet.metadata.iter().map(|column| entry.text(&[*column], self.notes)).collect();
-        let metadata = chart::metadata(self.sheet.metadata_keys().zip(values.iter().map(String::as_str)));
+        let vouchers = entry.rows.iter().map(|row| identifier(self.sheet.cell(row, Field::Voucher)));
+        let voucher = vouchers.filter(|it| !has_id && it.len() <= ID_BYTES_MAX).max().unwrap_or_default().to_owned();
+        let entries = self.sheet.metadata_keys().zip(values.iter().map(String::as_str));
+        let metadata = chart::metadata(entries.chain([(VOUCHER_KEY, voucher.as_str())]));
 
         let named = |leg: &Leg| (self.chart.name(leg.debit), self.chart.name(leg.credit), leg.asset, leg.amount);
         let digest = digest([&dates::format(day), &memo, &reference], legs.iter().map(named));
@@ -148,8 +153,19 @@ impl Builder<'_> {
             Identity::of_content(digest, *occurrence)
         };
         let lines = entry.rows.iter().map(|row| row.line).collect();
-        let transaction =
-            Transaction { line, lines, first_attempt: 0, identity, digest, day, legs, memo, reference, metadata };
+        let transaction = Transaction {
+            line,
+            lines,
+            first_attempt: 0,
+            identity,
+            digest,
+            day,
+            legs,
+            memo,
+            reference,
+            voucher,
+            metadata,
+        };
         if !transaction.legs.is_empty() {
             command(&transaction.command(self.chart, &self.options.label, 0)).map_err(|invalid| invalid.to_string())?;
         }

@@ -5,9 +5,9 @@ use crate::map::books::headings::{Field, Layout};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
 use crate::map::shape::Shape;
-use crate::notation::plain;
 use crate::notation::vocabulary::{BOOKS, text};
-use crate::read::{Row, Table};
+use crate::notation::{looks_like_date, plain};
+use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
 const HEADER_ROWS_MAX: usize = 50;
@@ -31,11 +31,21 @@ impl Columns {
     pub fn find(table: &Table, layout: &Layout, mapping: &Mapping, ignored: &[String]) -> Result<Self, Question> {
         let rows = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().rev();
         let candidates = rows.map(|(header, row)| Self { header, fields: assign(row, layout, mapping, ignored) });
-        let rank = |it: &Self| (it.fields.len(), table.rows[it.header].cells.len());
+        // Every row has the columns that are assigned by position.
+        let rank = |it: &Self| {
+            let row = &table.rows[it.header];
+            if has_positions(mapping) {
+                (may_be_header(row), it.fields.len(), 0)
+            } else {
+                (true, it.fields.len(), row.cells.len())
+            }
+        };
         let mut best = candidates.max_by_key(rank).ok_or(Question::new("is empty"))?;
         let header = &table.rows[best.header];
         let headings = || listed(header.cells.iter().map(|cell| format!("{:?}", cell.text)), ", ");
-        let has_heading = |wanted: &String| header.cells.iter().any(|cell| normalized(&cell.text) == *wanted);
+        let has_heading = |wanted: &String| {
+            header::position(wanted).is_some() || header.cells.iter().any(|cell| normalized(&cell.text) == *wanted)
+        };
         let is_missing = |it: &&(Field, String)| !best.has(it.0) || it.0 == Field::Status && !has_heading(&it.1);
         if let Some((_, wanted)) = mapping.iter().filter(|it| !it.1.is_empty()).find(is_missing) {
             let option = layout.columns_option;
@@ -115,9 +125,9 @@ impl Columns {
     }
 }
 
-/// Normalizes a heading. A number sign counts as "no", so that `Account #` differs from `Account`.
+/// Normalizes a heading. A number sign counts as "no", so that `Account #` differs from `Account`. A position stays.
 pub fn normalized(heading: &str) -> String {
-    plain(&heading.replace('#', "no"))
+    if header::position(heading).is_some() { heading.to_owned() } else { plain(&heading.replace('#', "no")) }
 }
 
 /// Splits a heading such as `Debit (EUR)` into its name and its currency code.
@@ -133,8 +143,10 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
     let names: Vec<String> = row.cells.iter().map(|cell| normalized(&cell.text)).collect();
     let without_currency: Vec<Option<String>> =
         row.cells.iter().map(|cell| split_currency(&cell.text).map(|(name, _)| plain(name))).collect();
+    let is_called =
+        |column: usize, heading: &str| names[column] == heading || header::position(heading) == Some(column);
     let is_mapped =
-        |column: usize| ignored.contains(&column) || mapping.iter().any(|(_, heading)| *heading == names[column]);
+        |column: usize| ignored.contains(&column) || mapping.iter().any(|(_, heading)| is_called(column, heading));
     let mut fields = Vec::new();
     for (field, name) in layout.fields() {
         let usual = text(&BOOKS[layout.name][name]);
@@ -146,7 +158,7 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
         for (index, heading) in headings.enumerate().filter(|it| !it.1.is_empty()) {
             let is_automatic = index >= mapped.len();
             let is_named = |column: &usize| {
-                names[*column] == heading || is_money && without_currency[*column].as_deref() == Some(heading)
+                is_called(*column, heading) || is_money && without_currency[*column].as_deref() == Some(heading)
             };
             let before = fields.len();
             let columns = (0..names.len()).filter(is_named).filter(|column| !(is_automatic && is_mapped(*column)));
@@ -173,7 +185,24 @@ fn fits(field: Field, values: Values<'_>) -> bool {
         Field::Debit | Field::Credit => {
             values.most(is_number) && amounts().any(|it| it > 0.0) && amounts().any(|it| it == 0.0)
         }
-        Field::Account => matches!(Shape::of("", values), Shape::Labels | Shape::Text),
+        Field::Account => values.distinct() > 1 && matches!(Shape::of("", values), Shape::Labels | Shape::Text),
         _ => false,
+    }
+}
+
+pub fn has_positions(mapping: &Mapping) -> bool {
+    mapping.iter().any(|(_, heading)| header::position(heading).is_some())
+}
+
+fn may_be_header(row: &Row) -> bool {
+    row.filled().nth(1).is_some() && !row.cells.iter().any(|cell| is_number(cell) || looks_like_date(&cell.text))
+}
+
+/// Gives a table without a header the headings `#1`, `#2` and so on.
+pub fn add_missing_header(table: &mut Table) {
+    let width = table.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+    if width > 1 && !table.rows.iter().take(HEADER_ROWS_MAX).any(may_be_header) {
+        let cells = (1..=width).map(|number| Cell::text(&format!("#{number}"))).collect();
+        table.rows.insert(0, Row { line: 0, cells, is_hidden: false });
     }
 }

@@ -5,6 +5,8 @@ use crate::notation::vocabulary::BOOKS;
 
 fields! {
     Id = "id",
+    /// A number that reveals duplicates, but does not group rows or become part of a key.
+    Voucher = "voucher",
     Date = "date",
     Account = "account" | "name",
     DebitAccount = "debit-account",
@@ -36,7 +38,7 @@ fields! {
 impl Field {
     /// Returns whether the field is read from every matching column.
     pub fn allows_several(self) -> bool {
-        matches!(self, Self::Memo | Self::Status)
+        matches!(self, Self::Memo | Self::Voucher | Self::Status)
     }
 }
 

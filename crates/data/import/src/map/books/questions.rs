@@ -28,6 +28,7 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
     for (name, values) in unread(sheet, &rows, settings) {
         if !sheet.metadata.contains(&values.column)
             && shape_of(&name, values) == Shape::Numbers
+            && words(&name).last().is_none_or(|word| word != "id")
             && !is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_IN_BOOKS, &HARMLESS_IN_CHARTS])
         {
             let question = column_question(&name, values).answer(
@@ -177,10 +178,6 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () if has_sides && !is_signed() => &["side"],
         () if may_exclude_entries(&heading, shape, values) => &["status"],
         () if shape == Shape::Currencies && values.rows.iter().any(is_foreign) => &["currency"],
-        // A reference to another record, such as `property_id`.
-        () if words(&heading).last().is_some_and(|word| word == "id") && !heading.to_lowercase().contains("curr") => {
-            return None;
-        }
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
         () if sheet.columns.fields.iter().any(|(_, column)| values.equal(*column)) => return None,
         () if sheet.metadata.contains(&values.column) => return None,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, list};
-use crate::map::books::columns::{Columns, Mapping, assign, normalized};
+use crate::map::books::columns::{Columns, Mapping, add_missing_header, assign, has_positions, normalized};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
 use crate::map::settings::Numbers;
@@ -60,7 +60,10 @@ impl Sheet {
             let text = encoding::text(&bytes, encoding).map_err(in_file)?;
             delimited::table(&text, delimited::separator(&text, |table| Ok(find(table)?.fields.len())))
         };
-        let table = table.map_err(in_file)?;
+        let mut table = table.map_err(in_file)?;
+        if has_positions(&mapping) || find(&table).is_err() {
+            add_missing_header(&mut table);
+        }
         let columns = find(&table).map_err(in_file)?;
         let (mut rows, mut skipped) = (table.rows, LineRemarks::default());
         let header = rows[columns.header].clone();
