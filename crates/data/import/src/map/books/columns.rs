@@ -185,7 +185,12 @@ fn fits(field: Field, values: Values<'_>) -> bool {
         Field::Debit | Field::Credit => {
             values.most(is_number) && amounts().any(|it| it > 0.0) && amounts().any(|it| it == 0.0)
         }
-        Field::Account => values.distinct() > 1 && matches!(Shape::of("", values), Shape::Labels | Shape::Text),
+        Field::Account => {
+            let is_complete = values.cells().count() == values.rows.len();
+            is_complete
+                && values.distinct() > 1
+                && matches!(Shape::of("", values), Shape::Labels | Shape::Text | Shape::Codes)
+        }
         _ => false,
     }
 }
