@@ -125,6 +125,9 @@ async fn stock_arrives_by_location_and_lot_with_its_value() {
     assert_eq!(values, [2_000 + 1_500 + 300 + 800, 4_200]);
     assert_eq!(firm.import("--stock", STOCK)["balances_counted"], 0);
 
+    let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
+    assert!(report.contains("stock value in USD: 88.00 in the files, 88.00 in the ledger"), "{report}");
+
     let list = |rows: &str| format!("Item,Location,Lot,Expiry,Quantity\n{rows}\n");
     // The expired lot is in another location.
     firm.stops("--stock", &list("GLUE,Yard,B1,2142-01-31,3"), "2142-01-31 in the file but 2024-01-31 in the ledger");
@@ -182,6 +185,10 @@ async fn supplier_lists_change_only_what_they_give() {
     let bom = "Part number,Qty,Supplier,Unit price\nR-1,2,North,0.05\nC-1,1,West,0.10\n";
     firm.import("--product BOARD --bom", bom);
     assert_eq!(firm.suppliers(), before);
+
+    firm.import("--suppliers", "Part number,Supplier,Preferred\nR-1,North,no\nR-1,South,yes\n");
+    let listed = firm.ctl("--output csv production item suppliers");
+    assert!(listed.find("South") < listed.find("North"), "{listed}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
@@ -271,4 +278,17 @@ async fn lots_and_plain_prices_are_imported_at_feature_level_2() {
     firm.stops("--suppliers", "Part,Supplier,Price\nSCREW,1,0.0042\n", "feature level 3");
     firm.import("--suppliers", "Part,Supplier,Lead time,Price\nSCREW,1,4,0.01\n");
     assert_eq!(firm.suppliers(), ["SCREW,,,4,,,,0.01,1"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn an_import_that_created_only_some_assets_resumes() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let list = "Part,Qty\nOIL,5\nWAX,7\n";
+    let preview = firm.import("--dry-run --stock", list);
+    let oil = preview["entries"].as_array().expect("entries").iter().find(|it| it["code"] == "OIL").expect("a part");
+    firm.ctl(&format!(
+        "asset create --asset-id {} --code OIL --scale 0 --kind material",
+        oil["create_asset"]["asset_id"]
+    ));
+    assert_eq!(firm.import("--stock", list)["balances_counted"], 2);
 }

@@ -11,24 +11,18 @@ use crate::apply::books::existing::{self, ExistingAccount};
 pub use crate::apply::books::prepared::PreparedBooks;
 use crate::apply::books::prepared::net_debits;
 use crate::apply::books::{preflight, send};
-use crate::base::error::{ImportError, after_completion, unless_open};
-use crate::base::question::Question;
-use crate::base::report::{ControlTotal, LineRemarks, list, listed};
-use crate::base::round::Round;
-use crate::interpret::books::assets::{ASSUMED_SCALE, Assets, UNKNOWN};
-use crate::interpret::books::chart::{Account, Chart};
-use crate::interpret::books::money::MoneyReader;
-use crate::interpret::books::transactions::{self, Transaction};
-use crate::interpret::books::{journal, keys};
-use crate::map::books::headings::{CHART, JOURNAL};
+use crate::base::{
+    ControlTotal, ImportError, LineRemarks, Question, Round, after_completion, list, listed, unless_open,
+};
+use crate::interpret::books::{
+    ASSUMED_SCALE, Account, Assets, Chart, MoneyReader, Transaction, UNKNOWN, journal, keys, transactions,
+};
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
-use crate::map::books::questions::{of_chart, of_journal};
-use crate::map::books::sheet::Sheet;
+use crate::map::books::{CHART, JOURNAL, Sheet, of_chart, of_journal};
 pub use crate::notation::dates::DateOrder;
-use crate::notation::dates::today;
-use crate::notation::words::plain;
+use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
-use crate::reconcile::journal::{Opening, check_balances, check_chart, check_overlap, check_totals};
+use crate::reconcile::journal::{Opening, check_balances, check_chart, check_duplicates, check_overlap, check_totals};
 
 /// What an import adds to the ledger, and what the ledger already has.
 #[derive(Debug)]
@@ -83,10 +77,10 @@ impl PreparedBooks {
         let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
         let mut files = Files::open(options, notes)?;
         if let Some(sheet) = files.journal.as_ref().filter(|_| options.accounts.is_none()) {
-            files.chart.stored_codes = existing::stored_codes(client, sheet).await?;
+            files.chart.stored_codes = existing::stored_codes(client, sheet, options).await?;
         }
         let mut transactions = files.transactions(options, &assets, today(), notes)?;
-        let Files { chart, mut questions, openings, accounts, unposted, .. } = files;
+        let Files { chart, mut questions, openings, accounts, unposted, journal } = files;
         let path = options.transactions.as_ref().map(|file| file.path.clone()).unwrap_or_default();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let existing = existing::load(client, &chart, &caller).await?;
@@ -99,8 +93,10 @@ impl PreparedBooks {
         let label = options.label.clone();
         let file_balances = net_debits(&transactions);
         let in_file = transactions.iter().filter(|it| !it.legs.is_empty()).count();
-        if options.transactions.is_some() {
-            transactions = earlier::remove_imported(client, transactions, &unposted, &path, &label).await?;
+        let mut reversals = earlier::Reversals::new();
+        if let Some(sheet) = journal {
+            (transactions, reversals) =
+                earlier::remove_imported(client, transactions, &unposted, &sheet, options).await?;
         }
         let already_imported = in_file - transactions.len();
         let mut books = Self {
@@ -116,10 +112,11 @@ impl PreparedBooks {
             credit_limits: BTreeMap::new(),
             credit_accounts: options.credit_accounts.clone(),
             file_balances,
+            reversals,
         };
-        if let Some(sheet) = accounts.filter(|_| in_file > 0) {
+        if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);
-            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances())))?;
+            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances(), notes)))?;
         }
         books.note_new_accounts(notes);
         books.check_permissions()?;
@@ -167,7 +164,7 @@ impl PreparedBooks {
             let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
             notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
         };
-        note("new accounts found only in transactions, with the type inferred from the name's first segment", |it| {
+        note("new accounts found only in transactions, with the type from their rows or their first segment", |it| {
             it.line.is_none() && it.open.r#type() != Unspecified
         });
         note("new accounts without a type (--type SEGMENT=TYPE sets one)", |it| it.open.r#type() == Unspecified);
@@ -201,17 +198,19 @@ impl Files {
             options.transactions.as_ref().map(|file| Sheet::read(file, &JOURNAL, options, notes)).transpose()?;
         let keys: Vec<String> = accounts.iter().chain(&journal).flat_map(Sheet::metadata_keys).map(plain).collect();
         if let Some(heading) = options.metadata.iter().find(|heading| !keys.contains(&plain(heading))) {
-            return Err(ImportError::InvalidOption {
-                option: "--metadata",
-                reason: format!("no file has a column {heading:?}"),
-            });
+            return Err(ImportError::option("--metadata", format!("no file has a column {heading:?}")));
         }
         let mut chart = Chart::new(options)?;
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
             questions = of_chart(sheet, &options.reading);
             questions.extend(chart.unknown_types(sheet));
-            chart.read(sheet, notes)?;
+            if let Err(error) = chart.read(sheet, notes) {
+                return unless_open(Err(error), questions);
+            }
+            if let Some(journal) = &journal {
+                chart.link(sheet, journal);
+            }
         }
         questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, options)));
         Ok(Self { chart, accounts, journal, unposted: UnpostedEntries::default(), questions, openings: Vec::new() })
@@ -225,17 +224,18 @@ impl Files {
         today: i32,
         notes: &mut Vec<String>,
     ) -> Result<Vec<Transaction>, ImportError> {
-        let Some(sheet) = self.journal.take() else { return Ok(Vec::new()) };
+        let Some(sheet) = &self.journal else { return Ok(Vec::new()) };
         let mut lines = LineRemarks::default();
-        let money = MoneyReader::new(&sheet, assets, options);
+        let money = MoneyReader::new(sheet, assets, options);
         let result = journal::read(&money, &mut self.chart, options, today, &mut lines).and_then(|journal| {
-            self.unposted = UnpostedEntries::of(&sheet, &journal.roles, options.reading.date_order);
+            self.unposted = UnpostedEntries::of(sheet, &journal.roles, options.reading.date_order);
             self.questions.extend(check_totals(&money, &journal.roles));
+            self.questions.extend(check_duplicates(sheet, &journal.entries));
             match check_balances(&money, &journal, &self.chart) {
                 Ok(openings) => self.openings = openings,
                 Err(question) => self.questions.push(question),
             }
-            transactions::build(&sheet, journal.entries, &mut self.chart, assets, options, &mut lines)
+            transactions::build(sheet, journal.entries, &mut self.chart, assets, options, &mut lines)
         });
         let future = format!("dated after today ({} UTC), but the money moves at once", dates::format(today));
         for transaction in result.iter().flatten().filter(|it| it.day > today && !it.legs.is_empty()) {
@@ -244,7 +244,7 @@ impl Files {
         // A skipped row can be the cause of an error, so the notes are reported in either case.
         lines.report(&sheet.path, notes);
         let Ok(transactions) = result else { return unless_open(result, std::mem::take(&mut self.questions)) };
-        self.questions.extend(check_overlap(&sheet, &transactions));
+        self.questions.extend(check_overlap(sheet, &transactions));
         Ok(transactions)
     }
 }

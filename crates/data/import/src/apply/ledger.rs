@@ -17,9 +17,9 @@ use crate::apply::stock::Counter;
 use crate::apply::suppliers::Suppliers;
 use crate::apply::work::{Counts, Step, Work};
 use crate::apply::{check, recipe, stock_units, unknown};
-use crate::base::error::ImportError;
-use crate::interpret::catalogue::{Catalogue, PartKey};
-use crate::map::options::Options;
+use crate::base::ImportError;
+use crate::interpret::{Catalogue, PartKey};
+use crate::map::Options;
 
 /// The scale of a currency that the import creates.
 const CURRENCY_SCALE: u32 = 2;
@@ -39,6 +39,7 @@ pub async fn plan(
     unknown::settle(&mut catalogue, &mut parts, &known, options.unknown_parts)?;
     notes.append(&mut catalogue.notes);
     stock_units::convert(&mut catalogue, &parts, &known)?;
+    notes.extend(keep_standard_costs(&mut catalogue, &parts, &known));
     let products = catalogue.boms.keys().map(|key| parts.ids[key]).collect();
     known.load_boms(client, &products, parts.ids.values().copied()).await?;
     let mut accounts = NewAccounts::new(&known);
@@ -74,6 +75,21 @@ pub async fn plan(
     Ok(PreparedImport { catalogue, parts, known, site, work })
 }
 
+/// Lets a caller who may not change items count priced stock. Returns a note if that leaves out a standard cost.
+fn keep_standard_costs(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Option<String> {
+    if known.caller.may(api::Role::Planner, api::right::Over::Everything(true)) {
+        return None;
+    }
+    let mut has_costs = false;
+    for (key, part) in &mut catalogue.parts {
+        if part.only_in_stock.is_some() && !part.stock.is_empty() && known.items.contains_key(&parts.ids[key]) {
+            has_costs |= part.cost.take().is_some();
+        }
+    }
+    has_costs
+        .then(|| "standard costs are unchanged: changing them requires the planner role over everything".to_owned())
+}
+
 /// The currencies of an import.
 struct Currencies<'a> {
     known: &'a LedgerState,
@@ -92,7 +108,7 @@ impl Currencies<'_> {
         if Code::new(name).is_none() {
             let reason =
                 format!("{name:?} is not a valid code for a new currency: use 1 to 24 ASCII characters, no spaces");
-            return Err(ImportError::InvalidOption { option: "--currency", reason });
+            return Err(ImportError::option("--currency", reason));
         }
         let others = || self.parts.ids.values().chain(self.new.iter().map(|asset| &asset.asset_id));
         let is_free = |id: &u32| !self.known.assets.contains_key(id) && others().all(|other| other != id);
@@ -118,7 +134,9 @@ fn items<'a>(
         let (asset_id, is_made) = (parts.ids[key], catalogue.boms.contains_key(key));
         let before = known.items.get(&asset_id);
         let own = before.and_then(|item| known.assets.get(&item.currency_asset_id));
-        let is_priced = part.cost.is_some() || part.offers.iter().any(|offer| offer.price.is_some());
+        let is_priced = part.cost.is_some()
+            || part.stock.iter().any(|holding| holding.price.is_some())
+            || part.offers.iter().any(|offer| offer.price.is_some());
         let currency = match own {
             Some(own) if !(is_priced || is_made || components.contains(key)) => own.clone(),
             _ => currencies.get(part.currency.as_ref().unwrap_or(&options.currency))?,
@@ -130,7 +148,7 @@ fn items<'a>(
             );
             return Err(match part.currency {
                 Some(_) => ImportError::Invalid(reason),
-                None => ImportError::InvalidOption { option: "--currency", reason },
+                None => ImportError::option("--currency", reason),
             });
         }
         let wants_lots = part.settings.as_ref().map_or(options.lot_tracked, |it| it.lot_tracked) || part.has_lots();
@@ -165,7 +183,7 @@ fn boms(
             let day = dates::format(from_day);
             let reason =
                 format!("a version of the bill of materials of {name} already starts on {day}: choose another day");
-            return Err(ImportError::InvalidOption { option: "--from", reason });
+            return Err(ImportError::option("--from", reason));
         }
         let version = before.iter().map(|bom| bom.version).max().map_or(1, |last| last + 1);
         boms.push((name.clone(), api::DefineBom { product_id, version, from_day, ..wanted }));

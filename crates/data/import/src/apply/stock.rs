@@ -19,11 +19,9 @@ use crate::apply::items::Item;
 use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 use crate::apply::locations::Site;
 use crate::apply::work::{Count, Step};
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::part::Holding;
-use crate::interpret::prices;
-use crate::map::options::UnlistedLots;
+use crate::base::{ImportError, list};
+use crate::interpret::{Holding, prices};
+use crate::map::UnlistedLots;
 
 /// The reason code of counts and quarantines.
 const REASON: &str = "IMPORT";
@@ -145,6 +143,10 @@ impl Counter<'_> {
             for (lot, total) in totals {
                 let stored = held.remove(&lot);
                 let (mut count, step) = self.count(item, location_id, &lot, total.counted);
+                let priced = total.prices.iter().map(|(quantity, _)| quantity).sum();
+                let value =
+                    prices::average(&total.prices).map(|price| counterfoil_client::prices::total(price, priced));
+                count.value = value.map(|value| (value, item.currency.clone()));
                 // A part that does not exist yet cannot have been counted.
                 let exists = self.known.assets.contains_key(&asset_id);
                 if exists && was_applied(self.client, api::CommandScope::Production, step.id).await? {
@@ -266,7 +268,7 @@ impl Counter<'_> {
             summary += &format!(", lot {lot}");
         }
         let step = Step { about: item.part.name.clone(), id, body: Body::CountStock(count) };
-        (Count { asset_id, location_id, counted, steps: Vec::new(), moves: false, summary }, step)
+        (Count { asset_id, location_id, counted, value: None, steps: Vec::new(), moves: false, summary }, step)
     }
 
     /// Adds the steps that give a lot the expiry date and the quarantine in the files. An import never releases a lot
@@ -365,7 +367,7 @@ impl Counter<'_> {
                     item.part.name,
                     list(held.keys())
                 );
-                Err(ImportError::InvalidOption { option: "--unlisted-lots", reason })
+                Err(ImportError::option("--unlisted-lots", reason))
             }
         }
     }

@@ -9,12 +9,10 @@ use counterfoil_core::types::Text;
 
 use crate::apply::accounts::{self, Directory, NewAccounts};
 use crate::apply::known::LedgerState;
-use crate::base::error::ImportError;
-use crate::base::report::list;
-use crate::interpret::catalogue::{Catalogue, Part};
-use crate::interpret::part::{AccountRef, Offer, agree};
-use crate::map::options::UnknownParts;
-use crate::notation::numbers::Decimal;
+use crate::base::{ImportError, list};
+use crate::interpret::{AccountRef, Catalogue, Offer, Part, agree};
+use crate::map::UnknownParts;
+use crate::notation::Decimal;
 
 /// The name prefix of the accounts of new suppliers.
 const PREFIX: &str = "suppliers";
@@ -83,7 +81,7 @@ impl Suppliers {
     }
 
     /// Merges a part's offers into its item's suppliers. Returns `None` if nothing changes. Suppliers that the files do
-    /// not mention stay, and new ones come last.
+    /// not mention stay, and new ones come last unless they are preferred.
     pub fn merge(
         &self,
         part: &Part,
@@ -112,6 +110,15 @@ impl Suppliers {
             }
             if after.suppliers.len() > DescribeItem::SUPPLIERS_MAX {
                 return Err(format!("has more than {} suppliers", DescribeItem::SUPPLIERS_MAX));
+            }
+        }
+        if let Some((id, _)) = offers().find(|(_, offer)| offer.is_preferred)
+            && after.suppliers[0].account_id != id
+        {
+            after.suppliers.sort_by_key(|supplier| supplier.account_id != id);
+            let name = self.accounts.label(id);
+            if !changed.contains(&name) {
+                changed.push(name);
             }
         }
         let api::ItemDetails { suppliers, exact_prices, .. } = after;

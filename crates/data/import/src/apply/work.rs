@@ -7,8 +7,7 @@ use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejections};
 use counterfoil_core::types::CommandId;
 
-use crate::base::error::ImportError;
-use crate::base::ids::{retry_id, unrestricted};
+use crate::base::{ImportError, retry_id, unrestricted};
 
 /// The number of commands per request.
 const BATCH: usize = 500;
@@ -196,6 +195,8 @@ pub struct Count {
     pub steps: Vec<Step>,
 
     pub counted: u64,
+    /// The value at the prices in the files, and its currency, if they give any.
+    pub value: Option<(i128, api::Asset)>,
     /// Whether the count differs from the stock on hand.
     pub moves: bool,
     /// A description of the count for the preview.

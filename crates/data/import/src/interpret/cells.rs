@@ -4,20 +4,16 @@ use std::collections::HashSet;
 
 use counterfoil_client::dates;
 
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
+use crate::base::{LineRemarks, Question};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
-use crate::map::columns::Columns;
-use crate::map::evidence;
-use crate::map::headings::{Field, Heading, Kind};
-use crate::map::sheet::Sheet;
-use crate::map::values::{LINE_STATUS, STOCK_STATUS};
-use crate::notation::dates::{DateStyle, readings, today};
-use crate::notation::numbers::{Decimal, DecimalMark, Number, PLACES_MAX, Style};
+use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, folded};
-use crate::notation::{currencies, designators, units, words};
-use crate::read::table::{self, Row};
+use crate::notation::{
+    DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, format_finest, readings,
+    today, units, words,
+};
+use crate::read::{Row, table};
 
 /// The number of decimal places at which a percentage is parsed to give millionths: 5% becomes 50,000.
 const PER_CENT: u32 = 4;
@@ -63,7 +59,11 @@ pub struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     pub fn new(columns: &'a Columns, sheet: &'a Sheet<'a>, rows: &[Row], currency: &'a str) -> Self {
-        let listed = |row: &Row| Some((row.line, currencies::of_price(columns.text(row, Field::Currency))?.to_owned()));
+        let listed = |row: &Row| {
+            let text = columns.text(row, Field::Currency);
+            let text = sheet.settings.meaning(text).unwrap_or(text);
+            (!text.is_empty()).then(|| (row.line, currencies::of_price(text).unwrap_or(text).to_owned()))
+        };
         // If a row inherits its assembly from the rows above, read the currency from skipped rows too. A skipped row
         // may be the only one that names the assembly's currency.
         let is_read = |row: &&Row| columns.continues || !sheet.skipped.contains(row.line);
@@ -94,11 +94,15 @@ impl<'a> Reader<'a> {
             table::Kind::Date => {
                 Err(format!("is the date {}; a spreadsheet may have converted a number to a date", cell.text))
             }
-            table::Kind::Number => Ok(Style::of(Some(DecimalMark::Point), None, std::iter::empty())),
+            table::Kind::Number => Ok(Style::fixed(DecimalMark::Point)),
             table::Kind::Text => Ok(self.style),
         };
-        let text = if field == self.price_field() { without_excess_places(text) } else { text.to_owned() };
-        style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))
+        let text = if field == self.price_field(row) { without_excess_places(text) } else { text.to_owned() };
+        let mut number = style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))?;
+        if let Some(factor) = self.sheet.settings.factor(&self.columns.name(field)) {
+            number.value = number.value.times(factor).ok_or((field, "is out of range".to_owned()))?;
+        }
+        Ok(number)
     }
 
     /// Parses a cell that may be empty. It must be a plain number, or have one of the given suffixes.
@@ -228,9 +232,14 @@ impl<'a> Reader<'a> {
         )
     }
 
-    /// Returns the field that gives the price: the line total, if the user assigned it and no unit price.
-    pub fn price_field(&self) -> Field {
-        if self.columns.is_chosen(Field::LineTotal) && !self.columns.is_chosen(Field::Price) {
+    /// Returns the field that gives a row's price: the line total, if the user assigned it and no unit price, or if
+    /// stock has a value but no unit price.
+    pub fn price_field(&self, row: &Row) -> Field {
+        let columns = self.columns;
+        let is_chosen = columns.is_chosen(Field::LineTotal) && !columns.is_chosen(Field::Price);
+        let is_missing =
+            columns.kind == Kind::Stock && columns.has(Field::Price) && !columns.cell(row, Field::Price).has_digit();
+        if is_chosen || is_missing && columns.cell(row, Field::LineTotal).has_digit() {
             Field::LineTotal
         } else {
             Field::Price
@@ -239,7 +248,7 @@ impl<'a> Reader<'a> {
 
     /// Fails if the row's price is in another currency than the import.
     pub fn check_currency(&self, row: &Row) -> Result<(), Question> {
-        let field = self.price_field();
+        let field = self.price_field(row);
         let Ok(price) = self.parse(row, field, split_price(self.columns.text(row, field)).0) else { return Ok(()) };
         let listed = &self.listed_currencies[..self.listed_currencies.partition_point(|(line, _)| *line <= row.line)];
         let of_column = listed.last().map(|(_, codes)| codes.as_str());
@@ -252,7 +261,12 @@ impl<'a> Reader<'a> {
         let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied) else { return Ok(()) };
         let (code, used) = (codes.split(' ').next().unwrap_or_default(), self.currency);
         let ignore = self.columns.ignore_option(field);
-        let reason = format!("is in {code} but the import uses {used}: specify --currency {code}, or {ignore}");
+        let option = if currencies::of_price(code).is_some() {
+            format!("--currency {code}")
+        } else {
+            value_option(codes, "CODE")
+        };
+        let reason = format!("is in {code} but the import uses {used}: specify {option}, or {ignore}");
         Err(self.columns.invalid(row, field, reason).assuming(ignore))
     }
 
@@ -264,7 +278,7 @@ impl<'a> Reader<'a> {
         fact: &mut PartRow,
         remarks: &mut LineRemarks,
     ) -> Result<(), Invalid> {
-        let field = self.price_field();
+        let field = self.price_field(row);
         let cell = self.columns.cell(row, field);
         if !cell.has_digit() || words::is_formula_error(&cell.text) {
             if self.columns.has(field) {
@@ -280,6 +294,7 @@ impl<'a> Reader<'a> {
         let heading = self.heading(field).cloned().unwrap_or_default();
         let (per_field, per) =
             if per.is_empty() { (Field::PricePer, self.columns.text(row, Field::PricePer)) } else { (field, per) };
+        let per = per.trim_start_matches("per ").trim_start_matches("Per ");
         let (count, unit) = match per {
             "" if field == Field::LineTotal => (quantity, String::new()),
             "" => (heading.per.map(Decimal::whole), heading.unit),
@@ -297,9 +312,30 @@ impl<'a> Reader<'a> {
         if is_per_piece && !fact.unit.is_empty() {
             return Err((field, format!("is per piece, but the quantity is in {}", fact.unit)));
         }
-        (fact.price, fact.price_per) = (Some(price.value), count.filter(|count| *count != Decimal::ONE));
+        (fact.price, fact.price_per) =
+            (Some(self.discounted(row, price.value)?), count.filter(|count| *count != Decimal::ONE));
         fact.price_unit = Some(units::canonical(&unit)).filter(|unit| *unit != fact.unit).unwrap_or_default();
         Ok(())
+    }
+
+    /// Deducts the row's discount from its unit price. A line total already includes the discount.
+    fn discounted(&self, row: &Row, price: Decimal) -> Result<Decimal, Invalid> {
+        let discount = self.number_with(row, Field::Discount, |unit| unit == "%")?;
+        let Some(Number { value, unit }) = discount.filter(|_| self.price_field(row) == Field::Price) else {
+            return Ok(price);
+        };
+        if unit.is_empty() && !value.is_zero() && value.approximate() < 1.0 {
+            let option = value_option(&self.columns.name(Field::Discount), "100");
+            return Err((
+                Field::Discount,
+                format!("{value} can be a fraction or a percentage: add a percent sign, or specify {option}"),
+            ));
+        }
+        let share = Decimal::read(&format_finest(Decimal::ONE.at_finest_scale() - value.at_finest_scale() / 100));
+        share
+            .ok()
+            .and_then(|share| price.times(share))
+            .ok_or((Field::Discount, format!("{value}% cannot be deducted from {price}")))
     }
 
     /// Returns the row's losses, or `None` if the file has no columns for them.
@@ -360,7 +396,7 @@ impl<'a> Reader<'a> {
     }
 
     fn is_blocked(&self, row: &Row) -> Result<bool, Invalid> {
-        let mut is_blocked = false;
+        let mut is_blocked = self.sheet.settings.meaning(self.columns.text(row, Field::Location)) == Some("blocked");
         for (field, cell) in self.columns.used(row).filter(|it| [Field::Status, Field::Blocked].contains(&it.0)) {
             let text = cell.text.as_str();
             let is_code = field == Field::Status && self.columns.has(Field::PartId) && evidence::whole(text).is_some();
@@ -381,12 +417,16 @@ impl<'a> Reader<'a> {
     fn lead_days(&self, row: &Row, remarks: &mut LineRemarks) -> Option<u32> {
         let text = Some(self.columns.text(row, Field::LeadTime)).filter(|text| !text.is_empty())?;
         let days = self.parse(row, Field::LeadTime, text).ok().and_then(|number| {
-            let heading = self.heading(Field::LeadTime).map_or("", |heading| &heading.unit);
-            let unit = [number.unit.as_str(), heading].into_iter().find(|unit| !unit.is_empty());
+            let named = words::words(&self.columns.name(Field::LeadTime)).find(|it| units::working_days(it).is_some());
+            let heading =
+                named.as_deref().or(self.heading(Field::LeadTime).map(|it| it.unit.as_str())).unwrap_or_default();
+            let unit = [number.unit.as_str(), self.columns.text(row, Field::LeadUnit), heading]
+                .into_iter()
+                .find(|unit| !unit.is_empty());
             u32::try_from(number.value.at(0).ok()?).ok()?.checked_mul(unit.map_or(Some(1), units::working_days)?)
         });
         if days.is_none() {
-            remarks.add(row.line, "the lead time is not a whole number of days or weeks, and is ignored");
+            remarks.add(row.line, "the lead time is not a whole number of days, weeks or months, and is ignored");
         }
         days
     }
@@ -427,6 +467,7 @@ impl<'a> Reader<'a> {
             lot: text(Field::Lot),
             expiry: self.expiry(row)?,
             is_blocked: columns.kind == Kind::Stock && self.is_blocked(row)?,
+            is_preferred: self.flag(row, Field::Preferred)?,
             supplier: text(Field::Supplier),
             supplier_number: text(if is_single { Field::SupplierNumber } else { Field::CatalogNumber }),
             lead_days: self.lead_days(row, remarks),

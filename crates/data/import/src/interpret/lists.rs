@@ -3,8 +3,8 @@
 use counterfoil_client::api;
 
 use crate::interpret::naming::PartName;
-use crate::map::headings::Kind;
-use crate::notation::numbers::Decimal;
+use crate::map::Kind;
+use crate::notation::Decimal;
 
 /// The product name for a list with an assembly multiplier column, if the user specifies none.
 pub const DEFAULT_PRODUCT: &str = "PRODUCT";
@@ -70,6 +70,7 @@ pub struct PartRow {
     pub expiry: Option<i32>,
     pub is_blocked: bool,
     pub supplier: String,
+    pub is_preferred: bool,
     pub supplier_number: String,
     /// The lead time in working days.
     pub lead_days: Option<u32>,

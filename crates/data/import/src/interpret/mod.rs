@@ -16,4 +16,12 @@ pub mod part;
 pub mod prices;
 pub mod problems;
 pub mod rows;
+pub mod sections;
 pub mod tree;
+
+pub use catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};
+pub use cells::Reader;
+pub use lists::{List, LotSize};
+pub use part::{AccountRef, Holding, Offer, agree};
+pub use problems::{is_text, row_questions};
+pub use rows::Entry;

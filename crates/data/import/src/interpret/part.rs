@@ -1,13 +1,11 @@
 //! Everything that the files say about one part: its names, price, stock and suppliers.
 
-use crate::base::question::Question;
+use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
 use crate::interpret::prices::Price;
-use crate::map::headings::Kind;
-use crate::notation::numbers::Decimal;
-use crate::notation::units::canonical;
-use crate::notation::words::alike;
+use crate::map::Kind;
+use crate::notation::{Decimal, alike, canonical};
 
 /// A material or product.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -97,6 +95,7 @@ pub struct Offer {
     /// Whether the row is from a supplier list. A row from another list only fills in the terms that the item does not
     /// have yet.
     pub is_listed: bool,
+    pub is_preferred: bool,
     /// The supplier's number for the part, or empty.
     pub code: String,
     pub lead_days: Option<u32>,
@@ -182,6 +181,7 @@ impl Part {
             line: row.line,
             supplier: account(&row.supplier),
             is_listed,
+            is_preferred: row.is_preferred,
             code: row.supplier_number.clone(),
             lead_days: row.lead_days,
             minimum: row.order_minimum,

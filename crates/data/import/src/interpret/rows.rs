@@ -3,23 +3,17 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::question::Question;
-use crate::base::report::LineRemarks;
+use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
+use crate::interpret::sections::{self, Section};
 use crate::interpret::tree;
-use crate::map::columns::Columns;
-use crate::map::evidence::is_number;
-use crate::map::headings::{Field, IDENTITY, Kind, PARENTS};
 use crate::map::shape::is_harmless_heading;
-use crate::notation::numbers::{Decimal, Number};
-use crate::notation::vocabulary::{
-    CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, OPTIONAL, TOTALS, folded,
-};
-use crate::notation::words::{self, mentions};
-use crate::notation::{designators, units};
-use crate::read::table::{Cell, Row};
+use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number, value_option};
+use crate::notation::vocabulary::{CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, TOTALS, folded};
+use crate::notation::{Decimal, Number, designators, mentions, words};
+use crate::read::{Cell, Row};
 
 /// A table is wide if its typical row has at least this many filled cells. In a wide table, a row with only a name is
 /// more likely to be a heading than a part.
@@ -99,6 +93,7 @@ struct Classifier<'a, 'r> {
     follows_text: bool,
     /// Whether a row has been read as a part, with or without success.
     has_begun: bool,
+    section: Section<'a>,
 }
 
 /// Returns a table's entries and the lines of its totals. The rows that stop the import are added to `problems`.
@@ -123,12 +118,17 @@ pub fn read<'a>(
         last_part: rows.iter().rposition(|row| columns.cell(row, reader.quantity_field()).has_digit()).unwrap_or(0),
         follows_text: false,
         has_begun: false,
+        section: Section::Plain,
     };
     let name = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field)).unwrap_or(Field::Name);
     let is_named = |row: &&Row| row.line > columns.header.line && !columns.cell(row, name).is_blank();
     let first_name = rows.iter().find(is_named).map_or(usize::MAX, |row| row.line);
     for (index, row) in rows.iter().enumerate() {
-        let question = match classifier.row(index) {
+        let result = classifier.row(index);
+        if mentions(classifier.name(row), &TOTALS) {
+            classifier.quantities.section = Decimal::default();
+        }
+        let question = match result {
             Ok(()) => continue,
             Err(Stop::File(error)) => return Err(error),
             Err(Stop::Row(mut question)) => {
@@ -146,25 +146,6 @@ pub fn read<'a>(
 
 fn doubt(reason: impl std::fmt::Display) -> Stop {
     Stop::Row(Question::new(format!(" {reason}")).answer(KEEP_ROWS, "if these rows count"))
-}
-
-/// Returns whether a heading has a multiplier, as in `Leg (x4)`, `Leg x 4`, `Leg (4 pcs)` or `Leg (4)`.
-fn has_multiplier(text: &str) -> bool {
-    let letters: Vec<char> = text.chars().collect();
-    let class = |letter: &char| (letter.is_ascii_digit(), letter.is_alphabetic(), letter.is_whitespace());
-    let runs = letters.chunk_by(|one, next| class(one) == class(next)).filter(|run| !run[0].is_whitespace());
-    let tokens: Vec<String> = runs.map(|run| run.iter().collect::<String>().to_lowercase()).collect();
-    let token = |index: Option<usize>| index.and_then(|index| tokens.get(index)).map_or("", String::as_str);
-    let is_times =
-        |word: &str| word.contains(['×', '*']) || ["x", "qty", "times", "off", "mal", "fois"].contains(&word);
-    (0..tokens.len()).filter(|index| tokens[*index].parse::<u32>().is_ok_and(|times| times > 1)).any(|index| {
-        let (before, after) = (token(index.checked_sub(1)), token(Some(index + 1)));
-        let is_counted = units::is_known(after) && !units::is_measure(after);
-        is_times(before)
-            || is_times(after)
-            || is_counted
-            || before.ends_with(['(', '（']) && after.starts_with([')', '）'])
-    })
 }
 
 impl<'a> Classifier<'a, '_> {
@@ -192,8 +173,10 @@ impl<'a> Classifier<'a, '_> {
         }
         let exclusion = match self.columns.kind {
             Kind::Bill if is_kept => None,
+            _ if self.section == Section::Excluded => Some("excluded by its section"),
             Kind::Bill if !self.is_placed(row)? => Some("not placed"),
             Kind::Bill => self.reader.exclusion(row),
+            Kind::Supplier if !is_kept => self.reader.exclusion(row),
             Kind::Stock if self.columns.text(row, Field::Quantity) == "not stocked" => {
                 Some("not stocked at this location")
             }
@@ -214,13 +197,24 @@ impl<'a> Classifier<'a, '_> {
             self.check_certain(index, value)?;
         }
         self.reader.check_currency(row).map_err(Stop::File)?;
-        let fact = self.reader.part(row, quantity.as_ref(), self.remarks)?;
+        let mut fact = self.reader.part(row, quantity.as_ref(), self.remarks)?;
+        match self.section {
+            Section::Blocked => fact.is_blocked = true,
+            Section::Location(name) => name.clone_into(&mut fact.location),
+            Section::Plain | Section::Excluded => {}
+        }
         let (optional, loss) = (self.reader.flag(row, Field::Optional)?, self.reader.loss(row, &fact.unit)?);
         self.note(&fact, row, value);
         value.into_iter().for_each(|value| self.quantities.add(value));
 
         self.entries.push(Entry { fact: Some(fact), quantity: value, optional, loss, ..Entry::empty(row) });
         Ok(())
+    }
+
+    /// Returns the first text that identifies a row's part.
+    fn name<'t>(&self, row: &'t Row) -> &'t str {
+        let names = [Field::Number, Field::Name, Field::Description].map(|field| self.columns.text(row, field));
+        names.into_iter().find(|name| !name.is_empty()).unwrap_or_default()
     }
 
     /// Ignores a part. It keeps its place in the structure, so that its components do not move to another assembly.
@@ -251,7 +245,8 @@ impl<'a> Classifier<'a, '_> {
 
     /// Returns the reason to ignore a row that is not a part, such as "total or charge". Returns `None` for a part.
     fn other_than_part(&mut self, index: usize, is_kept: bool) -> Result<Option<&'static str>, Stop> {
-        let (row, columns) = (&self.rows[index], self.columns);
+        let row = &self.rows[index];
+        let columns = self.columns;
         if !row.cells.iter().any(|cell| cell.text.contains(char::is_alphanumeric)) {
             return Ok(Some("ruled line"));
         }
@@ -277,31 +272,34 @@ impl<'a> Classifier<'a, '_> {
         let is_counted =
             quantity.is_some() && self.reader.quantity_field() == Field::Designators && second.is_some_and(is_text);
         let has_designators = is_counted || designators::is_list(columns.text(row, Field::Designators));
-        if second.is_none()
-            && !is_number(first)
-            && (is_above || !has_quantity && !has_designators && (!is_named || self.is_heading(index, first)))
-        {
-            let changes_parts = has_multiplier(&first.text)
-                || mentions(&first.text, &OPTIONAL)
-                || mentions(&first.text, &NOT_PLACED)
-                || units::is_measure(&first.text);
-            let has_parts = self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
-            if has_parts && columns.kind == Kind::Stock && words::mentions_blocked(&first.text) {
-                let reason = format!(
-                    ": {:?} may mean that the stock below it is blocked, which requires a status column. Without this \
-                     row, that stock is available",
-                    first.text
-                );
-                return Err(Stop::Row(reason.into()));
+        if second.is_none() && !is_number(first) && (is_above || !has_quantity && !has_designators) {
+            let settings = self.reader.sheet.settings;
+            let is_heading = is_above || !is_named || self.is_heading(index, first);
+            let has_parts =
+                index < self.last_part || self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
+            let section = Section::of(&first.text, settings);
+            if let Some(question) = sections::question(&first.text, columns).filter(|_| has_parts && section.is_none())
+            {
+                if is_heading {
+                    return Err(Stop::Row(question));
+                }
+                if settings.missing_quantity.is_none() || !question.answers.is_empty() {
+                    return Err(Stop::Row(
+                        question.answer(KEEP_ROWS, "if the row is a part; also specify --missing-quantity"),
+                    ));
+                }
             }
-            if changes_parts && has_parts && columns.kind.has_quantities() {
-                let reason = format!(
-                    ": {:?} may change the quantities below it. If they are already correct, this row can be ignored",
-                    first.text
-                );
-                return Err(Stop::Row(reason.into()));
+            if self.section != Section::Plain && section.is_none() && has_parts {
+                let question =
+                    Question::new(format!(": {:?} may end the section above, or be a subheading to skip", first.text));
+                return Err(Stop::Row(
+                    question.answer(value_option(&first.text, "include"), "if ordinary rows follow it"),
+                ));
             }
-            return Ok(Some(HEADING));
+            if is_heading || section.is_some() {
+                self.section = section.unwrap_or_default();
+                return Ok(Some(HEADING));
+            }
         }
         let is_label = first.text.ends_with([':', '：']) && cells.next().is_none() && !has_quantity;
         let is_empty = !is_named && !has_designators && (!has_quantity || quantity.is_some_and(Decimal::is_zero));
@@ -333,9 +331,16 @@ impl<'a> Classifier<'a, '_> {
         let mut texts = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell));
         let is_sum = quantity.is_some_and(|quantity| self.quantities.equal(quantity));
         let (Some(label), None) = (texts.next(), texts.next()) else {
-            let names = [Field::Number, Field::Name, Field::Description].map(|field| self.columns.text(row, field));
-            if let Some(name) = names.iter().find(|it| !it.is_empty()).filter(|it| TOTALS.contains(&folded(it))) {
-                return if is_sum { Ok(true) } else { Err(doubt(format_args!("may be a total ({name:?}) or a part"))) };
+            let name = self.name(row);
+            // A subtotal can repeat its group from another column, as in `Bolts, Bolts Total`.
+            let is_of_group =
+                || row.filled().any(|(_, group)| TOTALS.contains(&folded(&name.replace(&group.text, ""))));
+            if mentions(name, &TOTALS) {
+                match (TOTALS.contains(&folded(name)) || is_of_group(), is_sum) {
+                    (true, true) => return Ok(true),
+                    (false, false) => {}
+                    _ => return Err(doubt(format_args!("may be a total ({name:?}) or a part"))),
+                }
             }
             return Ok(!is_named && is_sum && self.columns.text(row, Field::Designators).is_empty());
         };
@@ -452,6 +457,16 @@ impl<'a> Classifier<'a, '_> {
         let replaced = self.columns.text(row, Field::AlternateFor);
         if !replaced.is_empty() && words::flag(replaced) != Some(false) {
             return Err(doubt(format_args!("may be an alternate, but no other row has the part {replaced:?}")));
+        }
+        if self.columns.kind == Kind::Bill && CHARGES.contains(&folded(self.name(row))) {
+            return Err(doubt(format_args!("may be a charge ({:?}) or a part", self.name(row))));
+        }
+        if self.columns.kind == Kind::Supplier
+            && self.columns.has(Field::Supplier)
+            && self.columns.cell(row, Field::Supplier).is_blank()
+            && self.columns.cell(row, Field::Price).has_digit()
+        {
+            return Err(doubt("has a price but no supplier, unless you specify --fill-down"));
         }
         if row.is_hidden {
             return Err(doubt("is hidden"));

@@ -2,18 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::base::limits::{CELLS_MAX, too_many_cells};
-use crate::base::question::Question;
-use crate::base::report::{ColumnReport, list};
+use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
+use crate::map::missing::line_total;
 use crate::map::options::Options;
 use crate::map::{flows, products};
-use crate::notation::currencies;
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS, TOTALS, folded};
-use crate::notation::words::{self, mentions};
-use crate::read::table::{Cell, Row};
+use crate::notation::{currencies, mentions, words};
+use crate::read::{Cell, Row};
 
 /// The fields that must map to exactly one column. If two columns match such a field equally well and their values
 /// differ, the import fails and the user must choose.
@@ -59,8 +57,6 @@ pub struct Columns {
     pub kind: Kind,
     /// Whether a row without an assembly belongs to the assembly of the previous row.
     pub continues: bool,
-    /// Whether the quantity's heading can also mean something else.
-    pub is_quantity_weak: bool,
     /// The columns with values whose meaning is unknown, and which could therefore tell two parts apart.
     pub unknown: Vec<usize>,
     /// The columns that have values but are not read, except for those that the user excludes.
@@ -134,9 +130,9 @@ impl Columns {
         if kind == Kind::Bill && header.program.is_none() {
             choice.settle_roles(options.product.is_some())?;
         }
-        let is_quantity_weak = choice.best(Field::Quantity).is_some_and(|it| choice.is_weak_quantity(it));
         let mut fields = header.chosen.clone();
         fields.extend(choice.fields()?);
+        fields.extend(line_total(&header, typical, &fields).map(|column| (Field::LineTotal, column)));
         fields.retain(|(field, _)| field.applies_to(kind));
 
         let (mut unknown, mut remarks) = (Vec::new(), Vec::new());
@@ -152,7 +148,7 @@ impl Columns {
             }
         }
         let continues = header.program.is_some_and(|program| program.continues);
-        Ok(Self { header, kind, continues, is_quantity_weak, unknown, ignored, remarks, filled, fields })
+        Ok(Self { header, kind, continues, unknown, ignored, remarks, filled, fields })
     }
 
     pub fn has(&self, field: Field) -> bool {
@@ -298,11 +294,20 @@ impl<'a> Choice<'a> {
         }
     }
 
-    /// Lets a column such as `Material` identify the part only if no other column does.
+    /// Lets a column such as `Material` identify the part if no other column does, and `Part ID` number a named part.
     fn settle_fallbacks(&mut self) {
         let fallbacks: Vec<Candidate> = self.candidates.extract_if(.., |it| it.rank == FALLBACK_RANK).collect();
-        if self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions()) {
-            fallbacks.into_iter().for_each(|candidate| self.fix(candidate));
+        let is_unnamed = self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions());
+        for candidate in fallbacks {
+            let values = self.values(candidate.column);
+            let is_number = candidate.field == Field::Number
+                && self.kind != Kind::Bill
+                && !self.has(&[Field::Number, Field::MakerNumber])
+                && !values.most(evidence::is_number)
+                && self.best(Field::Name).is_some_and(|name| values.determine(name.column));
+            if is_unnamed || is_number {
+                self.fix(candidate);
+            }
         }
     }
 
@@ -482,7 +487,8 @@ impl<'a> Choice<'a> {
                 || self.kind != Kind::Bill && !is_electronic && key.is_ascii() && values.all(evidence::is_number);
             if key == "comment" && !is_value || is_money && !is_alone(IDENTITY) {
                 self.remove(candidate);
-                if is_money && key != "comment" && self.has(&[Field::Price]) && !self.has(&[Field::LineTotal]) {
+                let is_valued = self.has(&[Field::Price]) || self.kind == Kind::Stock;
+                if is_money && key != "comment" && is_valued && !self.has(&[Field::LineTotal]) {
                     self.fix(Candidate { field: Field::LineTotal, ..candidate });
                 }
             }

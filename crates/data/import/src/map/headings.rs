@@ -3,20 +3,20 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{FILLERS, HEADINGS, entries, folded, groups, set};
-use crate::notation::words::{is_east_asian, mentions};
-use crate::notation::{currencies, units};
+use crate::notation::vocabulary::{FILLERS, HEADINGS, PER, entries, folded, groups, set};
+use crate::notation::{currencies, is_east_asian, mentions, units};
 
 /// Defines `Field`, and `FIELDS` with the name of each field in options, reports and the vocabulary.
 macro_rules! fields {
-    ($($(#[$doc:meta])* $field:ident = $name:literal,)*) => {
+    ($($(#[$doc:meta])* $field:ident = $($name:literal)|+,)*) => {
         /// The meaning of a column.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Field { $($(#[$doc])* $field,)* }
 
-        pub const FIELDS: &[(&str, Field)] = &[$(($name, Field::$field),)*];
+        pub const FIELDS: &[(&str, Field)] = &[$($(($name, Field::$field),)+)*];
     };
 }
+pub(crate) use fields;
 
 fields! {
     /// The row's assembly, by `InvenTree` id, part number or name.
@@ -90,7 +90,12 @@ fields! {
     Blocked = "blocked",
     Status = "status",
     Supplier = "supplier",
+    /// Whether the supplier comes first among those of its part.
+    Preferred = "preferred",
     LeadTime = "lead-time",
+    LeadUnit = "lead-time-unit",
+    /// A percentage that is deducted from the price.
+    Discount = "discount",
     OrderMinimum = "order-minimum",
     OrderMultiple = "order-multiple",
     /// The quantity from which a supplier's price applies.
@@ -154,9 +159,12 @@ impl Field {
         match self {
             ParentId | ParentNumber | ParentName | Times | Output | Designators | Level | RowId | Optional
             | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
-            | TotalQuantity | AlternateFor | ValidFrom | ValidTo => kind == Kind::Bill,
+            | TotalQuantity | AlternateFor => kind == Kind::Bill,
+            ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
+            Status | Discount => kind != Kind::Item,
+            Preferred => kind == Kind::Supplier,
             Location | Lot | Expiry | Blocked => kind == Kind::Stock,
-            Quantity | LineTotal | Status => kind.has_quantities(),
+            Quantity | LineTotal => kind.has_quantities(),
             _ => true,
         }
     }
@@ -183,9 +191,7 @@ const PARTIAL_RANK: usize = 10;
 /// The smallest number in a heading such as `Price per 100` that is a quantity and does not just number the column.
 const PRICE_PER_MIN: u64 = 10;
 
-const PER: [&str; 4] = ["per", "pro", "par", "je"];
-
-/// The number of ranks by which the quantity headings of a stock list precede the general ones.
+/// The number of ranks by which the quantity and price headings of a stock list precede the general ones.
 pub const STOCK_RANKS: usize = 2;
 
 /// The rank of a heading that identifies the part only if no other does, such as `Material`.
@@ -256,7 +262,7 @@ impl Heading {
             text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
         let (count, mut is_numbered, mut has_currency) = (words.len(), false, false);
         // `Qty per pack` is not a quantity in packs.
-        let is_ratio = text.contains('/') || words.iter().any(|word| PER.contains(&folded(word).as_str()));
+        let is_ratio = text.contains('/') || words.iter().any(|word| PER.contains(&folded(word)));
         while heading.meanings.is_empty()
             && let Some(word) = words.pop()
         {
@@ -293,7 +299,7 @@ fn exact(text: &str, kind: Kind) -> Vec<Meaning> {
     let tables: &[(&str, usize)] = match kind {
         Kind::Bill => &[("bill-otherwise", PARTIAL_RANK)],
         Kind::Stock => &[("stock", 0), ("stock-otherwise", PARTIAL_RANK)],
-        Kind::Supplier => &[("supplier", 0)],
+        Kind::Supplier => &[("supplier", 0), ("supplier-otherwise", PARTIAL_RANK)],
         Kind::Item => &[],
     };
     for (table, penalty) in tables {
@@ -305,7 +311,9 @@ fn exact(text: &str, kind: Kind) -> Vec<Meaning> {
     let price = || lookup("any", currencies::without_code(&word)?).filter(|it| it.iter().all(is_money));
     let known = lookup("any", &word).or_else(|| lookup("any", &folded(text))).or_else(price);
     let later = if kind == Kind::Stock { STOCK_RANKS } else { 0 };
-    let ranked = |(field, rank): &Meaning| (*field, if *field == Field::Quantity { rank + later } else { *rank });
+    let ranked = |(field, rank): &Meaning| {
+        (*field, if matches!(field, Field::Quantity | Field::Price) { rank + later } else { *rank })
+    };
     known.into_iter().flatten().map(ranked).collect()
 }
 

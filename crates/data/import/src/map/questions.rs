@@ -2,38 +2,41 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::question::Question;
-use crate::base::report::list;
+use crate::base::{Question, list};
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, is_number};
 use crate::map::flows;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key, lookup};
 use crate::map::missing::incomplete;
+use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
-use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, date_advice, unit_questions};
-use crate::notation::currencies;
+use crate::map::shape::{Shape, column_question, has_other_currency, is_harmless_heading, is_idle_flag, or_ignore};
+use crate::map::titles::Title;
+use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, blocked_locations, date_advice, of_scale, unit_questions};
 use crate::notation::vocabulary::{
-    BILL_IDS, BLOCKED, COSTS, DOUBTFUL, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS, HARMLESS_IN_STOCK,
-    HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, SALES_PRICES, TOTALS, Words, folded, groups,
+    BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
+    HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
+    Words, folded, groups,
 };
-use crate::notation::words::{self, mentions};
-use crate::read::table::{Cell, Row};
+use crate::notation::{currencies, mentions, units, words};
+use crate::read::{Cell, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
 const INDENT_MIN: u8 = 2;
 
 /// Checks the columns against the typical rows of their table. Fails if the rows cannot be read at all.
-pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Result<Vec<Question>, Question> {
+pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result<Vec<Question>, Question> {
+    let settings = &options.reading;
     let has_quantity = columns.has_any(&[Field::Quantity, Field::Designators]) || settings.missing_quantity.is_some();
     if !columns.has_any(IDENTITY) || columns.kind.has_quantities() && !has_quantity {
         return Err(incomplete(&columns.header, rows, columns.kind, |field| columns.has(field)));
     }
-    let table = Audit { columns, header: &columns.header, rows, settings };
+    let table = Audit { columns, header: &columns.header, rows, settings, currency: &options.currency };
     let mut questions: Vec<Question> = columns.ignored.iter().filter_map(|column| table.unread(*column)).collect();
     for column in columns.columns(Field::Variant).filter(|_| !columns.is_chosen(Field::Variant)) {
+        questions.extend(table.revisions(column));
         if table.may_exclude_rows(column) {
             questions.push(table.question(column, Shape::Labels));
         }
@@ -49,6 +52,9 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
             }),
         );
     }
+    for column in columns.columns(Field::Location).filter(|_| !columns.has_any(&[Field::Status, Field::Blocked])) {
+        questions.extend(blocked_locations(&table.header.name(column), table.values(column), settings));
+    }
     for column in columns.columns(Field::Unit) {
         questions.extend(unit_questions(&table.header.name(column), table.values(column).lines(), settings));
     }
@@ -56,13 +62,39 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> 
         let suffixes = table.values(column).lines().filter_map(|(line, text)| Some((line, unit_suffix(text)?)));
         questions.extend(unit_questions(&table.header.name(column), suffixes, settings));
     }
-    // Stock without a price would lose the value that the file states. A bare `Total` need not be a value.
-    let is_value =
-        |column: usize| !TOTALS.contains(&folded(&table.header.name(column))) && !table.values(column).is_empty();
+    questions.extend(
+        [Field::Quantity, Field::Price, Field::LineTotal]
+            .iter()
+            .filter_map(|it| of_scale(&columns.name(*it), settings)),
+    );
+    // Stock without a price would lose the value that the file states.
+    let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
     let value = columns.column(Field::LineTotal).filter(|it| table.is_unpriced() && is_value(*it));
     questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
-    questions.extend([table.counted_designators(), table.row_numbers(), table.indentation()].into_iter().flatten());
+    questions.extend(
+        [table.missing_supplier(), table.counted_designators(), table.row_numbers(), table.indentation()]
+            .into_iter()
+            .flatten(),
+    );
     Ok(questions)
+}
+
+/// Returns the questions about the titles that may change a table's prices or quantities.
+pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Question> {
+    let is_priced = columns.has_any(&[Field::Price, Field::LineTotal]);
+    let mut questions = Vec::new();
+    for title in titles {
+        questions.extend(title.check_price_basis().filter(|_| is_priced && !columns.has(Field::PricePer)));
+        questions.extend(title.check_unit().filter(|_| columns.has(Field::Quantity) && !columns.has(Field::Unit)));
+        questions.extend(title.check_money(|codes| is_priced && !currencies::includes(codes, currency)));
+        if columns.kind == Kind::Bill
+            && !columns.has_any(&[Field::Output, Field::Designators, Field::TotalQuantity])
+            && title.line < columns.header.line
+        {
+            questions.extend(title.check_batch());
+        }
+    }
+    questions
 }
 
 /// Returns the word after a number.
@@ -76,6 +108,7 @@ struct Audit<'a> {
     header: &'a Header,
     rows: &'a [&'a Row],
     settings: &'a ReadSettings,
+    currency: &'a str,
 }
 
 impl<'a> Audit<'a> {
@@ -83,16 +116,50 @@ impl<'a> Audit<'a> {
         Values { rows: self.rows, column }
     }
 
+    fn is_copy(&self, column: usize) -> bool {
+        let fields = [Field::Quantity, Field::Unit, Field::Name, Field::Number, Field::Price];
+        fields.iter().filter_map(|it| self.columns.column(*it)).any(|it| self.values(column).equal(it))
+    }
+
+    /// Asks if an assembly lists a part in several revisions, which may be revisions of the whole bill of materials.
+    fn revisions(&self, column: usize) -> Option<Question> {
+        let name = self.header.name(column);
+        let parent =
+            PARENTS.iter().find_map(|it| self.columns.column(*it)).filter(|_| REVISIONS.contains(&key(&name)))?;
+        let part = IDENTITY.iter().find_map(|field| self.columns.column(*field))?;
+        let mut first = BTreeMap::new();
+        let row = self.rows.iter().find(|row| {
+            let [parent, part, revision] = [parent, part, column].map(|it| &row.cell(it).text);
+            *first.entry((parent, part)).or_insert(revision) != revision
+        })?;
+        let question = Question::new("may start another bill of materials of the assembly: keep one with --skip-rows");
+        Some(
+            question
+                .in_cell(row.line, &name)
+                .answer(self.header.assign_option(Field::Variant, column), "if it requires all these parts"),
+        )
+    }
+
+    /// Returns whether a column holds a rating of electronic components. Their designators confirm the quantities.
+    fn is_rating(&self, values: Values<'_>) -> bool {
+        let is_rating = |cell: &Cell| {
+            cell.has_digit() && cell.text.contains(char::is_alphabetic) && currencies::in_heading(&cell.text).is_none()
+        };
+        self.columns.has(Field::Designators) && self.columns.has(Field::Footprint) && values.most(is_rating)
+    }
+
     /// Returns the question about a column that is not read, unless the column is harmless.
     fn unread(&self, column: usize) -> Option<Question> {
         let columns = self.columns;
         let name = self.header.name(column);
         let values = self.values(column);
-        let is_copy = [Field::Quantity, Field::Unit, Field::Name, Field::Number]
+        let is_hinted = hints(&name, columns.kind)
             .iter()
-            .filter_map(|it| columns.column(*it))
-            .any(|it| values.equal(it));
-        if values.is_empty() || is_copy || self.header.program.is_some_and(|program| program.is_harmless(&name)) {
+            .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
+        if values.is_empty()
+            || self.is_copy(column) && !is_hinted
+            || self.header.program.is_some_and(|program| program.is_harmless(&name))
+        {
             return None;
         }
         if self.may_exclude_rows(column) {
@@ -116,9 +183,12 @@ impl<'a> Audit<'a> {
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
         let is_reference = columns.kind == Kind::Bill && parts.any(|part| values.refer_to(part));
         let shape = if is_reference { Shape::References } else { Shape::of(&name, values) };
-        let is_hinted =
-            hints(&name, columns.kind).iter().any(|field| !columns.has(*field) && *field != Field::PricePer);
         let matters = match shape {
+            Shape::Currencies => {
+                columns.has_any(&[Field::Price, Field::LineTotal])
+                    && !columns.has(Field::Currency)
+                    && has_other_currency(values, self.currency)
+            }
             Shape::Units if !columns.has(Field::Unit) => true,
             Shape::Numbers
                 if !columns.has(Field::Quantity)
@@ -129,14 +199,17 @@ impl<'a> Audit<'a> {
             }
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
+            Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
+            Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
+                is_hinted
+            }
             Shape::Numbers | Shape::Units => true,
-            _ if !columns.kind.has_quantities() => false,
+            _ if columns.kind == Kind::Item => false,
             Shape::Codes if columns.kind == Kind::Stock && !columns.has(Field::Lot) => true,
-            Shape::Inert => is_hinted && !values.all(is_number),
-            Shape::Text | Shape::Codes => is_hinted,
+            Shape::Inert | Shape::Text | Shape::Codes => is_hinted,
             // A label that all lines share does not single out any of them.
             Shape::Labels
-                if columns.kind == Kind::Bill
+                if columns.kind != Kind::Stock
                     && values.is_constant()
                     && self.rows.len() > 1
                     && !values.all(|cell| currencies::of_price(&cell.text).is_some()) =>
@@ -152,11 +225,11 @@ impl<'a> Audit<'a> {
         if self.columns.kind == Kind::Stock { &STOCK_STATUS } else { &LINE_STATUS }
     }
 
-    /// Returns whether stock would have no value, although the user has not excluded its prices.
+    /// Returns whether stock or offers would have no prices, although the user has not excluded them.
     fn is_unpriced(&self) -> bool {
         let is_decided = self.settings.columns.0.iter().any(|it| matches!(it.0, Field::Price | Field::LineTotal))
             || self.header.dismissed.iter().any(|column| self.meanings(*column).contains(&Field::Price));
-        self.columns.kind == Kind::Stock && !self.columns.has(Field::Price) && !is_decided
+        self.columns.kind != Kind::Bill && !self.columns.has(Field::Price) && !is_decided
     }
 
     /// Returns whether a column's values may replace or qualify the quantity or the price, whatever its heading.
@@ -169,13 +242,36 @@ impl<'a> Audit<'a> {
                 words::flag(&row.cell(column).text) == Some(false) && self.columns.text(row, Field::Quantity) != "0"
             };
             let is_attribute = is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS, &LIMITS]);
-            return is_stock && !is_attribute && self.rows.iter().any(is_denied);
+            return (is_stock || self.columns.kind == Kind::Supplier)
+                && !is_attribute
+                && self.rows.iter().any(is_denied);
         }
-        let is_count = is_stock && lookup("stock", &key(&name)).is_some() && !self.columns.is_chosen(Field::Quantity);
+        let is_quantity = self.meanings(column).contains(&Field::Quantity) && !self.columns.is_chosen(Field::Quantity);
+        // Next to incoming and outgoing quantities, `Balance` or `Available` may be the closing stock.
+        let is_derived =
+            lookup("stock-otherwise", &key(&name)).is_some() && flows::flows(self.header, Kind::Stock).is_none();
+        let is_count = is_stock && is_quantity && !is_derived && !flows::is_term(self.header, Kind::Stock, column);
+        let is_missing_term = |field: &Field| {
+            (*field == Field::Discount && self.columns.has(Field::Price) || self.columns.kind == Kind::Supplier)
+                && !self.columns.has(*field)
+        };
+        let is_term =
+            hints(&name, self.columns.kind).iter().any(is_missing_term) && !values.all(|cell| cell.text == "0");
+        let is_unit = self.columns.has(Field::LeadTime)
+            && values.most(|cell| units::working_days(&cell.text).is_some())
+            || self.columns.has(Field::Price) && values.most(|cell| cell.text.to_lowercase().starts_with("per "));
         let is_cost = mentions(&name, &COSTS) && !mentions(&name, &SALES_PRICES);
-        let is_basis = key(&name).ends_with("per")
-            || self.meanings(column).is_empty() && values.all(|cell| cell.text.trim_end_matches('0') == "1");
-        values.most(Cell::has_digit) && (is_count || is_cost && (is_basis || self.is_unpriced()))
+        let is_basis = key(&name).ends_with("per") || values.all(|cell| cell.text.trim_end_matches('0') == "1");
+        // Next to a cost, a price is usually the sales price.
+        let is_better = self.columns.kind != Kind::Bill
+            && !self.columns.is_chosen(Field::Price)
+            && self.columns.has(Field::Price)
+            && mentions(&name, &PURCHASE_PRICES)
+            && !mentions(&self.columns.name(Field::Price), &PURCHASE_PRICES);
+        is_unit
+            || is_cost && shape == Shape::Units
+            || values.most(Cell::has_digit)
+                && (is_count || is_term || is_cost && (is_basis || is_better || self.is_unpriced()))
     }
 
     /// Returns the further options that a column requires if it is assigned to a field.
@@ -183,13 +279,19 @@ impl<'a> Audit<'a> {
         match field {
             Field::Status => self.status().preview(values, self.settings),
             Field::Expiry | Field::ValidFrom | Field::ValidTo => date_advice(values, self.settings).to_owned(),
+            Field::Quantity if self.columns.kind == Kind::Stock => {
+                "; if each location has a column, import them one at a time with --location".to_owned()
+            }
             Field::Location => "; --unknown-locations add creates the missing ones".to_owned(),
             Field::Unit => {
                 let unknown =
                     list(unit_questions("", values.lines(), self.settings).into_iter().filter_map(|it| it.assumption));
                 if unknown.is_empty() { unknown } else { format!("; confirm each new unit with {unknown}") }
             }
-            _ => String::new(),
+            _ => of_scale(&self.header.name(values.column), self.settings)
+                .and_then(|it| it.assumption)
+                .map(|option| format!("; give their factor, as in {option}"))
+                .unwrap_or_default(),
         }
     }
 
@@ -197,13 +299,15 @@ impl<'a> Audit<'a> {
         self.values(column).cells().any(|cell| {
             let word = folded(&cell.text);
             match self.columns.kind {
-                Kind::Stock => BLOCKED.contains(&word) || words::mentions_blocked(&cell.text),
-                Kind::Bill => {
+                Kind::Stock => {
+                    BLOCKED.contains(&word) || DOUBTFUL_STOCK.contains(&word) || words::mentions_blocked(&cell.text)
+                }
+                Kind::Bill | Kind::Supplier => {
                     EXCLUDED.contains(&word)
                         || DOUBTFUL.contains(&word)
                         || OPTIONAL.contains(&word) && !self.columns.has(Field::Optional)
                 }
-                Kind::Supplier | Kind::Item => false,
+                Kind::Item => false,
             }
         })
     }
@@ -241,7 +345,7 @@ impl<'a> Audit<'a> {
             | Field::LeadTime
             | Field::Structure => true,
             Field::Location | Field::Lot | Field::ParentName if columns.has(field) => true,
-            Field::Expiry | Field::ValidTo | Field::Blocked | Field::TotalQuantity => !columns.kind.has_quantities(),
+            Field::Expiry | Field::ValidTo | Field::Blocked | Field::TotalQuantity => columns.kind == Kind::Item,
             _ => !field.applies_to(columns.kind),
         }
     }
@@ -255,6 +359,7 @@ impl<'a> Audit<'a> {
             Shape::Dates => "dates",
             Shape::Flags => "flags",
             Shape::Units => "units",
+            Shape::Currencies => "currencies",
             Shape::References => "references",
             _ => "labels",
         };
@@ -263,9 +368,8 @@ impl<'a> Audit<'a> {
         let mut fields: BTreeMap<Field, &str> = suggested.iter().map(|field| (*field, "that field")).collect();
         for (field, contents) in groups(&OFFERS["parts"][offers]).filter_map(|offer| offer.split_once(": ")) {
             let field = Field::of_vocabulary(field);
-            let is_open = !self.columns.has(field)
-                || field.is_condition()
-                || field == Field::Quantity && self.columns.is_quantity_weak;
+            let is_open =
+                !self.columns.has(field) || field.is_condition() || matches!(field, Field::Quantity | Field::Price);
             if is_open || suggested.contains(&field) {
                 fields.insert(field, contents);
             }
@@ -278,6 +382,26 @@ impl<'a> Audit<'a> {
             question = question.answer(self.header.assign_option(field, column), condition);
         }
         or_ignore(question, self.header.ignore_option(column))
+    }
+
+    /// Asks about a supplier list that names no suppliers, and so would store no terms.
+    fn missing_supplier(&self) -> Option<Question> {
+        let columns = self.columns;
+        if columns.kind != Kind::Supplier
+            || columns.has(Field::Supplier)
+            || self.settings.columns.0.iter().any(|it| it.0 == Field::Supplier)
+        {
+            return None;
+        }
+        let mut question = Question::new("has no supplier column");
+        for column in columns
+            .columns(Field::SupplierNumber)
+            .chain(columns.columns(Field::Maker))
+            .chain(columns.ignored.iter().copied())
+        {
+            question = question.answer(self.header.assign_option(Field::Supplier, column), "if it names the suppliers");
+        }
+        Some(question.answer("--columns supplier=", "to import only the items, with their costs and lead times"))
     }
 
     /// Asks before it counts the entries of a column that may not hold designators.

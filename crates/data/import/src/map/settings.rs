@@ -5,10 +5,9 @@ use std::ops::RangeInclusive;
 
 use encoding_rs::Encoding;
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 use crate::map::mapping::ColumnMapping;
-use crate::notation::dates::DateOrder;
-use crate::notation::numbers::{Decimal, DecimalMark};
+use crate::notation::{DateOrder, Decimal, DecimalMark};
 use crate::read::encoding;
 
 /// The names that [`ReadSettings::set`] accepts, each with a description.
@@ -67,6 +66,11 @@ impl ReadSettings {
         self.values.get(&text.to_lowercase()).map(String::as_str)
     }
 
+    /// Returns the factor that the user gave to the amounts under a heading.
+    pub(crate) fn factor(&self, heading: &str) -> Option<Decimal> {
+        Decimal::read(self.meaning(heading)?).ok()
+    }
+
     /// Sets one of the [`READ_SETTINGS`] from its text on the command line, or adds to it if it is a list. An empty
     /// value changes nothing.
     ///
@@ -75,8 +79,9 @@ impl ReadSettings {
     pub fn set(&mut self, name: &str, value: &str) -> Result<(), ImportError> {
         let value = if name == "sheet" { value } else { value.trim() };
         let headings = || value.split(',').map(|heading| heading.trim().to_owned()).filter(|it| !it.is_empty());
-        let invalid = |option, reason| ImportError::InvalidOption { option, reason };
-        let expected = |option, forms: &str| invalid(option, format!("expected {forms}, but found {value:?}"));
+
+        let expected =
+            |option, forms: &str| ImportError::option(option, format!("expected {forms}, but found {value:?}"));
         match (name, value.to_lowercase().as_str()) {
             (_, "") => {}
             ("columns", _) => self.columns.extend(ColumnMapping::parse(value)?),
@@ -107,8 +112,10 @@ impl ReadSettings {
             ("date-order", "mdy") => self.date_order = Some(DateOrder::MonthFirst),
             ("date-order", "ymd") => self.date_order = Some(DateOrder::YearFirst),
             ("date-order", _) => return Err(expected("--date-order", "dmy, mdy or ymd")),
-            ("encoding", _) => self.encoding = Some(encoding::by_name(value).map_err(|it| invalid("--encoding", it))?),
-            _ => return Err(invalid("option", format!("{name:?} is not a setting for reading files"))),
+            ("encoding", _) => {
+                self.encoding = Some(encoding::by_name(value).map_err(|it| ImportError::option("--encoding", it))?)
+            }
+            _ => return Err(ImportError::option("option", format!("{name:?} is not a setting for reading files"))),
         }
         Ok(())
     }
@@ -131,7 +138,7 @@ impl Selection {
                 (Ok(first @ 1..), Ok(last)) if first <= last => first..=last,
                 _ => {
                     let reason = format!("{part:?} is not a number such as 7, a range such as 12-15, or all");
-                    return Err(ImportError::InvalidOption { option, reason });
+                    return Err(ImportError::option(option, reason));
                 }
             };
             self.0.push((scope.trim().to_owned(), range));
@@ -142,6 +149,11 @@ impl Selection {
     /// Returns whether some numbers have no prefix.
     pub fn has_unscoped(&self) -> bool {
         self.0.iter().any(|(scope, range)| scope.is_empty() && *range.end() < usize::MAX)
+    }
+
+    /// Returns the numbers that have a prefix.
+    pub fn scoped(&self) -> Self {
+        Self(self.0.iter().filter(|(scope, _)| !scope.is_empty()).cloned().collect())
     }
 
     /// Returns the numbers that apply to a worksheet of a file.

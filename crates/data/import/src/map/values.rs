@@ -2,16 +2,16 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use crate::base::question::Question;
-use crate::base::report::{argument, list};
+use crate::base::{Question, argument, list};
 use crate::map::evidence::Values;
 use crate::map::settings::ReadSettings;
-use crate::notation::dates::readings;
+use crate::map::shape::split_camel_case;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, POSTED, UNPOSTED, USABLE, Words, folded,
+    APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, MINOR_UNITS, POSTED, SCALES, UNPOSTED, USABLE, Words,
+    folded,
 };
-use crate::notation::{units, words};
-use crate::read::table::Cell;
+use crate::notation::{readings, today, units, words};
+use crate::read::Cell;
 
 /// The maximum number of unknown values of one column that are asked about at a time.
 const VALUES_MAX: usize = 40;
@@ -22,8 +22,8 @@ const EMPTY: &str = "(empty)";
 pub struct Binary {
     /// For true and for false: the meaning in `--value`, its condition, and the known values.
     meanings: [(&'static str, &'static str, &'static Words); 2],
-    /// The marks that mean true. If there are any, yes and no are accepted too.
-    marks: &'static [&'static str],
+    /// Reads the marks and flags that are not words.
+    mark: fn(&str) -> Option<bool>,
     /// Whether an empty cell can mean that the row is not approved yet.
     requires_approval: bool,
 }
@@ -31,12 +31,12 @@ pub struct Binary {
 pub static STOCK_STATUS: Binary = Binary {
     meanings: [("available", "if that stock can be used", &USABLE), ("blocked", "if it cannot", &BLOCKED)],
     requires_approval: true,
-    marks: &["", "-"],
+    mark: status_mark,
 };
 pub static LINE_STATUS: Binary = Binary {
     meanings: [("include", "if the product requires such lines", &INCLUDED), ("exclude", "if it does not", &EXCLUDED)],
     requires_approval: false,
-    marks: &["", "-"],
+    mark: status_mark,
 };
 pub static ENTRY_STATUS: Binary = Binary {
     meanings: [
@@ -46,13 +46,28 @@ pub static ENTRY_STATUS: Binary = Binary {
     requires_approval: true,
 
     // hledger marks cleared and pending entries, and counts both.
-    marks: &["", "-", "*", "!"],
+    mark: |text| ["*", "!"].contains(&text).then_some(true).or(status_mark(text)),
 };
+pub static VOID: Binary = Binary { meanings: ENTRY_STATUS.meanings, requires_approval: false, mark: void_mark };
 pub static SIDE: Binary = Binary {
     meanings: [("debit", "if it marks a debit", &DEBITS), ("credit", "if it marks a credit", &CREDITS)],
     requires_approval: false,
-    marks: &[],
+    mark: |_| None,
 };
+
+fn status_mark(text: &str) -> Option<bool> {
+    // Codes differ between programs: `N` can mean new, and `x` done or deleted.
+    let is_code = text.contains(char::is_numeric) || ["x", "n"].contains(&folded(text).as_str());
+    ["", "-"].contains(&text).then_some(true).or(words::flag(text).filter(|_| !is_code))
+}
+
+/// Returns whether an entry counts, given its cell under a heading such as `Voided` or `Deleted at`.
+fn void_mark(text: &str) -> Option<bool> {
+    // Databases use 1970 or 9999 for "never".
+    let is_event = readings(text, None).iter().any(|day| (1..=today()).contains(day));
+    let flag = words::flag(text).or(is_event.then_some(true));
+    words::is_placeholder(text).then_some(true).or(flag.map(|is_void| !is_void))
+}
 
 impl Binary {
     /// Returns whether a value has the first meaning, or `None` if it is unknown.
@@ -69,19 +84,17 @@ impl Binary {
         if text.split_once(['(', '-', ':']).is_some_and(|(status, _)| self.meanings[1].2.contains(&folded(status))) {
             return Some(false);
         }
-        // Codes differ between programs: `N` can mean new, and `x` done or deleted.
-        let is_code = text.contains(char::is_numeric) || word == "x" || word == "n";
-        let flag = words::flag(text).filter(|_| !is_code && !self.marks.is_empty());
-        self.marks.contains(&text).then_some(true).or(flag)
+        (self.mark)(text)
     }
 
     /// Returns a question for each unknown value of a column.
     pub fn questions(&self, heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
-        let with_answers = |(text, question): (&str, Question)| {
-            self.meanings.iter().fold(question, |question, it| question.answer(value_option(text, it.0), it.1))
-        };
         let is_known = |text: &str| self.read(text, settings).is_some();
-        unknown(heading, self.texts(values), is_known).map(with_answers).collect()
+        unknown(heading, self.texts(values), is_known).map(|it| self.with_answers(it)).collect()
+    }
+
+    fn with_answers(&self, (text, question): (&str, Question)) -> Question {
+        self.meanings.iter().fold(question, |question, it| question.answer(value_option(text, it.0), it.1))
     }
 
     /// Describes how a column's values would be read, so that one round of answers can assign both.
@@ -142,4 +155,20 @@ pub fn date_advice(values: Values<'_>, settings: &ReadSettings) -> &'static str 
     let is_ambiguous =
         |cell: &Cell| matches!(readings(&cell.text, settings.date_order)[..], [one, other] if one != other);
     if values.cells().any(is_ambiguous) { "; also specify --date-order dmy or mdy" } else { "" }
+}
+
+/// Returns a question for each location whose name suggests that its stock is blocked.
+pub fn blocked_locations(heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
+    let is_settled = |text: &str| !words::mentions_blocked(text) || settings.meaning(text).is_some();
+    unknown(heading, values.lines(), is_settled).map(|it| STOCK_STATUS.with_answers(it)).collect()
+}
+
+/// Asks about a heading such as `amount_cents`.
+pub fn of_scale(heading: &str, settings: &ReadSettings) -> Option<Question> {
+    let is_scaled = [&MINOR_UNITS, &SCALES].iter().any(|it| words::mentions(&split_camel_case(heading), it))
+        || words::words(heading).any(|it| it == "000");
+    let question = Question::new(format!("the amounts in column {heading:?} may require a factor"))
+        .answer(value_option(heading, "0.01"), "if they are hundredths; or give another factor, such as 1000")
+        .answer(value_option(heading, "1"), "if they are written in full");
+    (is_scaled && settings.factor(heading).is_none()).then_some(question)
 }

@@ -6,7 +6,7 @@ use std::borrow::Cow;
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
-use crate::base::question::Question;
+use crate::base::Question;
 
 /// The number of characters shown around the first difference between two decodings.
 const SAMPLE_CHARS: usize = 12;
@@ -51,7 +51,8 @@ pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static
         "is not UTF-8 and could be {name} ({:?}) or windows-1252 ({:?}): save it as UTF-8, or specify --encoding",
         around(&guessed),
         around(&western)
-    )))
+    ))
+    .assuming(format!("--encoding {name}")))
 }
 
 /// Returns whether the text is plausible only in windows-1252. The detector is unreliable for a parts list whose only

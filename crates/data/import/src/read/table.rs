@@ -2,7 +2,7 @@
 
 use unicode_normalization::{UnicodeNormalization as _, is_nfc};
 
-use crate::base::question::Question;
+use crate::base::Question;
 
 /// The type of a cell's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -86,6 +86,16 @@ impl Row {
     /// Returns the cell in a column, or a blank cell if the row is too short.
     pub fn cell(&self, column: usize) -> &Cell {
         self.cells.get(column).unwrap_or(&BLANK)
+    }
+
+    pub fn texts(&self) -> Vec<&str> {
+        self.cells.iter().map(|cell| cell.text.as_str()).collect()
+    }
+
+    /// Replaces a cell, and extends the row if it is too short.
+    pub fn set(&mut self, column: usize, cell: Cell) {
+        self.cells.resize(self.cells.len().max(column + 1), Cell::default());
+        self.cells[column] = cell;
     }
 
     /// Returns the error for a row that has more fields than its header.

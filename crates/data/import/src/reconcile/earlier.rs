@@ -1,22 +1,15 @@
 //! Compares a file's transactions with those that earlier imports with the same label recorded.
 
 use std::collections::{HashMap, HashSet};
-use std::path::Path;
 
 use counterfoil_client::{Client, api, dates};
 use counterfoil_core::types::CommandId;
 
-use crate::base::error::ImportError;
-use crate::base::question::Question;
-use crate::base::report::{list, listed};
-use crate::interpret::books::assets::Assets;
-use crate::interpret::books::keys::{Identity, LABEL_KEY};
-use crate::interpret::books::legs::unit;
-use crate::interpret::books::transactions::{Transaction, digest};
-use crate::map::books::headings::Field;
-use crate::map::books::roles::RowRole;
-use crate::map::books::sheet::{Sheet, identifier};
-use crate::notation::dates::{DateOrder, readings};
+use crate::base::{ImportError, Question, argument, list, listed, unless_open};
+use crate::interpret::books::keys::{Identity, LABEL_KEY, VOUCHER_KEY, next_attempt};
+use crate::interpret::books::{Assets, Transaction, digest, lines_of, unit};
+use crate::map::books::{BooksOptions, Field, RowRole, Sheet, identifier, keep_or_skip};
+use crate::notation::{DateOrder, readings};
 use crate::reconcile::journal::Opening;
 
 /// The entries that a file lists as drafts or as voided.
@@ -46,6 +39,9 @@ impl UnpostedEntries {
     }
 }
 
+/// The net debits that partial reversals removed from imported transactions, by account name and asset.
+pub type Reversals = HashMap<(String, u32), i128>;
+
 /// The result of the comparison.
 #[derive(Debug, Default)]
 struct Comparison {
@@ -61,25 +57,27 @@ struct Comparison {
     absent: Vec<(String, String)>,
     /// The keys of the transactions that the file has voided, unless they are reversed.
     voided: Vec<String>,
+    reversals: Reversals,
 }
 
 /// Returns the transactions that have legs and that the ledger does not have yet. Fails if a transaction may be a changed
 /// version of one that the ledger has.
 pub async fn remove_imported(
     client: &Client,
-    transactions: Vec<Transaction>,
+    mut transactions: Vec<Transaction>,
     unposted: &UnpostedEntries,
-    path: &Path,
-    label: &str,
-) -> Result<Vec<Transaction>, ImportError> {
-    let Comparison { is_imported, mut changed, missing, others, absent, voided } =
-        compare(client, &transactions, unposted, label).await?;
+    sheet: &Sheet,
+    options: &BooksOptions,
+) -> Result<(Vec<Transaction>, Reversals), ImportError> {
+    let label = &options.label;
+    let Comparison { is_imported, mut changed, missing, others, absent, voided, reversals } =
+        compare(client, &mut transactions, unposted, label).await?;
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
     let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
     let advice = "The ledger cannot change a transaction: restore its rows, and add a correcting transaction. If the \
                   file holds only other transactions, give it its own --label. Nothing was changed";
-    let path = path.display();
+    let path = sheet.path.display();
     if !changed.is_empty() {
         changed.sort_unstable();
         let describe = |it: &Transaction| format!("{} (line {})", it.identity.id().unwrap_or_default(), it.line);
@@ -116,28 +114,35 @@ pub async fn remove_imported(
              Restore their ids or, if they are new, give the file its own --label. Nothing was changed"
         )));
     }
-    let new_days: HashSet<String> = new.iter().map(|it| dates::format(it.day)).collect();
-    let is_covered = |date: &String| {
-        span.as_ref().is_some_and(|(first, last)| first < date && date < last || new_days.contains(date))
-    };
-    let removed = list(absent.iter().filter(|(date, _)| is_covered(date)).map(|(date, key)| format!("{key} ({date})")));
+    let reversed = lines_of(new.iter().filter(|it| it.first_attempt > 0 && !sheet.kept.contains(it.line)));
+    let mut questions =
+        Vec::from_iter(keep_or_skip(sheet, &reversed, "were imported and then reversed, and would be posted again"));
+    // A new transaction may replace the last one of its period, which then lies after the file's last day.
+    let precision = if new.is_empty() { "YYYY-MM-DD" } else { "YYYY-MM" }.len();
+    let covered = absent.iter().filter(|(date, _)| {
+        span.as_ref().is_some_and(|(first, last)| first <= date && date.get(..precision) <= last.get(..precision))
+    });
+    let removed: Vec<&str> =
+        covered.map(|(_, key)| key.as_str()).filter(|key| options.reading.meaning(key) != Some("keep")).collect();
     if !removed.is_empty() {
-        return Err(ImportError::Invalid(format!(
-            "{path}: these imported transactions are within the file's dates, but the file no longer has them: \
-             {removed}. If they were deleted or voided, reverse them with `transaction reverse` first. Otherwise \
-             restore their rows. Nothing was changed"
-        )));
+        let text = format!(
+            "{path}: these imported transactions are within the file's period, but the file no longer has them: {}. \
+             If they were deleted or voided, reverse them with `transaction reverse` first",
+            list(&removed)
+        );
+        let option = format!("--value {}", argument(&(removed.join("=keep;") + "=keep")));
+        questions.push(Question::new(text).answer(option, "if they still count"));
     }
-    Ok(new)
+    unless_open(Ok((new, reversals)), questions)
 }
 
 async fn compare(
     client: &Client,
-    transactions: &[Transaction],
+    transactions: &mut [Transaction],
     unposted: &UnpostedEntries,
     label: &str,
 ) -> Result<Comparison, ImportError> {
-    let indexes: HashMap<&Identity, usize> = transactions.iter().map(|it| &it.identity).zip(0..).collect();
+    let indexes: HashMap<Identity, usize> = transactions.iter().map(|it| it.identity.clone()).zip(0..).collect();
     let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
     let mut comparison = Comparison { is_imported: vec![false; transactions.len()], ..Comparison::default() };
     let request = api::ListTransactionsRequest {
@@ -150,19 +155,30 @@ async fn compare(
         for earlier in response.transactions.iter().filter(|it| it.state() == api::TransactionState::Posted) {
             let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
             let is_in_effect = earlier.legs.iter().any(|leg| leg.reversed < leg.posted);
-            match indexes.get(&identity) {
+            let voucher = earlier.metadata.iter().find(|entry| entry.key == VOUCHER_KEY && is_in_effect);
+            let is_same = |own: &String| voucher.is_none_or(|entry| own.is_empty() || *own == entry.value);
+            match indexes.get(&identity).filter(|index| is_same(&transactions[**index].voucher)) {
+                Some(&index) if !is_in_effect => {
+                    let attempt = &mut transactions[index].first_attempt;
+                    *attempt = next_attempt(&earlier.key).max(*attempt);
+                }
                 Some(&index) if digest_of(earlier) == transactions[index].digest => {
-                    comparison.is_imported[index] = true
+                    comparison.is_imported[index] = true;
+                    for leg in earlier.legs.iter().filter(|leg| leg.reversed > 0) {
+                        for (account, sign) in [(&leg.debit_account, 1), (&leg.credit_account, -1)] {
+                            *comparison.reversals.entry((account.clone(), leg.asset_id)).or_default() +=
+                                sign * i128::from(leg.reversed);
+                        }
+                    }
                 }
                 Some(&index) => comparison.changed.push(index),
+                None if !is_in_effect => {}
                 None if unposted.includes(&identity, &earlier.effective_date) => {
-                    comparison.voided.extend(is_in_effect.then(|| earlier.key.clone()));
+                    comparison.voided.push(earlier.key.clone())
                 }
                 None if all_have_ids && identity.id().is_some() => {
-                    if is_in_effect {
-                        comparison.others.insert(digest_of(earlier));
-                        comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
-                    }
+                    comparison.others.insert(digest_of(earlier));
+                    comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
                 }
                 None => comparison.missing.push(format!("{} {:?}", earlier.effective_date, earlier.memo)),
             }

@@ -2,20 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::question::Question;
-use crate::base::report::{argument, listed};
-use crate::interpret::cells::Reader;
-use crate::interpret::rows::Entry;
-use crate::interpret::tree;
-use crate::map::headings::{Field, Kind, PARENTS};
-use crate::notation::numbers::{Decimal, PLACES_MAX, format_finest};
-use crate::read::table::Row;
+use crate::base::{Question, argument, listed, ranges};
+use crate::interpret::{Entry, Reader, is_text, tree};
+use crate::map::{Field, Kind, PARENTS};
+use crate::notation::{Decimal, PLACES_MAX, format_finest};
+use crate::read::Row;
 use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
 
 /// The number of decimal places to which a file is assumed to round money, unless it shows more.
 const MONEY_PLACES: u32 = 2;
-/// The fraction of a row's stock value that the rounding of its price may explain.
-const VALUE_ERROR_MAX: f64 = 0.01;
+/// Further decimal places are the noise of floating-point arithmetic.
+const SIGNIFICANT_PLACES: u32 = 8;
 
 /// A table whose rows have been interpreted.
 pub struct PartsTable<'a> {
@@ -28,7 +25,7 @@ pub struct PartsTable<'a> {
 
 /// Returns the largest error of a number that was rounded for display.
 fn rounding_error(number: Decimal) -> f64 {
-    0.501 / 10_f64.powf(number.places().max(MONEY_PLACES).into())
+    0.501 / 10_f64.powf(number.places().clamp(MONEY_PLACES, SIGNIFICANT_PLACES).into())
 }
 
 impl PartsTable<'_> {
@@ -37,10 +34,13 @@ impl PartsTable<'_> {
         let multipliers = self.multipliers();
         let mut questions = Vec::from_iter(self.line_totals(&multipliers));
         questions.extend(self.extended_quantities(&multipliers));
+        questions.extend(self.repeated_rows());
         questions.extend(self.summed_prices());
         let mut differences = BTreeMap::from_iter(self.declared_count());
-        for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal] {
-            for (row, sum) in self.unexplained_totals(field) {
+        for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal, Field::Price] {
+            let totals =
+                if field == Field::Price { self.unexplained_costs() } else { self.unexplained_totals(field, false) };
+            for (row, sum) in totals {
                 let reason = format!(
                     "the total is {}, but the rows add up to {}",
                     self.reader.columns.text(row, field),
@@ -51,6 +51,30 @@ impl PartsTable<'_> {
         }
         questions.extend(wrong_totals(&differences, |lines| self.reader.sheet.option("--skip-rows", lines)));
         questions
+    }
+
+    /// Asks about rows that repeat another in every cell, unless a bill of materials may just use the part again.
+    fn repeated_rows(&self) -> Option<Question> {
+        let Reader { columns, sheet, .. } = self.reader;
+        let counted: Vec<_> = self
+            .entries
+            .iter()
+            .filter(|it| it.fact.is_some() && it.group.is_some() && it.quantity != Some(Decimal::default()))
+            .collect();
+        let mut seen = BTreeSet::new();
+        let copies: Vec<&Row> =
+            counted.iter().filter(|it| !seen.insert((it.group, it.row.texts()))).map(|it| it.row).collect();
+        let is_unique = |row: &Row| {
+            columns.kind == Kind::Stock
+                || [Field::Designators, Field::ItemNumber].iter().any(|it| columns.cell(row, *it).has_digit())
+        };
+        let is_doubled = copies.len() > 1 && copies.len() * 2 == counted.len();
+        let lines: Vec<usize> = copies
+            .iter()
+            .filter(|row| (is_doubled || is_unique(row)) && !sheet.kept.contains(row.line))
+            .map(|row| row.line)
+            .collect();
+        Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows")
     }
 
     /// Returns the line of a count above the header that the rows do not reach, and the reason.
@@ -78,7 +102,7 @@ impl PartsTable<'_> {
 
     fn line_totals(&self, multipliers: &[f64]) -> Option<Question> {
         let columns = self.reader.columns;
-        let column = columns.column(Field::LineTotal).filter(|_| self.reader.price_field() == Field::Price)?;
+        let column = columns.column(Field::LineTotal)?;
         let trust_totals = if columns.is_chosen(Field::LineTotal) {
             columns.ignore_option(Field::Price)
         } else if columns.is_chosen(Field::Price) {
@@ -99,18 +123,18 @@ impl PartsTable<'_> {
 
     fn line_total(&self, entry: &Entry<'_>, multiplier: f64) -> Option<Question> {
         let fact = entry.fact.as_ref().filter(|fact| fact.price_unit.is_empty())?;
-        let price = fact.price?;
+        let price = fact.price.filter(|_| self.reader.price_field(entry.row) == Field::Price)?;
         let quantity = entry.quantity?;
         let total = self.reader.figure(entry.row, Field::LineTotal)?;
         let with_loss = 1.0 + entry.loss.map_or(0.0, |loss| f64::from(loss.attrition) / 1e6);
         let extended = self.reader.figure(entry.row, Field::TotalQuantity).map(Decimal::approximate);
         let mut counts = [1.0, multiplier, with_loss].into_iter().map(|it| it * quantity.approximate()).chain(extended);
-        // The value of stock is posted, so a rounded price must not change it materially.
-        let error_max = if fact.counted.is_some() { total.approximate() * VALUE_ERROR_MAX } else { f64::INFINITY };
+        // The value of stock is posted, so a rounded price must not change it.
+        let price_error =
+            if fact.counted.is_some() && price.places() < SIGNIFICANT_PLACES { 0.0 } else { rounding_error(price) };
         let agrees = counts.any(|count| {
             let packs = count / fact.price_per.map_or(1.0, Decimal::approximate);
-            (packs * price.approximate() - total.approximate()).abs()
-                <= (packs * rounding_error(price)).min(error_max) + rounding_error(total)
+            (packs * price.approximate() - total.approximate()).abs() <= packs * price_error + rounding_error(total)
         });
         (!agrees).then(|| {
             self.reader.columns.invalid(entry.row, Field::LineTotal, format!("{total} is not {quantity} at {price}"))
@@ -155,7 +179,8 @@ impl PartsTable<'_> {
         let columns = self.reader.columns;
         let is_open = columns.kind == Kind::Bill && !columns.is_chosen(Field::Price) && !columns.has(Field::LineTotal);
         let column = columns.column(Field::Price).filter(|_| is_open)?;
-        let unexplained: BTreeSet<usize> = self.unexplained_totals(Field::Price).iter().map(|it| it.0.line).collect();
+        let unexplained: BTreeSet<usize> =
+            self.unexplained_totals(Field::Price, false).iter().map(|it| it.0.line).collect();
         let mut totals =
             self.rows.iter().filter(|it| self.totals.contains(&it.line) && !unexplained.contains(&it.line));
         let row = totals.find(|row| self.reader.figure(row, Field::Price).is_some_and(|sum| !sum.is_zero()))?;
@@ -166,9 +191,21 @@ impl PartsTable<'_> {
         })
     }
 
+    /// Returns the labelled totals below the prices that are neither their sum nor the cost of all quantities.
+    fn unexplained_costs(&self) -> Vec<(&Row, i128)> {
+        let lines: BTreeSet<usize> = self.unexplained_totals(Field::Price, false).iter().map(|it| it.0.line).collect();
+        let mut totals = self.unexplained_totals(Field::Price, true);
+        totals.retain(|(row, _)| {
+            lines.contains(&row.line)
+                && (row.cells.iter().any(is_text) || self.totals.contains(&(row.line - 1)))
+                && !self.reader.columns.has(Field::LineTotal)
+        });
+        totals
+    }
+
     /// Returns the total rows that match no sum of a column, each with the sum of all imported rows. A total may cover
-    /// the imported rows, all rows, the top level or the lowest level.
-    fn unexplained_totals(&self, field: Field) -> Vec<(&Row, i128)> {
+    /// the imported rows, all rows, the top level or the lowest level. `is_extended` multiplies by the quantities.
+    fn unexplained_totals(&self, field: Field, is_extended: bool) -> Vec<(&Row, i128)> {
         if self.totals.is_empty() {
             return Vec::new();
         }
@@ -181,11 +218,10 @@ impl PartsTable<'_> {
         let mut terms = Vec::new();
         for row in self.rows {
             let part = parts.get(&row.line);
-            let value = self
-                .reader
-                .figure(row, field)
-                .or(part.and_then(|it| it.quantity).filter(|_| field == Field::Quantity))
-                .map(Decimal::at_finest_scale);
+            let quantity = part.and_then(|it| it.quantity);
+            let value = self.reader.figure(row, field).or(quantity.filter(|_| field == Field::Quantity));
+            let factor = quantity.filter(|_| is_extended).unwrap_or(Decimal::ONE);
+            let value = value.and_then(|it| it.times(factor)).map(Decimal::at_finest_scale);
             let is_top = part.is_some_and(|it| it.parent.is_none());
             let term = match value {
                 Some(total) if self.totals.contains(&row.line) => Term::Total(total),

@@ -8,6 +8,10 @@ fn lines_that_a_product_does_not_require_are_left_out() {
     for list in ["Part,Qty,Alternate For\nA,4,\nB,4,A", "Part,Qty,Status\nB,4,Removed\nA,4,Active"] {
         assert_eq!(read_with(list, &[]).0, "BOARD = 4 A");
     }
+    assert_settled("Part,Qty\nA,4\nDo not populate,\nB,1", ("value", "Do not populate=exclude"), "BOARD = 4 A");
+    let sections = "Part,Qty\nA,4\nSpares,\nB,1\nFrame,\nC,2";
+    assert!(error(sections, &[("value", "Spares=exclude")]).contains("--value Frame=include"));
+    assert_eq!(read_with(sections, &[("value", "Spares=exclude;Frame=include")]).0, "BOARD = 4 A + 2 C");
     assert_settled("Part,Qty,SMT Populate\nA,4,Yes\nB,3,No", ("columns", "placed=SMT Populate"), "BOARD = 4 A");
     assert_settled("Part,Qty,Status\nA,4,Active\nB,3,Old", ("value", "Old=exclude"), "BOARD = 4 A");
     assert_settled(
@@ -72,6 +76,7 @@ fn a_column_that_may_group_or_exclude_rows_is_a_question() {
     let rows = "\nP1,A,2\nP1,B,1\nP2,C,1";
     let expected = "P1 = 2 A + 1 B; P2 = 1 C";
     assert_eq!(read_with(format!("product_id,material_id,qty{rows}"), &[]).0, expected);
+    assert_settled(format!("sku,component_id,qty{rows}"), ("columns", "assembly=sku,number=component_id"), expected);
     assert_settled(format!("product_id,sku,qty{rows}"), ("columns", "assembly=product_id"), expected);
     assert_settled("Product,Part No,Qty\nBolt,B1,2\nBolt,B2,1", ("columns", "part=Product"), "BOARD = 2 Bolt + 1 Bolt");
     assert!(error("Part,Qty,Use\nA,2,Not for this build\nB,1,OK", &[]).contains("status=Use"));
@@ -112,8 +117,21 @@ fn a_line_is_neither_dropped_nor_added_by_a_guess() {
         ("Part,Qty,Category\nA,4,Required\nB,1,Optional", "Optional=?"),
         ("Part,Qty,Price\nA,4,1\nShipping box,,2", "line 3, Qty"),
         ("BOM ID,Parent,Component,Qty\nB1,K,A,4\nB1,K,B,1\nB2,K,C,4", "several bills of materials"),
+        ("Parent,Revision,Component,Qty\nK,A,Bolt,2\nK,B,Bolt,3", "another bill of materials"),
+        ("Quantities for 10 frames\nPart,Qty\nA,20", "may be a batch size"),
+        ("Part,Qty\nA,2\nShipping,1", "may be a charge"),
+        ("Part,Qty,Price\nA,2,1\nB,3,2\nTotal,,12", "add up to 8"),
+        ("Part,Qty,Price\nA,2,1\nB,3,2\n,,Total\n,,12", "add up to 8"),
+        ("Part,Qty,Unit price,Material cost\nA,70,0.62,4.34\nB,2,1,2", "4.34 is not 70 at 0.62"),
+        ("Part,Qty,Price,Ext.: (USD)\nA,1,0.82,8.20", "8.2 is not 1 at 0.82"),
         ("Part,Qty,Lead Time\nA,1,6\nA,2,1", "--columns lead-time="),
     ] {
         assert!(error(list, &[]).contains(cause), "{list}");
     }
+}
+
+#[test]
+fn flags_and_ratings_that_cannot_change_a_row_are_no_reason_to_stop() {
+    assert_eq!(stock("Part,Qty,Zork,is_taxable\nA,4,0,1\nB,2,0,0", &[]).as_deref(), Ok("4 A; 2 B"));
+    assert_eq!(read_with("Designator,Value,Footprint,Body\nR1,1k,R,3.3mm\nR2,1k,R,", &[]).0, "BOARD = 2 1k R");
 }

@@ -56,6 +56,10 @@ fn amounts_keep_their_currency_their_side_and_their_exact_value() {
     let flagged = "Date,Debit,Credit,Amount,Flag\n2024-03-01,a,b,3,C";
     assert_contains(&legs("", flagged, &[]), &["--columns side=Flag"]);
     assert_eq!(legs("", flagged, &[("columns", "side=Flag")]), "b > a 300 USD");
+    let cents = "Date,Debit,Credit,amount_cents\n2024-03-01,a,b,250";
+    let assigned = ("columns", "amount=amount_cents");
+    assert_contains(&legs("", cents, &[assigned]), &["--value amount_cents=0.01"]);
+    assert_eq!(legs("", cents, &[assigned, ("value", "amount_cents=0.01")]), "a > b 250 USD");
     let thirds = "Date,Account,Amount\n2024-03-01,a,0.333\n,b,0.333\n,c,0.334\n,bank,-1.00";
     assert_eq!(legs("", thirds, &[]), "a > bank 33 USD, b > bank 33 USD, c > bank 34 USD");
 }
@@ -64,6 +68,7 @@ fn amounts_keep_their_currency_their_side_and_their_exact_value() {
 fn lost_repeated_and_redated_rows_stop_the_import() {
     for (journal, cause) in [
         ("Date,Debit,Credit,Amount,Memo\n2024-03-02,a,b,2,\"\n2024-03-03,a,b,3,\"\n".to_owned(), "line 2: unclosed"),
+        ("Date,Debit,Credit,Amount,Ref".to_owned() + &"\n2024-01-31,a,b,4,J1".repeat(2), "lines 3 also appear"),
         ("Id,Date,Account,Amount\n2,2024-01-31,a,4\n2,2024-01-31,b,-4\n".repeat(2), "line 5: the row repeats"),
         ("Date,Debit,Credit,Amount\n2024-01-31,a,b,4\n".repeat(2), "lines 4 also appear"),
         (
@@ -90,8 +95,14 @@ fn any_column_can_exclude_an_entry() {
     for (heading, one, other, cause) in [
         ("Posted", "Yes", "", "(empty)=exclude"),
         ("Entry Type", "Actual", "Budget", "Budget=?"),
-        ("is_deleted", "1", "1", "status=is_deleted"),
-        ("Void", "", "*", "status=Void"),
+        ("is_deleted", "1", "1", "void=is_deleted"),
+        ("Void", "", "*", "void=Void"),
+        ("scenario_id", "ACT", "BUD", "BUD=?"),
+        ("Voucher No", "J1\n2024-03-01,a,b,5,J1", "J2", "lines 3 also appear"),
+        ("Void Reason", "", "Entered twice by mistake", "void=Void Reason"),
+        ("Entry Type", "Actual", "Scenario B", "Scenario B=?"),
+        ("Status Description", "Posted", "Awaiting approval", "Awaiting approval=?"),
+        ("Commodity/Currency", "CURRENCY::USD", "CURRENCY::EUR", "currency=Commodity/Currency"),
         ("Payee,Status", "Shop,Posted", "Total,Parked", "Parked=exclude"),
         ("Fee", "125500", "118250", "\"Fee\" is not read"),
     ] {
@@ -99,6 +110,13 @@ fn any_column_can_exclude_an_entry() {
     }
     assert_eq!(legs("", journal("Posted", "Yes", ""), &[("value", "(empty)=exclude")]), "a > b 500 USD");
     assert_contains(&legs("", journal("Check", "Posted", "Draft"), &[("metadata", "Check")]), &["status=Check"]);
+    assert_eq!(legs("", journal("Deleted", "No", "Yes"), &[("columns", "void=Deleted")]), "a > b 500 USD");
+    assert_contains(&legs("", journal("Curr", "USD", "EUR"), &[("metadata", "Curr")]), &["currency=Curr"]);
+    assert_eq!(legs("", journal("Zork,is_manual,Void", "0,1,0", "0,0,0"), &[]), "a > b 500 USD, a > b 700 USD");
+    let void = ("columns", "void=Voided");
+    assert_contains(&legs("", journal("Voided", "f", "t"), &[void]), &["--value f=include"]);
+    assert_eq!(legs("", journal("Voided", "f", "t"), &[void, ("value", "f=include;t=exclude")]), "a > b 500 USD");
+    assert_contains(&legs("", journal("Curr", "USD", "CAD").replace(",7,", ",$7,"), &[]), &["currency=Curr"]);
     let both = journal("Status,Approval", "Posted,Approved", "Voided,Approved");
     assert_eq!(legs("", both, &[("columns", "status=Approval")]), "a > b 500 USD");
 }
@@ -117,4 +135,53 @@ fn headings_titles_and_totals_count() {
     assert_contains(&legs("", format!("{balances}2024-03-31,a,,6"), &[]), &["line 4 (a)"]);
     let unnamed = read_with("", &format!("{balances},,,9"), options()).expect("a journal");
     assert_eq!(unnamed.openings, ["an unnamed account"]);
+}
+
+#[test]
+fn sections_and_first_rows_apply_to_the_rows_below() {
+    let entry = "2024-03-01,a,5,\n2024-03-01,b,,5";
+    for (row, cause) in [
+        ("Draft", "do not count"),
+        ("Currency: EUR", "all amounts"),
+        ("In $'000", "all amounts"),
+        ("2024-03-31,Total,9,9", "the total is 9"),
+    ] {
+        assert_contains(&legs("", format!("Date,Account,Debit,Credit\n{entry}\n{row}\n{entry}"), &[]), &[cause]);
+    }
+    assert_eq!(legs("", "Date,Currency,Account,Amount\n2024-03-01,EUR,,\n,,a,5\n,,b,-5", &[]), "a > b 500 EUR");
+    let exchange = "Date,Memo,Account,Amount\n2024-03-01,Change,a,€4\n2024-03-01,Change,b,-5";
+    assert_contains(&legs("", exchange, &[("conversion-account", "fx")]), &["a > fx 400 EUR", "fx > b 500 USD"]);
+}
+
+#[test]
+fn different_accounts_are_never_merged() {
+    let coded = "Date,Debit,Credit,Amount\n2024-03-01,1,2,5";
+    for (chart, journal, expected) in [
+        ("Code,Name\n1,a\n2,a", coded, "a > a (2) 500 USD"),
+        ("Code,Name\n1,a: x\n2,b", coded, "a:x > b 500 USD"),
+        ("Code,Name\n1,a\n2,a", "Date,Code,Account,Amount\n2024-03-01,1,a,5\n,2,a,-5", "a > a (2) 500 USD"),
+        ("", "Date,Account,Account name,Amount\n2024-03-01,1,a,5\n,2,b,-5", "a > b 500 USD"),
+        ("", "Date,Zork,Account,Foo,Bar\n2024-03-01,1001,a,5,\n2024-03-01,1001,b,,5", "debit=Foo,credit=Bar"),
+        ("", "txnidx,date,account,amount\n1,2024-03-01,(a),5", "--skip-rows 2"),
+        ("Id,Name\n1,a\n2,b", coded, "a > b 500 USD"),
+        ("Name\n1\n2", coded, "Account 1 > Account 2 500 USD"),
+        ("Code,Name,Currency\n1,a,EUR\n2,b,EUR", coded, "keeps a in EUR"),
+        ("Code,Name,Type\n1,a,A\n2,b,E", coded, "--type E=expense"),
+        ("Code,Name\n1,a\n2,a", "Date,Debit,Credit,Amount\n2024-03-01,a,2,5", "several accounts named a"),
+        ("Code,Name\n1,a\n2,b", "Date,Account,Account Code,Amount\n2024-03-01,a,1,5\n,b,6,-5", "codes 2 and 6"),
+        ("", "Date,Account,Account Type,Amount\n2024-03-01,a,Expense,5\n,a,Revenue,-5", "types Expense and Revenue"),
+    ] {
+        assert_contains(&legs(chart, journal, &[]), &[expected]);
+    }
+    assert_eq!(legs("", coded, &[("unknown-accounts", "add")]), "Account 1 > Account 2 500 USD");
+    assert_eq!(legs("Code,Name\n1,a\n2,b\n2,c", coded, &[("skip-rows", "accounts.csv:4")]), "a > b 500 USD");
+}
+
+#[test]
+fn columns_can_be_assigned_by_position() {
+    for header in ["", "Date,,Amount\n"] {
+        let journal = format!("{header}2024-03-01,a,5\n2024-03-01,b,-5");
+        assert_eq!(legs("", journal, &[("columns", "date=#1,account=#2,amount=#3")]), "a > b 500 USD");
+    }
+    assert_contains(&legs("", "Firm,Date,Zork,Amount\nX,2024-03-01,till,5\nX,2024-03-01,b,-5", &[]), &["account=Zork"]);
 }

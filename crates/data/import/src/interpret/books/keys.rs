@@ -6,20 +6,28 @@
 
 use counterfoil_core::types::CommandId;
 
-use crate::base::error::ImportError;
+use crate::base::ImportError;
 
 /// The metadata key under which every imported transaction has its label.
 pub const LABEL_KEY: &str = "import";
+/// The metadata key for the voucher number of a transaction without an id.
+pub const VOUCHER_KEY: &str = "import-voucher";
 /// The maximum lengths of a label and of an id in bytes. Together they leave room for the rest of a key.
 const LABEL_BYTES_MAX: usize = 32;
-const ID_BYTES_MAX: usize = 72;
+pub const ID_BYTES_MAX: usize = 72;
 
 pub fn check_label(label: &str) -> Result<(), ImportError> {
     if (1..=LABEL_BYTES_MAX).contains(&label.len()) && !label.contains(|it: char| it == ':' || it.is_control()) {
         return Ok(());
     }
     let reason = format!("must be 1 to {LABEL_BYTES_MAX} bytes, without colons or control characters");
-    Err(ImportError::InvalidOption { option: "--label", reason })
+    Err(ImportError::option("--label", reason))
+}
+
+/// Returns the number of the attempt that follows the one with this key.
+pub fn next_attempt(key: &str) -> u32 {
+    let attempt = key.strip_prefix("import.").and_then(|rest| rest.split(':').next()?.parse::<u32>().ok());
+    attempt.map_or(1, |attempt| attempt.saturating_add(1))
 }
 
 /// The part of a key that identifies a transaction within its books.

@@ -1,12 +1,13 @@
 //! Finds the header of a table, and assigns its columns to fields.
 
-use crate::base::question::Question;
-use crate::base::report::listed;
+use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
+use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
+use crate::map::shape::Shape;
 use crate::notation::vocabulary::{BOOKS, text};
-use crate::notation::words::plain;
-use crate::read::table::{Row, Table};
+use crate::notation::{looks_like_date, plain};
+use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
 const HEADER_ROWS_MAX: usize = 50;
@@ -30,11 +31,21 @@ impl Columns {
     pub fn find(table: &Table, layout: &Layout, mapping: &Mapping, ignored: &[String]) -> Result<Self, Question> {
         let rows = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().rev();
         let candidates = rows.map(|(header, row)| Self { header, fields: assign(row, layout, mapping, ignored) });
-        let rank = |it: &Self| (it.fields.len(), table.rows[it.header].cells.len());
+        // Every row has the columns that are assigned by position.
+        let rank = |it: &Self| {
+            let row = &table.rows[it.header];
+            if has_positions(mapping) {
+                (may_be_header(row), it.fields.len(), 0)
+            } else {
+                (true, it.fields.len(), row.cells.len())
+            }
+        };
         let mut best = candidates.max_by_key(rank).ok_or(Question::new("is empty"))?;
         let header = &table.rows[best.header];
         let headings = || listed(header.cells.iter().map(|cell| format!("{:?}", cell.text)), ", ");
-        let has_heading = |wanted: &String| header.cells.iter().any(|cell| normalized(&cell.text) == *wanted);
+        let has_heading = |wanted: &String| {
+            header::position(wanted).is_some() || header.cells.iter().any(|cell| normalized(&cell.text) == *wanted)
+        };
         let is_missing = |it: &&(Field, String)| !best.has(it.0) || it.0 == Field::Status && !has_heading(&it.1);
         if let Some((_, wanted)) = mapping.iter().filter(|it| !it.1.is_empty()).find(is_missing) {
             let option = layout.columns_option;
@@ -42,7 +53,11 @@ impl Columns {
         }
         best.settle_shape(mapping);
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
-            return Err(Question::new(format!("has the headings {}, but requires {}", headings(), layout.requirement)));
+            let question =
+                Question::new(format!("has the headings {}, but requires {}", headings(), layout.requirement));
+            let suggestions = layout.shapes.iter().filter_map(|shape| best.suggest(table, layout, shape));
+            let options = suggestions.map(|pairs| format!("{} {}", layout.columns_option, argument(&pairs.join(","))));
+            return Err(options.fold(question, |question, option| question.answer(option, "if that is what they hold")));
         }
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
         {
@@ -57,6 +72,24 @@ impl Columns {
             return Err(Question::new(format!("has several columns named {heading:?}: rename all but one")));
         }
         Ok(best)
+    }
+
+    /// Returns an assignment for each missing field of `shape`, if headings or values suggest columns for all of them.
+    fn suggest(&self, table: &Table, layout: &Layout, shape: &[Field]) -> Option<Vec<String>> {
+        let rows: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(HEADER_ROWS_MAX).collect();
+        let mut free: Vec<_> = table.rows[self.header]
+            .filled()
+            .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column))
+            .collect();
+        let mut pairs = Vec::new();
+        for (field, name) in layout.fields().filter(|it| shape.contains(&it.0) && !self.has(it.0)) {
+            let keyword = name.split('-').next()?;
+            let fits = |column| fits(field, Values { rows: &rows, column });
+            let named = free.iter().position(|(_, cell)| plain(&cell.text).contains(keyword));
+            let (_, cell) = free.remove(named.or_else(|| free.iter().position(|it| fits(it.0)))?);
+            pairs.push(format!("{name}={}", cell.text.replace(',', " ")));
+        }
+        Some(pairs)
     }
 
     pub fn has(&self, field: Field) -> bool {
@@ -92,9 +125,9 @@ impl Columns {
     }
 }
 
-/// Normalizes a heading. A number sign counts as "no", so that `Account #` differs from `Account`.
+/// Normalizes a heading. A number sign counts as "no", so that `Account #` differs from `Account`. A position stays.
 pub fn normalized(heading: &str) -> String {
-    plain(&heading.replace('#', "no"))
+    if header::position(heading).is_some() { heading.to_owned() } else { plain(&heading.replace('#', "no")) }
 }
 
 /// Splits a heading such as `Debit (EUR)` into its name and its currency code.
@@ -110,10 +143,12 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
     let names: Vec<String> = row.cells.iter().map(|cell| normalized(&cell.text)).collect();
     let without_currency: Vec<Option<String>> =
         row.cells.iter().map(|cell| split_currency(&cell.text).map(|(name, _)| plain(name))).collect();
+    let is_called =
+        |column: usize, heading: &str| names[column] == heading || header::position(heading) == Some(column);
     let is_mapped =
-        |column: usize| ignored.contains(&column) || mapping.iter().any(|(_, heading)| *heading == names[column]);
+        |column: usize| ignored.contains(&column) || mapping.iter().any(|(_, heading)| is_called(column, heading));
     let mut fields = Vec::new();
-    for &(field, name) in layout.fields {
+    for (field, name) in layout.fields() {
         let usual = text(&BOOKS[layout.name][name]);
         let mapped: Vec<&str> = mapping.iter().filter(|it| it.0 == field).map(|it| it.1.as_str()).collect();
         // An assigned status adds to the usual ones, because each of them can exclude a row.
@@ -123,7 +158,7 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
         for (index, heading) in headings.enumerate().filter(|it| !it.1.is_empty()) {
             let is_automatic = index >= mapped.len();
             let is_named = |column: &usize| {
-                names[*column] == heading || is_money && without_currency[*column].as_deref() == Some(heading)
+                is_called(*column, heading) || is_money && without_currency[*column].as_deref() == Some(heading)
             };
             let before = fields.len();
             let columns = (0..names.len()).filter(is_named).filter(|column| !(is_automatic && is_mapped(*column)));
@@ -138,6 +173,41 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
 
 /// Returns the columns that an option gives by heading or position.
 pub fn find_all(row: &Row, wanted: &[String]) -> Vec<usize> {
-    let names: Vec<String> = row.cells.iter().map(|cell| cell.text.clone()).collect();
-    wanted.iter().filter_map(|wanted| header::find(&names, wanted)).collect()
+    wanted.iter().filter_map(|wanted| header::find(&row.texts(), wanted)).collect()
+}
+
+/// Returns whether a column's values suit a required field. Amounts of postings have signs, or an empty side.
+fn fits(field: Field, values: Values<'_>) -> bool {
+    let amounts = || values.rows.iter().filter_map(|row| amount(row, values.column));
+    match field {
+        Field::Date => values.are_dates(),
+        Field::Amount => values.most(is_number) && amounts().any(|it| it < 0.0 || it.fract() > 0.0),
+        Field::Debit | Field::Credit => {
+            values.most(is_number) && amounts().any(|it| it > 0.0) && amounts().any(|it| it == 0.0)
+        }
+        Field::Account => {
+            let is_complete = values.cells().count() == values.rows.len();
+            is_complete
+                && values.distinct() > 1
+                && matches!(Shape::of("", values), Shape::Labels | Shape::Text | Shape::Codes)
+        }
+        _ => false,
+    }
+}
+
+pub fn has_positions(mapping: &Mapping) -> bool {
+    mapping.iter().any(|(_, heading)| header::position(heading).is_some())
+}
+
+fn may_be_header(row: &Row) -> bool {
+    row.filled().nth(1).is_some() && !row.cells.iter().any(|cell| is_number(cell) || looks_like_date(&cell.text))
+}
+
+/// Gives a table without a header the headings `#1`, `#2` and so on.
+pub fn add_missing_header(table: &mut Table) {
+    let width = table.rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
+    if width > 1 && !table.rows.iter().take(HEADER_ROWS_MAX).any(may_be_header) {
+        let cells = (1..=width).map(|number| Cell::text(&format!("#{number}"))).collect();
+        table.rows.insert(0, Row { line: 0, cells, is_hidden: false });
+    }
 }

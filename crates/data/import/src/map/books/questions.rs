@@ -1,22 +1,25 @@
 //! Accounts for every populated column of a chart of accounts or a journal, and returns the questions that remain.
 
-use crate::base::question::Question;
-use crate::base::report::{argument, listed, ranges};
+use crate::base::{Question, argument, lines, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
-use crate::map::books::roles::{entry_rows, status_rows};
-use crate::map::books::sheet::Sheet;
+use crate::map::books::roles::{RowRole, entry_rows, status_rows, title_or_total};
+use crate::map::books::sheet::{Sheet, is_from_hledger};
 use crate::map::evidence::{Values, whole};
+use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, is_harmless_heading, or_ignore};
-use crate::map::values::{ENTRY_STATUS, SIDE, date_advice};
-use crate::notation::currencies;
-use crate::notation::vocabulary::{
-    APPROVALS, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, NON_POSTING, OFFERS, SCALES, UNPOSTED, folded, text,
+use crate::map::shape::{
+    Shape, column_question, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore, split_camel_case,
 };
-use crate::notation::words::mentions;
-use crate::read::table::{Cell, Row};
+use crate::map::titles::Title;
+use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale};
+use crate::notation::vocabulary::{
+    HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
+    STATUS_HEADINGS, UNPOSTED, folded, text,
+};
+use crate::notation::{currencies, mentions, words};
+use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts. Only an opening balance could be lost from it.
 pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
@@ -25,10 +28,13 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
     for (name, values) in unread(sheet, &rows, settings) {
         if !sheet.metadata.contains(&values.column)
             && shape_of(&name, values) == Shape::Numbers
+            && words(&name).last().is_none_or(|word| word != "id")
             && !is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_IN_BOOKS, &HARMLESS_IN_CHARTS])
         {
-            let question = column_question(&name, values)
-                .answer(ignore_option(&name, values), "if it holds no opening balances, or the journal has them too");
+            let question = column_question(&name, values).answer(
+                ignore_option(&sheet.header.texts(), values.column),
+                "if it holds no opening balances, or the journal has them too",
+            );
             questions.push(question.at(sheet.path.display()));
         }
     }
@@ -39,26 +45,66 @@ pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
 pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     let settings = &options.reading;
     let rows = entry_rows(sheet);
-    let mut questions: Vec<Question> = sheet.titles.iter().filter_map(|row| of_title(row, options)).collect();
-    questions.extend(unread(sheet, &rows, settings).filter_map(|(name, it)| of_column(sheet, &name, it, settings)));
-    for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Side, &SIDE)] {
+    let is_foreign = |codes: &str| rows.iter().any(|row| sheet.contradicts(row, codes, options));
+    let sections = sheet.rows.iter().filter(|row| title_or_total(sheet, row) == Some(RowRole::Title));
+    let mut questions = Vec::new();
+    for row in sheet.titles.iter().chain(sections) {
+        let title = Title::new(row, format!("--skip-rows {}", row.line));
+        questions.extend(
+            title
+                .check_money(is_foreign)
+                .or_else(|| title.check_status().filter(|_| !sheet.columns.has(Field::Status))),
+        );
+    }
+    questions.extend(unread(sheet, &rows, settings).filter_map(|(name, it)| of_column(sheet, &name, it, options)));
+    for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Void, &VOID), (Field::Side, &SIDE)] {
         for column in sheet.columns.of(field) {
             let values = Values { rows: &status_rows(sheet, &rows, column), column };
             questions.extend(meanings.questions(&sheet.header.cell(column).text, values, settings));
         }
     }
+    questions.extend(AMOUNT_FIELDS.iter().filter_map(|field| of_scale(sheet.heading(*field), settings)));
+    questions.extend(of_virtual_postings(sheet));
+    questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
     let lines = ranges(&concealed.map(|row| row.line).filter(|line| !sheet.kept.contains(*line)).collect::<Vec<_>>());
-    if !lines.is_empty() {
-        questions.push(keep_or_skip(format!("lines {lines} are hidden or struck out"), &lines));
-    }
-    questions.into_iter().map(|question| question.at(sheet.path.display())).collect()
+    let located = questions.into_iter().map(|question| question.at(sheet.path.display()));
+    located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
 }
 
-fn keep_or_skip(text: String, lines: &str) -> Question {
-    Question::new(text)
-        .answer(format!("--keep-rows {lines}"), "if these rows count")
-        .answer(format!("--skip-rows {lines}"), "if they do not")
+/// Asks about hledger's unbalanced virtual postings, whose accounts are in parentheses.
+fn of_virtual_postings(sheet: &Sheet) -> Option<Question> {
+    let is_virtual = |name: &str| name.starts_with('(') && name.ends_with(')') && is_from_hledger(sheet);
+    let rows = sheet.rows.iter().filter(|row| {
+        is_virtual(&sheet.cell(row, Field::Account).text) && sheet.amounts(row).any(|it| it.1.text != "0")
+    });
+    let numbers: Vec<usize> = rows.map(|row| row.line).collect();
+    let question = Question::new("unbalanced virtual postings cannot be imported")
+        .answer(format!("--skip-rows {}", ranges(&numbers)), "to leave them out, like hledger print --real");
+    (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
+}
+
+/// Asks about the hledger postings that have their own date, as `date:2024-02-02` or `[2024-02-02]` in a comment.
+fn of_posting_dates(sheet: &Sheet) -> Option<Question> {
+    let column = sheet.columns.of(Field::Memo).find(|it| sheet.header.cell(*it).text == "posting-comment")?;
+    let is_date = |text: &str| {
+        text.starts_with(char::is_numeric) && text.contains(['-', '/', '.']) && !text.contains(char::is_alphabetic)
+    };
+    let mut numbers = Vec::new();
+    for row in sheet.rows.iter().filter(|row| !sheet.kept.contains(row.line)) {
+        let comment = &row.cell(column).text;
+        let has_date = comment.split([' ', ',']).any(|word| word.starts_with("date:"))
+            || comment.split('[').skip(1).filter_map(|rest| rest.split_once(']')).any(|it| is_date(it.0));
+        numbers.extend((has_date && !comment.contains(&sheet.cell(row, Field::Date).text)).then_some(row.line));
+    }
+    let question = Question::new("the posting has its own date. Split its transaction through a clearing account")
+        .answer(format!("--keep-rows {}", ranges(&numbers)), "to use the transaction's date");
+    (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
+}
+
+/// Asks whether some lines count, if there are any.
+pub fn keep_or_skip(sheet: &Sheet, lines: &str, reason: &str) -> Option<Question> {
+    Some(Question::keep_or_skip("", lines, reason)?.at(sheet.path.display()))
 }
 
 /// Returns the headings and values of the columns that are neither read nor ignored by the user.
@@ -73,14 +119,6 @@ fn unread<'a>(
     columns.map(move |column| (sheet.header.cell(column).text.clone(), Values { rows, column }))
 }
 
-fn reference(name: &str, values: Values<'_>) -> String {
-    if name.is_empty() || name.contains(',') { format!("#{}", values.column + 1) } else { name.to_owned() }
-}
-
-fn ignore_option(name: &str, values: Values<'_>) -> String {
-    format!("--ignore-columns {}", argument(&reference(name, values)))
-}
-
 /// Returns whether a column only repeats the amounts, with or without their signs.
 fn repeats_amounts(sheet: &Sheet, values: Values<'_>) -> bool {
     let digits = |cell: &Cell| cell.text.replace(|it: char| !it.is_numeric(), "").trim_matches('0').to_owned();
@@ -88,16 +126,6 @@ fn repeats_amounts(sheet: &Sheet, values: Values<'_>) -> bool {
         let own = digits(row.cell(values.column));
         own.is_empty() || AMOUNT_FIELDS.iter().any(|field| digits(sheet.cell(row, *field)) == own)
     })
-}
-
-/// Asks about a title that scales the amounts or gives them another currency.
-fn of_title(row: &Row, options: &BooksOptions) -> Option<Question> {
-    let title = listed(row.filled().map(|(_, cell)| &cell.text), " ");
-    let named = ["in ", "In ", "Currency"].iter().find_map(|word| currencies::in_heading(title.split_once(word)?.1));
-    let is_foreign = named.zip(options.currency.as_ref()).is_some_and(|(codes, own)| !currencies::includes(codes, own));
-    let text = format!("line {}: {title:?} may change all amounts. Write them in full, and check --currency", row.line);
-    let question = Question::new(text).answer(format!("--skip-rows {}", row.line), "if the title does not apply");
-    (is_foreign || mentions(&title, &SCALES)).then_some(question)
 }
 
 /// In books, a number of any length can be an amount, unless its heading calls it a reference.
@@ -108,7 +136,22 @@ fn shape_of(name: &str, values: Values<'_>) -> Shape {
     }
 }
 
-fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, settings: &ReadSettings) -> Option<Question> {
+/// Returns whether a column's heading or values suggest that some entries do not count.
+fn may_exclude_entries(heading: &str, shape: Shape, values: Values<'_>) -> bool {
+    let is_kind = KIND_HEADINGS.contains(&folded(heading));
+    let is_status = mentions(heading, &STATUS_HEADINGS) && shape != Shape::Dates;
+    let is_doubtful = |text: &str| {
+        UNPOSTED.contains(&folded(text))
+            || NON_POSTING.contains(&folded(text))
+            || is_kind && (!mentions(text, &POSTING_KINDS) || mentions(text, &NON_POSTING) || mentions(text, &UNPOSTED))
+            || is_status && ENTRY_STATUS.read(text, &ReadSettings::default()) != Some(true)
+    };
+    shape == Shape::Flags && is_status_heading(heading) || values.distinct_texts().into_iter().any(is_doubtful)
+}
+
+fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptions) -> Option<Question> {
+    let settings = &options.reading;
+    let heading = split_camel_case(name);
     // A note that the postings of an entry repeat counts once.
     let mut entries = values.rows.to_vec();
     entries.dedup_by_key(|row| [sheet.cell(row, Field::Id), sheet.cell(row, Field::Date), row.cell(values.column)]);
@@ -116,47 +159,57 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, settings: &ReadSetti
         Shape::Labels if Shape::of(name, Values { rows: &entries, ..values }) == Shape::Text => Shape::Text,
         shape => shape,
     };
-    let excludes_rows =
-        values.cells().map(|cell| folded(&cell.text)).any(|it| UNPOSTED.contains(&it) || NON_POSTING.contains(&it))
-            || matches!(shape, Shape::Flags | Shape::Labels) && mentions(name, &UNPOSTED)
-            || shape == Shape::Flags && mentions(name, &APPROVALS);
     let has_sides = !sheet.columns.has(Field::Debit)
         && !sheet.columns.has(Field::Side)
         && values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some());
     let is_signed = || values.rows.iter().any(|row| sheet.cell(row, Field::Amount).text.contains(['-', '(']));
+    let is_foreign = |row: &&Row| {
+        sheet.has_no_currency(row, options)
+            || currencies::of_label(&row.cell(values.column).text)
+                .is_some_and(|codes| sheet.contradicts(row, codes, options))
+    };
     let offers: &[&str] = match () {
-        () if excludes_rows => &["status"],
+        () if mentions(&heading, &UNPOSTED)
+            && values.cells().any(|cell| VOID.read(&cell.text, settings) != Some(true)) =>
+        {
+            &["void"]
+        }
+        () if mentions(&heading, &UNPOSTED) => return None,
         () if has_sides && !is_signed() => &["side"],
+        () if may_exclude_entries(&heading, shape, values) => &["status"],
+        () if shape == Shape::Currencies && values.rows.iter().any(is_foreign) => &["currency"],
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
         () if sheet.columns.fields.iter().any(|(_, column)| values.equal(*column)) => return None,
         () if sheet.metadata.contains(&values.column) => return None,
         () => match shape {
-            Shape::Inert | Shape::Text | Shape::Codes => return None,
+            Shape::Inert | Shape::Text | Shape::Codes | Shape::Currencies => return None,
+            Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],
-            Shape::Flags => &["status"],
+            Shape::Flags => &["status", "void"],
             Shape::Labels | Shape::Units | Shape::References => &["status", "currency", "id", "memo"],
         },
     };
-    let mut question = column_question(&reference(name, values), values);
+    let mut question = column_question(&reference(&sheet.header.texts(), values.column), values);
     let is_open = |offer: &&&str| {
         offers.len() == 1
             || **offer == "status"
-            || JOURNAL.fields.iter().any(|it| it.1 == **offer && !sheet.columns.has(it.0))
+            || JOURNAL.fields().any(|it| it.1 == **offer && !sheet.columns.has(it.0))
     };
     for field in offers.iter().filter(is_open).filter(|_| !name.is_empty()) {
         let option = argument(&format!("{field}={}", name.replace(',', " ")));
         let advice = match *field {
             "status" => ENTRY_STATUS.preview(values, settings),
+            "void" => VOID.preview(values, settings),
             "date" => date_advice(values, settings).to_owned(),
             _ => String::new(),
         };
         let condition = format!("if it holds {}{advice}", text(&OFFERS["books"][*field]));
         question = question.answer(format!("--columns {option}"), condition);
     }
-    // Without its sides, no entry balances.
-    let sides = question.assumption.clone().filter(|_| offers == ["side"]);
-    let ignore = ignore_option(name, values);
+    // The later questions depend on the sides and the currencies.
+    let sides = question.assumption.clone().filter(|_| offers == ["side"] || offers == ["currency"]);
+    let ignore = ignore_option(&sheet.header.texts(), values.column);
     Some(or_ignore(question, ignore.clone()).assuming(sides.unwrap_or(ignore)))
 }

@@ -2,17 +2,14 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::sheet::{Sheet, identifier, is_total};
 use crate::map::settings::ReadSettings;
-use crate::map::values::ENTRY_STATUS;
-use crate::notation::dates::looks_like_date;
-use crate::notation::numbers::MINUS_SIGNS;
-use crate::read::table::{Cell, Row};
+use crate::map::values::{ENTRY_STATUS, VOID};
+use crate::notation::{MINUS_SIGNS, looks_like_date};
+use crate::read::{Cell, Row};
 
-const ACCOUNT_FIELDS: [Field; 3] = [Field::Account, Field::DebitAccount, Field::CreditAccount];
-
-fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
+pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
     let cell = |field| sheet.cell(row, field);
     let has_amount = AMOUNT_FIELDS.iter().any(|field| !has_no_amount(cell(*field)));
     let has_account = ACCOUNT_FIELDS.iter().any(|field| !cell(*field).is_blank() && !is_total(cell(*field)));
@@ -30,7 +27,9 @@ fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
         return (is_sum && cell(Field::Account).text.to_lowercase().contains("total")).then_some(RowRole::Total);
     }
     let starts_with_total = |cell: &Cell| is_total(cell) || cell.text.to_lowercase().starts_with("total ");
-    let has_label = starts_with_total(cell(Field::Date)) || !has_date && row.cells.iter().any(starts_with_total);
+    let has_both_sides = !has_no_amount(cell(Field::Debit)) && cell(Field::Debit) == cell(Field::Credit);
+    let has_label = starts_with_total(cell(Field::Date))
+        || (!has_date || has_both_sides) && row.cells.iter().any(starts_with_total);
     (has_label || is_sum).then_some(RowRole::Total)
 }
 
@@ -70,9 +69,10 @@ pub fn status_rows<'a>(sheet: &Sheet, rows: &[&'a Row], column: usize) -> Vec<&'
 pub fn classify(sheet: &Sheet, settings: &ReadSettings) -> Vec<RowRole> {
     let rows = entry_rows(sheet);
     let mut unposted = HashSet::new();
-    for column in sheet.columns.of(Field::Status) {
+    for &(field, column) in sheet.columns.fields.iter().filter(|it| matches!(it.0, Field::Status | Field::Void)) {
         for (row, source) in rows.iter().zip(status_rows(sheet, &rows, column)) {
-            if ENTRY_STATUS.read(&source.cell(column).text, settings) == Some(false) {
+            let meanings = if field == Field::Void { &VOID } else { &ENTRY_STATUS };
+            if meanings.read(&source.cell(column).text, settings) == Some(false) {
                 unposted.insert(row.line);
             }
         }

@@ -1,25 +1,20 @@
 //! Reads a file into rows whose cells can be looked up by field, and reports the columns that are not used.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use crate::base::error::ImportError;
-use crate::base::limits::{BOOKS_BYTES_MAX, WorkbookLimits};
-use crate::base::question::Question;
-use crate::base::report::{LineRemarks, list};
-use crate::map::books::columns::{Columns, Mapping, assign, normalized};
-use crate::map::books::headings::{Field, JOURNAL, Layout, POSITION};
+use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, list};
+use crate::map::books::columns::{Columns, Mapping, add_missing_header, assign, has_positions, normalized};
+use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
 use crate::map::settings::Numbers;
-use crate::notation::words::plain;
-use crate::read::table::{Cell, Row, Table};
-use crate::read::{code_page, delimited, encoding, source, workbook};
-
-/// The normalized labels of rows that add up other rows.
-const TOTALS: [&str; 6] = ["total", "totals", "subtotal", "grandtotal", "sum", "summe"];
+use crate::notation::vocabulary::JOURNAL_TOTALS;
+use crate::notation::{currencies, plain};
+use crate::read::{Cell, Row, Table, code_page, delimited, encoding, source, workbook};
 
 /// Returns whether a cell holds nothing but the label of a total.
 pub fn is_total(cell: &Cell) -> bool {
-    cell.text.len() <= "Grand total:".len() && TOTALS.contains(&plain(&cell.text).as_str())
+    cell.text.len() <= "Grand total:".len() && JOURNAL_TOTALS.contains(&plain(&cell.text))
 }
 
 /// Returns an id or a code without the `.0` that data tools append to whole numbers.
@@ -65,7 +60,10 @@ impl Sheet {
             let text = encoding::text(&bytes, encoding).map_err(in_file)?;
             delimited::table(&text, delimited::separator(&text, |table| Ok(find(table)?.fields.len())))
         };
-        let table = table.map_err(in_file)?;
+        let mut table = table.map_err(in_file)?;
+        if has_positions(&mapping) || find(&table).is_err() {
+            add_missing_header(&mut table);
+        }
         let columns = find(&table).map_err(in_file)?;
         let (mut rows, mut skipped) = (table.rows, LineRemarks::default());
         let header = rows[columns.header].clone();
@@ -76,10 +74,13 @@ impl Sheet {
             skipped.add(*line, "skipped as a repeated header");
         }
         let name = file.path.display().to_string();
-        let unwanted = options.reading.skipped_rows.of(&name, &table.sheet);
+        // Line numbers without a prefix refer to the journal, if there is one.
+        let selection = &options.reading.skipped_rows;
+        let is_main = layout.name == JOURNAL.name || options.transactions.is_none();
+        let unwanted = if is_main { selection.clone() } else { selection.scoped() }.of(&name, &table.sheet);
         titles.retain(|row| !unwanted.contains(row.line));
         let kept = options.reading.kept_rows.of(&name, &table.sheet);
-        for row in rows.extract_if(.., |row| layout.name == JOURNAL.name && unwanted.contains(row.line)) {
+        for row in rows.extract_if(.., |row| unwanted.contains(row.line)) {
             skipped.add(row.line, "skipped with --skip-rows");
         }
         // A merged amount counts once, and a merged date or id starts only one entry.
@@ -98,9 +99,74 @@ impl Sheet {
         let metadata = (0..header.cells.len()).filter(|column| is_wanted(header.cell(*column))).collect();
         let usual = assign(&header, layout, &Mapping::new(), &[]).into_iter();
         let overridden = usual.filter(|it| mapping.iter().any(|(field, _)| *field == it.0)).map(|it| it.1).collect();
-        let sheet = Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata, titles };
+        let mut sheet =
+            Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata, titles };
+        sheet.inherit_currencies();
         notes.extend(sheet.ignored_columns());
         Ok(sheet)
+    }
+
+    /// Copies the currency of an entry to its postings. A currency is that of the entry if its row has no amount, or
+    /// if exactly the rows with a date have one.
+    fn inherit_currencies(&mut self) {
+        let Some(column) = self.columns.of(Field::Currency).next().filter(|_| self.columns.has(Field::Date)) else {
+            return;
+        };
+        let is_per_entry =
+            self.rows.iter().all(|row| self.cell(row, Field::Date).has_digit() != row.cell(column).is_blank());
+        let mut source: Option<Row> = None;
+        for index in 0..self.rows.len() {
+            let row = &self.rows[index];
+            let continues = |first: &Row| {
+                [Field::Id, Field::Date]
+                    .iter()
+                    .all(|it| self.cell(row, *it).is_blank() || self.cell(row, *it) == self.cell(first, *it))
+            };
+            source = source.filter(continues);
+            if !row.cell(column).is_blank() {
+                source = (is_per_entry || self.amounts(row).next().is_none()).then(|| row.clone());
+            } else if let Some(first) = source.as_ref().filter(|first| {
+                self.open_sign(row, currencies::of_label(&first.cell(column).text).unwrap_or_default()).is_some()
+            }) {
+                self.rows[index].set(column, first.cell(column).clone());
+            }
+        }
+    }
+
+    /// Returns a row's cells that have an amount.
+    pub fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
+        AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
+    }
+
+    /// Returns the sign next to a row's amount, or an empty text, if that amount could be in one of `codes`. Returns
+    /// `None` if its cell, its heading or its row settles the currency.
+    fn open_sign(&self, row: &Row, codes: &str) -> Option<&'static str> {
+        let (field, cell) = self.amounts(row).next().filter(|_| self.cell(row, Field::Currency).is_blank())?;
+        match currencies::in_heading(&cell.text).or(currencies::in_heading(self.heading(field))) {
+            None => (cell.text.matches(char::is_alphabetic).count() <= "CR".len()).then_some(""),
+            Some(own) => {
+                currencies::SIGNS.iter().find(|it| it.1 == own && own != codes && own.contains(codes)).map(|it| it.0)
+            }
+        }
+    }
+
+    /// Returns whether a row's amount could be in one of `codes`, but would be posted in another currency.
+    pub fn contradicts(&self, row: &Row, codes: &str, options: &BooksOptions) -> bool {
+        let Some(sign) = self.open_sign(row, codes) else { return false };
+        let mapped = options.symbols.iter().rfind(|it| it.0 == sign).map(|it| &it.1);
+        mapped.or(options.currency.as_ref()).is_some_and(|used| !currencies::includes(codes, &used.to_uppercase()))
+    }
+
+    /// Returns whether nothing gives a row's amount a currency.
+    pub fn has_no_currency(&self, row: &Row, options: &BooksOptions) -> bool {
+        options.currency.is_none() && self.open_sign(row, "") == Some("")
+    }
+
+    /// Returns the name next to an account's code, as `Debit account name` is next to `Debit account`.
+    pub fn name_of_code<'a>(&self, row: &'a Row, field: Field) -> Option<&'a str> {
+        let wanted = plain(self.heading(field)) + "name";
+        let column = self.header.cells.iter().position(|cell| plain(&cell.text) == wanted)?;
+        Some(row.cell(column).text.as_str()).filter(|name| !name.is_empty())
     }
 
     /// Returns a row's cell for a field, or a blank cell if no column has the field.
@@ -139,15 +205,9 @@ impl Sheet {
 
     /// Returns the unused columns that have a heading or a value.
     pub fn unread_columns(&self) -> Vec<usize> {
-        let mut is_ignored = Vec::new();
-        for row in self.rows.iter().chain([&self.header]) {
-            is_ignored.resize(is_ignored.len().max(row.cells.len()), false);
-            is_ignored.iter_mut().zip(&row.cells).for_each(|(ignored, cell)| *ignored |= !cell.is_blank());
-        }
-        for (_, column) in &self.columns.fields {
-            is_ignored[*column] = false;
-        }
-        (0..is_ignored.len()).filter(|column| is_ignored[*column]).collect()
+        let mut columns = BTreeSet::new();
+        columns.extend(self.rows.iter().chain([&self.header]).flat_map(Row::filled).map(|(column, _)| column));
+        columns.into_iter().filter(|column| self.columns.fields.iter().all(|it| it.1 != *column)).collect()
     }
 
     fn ignored_columns(&self) -> Option<String> {
@@ -165,11 +225,9 @@ impl Sheet {
 
 fn mapping(file: &InputFile, layout: &Layout) -> Result<Mapping, ImportError> {
     let resolve = |(name, heading): &(String, String)| {
-        let known = layout.fields.iter().find(|(_, known)| known == name);
-        known.map(|(field, ..)| (*field, normalized(heading))).ok_or_else(|| {
-            let names: Vec<&str> = layout.fields.iter().map(|(_, name)| *name).collect();
-            let reason = format!("unknown field {name:?}; the fields are {}", names.join(", "));
-            ImportError::InvalidOption { option: layout.columns_option, reason }
+        layout.fields().find(|it| it.1 == name).map(|it| (it.0, normalized(heading))).ok_or_else(|| {
+            let reason = format!("unknown field {name:?}; the fields are {}", list(layout.fields().map(|it| it.1)));
+            ImportError::option(layout.columns_option, reason)
         })
     };
     file.columns.iter().map(resolve).collect()
