@@ -117,7 +117,7 @@ impl IndexWriter {
 
     /// Like [`Self::freeze`], if a restart would read much of the journal to rebuild the memtable.
     pub fn freeze_if_large(&mut self) -> Option<Arc<Memtable>> {
-        self.shared.write().freeze_at(super::MEMTABLE_ENTRIES / 16)
+        self.shared.write().freeze_at(self.table_entries.max(super::MEMTABLE_ENTRIES) / 16)
     }
 }
 
