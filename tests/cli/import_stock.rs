@@ -292,3 +292,11 @@ async fn an_import_that_created_only_some_assets_resumes() {
     ));
     assert_eq!(firm.import("--stock", list)["balances_counted"], 2);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn free_stock_does_not_get_the_price_of_other_rows() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    firm.import("--stock", "Part,Lot,Qty,Unit cost\nBolt,A,1,10\nBolt,B,9,0\n");
+    let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
+    assert!(report.contains("10.00 in the files, 10.00 in the ledger"), "{report}");
+}

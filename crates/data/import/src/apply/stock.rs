@@ -102,7 +102,7 @@ impl Counter<'_> {
             self.site.is_by_location() && held.any(|((_, id), level)| level.on_hand != 0 && !listed.contains(id))
         };
         note("these items keep their stock in locations where the files do not list them", &is_elsewhere);
-        let has_prices = items.iter().flat_map(|item| &item.part.stock).any(|holding| holding.price.is_some());
+        let has_prices = items.iter().any(|item| item.part.has_valued_stock());
         if has_prices && self.known.supports_updates && !self.may_price() {
             notes.push(format!(
                 "stock is valued at its average cost: the file's prices require the planner role over account {}",
@@ -227,6 +227,7 @@ impl Counter<'_> {
     fn add_up<'a>(&self, item: &Item<'a>) -> Result<Listed<'a>, String> {
         let mut listed = Listed::default();
         let is_by_lot = item.part.has_lots() && item.is_lot_tracked;
+        let is_valued = item.part.has_valued_stock();
         for holding in &item.part.stock {
             let in_line = |reason: String| format!("{reason} (line {})", holding.line);
             if !item.is_lot_tracked && (holding.expiry.is_some() || holding.is_quarantined) {
@@ -243,7 +244,7 @@ impl Counter<'_> {
             let sum = total.counted.checked_add(quantity).filter(|sum| i64::try_from(*sum).is_ok());
             total.counted = sum.ok_or_else(|| in_line("has too large a total quantity".to_owned()))?;
             total.blocked = total.blocked.saturating_add(item.units(holding.blocked).map_err(in_line)?);
-            if let Some(price) = &holding.price {
+            if let Some(price) = holding.price.as_ref().filter(|_| is_valued) {
                 total.prices.push((quantity, price.exact(item.asset.scale, item.currency.scale).map_err(in_line)?));
             }
             if lots.len() > LOTS_MAX && self.known.merges_lots {

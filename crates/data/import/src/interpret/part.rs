@@ -142,6 +142,11 @@ impl Part {
         stock.chain(offers.flatten()).chain(settings).chain(&mut self.reorder_point)
     }
 
+    /// Returns whether the stock's prices count. If they are all zero, they stand for "unknown".
+    pub fn has_valued_stock(&self) -> bool {
+        self.stock.iter().filter_map(|it| it.price.as_ref()).any(|price| !price.amount.is_zero())
+    }
+
     /// Returns all prices.
     pub fn prices(&mut self) -> impl Iterator<Item = &mut Price> {
         let stock = self.stock.iter_mut().map(|it| &mut it.price);
@@ -174,7 +179,7 @@ impl Part {
             is_quarantined: row.is_blocked,
             quantity,
             blocked: export.map(|export| export.blocked).unwrap_or_default(),
-            price: paid.clone(),
+            price: price.clone(),
         });
         let is_listed = kind == Kind::Supplier;
         let offer = (!row.supplier.is_empty()).then(|| Offer {

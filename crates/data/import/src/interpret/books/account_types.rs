@@ -20,9 +20,11 @@ impl TypeWords {
         )
     }
 
-    /// Returns the type that the first segment of a name implies.
+    /// Returns the type that the user gave to a name or its nearest parent, or that its first segment implies.
     pub fn of_name(&self, name: &str) -> Option<AccountType> {
-        self.of_segment(&plain(name.split(':').next()?))
+        let mut parents = std::iter::successors(Some(name), |name| Some(name.rsplit_once(':')?.0)).map(plain);
+        let named = parents.find_map(|parent| self.0.iter().find(|(word, _)| *word == parent));
+        named.map(|(_, kind)| *kind).or_else(|| self.of_segment(&plain(name.split(':').next()?)))
     }
 
     /// Returns the type for a value of the type column. Every word must be known, as in "Other Current Assets".
@@ -81,5 +83,7 @@ mod tests {
         }
         let kinds = ["Income:Fees", "wallets:ann", "bank:fees"].map(|name| words.of_name(name));
         assert_eq!(kinds, [Some(AccountType::Revenue), Some(AccountType::Liability), None]);
+        let words = TypeWords::new(&[("Bank:Cheque".to_owned(), AccountType::Asset)]);
+        assert_eq!(["Bank:Cheque:1", "Bank:Fees"].map(|name| words.of_name(name)), [Some(AccountType::Asset), None]);
     }
 }
