@@ -196,6 +196,7 @@ def test_fine_prices_fees_per_unit_and_self_trade_groups(cluster: DevCluster, cl
         assert found.fees
         assert (found.price, found.notional, found.fees.buyer_fee) == (Decimal("10.08345"), Decimal("15.13"), Decimal("0.25"))
         assert other.get_market(market_id=fine).tick == Decimal("0.00001")
+    client.execute(m.SetReferencePrice(market_id=market, price=5))
     for group, status in (("FIRM", m.OrderStatus.CANCELLED), ("", m.OrderStatus.FILLED)):
         for account in (BUYER, SELLER):
             client.execute(m.AssignSelfTradeGroup(account_id=account, group=group))

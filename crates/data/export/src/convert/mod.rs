@@ -64,6 +64,8 @@ impl<'a> Converter<'a> {
         let command = Command::of(record);
         let day = command.annotations.and_then(|it| dates::parse(&it.effective_date).ok());
         let date = Date(day.unwrap_or((record.time / NANOSECONDS_PER_DAY) as i32));
+        // An export can resume within a record, whose earlier events are then omitted.
+        let first = record.position.map_or(0, |position| position.sequence);
         for (index, event) in record.events.iter().enumerate() {
             let name = event.body.as_ref().and_then(|body| self.catalog.event_names.get(&discriminant(body)));
             self.event = name.map_or("unknown", String::as_str);
@@ -79,7 +81,7 @@ impl<'a> Converter<'a> {
                 self.stock(body, &event.postings);
                 if self.batch.cursor.schema_version >= Table::LotMovements.since() {
                     self.terms(body);
-                    self.lots_and_value(body, record.events[0].sequence, date);
+                    self.lots_and_value(body, first, date);
                 }
             }
         }

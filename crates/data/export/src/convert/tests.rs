@@ -16,7 +16,9 @@ const BOLT: u32 = 2;
 
 fn record(events: Vec<(Body, Vec<api::Posting>)>) -> [api::Record; 1] {
     let event = |(sequence, (body, postings))| api::Event { sequence, body: Some(body), postings };
-    [api::Record { time: TIME, events: (10..).zip(events).map(event).collect(), ..api::Record::default() }]
+    // The record's first two events were exported earlier.
+    let position = Some(api::Position { sequence: 8, ..Default::default() });
+    [api::Record { position, time: TIME, events: (10..).zip(events).map(event).collect(), ..api::Record::default() }]
 }
 
 fn posting(account_id: u64, asset_id: u32, amount: i64, hold: i64) -> api::Posting {
@@ -233,6 +235,7 @@ fn a_change_in_value_has_an_offset_unless_it_stays_in_the_plant() {
     let valued = api::StockValued { changes: vec![change(Supplied, 10), change(Consumed, -2), sold] };
     let item = api::DefineItem { asset_id: BOLT, currency_asset_id: USD, ..Default::default() };
     let events = [Body::ItemDefined(item), Body::StockValued(valued)].map(|body| (body, Vec::new()));
+    assert_eq!(rows(events.to_vec(), Table::ValuePostings, "command_sequence"), ["8"; 5]);
     assert_eq!(
         rows(events.into(), Table::ValuePostings, "value_account account_type amount currency quantity"),
         [
