@@ -59,7 +59,7 @@ pub use rework::{CompletionUndone, MaterialsChanged, WorkOrderReplanned};
 pub use sales::CustomerOrderPlaced;
 pub use subjects::Subjects;
 pub use supply::{PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned};
-pub use value::{ReturnedUnits, StockValued, Valuation, ValueChange, ValueTopic};
+pub use value::{LateShare, RepricedItem, ReturnedUnits, StockValued, Valuation, ValueChange, ValueTopic};
 pub use venue::{
     AuctionExtended, AuctionRulesSet, FeeBasis, OrderFees, ReportState, SessionTimerSet, SettledTrade, StopAmended,
     TradeCancelled, TradeRates, TradeReport, TradeTerms, TradeUnitFees,

@@ -110,6 +110,15 @@ impl Ledger {
         if self.is_covered(payer, payee, asset, amount.into()) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
+    /// Rejects using material that its location's books do not cover. A release reserves material without this check, so it
+    /// applies even if nothing is `unreserved`.
+    #[inline]
+    pub(crate) fn check_consumption(&self, location: Slot, asset: Slot, unreserved: u64) -> Result<(), Rejection> {
+        let is_covered =
+            self.local_accounts.ids.is_empty() || self.is_covered(location, None, asset, unreserved.into());
+        if is_covered { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
+    }
+
     fn check_local_payer(&self, payer: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
         let account = &self.accounts[payer].account;
         let id = self.assets[asset].id;

@@ -15,6 +15,34 @@ record! {
         /// If the record returns goods by lot, or to a supplier: the earlier movements whose costs it used. Only the
         /// ledger reads them, when it follows a late price.
         1 => pub returned: Vec<ReturnedUnits>,
+        /// If the record books a late price: its shares of the earlier transfers and trades. Only the ledger reads them,
+        /// when it undoes one of those.
+        2 => pub repriced: Vec<RepricedItem>,
+    }
+}
+
+record! {
+    /// The changes that one record made to the costs of an item's earlier movements.
+    pub struct RepricedItem {
+        /// The item.
+        pub item: AssetId,
+        /// An event of the previous such record, or zero.
+        pub previous: Sequence,
+        /// The changes.
+        pub shares: Vec<LateShare>,
+    }
+}
+
+record! {
+    /// A change to the cost of an earlier movement.
+    #[derive(Copy)]
+    pub struct LateShare {
+        /// The movement's event.
+        pub event: Sequence,
+        /// Whether the change is to the cost at which the goods left a plant, or to that at which they entered one.
+        pub has_left: bool,
+        /// The quantity that moved, and the change in its value.
+        pub goods: Valuation,
     }
 }
 
@@ -73,6 +101,10 @@ impl<'a> RecordView<'a> {
     /// Returns the changes in value that the record reports.
     pub fn value_changes(self) -> impl Iterator<Item = &'a ValueChange> {
         self.bodies().flat_map(EventBody::value_changes)
+    }
+
+    pub(crate) fn repriced_items(self) -> impl Iterator<Item = &'a RepricedItem> {
+        self.bodies().flat_map(|body| if let EventBody::StockValued(it) = body { &it.repriced[..] } else { &[] })
     }
 }
 

@@ -50,6 +50,7 @@ impl Ledger {
         if units > reached - reported.good.0 - reported.scrap.0 {
             return Err(Rejection::OperationOutOfOrder);
         }
+        self.production.values.check_room_for_output(order.id)?;
         let mut lines = self.lines_of(slot);
         let spoilt = order.done() + report.scrap.0;
         let issues = if order.backflush { self.backflush(&order, &lines, spoilt)? } else { Vec::new() };
@@ -219,6 +220,7 @@ impl Ledger {
             self.check_allowed(scrap, order.product)?;
         }
         self.check_tracked(order.product, complete.lot)?;
+        self.production.values.check_room_for_output(order.id)?;
         let made = complete.good.0 + complete.scrap.0;
         self.check_spend(production, self.known_asset(order.product)?, made as i64)?;
         self.check_position(order.output, order.product, complete.good.0.into())?;

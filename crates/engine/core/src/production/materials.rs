@@ -102,6 +102,7 @@ impl Ledger {
         let held = quantity.min(line.reserved.0);
         let asset = self.known_asset(component)?;
         self.check_spend(sender, asset, (quantity - held) as i64)?;
+        self.check_consumption(sender, asset, quantity - held)?;
         self.check_lot(order.location, component, lot, quantity)?;
         if self.is_blocked(order.location, component, lot) {
             return Err(self.explain_lot(Rejection::LotBlocked, component, lot));

@@ -22,12 +22,21 @@ impl Ledger {
         if wanted <= 0 || !self.has(Rule::StageFromOtherLocations) || !self.active_account(to).is_ok_and(may_receive) {
             return staged;
         }
-        let mut wanted = wanted;
+        let check_outflow = |from, amount| {
+            self.check_outflow(
+                self.known_account(from)?,
+                Some(self.known_account(to)?),
+                self.known_asset(component)?,
+                amount,
+            )
+        };
+        let mut found = 0;
         let locations = self.plant(order.plant).into_iter().flat_map(|plant| &plant.locations);
         for &from in locations.filter(|&&from| from != to && self.active_account(from).is_ok()) {
-            let part = self.usable(from, component).min(wanted);
-            if part > 0 {
-                wanted -= part;
+            let part = self.usable(from, component).min(wanted - found);
+            // The earlier parts may come from the same books.
+            if part > 0 && check_outflow(from, found + part).is_ok() {
+                found += part;
                 staged.push(StockMoved {
                     kind: StockMoveKind::Move,
                     location: from,

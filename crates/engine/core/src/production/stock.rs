@@ -191,6 +191,9 @@ impl Ledger {
             self.check_withdrawal(from, id, amount, is_blocked)?;
             0
         };
+        if !kind.is_write_off() && !is_blocked {
+            self.check_outflow(sender, Some(receiver), asset, amount)?;
+        }
         if self.accounts[sender].account.issuer {
             self.check_tracked(id, lot)?;
         } else {

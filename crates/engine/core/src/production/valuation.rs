@@ -19,6 +19,7 @@ mod layers;
 mod movements;
 mod opening;
 mod orders;
+mod outputs;
 mod recorded;
 mod returns;
 mod state;
@@ -130,6 +131,8 @@ impl Ledger {
             let changes = self.production.values.take_changes();
             self.emit_value_changes(&changes, effects);
         }
+        // Late prices that offset each other change no total, so no event lists their shares.
+        self.production.values.repriced_items.clear();
         debug_assert!(self.production.values.matched.is_empty(), "a return changes the stock");
         // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
         // totals, so their proposal stores those once.
@@ -164,7 +167,7 @@ impl Ledger {
                 EventBody::PurchaseClosed(closed) => self.production.values.purchases.remove(closed.purchase.id),
                 EventBody::PlantDefined(plant) => self.open_plant(plant.plant),
                 EventBody::ItemDefined(item) => self.open_item(item.asset),
-                _ => self.value_transfer(record, sequence, body, postings, reversed),
+                _ => self.value_transfer(record, sequence, body, postings, reversed, journal),
             }
         }
     }
@@ -174,7 +177,8 @@ impl Ledger {
     fn emit_value_changes(&mut self, changes: &[ValueChange], effects: &mut Effects) {
         for changes in changes.chunk_by(|one, next| one.plant == next.plant).flat_map(|it| it.chunks(CHANGES_MAX)) {
             let returned = std::mem::take(&mut self.production.values.matched);
-            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned }), effects);
+            let repriced = std::mem::take(&mut self.production.values.repriced_items);
+            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned, repriced }), effects);
         }
     }
 }

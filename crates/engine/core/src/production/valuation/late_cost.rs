@@ -75,10 +75,7 @@ impl Ledger {
         }
         self.production.values.add_shares(&shares.values, sign);
         let now = self.sequence();
-        let delivered = shares.values.deliveries.keys().map(|key| key.item);
-        for item in delivered.chain(shares.values.receipts.keys().map(|key| key.item)) {
-            *self.production.values.repriced.edit(item) = now;
-        }
+        self.production.values.record_shares(&shares.values.traced, sign, now);
         for order in &shares.orders {
             let state = self.work_order_head(order.id).map(|open| open.state);
             self.production.values.add_shares_of_order(order, state, &shares.values, sign);
@@ -129,8 +126,8 @@ impl Values {
         }
         self.work_order = None;
         // The trace has replayed the order from its start, so both lists have the same layers.
-        let finished = shares.outputs.get(&order.id).into_iter().flat_map(|list| &list.layers);
-        self.outputs.update(order.id, |own| {
+        let finished = shares.outputs_of(order.id);
+        self.update_outputs(order.id, |own| {
             own.layers.iter_mut().zip(finished).for_each(|(own, share)| add_share(&mut own.goods, share.goods, sign));
         });
     }

@@ -100,6 +100,7 @@ impl Ledger {
         body: &EventBody,
         postings: &[Posting],
         reversed: Reversed,
+        journal: Option<&Journal<'_>>,
     ) {
         if !self.moves_stock(postings) {
             return;
@@ -127,8 +128,14 @@ impl Ledger {
             },
             undoes: reversed.original.map(|id| Reference { transfer: Some(leg_of(id)), ..Reference::default() }),
         };
-        if let Some(costs) = self.production.values.undone.remove(&event) {
-            self.unmerge_undone(movement, [debit, credit].map(|it| self.stock_key(it.account, it.asset)), costs);
+        if movement.undoes.is_some() {
+            let costs = self.production.values.undone.remove(&event).unwrap_or_default();
+            self.unmerge_undone(
+                movement,
+                [debit, credit].map(|it| self.stock_key(it.account, it.asset)),
+                &costs,
+                journal,
+            );
         }
         self.value_movement(movement);
     }

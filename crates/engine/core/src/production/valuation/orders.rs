@@ -112,9 +112,7 @@ impl Values {
 
     /// Books finished units, whose value has been taken from the inputs.
     fn add_output(&mut self, order: &WorkOrder, kind: LayerKind, lot: Option<Code>, units: Valuation) {
-        self.outputs.update(order.id, |list| {
-            list.push(self.layers_max, kind, Reference { lot, ..Reference::default() }, units)
-        });
+        self.push_output(order.id, Layer { kind, reference: Reference { lot, ..Reference::default() }, goods: units });
         if kind == LayerKind::Made {
             self.note_progress(order, StockCause::Made, -units.value);
             self.receive(order.stock_key(), StockCause::Made, units);
@@ -154,7 +152,7 @@ impl Values {
             return;
         }
         let is_made = |layer: &Layer| layer.kind == LayerKind::Made;
-        let (before, after) = self.outputs.update(order.id, |list| {
+        let (before, after) = self.update_outputs(order.id, |list| {
             let weight = |layer: &Layer| if cost < 0 { layer.goods.value } else { layer.goods.quantity };
             let (before, weights) = (list.sum(is_made), list.layers.iter().map(weight).collect::<Vec<_>>());
             for (layer, part) in list.layers.iter_mut().zip(apportion(cost, &weights)) {
@@ -192,7 +190,7 @@ impl Values {
     /// lot first, and otherwise from the newest completions.
     pub(super) fn undo_completion(&mut self, undone: &CompletionUndone) {
         let (order, good) = (&undone.order, i128::from(undone.good.0));
-        let (made, scrapped) = self.outputs.update(order.id, |list| {
+        let (made, scrapped) = self.update_outputs(order.id, |list| {
             let failed = i128::from(undone.scrap.0) + i128::from(undone.loss.0);
             let made = list.take(good, |it| (it.kind == LayerKind::Made).then(|| it.rank_for(undone.lot)));
             (made, list.take(failed, |it| (it.kind == LayerKind::Scrapped).then_some(0)))
@@ -230,7 +228,7 @@ impl Values {
                     self.note_progress(order, StockCause::Scrapped, -input.in_progress);
                     self.inputs.remove(key);
                 }
-                self.outputs.remove(order.id);
+                self.remove_outputs(order.id);
             }
         }
     }

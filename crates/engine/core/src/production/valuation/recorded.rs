@@ -1,11 +1,22 @@
-//! The cost of an undone movement whose [layer](super::layers) has been merged. It is read from the movement's record.
+//! The cost of an undone movement whose [layer](super::layers) has been merged.
+//!
+//! It is the cost in the movement's record, plus its shares of the late prices since then. The record of each late price
+//! lists these shares and points to the item's previous one, so the state keeps only one sequence for each item.
 
+use super::late_cost::Journal;
 use super::layers::{Layer, LayerKind, Layers, Reference};
 use super::movements::Movement;
-use super::state::{DeliveryKey, StockKey};
-use crate::event::{RecordView, Valuation};
+use super::state::{DeliveryKey, StockKey, Values};
+use crate::event::{LateShare, Posting, RecordView, RepricedItem, Valuation};
 use crate::ledger::Ledger;
 use crate::types::{AssetId, PlantId, Sequence, StockCause};
+
+/// A transfer or a trade, with its share of a late cost.
+#[derive(Debug, Clone, Copy)]
+pub struct TracedMovement {
+    item: AssetId,
+    layer: Layer,
+}
 
 /// The cost at which units entered or left a plant.
 #[derive(Debug, Clone, Copy)]
@@ -30,44 +41,116 @@ impl RecordView<'_> {
     }
 }
 
+impl RecordedCost {
+    /// Adds the shares of the item's late prices, of which `newest` is the last. Returns `None` if they cannot all be read.
+    fn with_late_prices(
+        mut self,
+        item: AssetId,
+        mut newest: Sequence,
+        journal: Option<&Journal<'_>>,
+    ) -> Option<Valuation> {
+        while newest > self.event {
+            let record = journal.filter(|it| !it.is_exhausted())?.record(newest)?;
+            let repriced = record.view().repriced_items().find(|it| it.item == item)?;
+            let own = repriced.shares.iter().filter(|it| (it.event, it.has_left) == (self.event, self.has_left));
+            self.goods.value += own.map(|it| it.goods.scaled_to(self.goods.quantity).value).sum::<i128>();
+            newest = repriced.previous;
+        }
+        Some(self.goods)
+    }
+}
+
 impl Layers {
-    /// Gives a movement its own layer again, if it was merged.
-    fn unmerge(&mut self, kind: LayerKind, reference: Reference, cost: Valuation) {
+    /// Returns the index of the layer into which the movement of an event was merged.
+    fn merged_into(&self, kind: LayerKind, event: Sequence) -> Option<usize> {
         let mut own = self.layers.iter().filter(|it| it.kind == kind && !it.is_merged());
-        let is_older = own.all(|it| it.reference.event > reference.event);
-        let Some(index) = self.layers.iter().position(|it| is_older && it.kind == kind && it.is_merged()) else {
-            return;
-        };
+        let is_older = own.all(|it| it.reference.event > event);
+        self.layers.iter().position(|it| is_older && it.kind == kind && it.is_merged())
+    }
+
+    /// Gives a movement its own layer again, if it was merged.
+    fn unmerge(&mut self, kind: LayerKind, reference: Reference, cost: impl FnOnce() -> Option<Valuation>) {
+        let Some(index) = self.merged_into(kind, reference.event) else { return };
         let merged = &mut self.layers[index].goods;
-        if cost.quantity < merged.quantity {
-            let goods = Valuation { value: cost.value.clamp(0, merged.value), ..cost };
+        if let Some(cost) = cost().filter(|cost| cost.quantity < merged.quantity) {
+            let goods = Valuation { value: cost.value.min(merged.value).max(0), ..cost };
             *merged -= goods;
             self.layers.insert(index + 1, Layer { kind, reference, goods });
         }
     }
 }
 
+impl Values {
+    /// Adds the shares of a late cost to the current record, of which `now` is an event.
+    pub(super) fn record_shares(&mut self, traced: &[TracedMovement], sign: i128, now: Sequence) {
+        for &TracedMovement { item, layer } in traced.iter().filter(|it| it.layer.goods.value != 0) {
+            let index = self.repriced_items.iter().position(|it| it.item == item).unwrap_or_else(|| {
+                let previous = std::mem::replace(self.repriced.edit(item), now);
+                self.repriced_items.push(RepricedItem { item, previous, shares: Vec::new() });
+                self.repriced_items.len() - 1
+            });
+            self.repriced_items[index].shares.push(LateShare {
+                event: layer.reference.event,
+                has_left: layer.kind != LayerKind::Unpriced,
+                goods: Valuation { value: sign * layer.goods.value, ..layer.goods },
+            });
+        }
+    }
+}
+
 impl Ledger {
-    /// Restores the layers that an undo takes. `costs` are newest first. A late price outdates the earlier records.
+    /// Keeps the shares that a replayed transfer or trade has just taken, because their layers may be merged later.
+    pub(super) fn note_traced(&mut self, event: Sequence, postings: &[Posting]) {
+        let first = self.production.values.traced.len();
+        for &Posting { account, asset: item, .. } in postings.iter().filter(|it| it.amount.0 > 0) {
+            let key = self.stock_key(account, item);
+            let shares = &mut self.production.values;
+            if shares.traced[first..].iter().any(|it| it.item == item) {
+                continue;
+            }
+            let lists =
+                [shares.deliveries.get(&DeliveryKey { item, account }), key.and_then(|key| shares.receipts.get(&key))];
+            for list in lists.into_iter().flatten() {
+                let own = list.layers.iter().rev().take_while(|it| it.reference.event == event);
+                let own =
+                    own.filter(|it| matches!(it.kind, LayerKind::Delivered | LayerKind::Moved | LayerKind::Unpriced));
+                shares.traced.extend(own.map(|&layer| TracedMovement { item, layer }));
+            }
+        }
+    }
+
+    /// Restores the layers that an undo takes. `costs` are newest first.
     pub(super) fn unmerge_undone(
         &mut self,
         undo: Movement,
         [from, to]: [Option<StockKey>; 2],
-        costs: impl IntoIterator<Item = RecordedCost>,
+        costs: &[RecordedCost],
+        journal: Option<&Journal<'_>>,
     ) {
         let Some(original) = undo.undoes else { return };
         let Some(key) = to.or(from).filter(|_| from != to) else { return };
+        let kind = match (from, to) {
+            (_, None) => LayerKind::Unpriced,
+            (None, _) => LayerKind::Delivered,
+            _ => LayerKind::Moved,
+        };
         let values = &mut self.production.values;
         let repriced_at = values.repriced.get(&undo.item).copied().unwrap_or_default();
-        let is_own = |it: &RecordedCost| (it.plant, it.has_left) == (key.plant, to.is_some()) && it.event > repriced_at;
-        for RecordedCost { event, goods, .. } in costs.into_iter().filter(is_own) {
-            let unmerge = |kind| move |list: &mut Layers| list.unmerge(kind, Reference { event, ..original }, goods);
-            let sent = DeliveryKey { item: undo.item, account: undo.from };
-            match (from, to) {
-                (_, None) => values.receipts.update(key, unmerge(LayerKind::Unpriced)),
-                (None, _) => values.deliveries.update(sent, unmerge(LayerKind::Delivered)),
-                _ => values.deliveries.update(sent, unmerge(LayerKind::Moved)),
+        let unmerge = |list: &mut Layers| {
+            for cost in costs.iter().filter(|it| (it.plant, it.has_left) == (key.plant, to.is_some())) {
+                let reference = Reference { event: cost.event, ..original };
+                list.unmerge(kind, reference, || cost.with_late_prices(undo.item, repriced_at, journal));
             }
+            let traced = values.traced.iter().rev().map(|it| &it.layer);
+            for layer in traced.filter(|it| it.kind == kind && original.matches(it.reference)) {
+                list.unmerge(kind, layer.reference, || {
+                    Some(layer.goods.scaled_to(undo.quantity.min(layer.goods.quantity)))
+                });
+            }
+        };
+        match to {
+            None => values.receipts.update(key, unmerge),
+            Some(_) => values.deliveries.update(DeliveryKey { item: undo.item, account: undo.from }, unmerge),
         }
     }
 }

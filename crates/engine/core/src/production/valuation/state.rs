@@ -5,11 +5,12 @@ use std::collections::btree_map::Entry;
 
 use super::layers::{Layers, LayersMax};
 use super::orders::{Input, InputKey, InputValue};
-use super::recorded::RecordedCost;
+use super::outputs::OutputPage;
+use super::recorded::{RecordedCost, TracedMovement};
 use super::returns::ReturnedLot;
 use super::stock::Stock;
 use crate::codec::{Decode, Encode, record, tagged};
-use crate::event::{ReturnedUnits, Valuation, ValueChange};
+use crate::event::{RepricedItem, ReturnedUnits, Valuation, ValueChange};
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
 use crate::rules::Rule;
@@ -71,7 +72,7 @@ tagged! {
         7 => Purchase(PurchaseId),
         /// A material or an operation of a work order.
         8 => Input(InputKey),
-        /// The units that a work order has finished.
+        /// The newest units that a work order has finished.
         9 => Output(WorkOrderId),
         /// The lots that have come back from the recent deliveries of an item to an account.
         10 => Returns(DeliveryKey),
@@ -85,6 +86,8 @@ tagged! {
         14 => Unmatched(DeliveryKey),
         /// The last event by which a late price changed the costs of an item's earlier movements.
         15 => Repriced(AssetId),
+        /// Older units that a work order has finished.
+        16 => OutputPage(OutputPage),
     }
 }
 
@@ -165,12 +168,15 @@ pub struct Values {
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
+    pub(super) output_pages: UndoMap<OutputPage, Layers>,
     /// The work order that causes the changes that are being booked.
     pub(super) work_order: Option<WorkOrderId>,
     /// The limit at the current record's feature level.
     pub(super) layers_max: LayersMax,
     /// The [`StockValued::returned`](crate::event::StockValued::returned) of the current record.
     pub(crate) matched: Vec<ReturnedUnits>,
+    /// The [`StockValued::repriced`](crate::event::StockValued::repriced) of the current record.
+    pub(super) repriced_items: Vec<RepricedItem>,
     /// The costs that each reversing event of the current record takes back.
     pub(crate) undone: BTreeMap<Sequence, Vec<RecordedCost>>,
     /// The changes of the current record.
@@ -179,6 +185,8 @@ pub struct Values {
     pub(super) are_shares: bool,
     /// For shares: whether the replayed record held no actual value at a bound, so that no bound applies to its shares.
     pub(super) is_unbounded: bool,
+    /// For shares: the replayed transfers and trades, oldest first.
+    pub(super) traced: Vec<TracedMovement>,
 }
 
 impl Values {
@@ -239,6 +247,7 @@ impl Values {
         self.purchases.roll_back();
         self.inputs.roll_back();
         self.outputs.roll_back();
+        self.output_pages.roll_back();
     }
 }
 
@@ -259,6 +268,7 @@ impl Ledger {
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
         self.store_map(|values| &mut values.outputs, ValueKey::Output);
+        self.store_map(|values| &mut values.output_pages, ValueKey::OutputPage);
     }
 
     #[inline]
@@ -299,6 +309,7 @@ impl Ledger {
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,
+            ValueKey::OutputPage(key) => read(&mut values.output_pages, key, bytes)?,
         }
         Ok(())
     }
@@ -330,11 +341,13 @@ impl Ledger {
         }
         let adds_up = unexplained.values().all(|rest| *rest == Valuation::default());
         ensure!(adds_up, Piece, 0, "the value totals do not add up to the stock and the work in progress");
-        let lists = values.receipts.values().chain(values.deliveries.values()).chain(values.outputs.values());
+        let outputs = values.outputs.values().chain(values.output_pages.values());
+        let lists = values.receipts.values().chain(values.deliveries.values()).chain(outputs);
         let mut goods = lists.chain(values.purchases.values()).flat_map(|list| &list.layers).map(|layer| &layer.goods);
         let are_goods = goods.all(|goods| goods.quantity > 0 && goods.value >= 0);
         ensure!(are_goods, Piece, 0, "a cost layer has an invalid quantity or value");
-        let are_open = values.outputs.keys().all(|order| self.work_order_head(*order).is_some())
+        let mut orders = values.outputs.keys().chain(values.output_pages.keys().map(|page| &page.order));
+        let are_open = orders.all(|order| self.work_order_head(*order).is_some())
             && values.purchases.keys().all(|purchase| self.purchase(*purchase).is_some());
         ensure!(are_open, Piece, 0, "an ended work order or purchase still has a value");
         Ok(())

@@ -85,10 +85,12 @@ impl Ledger {
         let sold = Movement { item, from: seller, to: buyer, quantity: more, cause: TRADED, reference, undoes: None };
         let back = Movement { from: buyer, to: seller, quantity: -more, undoes: Some(reference), ..sold };
         let is_priced = self.item(item).is_some_and(|item| item.currency == quote);
-        if let Some(record) = journal.filter(|_| more < 0).and_then(|journal| journal.record(trade.original)) {
-            let costs = || record.view().costs_of(trade.original, item, back.quantity);
-            self.unmerge_undone(back, [None, selling], costs());
-            self.unmerge_undone(back, [buying.filter(|_| !is_priced), None], costs());
+        if more < 0 {
+            let record = journal.and_then(|journal| journal.record(trade.original));
+            let costs: Vec<_> =
+                record.iter().flat_map(|it| it.view().costs_of(trade.original, item, back.quantity)).collect();
+            self.unmerge_undone(back, [None, selling], &costs, journal);
+            self.unmerge_undone(back, [buying.filter(|_| !is_priced), None], &costs, journal);
         }
         match buying {
             Some(_) if is_priced && self.production.values.are_shares => {}

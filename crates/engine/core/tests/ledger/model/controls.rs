@@ -87,7 +87,20 @@ impl Model {
         self.check_outflow(account, None, asset, amount, rejections);
     }
 
-    fn check_outflow(
+    pub(super) fn check_consumption(
+        &self,
+        location: AccountId,
+        asset: AssetId,
+        unheld: i128,
+        rejections: &mut Vec<Rejection>,
+    ) {
+        let mut all =
+            self.accounts.values().filter_map(|it| it.local_to.as_ref()).filter(|it| self.is_within(location, it));
+        let is_short = all.any(|books| self.funds_within(books, location, asset).is_some_and(|funds| funds < unheld));
+        rejections.extend(is_short.then_some(Rejection::PrefixNotFunded));
+    }
+
+    pub(super) fn check_outflow(
         &self,
         payer: AccountId,
         payee: Option<AccountId>,

@@ -286,6 +286,9 @@ impl Model {
         } else {
             self.check_given(from, asset, quantity.0.into(), is_blocked_lot, rejections);
         }
+        if !is_blocked_lot && ![StockMoveKind::Adjustment, StockMoveKind::Count, StockMoveKind::Scrap].contains(&kind) {
+            self.check_outflow(from, Some(to), asset, quantity.0.into(), rejections);
+        }
         self.check_lot(from, asset, lot, quantity.0.into(), rejections);
         if is_use || [StockMoveKind::Move, StockMoveKind::Disassembly].contains(&kind) {
             self.check_position(to, asset, quantity.0.into(), rejections);

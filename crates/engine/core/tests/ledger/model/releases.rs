@@ -84,14 +84,17 @@ impl Model {
         let mut not_allowed = Vec::new();
         self.check_allowed(order.location, component, &mut not_allowed);
         let mut wanted = short - self.unheld(order.location, component).max(0);
-        let mut brought = Vec::new();
+        let mut brought: Vec<(AccountId, i128)> = Vec::new();
         if self.level < 2 || !not_allowed.is_empty() || !is_active(&order.location) {
             return brought;
         }
         let plant = self.plant(order.plant).expect("plants are never removed");
         for location in plant.locations.iter().filter(|it| **it != order.location && is_active(it)) {
             let part = self.unheld(*location, component).min(wanted);
-            if part > 0 {
+            let mut unfunded = Vec::new();
+            let total = part + brought.iter().map(|(_, part)| part).sum::<i128>();
+            self.check_outflow(*location, Some(order.location), component, total, &mut unfunded);
+            if part > 0 && unfunded.is_empty() {
                 wanted -= part;
                 brought.push((*location, part));
             }

@@ -330,6 +330,7 @@ impl Model {
             self.check_allowed(works, *component, rejections);
             let unheld = quantity.0.saturating_sub(line.reserved.0);
             self.check_spend(order.location, *component, unheld.into(), rejections);
+            self.check_consumption(order.location, *component, unheld.into(), rejections);
             self.check_lot(order.location, *component, *lot, quantity.0.into(), rejections);
             let is_blocked_lot = lot.is_some_and(|number| self.is_blocked_lot(*component, number));
             rejections.extend(is_blocked_lot.then_some(Rejection::LotBlocked));

@@ -11,6 +11,7 @@
 //! partly visible, each hidden value is cleared and marked as hidden. Filters and page tokens depend only on visible
 //! data.
 
+mod older_clients;
 mod owners;
 mod records;
 mod results;
@@ -31,19 +32,13 @@ use counterfoil_core::types::MarketId;
 use counterfoil_proto::v1 as pb;
 
 /// A response that can be redacted.
-pub trait Redact: Sized + prost::Name {
+pub trait Redact: Sized + prost::Name + 'static {
     /// Removes what the caller may not read. Called only for callers that may not read everything.
     ///
     /// # Errors
     /// Returns [`ApiError::NotFound`] if the caller may not read any of the response, and the error of [`Viewer::of`]
     /// if it has lost its access.
     fn redact_for(self, caller: &Caller) -> Result<Self, ApiError>;
-
-    /// Gives fields the meaning that a Rust program from before feature level 4 relies on.
-    #[must_use]
-    fn for_older_client(self) -> Self {
-        self
-    }
 }
 
 /// Returns the response, redacted for the caller if necessary.
@@ -51,8 +46,10 @@ pub trait Redact: Sized + prost::Name {
 /// # Errors
 /// Same as [`Redact::redact_for`] and [`fine_prices::check`].
 pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
-    let response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
-    let response = if caller.is_older_rust_client() { response.for_older_client() } else { response };
+    let mut response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
+    if caller.is_older_rust_client() {
+        older_clients::adapt(&mut response);
+    }
     fine_prices::check(caller, &response).map(|()| response)
 }
 
@@ -78,7 +75,7 @@ no_redaction! {
     StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse GetAncestryResponse
     ListFillsResponse ListPositionsResponse ListFeeTiersResponse GetFeeRatesResponse GetCancelTimersResponse
-    GetGatewaySessionResponse
+    GetGatewaySessionResponse GetAccountResponse
 }
 
 // These responses are redacted while they are built, because their redaction depends on data that they do not
@@ -87,20 +84,6 @@ no_redaction! {
     GetTransferResponse ListPostingsResponse ListOrdersResponse ListPlansResponse GetRequirementsResponse WatchResponse
     GetAccountNamesResponse ListNamedAccountsResponse GetTransactionResponse ListTransactionsResponse
     GetCommandResultResponse GetStatementResponse GetTrialBalanceResponse GetOrderStatesResponse
-}
-
-impl Redact for pb::GetAccountResponse {
-    fn redact_for(self, _: &Caller) -> Result<Self, ApiError> {
-        Ok(self)
-    }
-
-    /// The released `ctl books import` debits only issuers, which all asset and expense accounts were at its level.
-    fn for_older_client(mut self) -> Self {
-        if let Some(account) = &mut self.account {
-            account.issuer |= account.normal_side() == pb::EntrySide::Debit;
-        }
-        self
-    }
 }
 
 macro_rules! redact_with {

@@ -59,7 +59,8 @@ impl<'a> Journal<'a> {
 
     pub fn record(&self, event: Sequence) -> Option<Record> {
         let record = self.history.record_of(event, self.effects)?;
-        let entries = record.view().event_count() + record.view().value_changes().count() as u64;
+        let shares: usize = record.view().repriced_items().map(|it| it.shares.len()).sum();
+        let entries = record.view().event_count() + (record.view().value_changes().count() + shares) as u64;
         self.records_read.set(self.records_read.get() + 1 + entries / ENTRIES_PER_RECORD);
         Some(record)
     }
@@ -72,7 +73,7 @@ impl<'a> Journal<'a> {
         self.records_read.get() < RECORDS_MAX / 4
     }
 
-    pub(super) fn is_exhausted(&self) -> bool {
+    pub fn is_exhausted(&self) -> bool {
         self.records_read.get() >= RECORDS_MAX
     }
 }

@@ -158,9 +158,12 @@ impl Trace<'_> {
                     let replaced = self.shares().held(key).value;
                     self.shares().book(key, StockCause::Revalued, Valuation::of_value(-replaced));
                 }
-                _ => self.ledger.value_transfer(record, event, body, postings, reversed),
+                _ => self.ledger.value_transfer(record, event, body, postings, reversed, None),
             }
             self.exclude_repriced(record, event, body, postings);
+            if !matches!(body, EventBody::StockMoved(_)) {
+                self.ledger.note_traced(event, postings);
+            }
             for sender in senders {
                 self.shares().deliveries.update(sender, |list| list.layers.retain(|it| it.kind != LayerKind::Priced));
             }
