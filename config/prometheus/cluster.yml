@@ -83,6 +83,12 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} has not applied {{ $value }} committed entries, so its responses lag"
+      - alert: ApplyStalled
+        expr: counterfoil_apply_max_seconds > 1
+        labels:
+          severity: ticket
+        annotations:
+          summary: "One log entry or query delayed all others by {{ $value | humanizeDuration }} on {{ $labels.instance }}"
       - alert: LeaderChangesOften
         expr: max by (job) (increase(counterfoil_leaderless_total[1h])) > 5
         labels:

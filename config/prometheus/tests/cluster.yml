@@ -217,6 +217,18 @@ tests:
           - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
             exp_annotations:
               summary: "node1:7600 has not applied 16000 committed entries, so its responses lag"
+  - name: "One entry holds the apply thread."
+    interval: 1m
+    input_series:
+      - {series: 'counterfoil_apply_max_seconds{job="counterfoil", instance="node1:7600"}', values: "0.2 0.9 23"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: ApplyStalled, exp_alerts: []}
+      - eval_time: 2m
+        alertname: ApplyStalled
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "ticket"}
+            exp_annotations:
+              summary: "One log entry or query delayed all others by 23s on node1:7600"
   - name: "The leader changes every few minutes."
     interval: 5m
     input_series:

@@ -15,12 +15,13 @@ use tokio::sync::{oneshot, watch};
 
 use crate::errors::ReadError;
 use crate::fault::{Fault, FaultCell};
+use crate::health::longest_step::LongestStep;
 use crate::principals::Principals;
 use crate::raft::codec;
 use crate::types::{Applied, AppliedPosition, NodeId, Reply, TypeConfig};
 use counterfoil_core::types::{LogIndex, Stamp, Term};
 use counterfoil_core::{DecodeError, Ledger, StateDigest};
-use counterfoil_machine::{Instant, Signal};
+use counterfoil_machine::{Instant, Signal, lock};
 use counterfoil_store::engine::{self, Engine, Payload, Pruner, Readers};
 use counterfoil_store::snapshot::{ReceivedSnapshot, SnapshotJob, Snapshots};
 use counterfoil_store::{Position, StoreError};
@@ -71,6 +72,7 @@ struct ApplyInner {
     member_ids: Mutex<MemberIds>,
     principals: Principals,
     bytes_since_snapshot: AtomicU64,
+    longest_step: Mutex<LongestStep>,
 }
 
 /// The applied membership, and every id that has ever been a member. Both are derived from the log alone, so they are
@@ -103,6 +105,13 @@ impl ApplyInner {
     fn lock(&self) -> MutexGuard<'_, Queues> {
         // No code under this lock can panic halfway through an update.
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn timed<T>(&self, step: impl FnOnce() -> T) -> T {
+        lock(&self.longest_step).begin(Instant::now());
+        let result = step();
+        lock(&self.longest_step).end(Instant::now());
+        result
     }
 
     fn close(&self) {
@@ -191,6 +200,7 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
         member_ids: Mutex::new(MemberIds::of(&engine).unwrap_or_default()),
         principals,
         bytes_since_snapshot: AtomicU64::new(0),
+        longest_step: Mutex::default(),
     });
     let handle = ApplyHandle {
         shared: shared.clone(),
@@ -248,7 +258,9 @@ impl ApplyThread {
                         since = Instant::now();
                     }
                 }
-                Step::Reads(reads) => reads.into_iter().for_each(|read_fn| read_fn(self.engine.ledger())),
+                Step::Reads(reads) => {
+                    self.shared.timed(|| reads.into_iter().for_each(|read_fn| read_fn(self.engine.ledger())))
+                }
                 Step::Idle => {}
                 Step::Closed => return Ok(()),
             }
@@ -330,7 +342,7 @@ impl ApplyThread {
                 EntryPayload::Normal(proposal) => {
                     let (bytes, started) = (proposal.proposal(), Instant::now());
                     self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
-                    let effects = self.engine.apply(position, Payload::Commands(bytes))?;
+                    let effects = self.shared.timed(|| self.engine.apply(position, Payload::Commands(bytes)))?;
                     // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
                     // move its time backwards.
                     let time = self.engine.ledger().time();
@@ -459,6 +471,11 @@ impl ApplyHandle {
     /// Returns whether `id` belonged to a member that was removed.
     pub(crate) fn removed(&self, id: NodeId) -> bool {
         self.shared.member_ids().removed(id)
+    }
+
+    /// Returns the longest recent time for which one entry, or the reads between two entries, held the thread.
+    pub(crate) fn longest_step(&self) -> Duration {
+        lock(&self.shared.longest_step).at(Instant::now())
     }
 
     /// Returns the bytes of proposals applied since the last snapshot started.

@@ -369,6 +369,7 @@ impl Replica {
         let sequence = self.shared.apply.published().borrow().sequence;
         let measured = ReplicaMetrics {
             log_syncs: self.shared.log.sync_times(),
+            apply_max: self.shared.apply.longest_step(),
             clock: self.clock_status(),
             ..self.shared.peers.cluster_metrics().measured()
         };

@@ -72,6 +72,8 @@ pub struct ReplicaMetrics {
     pub peers: BTreeMap<NodeId, PeerLiveness>,
     /// Durations of the log's fsyncs.
     pub log_syncs: SyncTimes,
+    /// The longest recent step of the apply thread.
+    pub apply_max: Duration,
     /// The leaders since this node started, oldest first.
     pub terms: Vec<TermLeader>,
     /// Cluster time and the members' clock offsets.
@@ -281,6 +283,7 @@ impl ClusterMetrics {
                 .map(|(id, detector)| (*id, PeerLiveness { silence: detector.silence(now), phi: detector.phi(now) }))
                 .collect(),
             log_syncs: SyncTimes::default(),
+            apply_max: Duration::ZERO,
             terms: inner.terms.list(),
             clock: ClockStatus::default(),
         }
