@@ -327,6 +327,10 @@ record! {
         /// The transfer.
         pub transfer: Transfer,
     }
+    optional {
+        /// Whether the index lists the transfer by its code and its user data. `false` below feature level 4.
+        1 => pub is_indexed: bool,
+    }
 }
 
 record! {
@@ -336,6 +340,12 @@ record! {
         pub transfer: CommandId,
         /// The amount posted. The rest of the reservation was released.
         pub amount: Amount,
+    }
+    optional {
+        /// The transfer's code, for the index. Zero below feature level 4.
+        1 => pub code: u32,
+        /// Likewise, its user data.
+        2 => pub user_data: u128,
     }
 }
 

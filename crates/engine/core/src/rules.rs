@@ -157,6 +157,12 @@ pub(crate) enum Rule {
     HoldsAgeFromChange,
     /// Reversing a reversal makes its amounts reversible again.
     UndoneReversals,
+    /// A position limit is checked however many open orders its account has.
+    LimitsForAnyOrderCount,
+    /// Adding a token removes expired tokens of its principal.
+    ExpiredTokensRemoved,
+    /// Events of transfers and reported trades are marked for the index keys that list them by code and by market.
+    CompoundKeys,
 }
 
 impl Rule {
@@ -203,6 +209,9 @@ impl Rule {
             | Self::SeparateIssuers
             | Self::HoldsAgeFromChange
             | Self::UndoneReversals
+            | Self::LimitsForAnyOrderCount
+            | Self::ExpiredTokensRemoved
+            | Self::CompoundKeys
             | Self::ClosedChart => 4,
         }
     }

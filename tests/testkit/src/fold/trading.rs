@@ -197,8 +197,18 @@ impl Fold {
         let fee_basis = trade.rates.map(|rates| FeeBasis::Rates(TradeRates::of(rates, unit_fees, trade.taker_side)));
         let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis };
         let (time, corrects, report, taker_side) = (self.time, Sequence(0), Sequence(0), Some(trade.taker_side));
-        let settled =
-            SettledTrade { id, terms, original: id, time, corrects, report, buy_order, sell_order, taker_side };
+        let settled = SettledTrade {
+            id,
+            terms,
+            original: id,
+            time,
+            corrects,
+            report,
+            buy_order,
+            sell_order,
+            taker_side,
+            is_indexed: false,
+        };
         self.venue.trades.insert(id, settled);
     }
 

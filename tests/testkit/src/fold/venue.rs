@@ -253,7 +253,8 @@ impl Fold {
             assert!(self.venue.cancelled.contains(&old.id), "a correction must follow a cancellation");
             let TradeTerms { fees, fee_basis, .. } = trade.terms;
             let terms = TradeTerms { price, quantity, notional, fees, fee_basis, ..old.terms };
-            return assert_eq!(SettledTrade { id: sequence, corrects: old.id, terms, ..*old }, *trade);
+            let is_indexed = self.level >= 4;
+            return assert_eq!(SettledTrade { id: sequence, corrects: old.id, terms, is_indexed, ..*old }, *trade);
         }
         let report = self.venue.reports[&trade.report];
         assert_eq!((report.state, report.terms), (ReportState::Confirmed, trade.terms));

@@ -8,9 +8,13 @@ use crate::event::{Effects, EventBody, TokenAdded, TokenRemoved};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CommandId, PrincipalId, Timestamp};
+
+/// How long an expired token stays listed, in nanoseconds, so that its user can find out why it is refused.
+const EXPIRED_RETENTION: u64 = 30 * 86_400 * 1_000_000_000;
 
 impl Ledger {
     /// Returns whether a command adds or removes a session of the caller.
@@ -37,6 +41,9 @@ impl Ledger {
             expires_at = [expires_at, parent.expires_at, Some(limit)].into_iter().flatten().min();
             displaced = self.displaced_sessions(entry, parent.id);
         }
+        if displaced.is_empty() && self.has(Rule::ExpiredTokensRemoved) {
+            displaced = self.obsolete_tokens(entry);
+        }
         if entry.tokens.len() - displaced.len() >= ROLES_MAX {
             return Err(Rejection::RolesAboveMax);
         }
@@ -60,6 +67,15 @@ impl Ledger {
 
     fn has_expired(&self, token: &Token) -> bool {
         token.expires_at.is_some_and(|at| self.check_future(at).is_err())
+    }
+
+    /// Returns the tokens that expired long ago or, if there is no room, all that have expired. They include their sessions,
+    /// which expire no later.
+    fn obsolete_tokens(&self, entry: &PrincipalEntry) -> Vec<CommandId> {
+        let retention = if entry.tokens.len() < ROLES_MAX { EXPIRED_RETENTION } else { 0 };
+        let is_obsolete =
+            |token: &&Token| token.expires_at.is_some_and(|at| at.0.saturating_add(retention) <= self.time().0);
+        entry.tokens().filter(is_obsolete).map(|token| token.id).collect()
     }
 
     /// Returns the sessions of one token of a principal, or of all its tokens, oldest first.
@@ -127,6 +143,26 @@ mod tests {
     use crate::command::SetRole;
     use crate::fixture::Exchange;
     use crate::types::{Over, PrincipalName, Role};
+
+    #[test]
+    fn expired_tokens_make_room_from_level_4() {
+        let mut exchange = Exchange::new();
+        exchange.raise_to(3);
+        let principal = PrincipalName::new("ann").expect("valid name");
+        let grant = SetRole { principal, role: Role::Reader, over: Over::Everything, granted: true, prefix: None };
+        exchange.accept(Body::SetRole(Box::new(grant)));
+        let add =
+            |expires_at| Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at, parent: None }));
+        exchange.propose(false, vec![add(Some(Timestamp(EXPIRED_RETENTION))); ROLES_MAX]);
+        exchange.wait_until(EXPIRED_RETENTION);
+        assert_eq!(exchange.expect_rejection(add(None)), Rejection::RolesAboveMax);
+        exchange.raise();
+        assert_eq!(exchange.accept(add(Some(Timestamp(2 * EXPIRED_RETENTION)))).len(), 1 + ROLES_MAX);
+        for (periods, removed) in [(2, 0), (3, 1), (9, 0)] {
+            exchange.wait_until(periods * EXPIRED_RETENTION);
+            assert_eq!(exchange.accept(add(None)).len(), 1 + removed);
+        }
+    }
 
     #[test]
     fn a_session_expires_and_one_beyond_the_limit_ends_the_oldest() {

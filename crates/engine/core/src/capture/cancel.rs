@@ -12,6 +12,7 @@ use crate::history::{HistoryView, RecordArchived};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::History;
 use crate::table::Slot;
 use crate::trading::PriceRevision;
@@ -74,7 +75,8 @@ impl Ledger {
         self.revise_fees(market, &trade, corrected.as_ref(), effects);
         self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), effects);
         if let Some(terms) = corrected {
-            let correction = SettledTrade { id: self.next_sequence(), terms, corrects: trade.id, ..trade };
+            let is_indexed = self.has(Rule::CompoundKeys);
+            let correction = SettledTrade { id: self.next_sequence(), terms, corrects: trade.id, is_indexed, ..trade };
             cancellation.correction = Some(correction.id);
             self.post_movements(settlement, effects);
             self.emit(EventBody::TradeSettled(Box::new(correction)), effects);

@@ -192,6 +192,7 @@ impl Ledger {
             buy_order: OrderId(0),
             sell_order: OrderId(0),
             taker_side: None,
+            is_indexed: self.has(Rule::CompoundKeys),
         };
         self.emit(EventBody::TradeSettled(Box::new(trade)), effects);
         self.emit(EventBody::TradeReported(Box::new(TradeReport { state: ReportState::Settled, ..*report })), effects);

@@ -105,9 +105,7 @@ fn with_id_xored(body: &EventBody, origin: Option<Origin>) -> Option<EventBody> 
     let own = origin.map_or(0, |origin| origin.key.id.0);
     let id = |id: CommandId| CommandId(id.0 ^ own);
     match body {
-        EventBody::Transferred(it) => {
-            Some(EventBody::Transferred(Transferred { id: id(it.id), transfer: it.transfer.clone() }))
-        }
+        EventBody::Transferred(it) => Some(EventBody::Transferred(Transferred { id: id(it.id), ..it.clone() })),
         EventBody::OrderAccepted(it) => {
             Some(EventBody::OrderAccepted(OrderAccepted { id: id(it.id), order: it.order.clone() }))
         }
@@ -365,7 +363,10 @@ mod tests {
             sequence: Sequence(98_765_432),
             stamp: Stamp { term: Term(3), index: LogIndex(123_456), time: Timestamp(1_764_400_000_123_456_789) },
             origin: Some(Origin { key, fingerprint: 0x0123_4567_89ab_cdef, by: PrincipalId(0) }),
-            events: vec![Event { body: EventBody::Transferred(Transferred { id, transfer }), postings_end: 2 }],
+            events: vec![Event {
+                body: EventBody::Transferred(Transferred { id, transfer, is_indexed: false }),
+                postings_end: 2,
+            }],
             postings: vec![posting(debit, -250, -1_000_250), posting(credit, 250, 2_000_250)],
         }
     }

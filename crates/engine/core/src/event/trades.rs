@@ -42,6 +42,7 @@ impl SettledTrade {
             buy_order,
             sell_order,
             taker_side: Some(trade.taker_side),
+            is_indexed: false,
         })
     }
 

@@ -205,6 +205,10 @@ record! {
         /// The side of the incoming order, or `None` for a reported trade.
         pub taker_side: Option<Side>,
     }
+    optional {
+        /// Whether this is a reported trade or a correction from feature level 4, which the index lists by account and market.
+        8 => pub is_indexed: bool,
+    }
 }
 
 record! {

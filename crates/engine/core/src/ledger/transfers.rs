@@ -75,7 +75,8 @@ impl Ledger {
                 self.add_pending(debtor, self.pending_of(id, transfer, expires_at));
             }
         }
-        self.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone() }), effects);
+        let is_indexed = (transfer.code, transfer.user_data) != (0, 0) && self.has(Rule::CompoundKeys);
+        self.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone(), is_indexed }), effects);
         Ok(())
     }
 
@@ -172,7 +173,8 @@ impl Ledger {
         let credit = self.balance_slot(creditor, asset);
         self.post(debit, -amount.0, -pending.amount.0, effects);
         self.post(credit, amount.0, 0, effects);
-        self.emit(EventBody::PendingPosted(PendingPosted { transfer: pending.id, amount }), effects);
+        let (code, user_data) = if self.has(Rule::CompoundKeys) { (pending.code, pending.user_data) } else { (0, 0) };
+        self.emit(EventBody::PendingPosted(PendingPosted { transfer: pending.id, amount, code, user_data }), effects);
         Ok(())
     }
 

@@ -157,6 +157,10 @@ impl Ledger {
         for component in components {
             self.production.items[component].used_in.push(slot);
         }
+        for by_product in &new.by_products {
+            let item = self.known_item(by_product.asset).expect("the by-product was validated");
+            self.production.items[item].yielded_by.push(slot);
+        }
         for (item, levels) in raised {
             self.production.items[item].levels = levels;
         }

@@ -19,6 +19,8 @@ pub struct ItemEntry {
     pub boms: Vec<Slot>,
     /// The BOM versions that use the item as a component, in order of definition.
     pub used_in: Vec<Slot>,
+    /// The BOM versions that yield the item as a by-product.
+    pub yielded_by: Vec<Slot>,
     /// The maximum number of levels below the item, across all BOM versions.
     pub levels: u32,
 }
@@ -26,7 +28,7 @@ pub struct ItemEntry {
 impl ItemEntry {
     /// Creates an entry with no BOMs and no uses.
     pub fn new(item: Item) -> Self {
-        Self { item, boms: Vec::new(), used_in: Vec::new(), levels: 0 }
+        Self { item, boms: Vec::new(), used_in: Vec::new(), yielded_by: Vec::new(), levels: 0 }
     }
 }
 

@@ -206,6 +206,7 @@ impl Ledger {
         let mut restored = Purchases {
             entries: Slab::with_rows(rows.iter().copied()),
             by_id: BTreeMap::new(),
+            by_item: rows.iter().map(|(slot, it)| ((it.item, it.id), *slot)).collect(),
             by_order: BTreeMap::new(),
             terms: in_order(Table::PurchaseTerms, terms)?.into_iter().collect(),
         };
@@ -340,6 +341,7 @@ impl Ledger {
             if restored.by_id.insert(order.id, slot).is_some() {
                 return Err(restore_error(Table::WorkOrder, slot, "has a duplicate id"));
             }
+            restored.by_product.insert((order.product, order.id));
             restored.by_location.insert((order.location, order.id));
         }
         restored.put_parts(parts)?;

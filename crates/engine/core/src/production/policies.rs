@@ -146,14 +146,11 @@ impl Ledger {
         from.is_some_and(|from| self.check_location(supplying, from).is_ok())
     }
 
-    /// Returns the other plants' planned purchases that this plant must supply. Purchases that were ordered from
-    /// another supplier or linked to an order on a market are excluded.
-    pub(super) fn transfers_out_of(&self, plant: PlantId) -> impl Iterator<Item = &Purchase> {
-        let elsewhere = self.purchases_in(..).filter(move |it| it.plant != plant && it.order.is_none());
-        elsewhere.filter(move |it| {
-            let is_open =
-                || self.purchase_terms(it.id).is_none_or(|terms| self.check_location(plant, terms.supplier).is_ok());
-            self.is_supplied_by(it.location, it.item, plant) && is_open()
-        })
+    /// Returns whether a plant must supply another plant's planned purchase. It need not if the purchase was ordered from
+    /// another supplier or linked to an order on a market.
+    pub(super) fn must_supply(&self, plant: PlantId, purchase: &Purchase) -> bool {
+        purchase.order.is_none()
+            && self.is_supplied_by(purchase.location, purchase.item, plant)
+            && self.purchase_terms(purchase.id).is_none_or(|terms| self.check_location(plant, terms.supplier).is_ok())
     }
 }

@@ -70,14 +70,12 @@ mod tests {
     use crate::command::{Body, PlaceCustomerOrder, PlacePurchaseOrder, PurchaseOrderLine};
     use crate::command::{DemandLine, IssueStock};
     use crate::fixture::{ANN, BOB};
-    use crate::production::RequirementsQuery;
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, code};
     use crate::types::{PlanLineId, Price};
 
     fn promised(shop: &Shop) -> Vec<(i32, u64)> {
-        let input =
-            shop.ledger.requirements_input(&RequirementsQuery::new(PLANT, Day(10))).expect("the query is valid");
-        input.promised(WHEEL).iter().map(|it| (it.from.0, it.quantity.0)).collect()
+        let promised = shop.ledger.promised(PLANT, WHEEL, Day(10)).expect("the query is valid");
+        promised.iter().map(|it| (it.from.0, it.quantity.0)).collect()
     }
 
     fn order(shop: &mut Shop, customer: crate::types::AccountId, quantity: u64, due: i32) {

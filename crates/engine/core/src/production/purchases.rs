@@ -33,6 +33,8 @@ pub struct Purchases {
     pub entries: Slab<Purchase>,
     /// The slot of each purchase, by id.
     pub by_id: BTreeMap<PurchaseId, Slot>,
+    /// The slot of each purchase, by item and id.
+    pub by_item: BTreeMap<(AssetId, PurchaseId), Slot>,
     /// The purchases that are linked to an order, by the order's account and client order id.
     pub by_order: BTreeMap<(AccountId, CommandId), Slot>,
     /// The terms of the ordered purchases, by purchase slot.
@@ -56,6 +58,7 @@ impl Ledger {
     pub(super) fn add_purchase(&mut self, purchase: Purchase) -> Slot {
         let slot = self.production.purchases.entries.insert(purchase);
         self.production.purchases.by_id.insert(purchase.id, slot);
+        self.production.purchases.by_item.insert((purchase.item, purchase.id), slot);
         self.production.on_order.expect_bought(&purchase);
         self.touch(Table::Purchase, slot);
         slot
@@ -214,6 +217,7 @@ impl Ledger {
         let was_ordered = purchases.terms.remove(&slot).is_some();
         self.production.on_order.forget_bought(&purchase);
         purchases.by_id.remove(&purchase.id);
+        purchases.by_item.remove(&(purchase.item, purchase.id));
         purchase.order.map(|order| purchases.by_order.remove(&(purchase.location, order)));
         if was_ordered {
             self.touch(Table::PurchaseTerms, slot);

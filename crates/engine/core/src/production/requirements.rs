@@ -9,6 +9,7 @@
 //! - Scheduled receipts: the remaining products and by-products of work orders, and outstanding planned purchases.
 
 mod depots;
+mod one_item;
 mod procurement;
 mod stock;
 
@@ -23,7 +24,7 @@ use super::mrp::{
     self, Advice, Network, NetworkError, PlanError, Presence, Receipt, Schedule, Scheduling, Situation, Workshop,
 };
 use super::query::WorkOrderView;
-use super::records::WorkOrder;
+use super::records::{PlanLine, Purchase, WorkOrder};
 use super::substitution::{self, ProposedSubstitute};
 use crate::command::{DemandLine, Substitute};
 use crate::ledger::Ledger;
@@ -276,41 +277,16 @@ impl Ledger {
         let kept = items.iter().filter(|item| item.safety_stock.0 > 0).map(|item| item.id);
         let stocked_elsewhere = kept.filter(|asset| self.is_stocked_elsewhere(mrp_query.plant, *asset)).collect();
         let substituted = self.production.details.iter().filter(|(_, details)| !details.substitutes.is_empty());
-        let PlantStock { available, reservations } = self.stock_to_plan(mrp_query.plant, mrp_query.planning_date)?;
-        let mut input = RequirementsInput {
-            computed_at: self.sequence(),
-            items,
-            situation: Situation {
-                calendar: self.calendar_to_plan(mrp_query.plant),
-                planning_date: mrp_query.planning_date,
-                available,
-                receipts: Vec::new(),
-                demands: Vec::new(),
-                stocked_elsewhere,
-            },
-            demand_sources: Vec::new(),
-            receipt_sources: Vec::new(),
-            by_product_receipts: BTreeSet::new(),
-            procurement,
-            substitutes: substituted.map(|(item, details)| (*item, details.substitutes.clone())).collect(),
-            workshop: Workshop::default(),
-            mrp_query: mrp_query.clone(),
-        };
+        let stock =
+            self.stock_to_plan(mrp_query.plant, mrp_query.planning_date, self.items().map(|item| item.asset))?;
+        let mut input =
+            self.input_of_orders(mrp_query, stock, self.work_orders(mrp_query.plant), self.purchases_in(..))?;
+        input.items = items;
+        input.situation.stocked_elsewhere = stocked_elsewhere;
+        input.procurement = procurement;
+        input.substitutes = substituted.map(|(item, details)| (*item, details.substitutes.clone())).collect();
         if mrp_query.scheduling.is_some() {
             input.workshop.capacities.extend(self.work_centres(mrp_query.plant).map(|(name, it)| (name, it.clone())));
-        }
-        for view in self.work_orders(mrp_query.plant) {
-            let WorkOrder { id, product, .. } = *view.order;
-            let of_order = |reason| RequirementsError::WorkOrder { id, product, reason };
-            self.add_open_order(&view, &reservations, &mut input).map_err(of_order)?;
-        }
-        for purchase in self.purchases(mrp_query.plant) {
-            let quantity = Quantity(purchase.outstanding());
-            input.add_receipt(ReceiptSource::Purchase(purchase.id), purchase.item, quantity, purchase.due);
-        }
-        for purchase in self.transfers_out_of(mrp_query.plant) {
-            let quantity = Quantity(purchase.outstanding());
-            input.add_demand(DemandSource::Transfer(purchase.id), purchase.item, quantity, purchase.release);
         }
         if let Some(draft) = mrp_query.draft {
             let of_plant = self.plan(draft).is_some_and(|plan| plan.plant == mrp_query.plant);
@@ -318,16 +294,56 @@ impl Ledger {
         }
         let plans = self.plans().filter(|plan| plan.plant == mrp_query.plant);
         for plan in plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == mrp_query.draft) {
-            for row in self.plan_lines(plan.id) {
-                let line = &row.line;
-                input.add_demand(DemandSource::Line(plan.id, line.line), line.product, Quantity(row.open()), line.due);
-            }
+            self.plan_lines(plan.id).for_each(|row| input.add_plan_line(row));
         }
         for line in &mrp_query.what_if {
             input.add_demand(DemandSource::WhatIf(line.line), line.product, line.quantity, line.due);
         }
         self.merge_depot_demand(&mut input);
         self.check_phantoms(&input)?;
+        Ok(input)
+    }
+
+    /// Starts an input with the demand and receipts of a plant's work orders, and of any plant's purchases.
+    fn input_of_orders<'a>(
+        &self,
+        mrp_query: &RequirementsQuery,
+        PlantStock { available, reservations }: PlantStock,
+        orders: impl Iterator<Item = WorkOrderView<'a>>,
+        purchases: impl Iterator<Item = &'a Purchase>,
+    ) -> Result<RequirementsInput, RequirementsError> {
+        let mut input = RequirementsInput {
+            computed_at: self.sequence(),
+            items: Vec::new(),
+            situation: Situation {
+                calendar: self.calendar_to_plan(mrp_query.plant),
+                planning_date: mrp_query.planning_date,
+                available,
+                receipts: Vec::new(),
+                demands: Vec::new(),
+                stocked_elsewhere: Default::default(),
+            },
+            demand_sources: Vec::new(),
+            receipt_sources: Vec::new(),
+            by_product_receipts: BTreeSet::new(),
+            procurement: BTreeMap::new(),
+            substitutes: Vec::new(),
+            workshop: Workshop::default(),
+            mrp_query: mrp_query.clone(),
+        };
+        for view in orders {
+            let WorkOrder { id, product, .. } = *view.order;
+            let of_order = |reason| RequirementsError::WorkOrder { id, product, reason };
+            self.add_open_order(&view, &reservations, &mut input).map_err(of_order)?;
+        }
+        for purchase in purchases {
+            let quantity = Quantity(purchase.outstanding());
+            if purchase.plant == mrp_query.plant {
+                input.add_receipt(ReceiptSource::Purchase(purchase.id), purchase.item, quantity, purchase.due);
+            } else if self.must_supply(mrp_query.plant, purchase) {
+                input.add_demand(DemandSource::Transfer(purchase.id), purchase.item, quantity, purchase.release);
+            }
+        }
         Ok(input)
     }
 
@@ -450,6 +466,11 @@ impl RequirementsInput {
             self.situation.demands.push(mrp::Demand { id, item, quantity, due });
             self.demand_sources.push(demand_source);
         }
+    }
+
+    fn add_plan_line(&mut self, row: &PlanLine) {
+        let line = &row.line;
+        self.add_demand(DemandSource::Line(row.plan, line.line), line.product, Quantity(row.open()), line.due);
     }
 
     fn add_receipt(&mut self, receipt_source: ReceiptSource, item: AssetId, quantity: Quantity, due: Day) {

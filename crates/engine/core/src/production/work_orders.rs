@@ -61,6 +61,8 @@ pub struct WorkOrders {
     pub by_id: BTreeMap<WorkOrderId, Slot>,
     /// The orders, indexed by the location in which they reserve stock.
     pub by_location: BTreeSet<(AccountId, WorkOrderId)>,
+    /// The orders, indexed by their product.
+    pub by_product: BTreeSet<(AssetId, WorkOrderId)>,
     /// The orders, indexed by the lots that were issued to them.
     pub by_lot: BTreeSet<(AssetId, Code, WorkOrderId)>,
     /// The requirements, indexed by location and component.
@@ -95,6 +97,7 @@ impl WorkOrders {
     /// Adds an order without parts.
     pub fn insert(&mut self, entry: WorkOrderEntry) -> Slot {
         let (id, location) = (entry.order.id, entry.order.location);
+        self.by_product.insert((entry.order.product, id));
         let slot = self.entries.insert(entry);
         self.by_id.insert(id, slot);
         self.by_location.insert((location, id));
@@ -336,6 +339,7 @@ impl Ledger {
         let entry = orders.entries.remove(slot);
         self.production.on_order.forget_made(&entry.order);
         orders.by_id.remove(&entry.order.id);
+        orders.by_product.remove(&(entry.order.product, entry.order.id));
         orders.by_location.remove(&(entry.order.location, entry.order.id));
         for part in entry.parts() {
             self.production.work_orders.remove_part(entry.order.location, part);

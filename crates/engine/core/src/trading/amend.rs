@@ -234,6 +234,7 @@ impl Ledger {
                 let entry = &mut self.markets[market];
                 (entry.market.tick, entry.market.lot) = (steps.tick, steps.lot);
                 (entry.fractions, entry.listing) = (steps.give_fractions(entry.base_unit), Listing::Listed);
+                self.orders.entries.forget_summaries();
             }
             Listing::Delisted => self.store_term(TermsKey::Delisted(id), Some(continues)),
             Listing::Listed => unreachable!("a bulk cancellation pauses or delists its market"),

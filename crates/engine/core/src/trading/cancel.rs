@@ -10,7 +10,7 @@ use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::state::{History, Table};
 use crate::table::Slot;
-use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, SessionId, Timestamp};
+use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, SessionId, Side, Timestamp};
 
 /// Nanoseconds per second.
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
@@ -35,12 +35,13 @@ impl Ledger {
         if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {
             return Err(Rejection::UnknownMarket);
         }
-        let is_selected = |order: &Order| {
-            cancel.market.is_none_or(|market| market == order.market)
-                && cancel.side.is_none_or(|side| side == order.side)
-        };
-        let count = self.cancel_all(owner, is_selected, CancelReason::MassCancel, effects);
         let MassCancel { account, market, side } = *cancel;
+        let sides = side.as_ref().map_or(Side::ALL, std::slice::from_ref);
+        let reason = CancelReason::MassCancel;
+        let count = match market {
+            Some(market) => self.cancel_each(&self.orders_in_market(owner, market, sides), reason, effects),
+            None => self.cancel_all(owner, |order| sides.contains(&order.side), reason, effects),
+        };
         self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
         Ok(())
     }
@@ -92,7 +93,11 @@ impl Ledger {
     ) -> u32 {
         let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
         let selected: Vec<Slot> = open.filter(|&slot| is_selected(&self.orders.entries[slot].order)).collect();
-        for &slot in &selected {
+        self.cancel_each(&selected, reason, effects)
+    }
+
+    fn cancel_each(&mut self, selected: &[Slot], reason: CancelReason, effects: &mut Effects) -> u32 {
+        for &slot in selected {
             self.cancel_resting(slot, reason, effects);
         }
         selected.len() as u32

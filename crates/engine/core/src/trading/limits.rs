@@ -23,8 +23,7 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Price, Quantity, Side};
 
-/// The maximum number of open orders for which a position limit is checked. The check scans all of the account's
-/// orders, so an account that has a position limit and more orders than this cannot increase that position.
+/// Below feature level 4, an account with more open orders than this cannot increase a position that has a limit.
 const LIMITED_ORDERS_MAX: usize = 1 << 12;
 
 /// The trading limits of all accounts.
@@ -185,10 +184,12 @@ impl Ledger {
         if limit.is_none() && max.is_none() {
             return Ok(());
         }
-        if self.order_count(account) > LIMITED_ORDERS_MAX {
+        if !self.has(Rule::LimitsForAnyOrderCount) && self.order_count(account) > LIMITED_ORDERS_MAX {
             return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(LIMITED_ORDERS_MAX as u64)]));
         }
-        let position = self.position(account, asset, self.orders(account)) + increase;
+        let sides = if self.has(Rule::LimitsFollowExposure) { Side::ALL } else { &[Side::Buy] };
+        let ordered = self.ordered(self.known_account(account)?, asset, sides);
+        let position = self.position_without_orders(account, asset) + ordered + increase;
         let held = if inflow == Inflow::Capture { 0 } else { self.pendings.incoming(account, asset) };
         if let Some(max) = max.filter(|max| position + held > *max) {
             let figures = [Figure::Requested(position + held), Figure::Maximum(max)];
@@ -209,18 +210,10 @@ impl Ledger {
         self.limits.balance_maxima.get(&(account, asset)).map(|max| max.0.into())
     }
 
-    /// Returns an account's balance plus what it will receive from its reports and from these orders.
-    #[cold]
-    fn position<'a>(&self, account: AccountId, asset: AssetId, orders: impl Iterator<Item = &'a Order>) -> i128 {
-        let counts_sells = self.has(Rule::LimitsFollowExposure);
-        let receives = |order: &Order| {
-            let market = self.markets.find(order.market)?;
-            let counts = market.received_asset(order.side) == asset && (counts_sells || order.side == Side::Buy);
-            counts.then(|| market.receives(order, None, order.open))
-        };
-        let ordered: i128 = orders.filter_map(receives).sum();
+    /// Returns an account's balance plus what it will receive from its reports.
+    fn position_without_orders(&self, account: AccountId, asset: AssetId) -> i128 {
         let posted = self.balance(account, asset).map_or(0, |balance| i128::from(balance.posted.0));
-        posted + ordered + self.incoming_reported(account, asset)
+        posted + self.incoming_reported(account, asset)
     }
 
     /// Returns whether an open sell would exceed its account's position limit by trading a quantity at a price. The
@@ -231,9 +224,10 @@ impl Ledger {
             let increase = market.receives(seller, Some(price), quantity) - market.receives(seller, None, quantity);
             let (account, asset) = (seller.account, market.market.quote);
             match self.check_position(account, asset, increase) {
-                // The account has too many orders to add them up for every trade, so only this order counts.
+                // Below feature level 4, only this order counts if the account has too many.
                 Err(Rejection::OpenOrdersAboveMax) => {
-                    let position = self.position(account, asset, std::iter::once(seller)) + increase;
+                    let ordered = market.receives(seller, None, seller.open);
+                    let position = self.position_without_orders(account, asset) + ordered + increase;
                     self.position_limit(account, asset).is_some_and(|limit| position > limit)
                         || self
                             .balance_max(account, asset)
@@ -254,7 +248,7 @@ impl Ledger {
 impl MarketEntry {
     /// Returns what an order receives for a quantity, before fees. A sell is valued at the highest of its limit price,
     /// its stop leg's price and `price`.
-    fn receives(&self, order: &Order, price: Option<Price>, quantity: Quantity) -> i128 {
+    pub(super) fn receives(&self, order: &Order, price: Option<Price>, quantity: Quantity) -> i128 {
         if order.side == Side::Buy {
             return quantity.0.into();
         }
@@ -277,9 +271,9 @@ mod tests {
     }
 
     #[test]
-    fn too_many_open_orders_block_increases_but_not_reductions() {
+    fn at_level_3_too_many_open_orders_block_increases_but_not_reductions() {
         let mut exchange = Exchange::new();
-        exchange.raise();
+        exchange.raise_to(3);
         exchange.accept(position_limit(ANN, BOLT, 2 * FUNDS));
         let (order, _) = exchange.enter(limit(ANN, Side::Buy, 5, 2));
         exchange.propose(false, vec![Body::NewOrder(limit(ANN, Side::Sell, 1, 9)); LIMITED_ORDERS_MAX]);
@@ -292,9 +286,9 @@ mod tests {
 
     #[test]
     fn too_many_open_orders_do_not_cancel_a_sale_within_the_limit() {
-        for (room, proceeds) in [(100, 100), (99, 0)] {
+        for (level, room, proceeds) in [(3, 100, 100), (3, 99, 0), (4, 100, 100), (4, 99, 0)] {
             let mut exchange = Exchange::new();
-            exchange.raise();
+            exchange.raise_to(level);
             exchange.accept(position_limit(ANN, USD, FUNDS + room));
             let phase = |phase| Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase });
             exchange.accept(phase(Phase::Auction));
@@ -304,6 +298,20 @@ mod tests {
             exchange.accept(phase(Phase::Continuous));
             assert_eq!(exchange.balance(ANN, USD).0, FUNDS + proceeds);
         }
+    }
+
+    #[test]
+    fn a_position_limit_counts_any_number_of_orders() {
+        let mut exchange = Exchange::new();
+        exchange.raise();
+        exchange.accept(position_limit(ANN, BOLT, FUNDS + 5_000));
+        let buy = Body::NewOrder(limit(ANN, Side::Buy, 1, 1));
+        exchange.propose(false, vec![buy.clone(); 5_000]);
+        assert_eq!(exchange.expect_rejection(buy.clone()), Rejection::AboveTradingLimit);
+        exchange.enter(limit(BOB, Side::Sell, 7, 1));
+        exchange.accept(Body::Transfer(transfer(ANN, BOB, BOLT, 1)));
+        exchange.accept(buy.clone());
+        assert_eq!(exchange.expect_rejection(buy), Rejection::AboveTradingLimit);
     }
 
     #[test]

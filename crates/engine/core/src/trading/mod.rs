@@ -27,6 +27,7 @@ mod leases;
 mod limits;
 mod markets;
 mod matching;
+mod order_table;
 mod orders;
 mod positions;
 mod prices;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::order_table::OrderTable;
 use crate::command::Pricing;
 use crate::ledger::records::{Order, Stop};
 use crate::ledger::slots::{Links, Slab};
@@ -76,7 +77,7 @@ impl Order {
 #[derive(Debug)]
 pub struct Orders {
     /// The orders.
-    pub entries: Slab<OrderEntry>,
+    pub entries: OrderTable,
     /// The links of the per-account order lists.
     pub of_owner: Links<ACCOUNT_ORDERS>,
     /// The links of the per-price queues.
@@ -91,7 +92,8 @@ impl Orders {
     /// Creates the table with these orders in these distinct slots. The orders are not in any list or book yet.
     pub fn with_rows(rows: impl Iterator<Item = (Slot, OrderEntry)>, seed: HashSeed) -> Self {
         let (by_id, by_client_id) = (Index::new(seed), Index::new(seed));
-        let (entries, of_owner, of_level) = (Slab::with_rows(rows), Links::default(), Links::default());
+        let entries = OrderTable::new(Slab::with_rows(rows));
+        let (of_owner, of_level) = (Links::default(), Links::default());
         let mut orders = Self { entries, of_owner, of_level, stops: BTreeMap::new(), by_id, by_client_id };
         for (slot, entry) in orders.entries.iter() {
             orders.by_id.insert(entry.order.id, slot);

@@ -323,6 +323,16 @@ fn records_round_trip() {
     });
 }
 
+/// Checks that the indexes find all supply and demand of each item.
+fn check_promises(ledger: &Ledger) {
+    for plant in ledger.plants().map(|plant| plant.id) {
+        let Ok(input) = ledger.requirements_input(&RequirementsQuery::new(plant, Day(9))) else { continue };
+        for item in ledger.items().map(|item| item.asset) {
+            assert_eq!(ledger.promised(plant, item, Day(9)), Ok(input.promised(item)), "item {item}");
+        }
+    }
+}
+
 /// A calculation has no side effects, and after firming nothing is left to order. For any stock, work orders, purchases
 /// and other plans, nothing is ordered twice or omitted.
 #[test]
@@ -330,6 +340,7 @@ fn firming_orders_each_requirement_once() {
     let firmed = RefCell::new(0_u64);
     for_all_sequences(|seed, words| {
         let mut session = Session::run_unaudited(seed, words);
+        check_promises(&session.bench.ledger);
         let mut drafts = session.fold.planning.plans.values().map(|open| open.plan);
         let Some(plan) = drafts.rfind(|plan| plan.state == PlanState::Draft && plan.lines > 0) else {
             return;

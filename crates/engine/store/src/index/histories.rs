@@ -1,9 +1,13 @@
 //! The histories that each event belongs to.
+//!
+//! A record's entries never change, because stored indexes are checked against the journal. A new kind of history can therefore
+//! list only the events that a released build cannot have written.
 
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-use super::key::{HistoryKey, LotDigest, POSTINGS_APART, TextDigest};
+use super::digests::{LotDigest, TextDigest, TransferTag};
+use super::key::{HistoryKey, POSTINGS_APART};
 use counterfoil_core::command::{Annotations, LotResolution};
 use counterfoil_core::event::{EventBody, Posting, RecordView, SettledTrade, StockValued};
 use counterfoil_core::types::{AccountId, Day, MarketId, Metadata, PrincipalId, Sequence};
@@ -81,8 +85,17 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                 if trade.taker_account != trade.maker_account {
                     note(HistoryKey::TradesOf(trade.taker_account), sequence);
                 }
+                // Only trades from feature level 4 have rates.
+                if trade.rates.is_some() {
+                    for_each_fill(trade.market, [trade.maker_account, trade.taker_account], |key| note(key, sequence));
+                }
             }
             EventBody::TradeSettled(trade) => {
+                if trade.is_indexed {
+                    for_each_fill(trade.terms.market, [trade.terms.buyer, trade.terms.seller], |key| {
+                        note(key, sequence)
+                    });
+                }
                 for_each_side(trade, HistoryKey::TradesIn, HistoryKey::TradesOf, |key| note(key, sequence));
             }
             EventBody::TradeCancelled(it) => {
@@ -99,7 +112,18 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                 note(HistoryKey::ChangesOf(it.order), sequence);
             }
             EventBody::TransferReversed(reversed) => note(HistoryKey::ReversalsOf(reversed.original), sequence),
-            EventBody::PendingPosted(posted) => note(HistoryKey::EndOf(posted.transfer), sequence),
+            EventBody::Transferred(it) if it.is_indexed => {
+                for tag in TransferTag::all(it.transfer.code, it.transfer.user_data) {
+                    postings.iter().for_each(|posting| note(HistoryKey::TransfersOf(posting.account, tag), sequence));
+                }
+            }
+            EventBody::PendingPosted(posted) => {
+                note(HistoryKey::EndOf(posted.transfer), sequence);
+                for tag in TransferTag::all(posted.code, posted.user_data) {
+                    let credits = postings.iter().filter(|posting| posting.amount.0 > 0);
+                    credits.for_each(|credit| note(HistoryKey::TransfersOf(credit.account, tag), sequence));
+                }
+            }
             EventBody::PendingVoided(ended) | EventBody::PendingExpired(ended) => {
                 note(HistoryKey::EndOf(ended.transfer), sequence);
             }
@@ -131,6 +155,13 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                 }
             }
         }
+    }
+}
+
+fn for_each_fill(market: MarketId, [one, other]: [AccountId; 2], mut note: impl FnMut(HistoryKey)) {
+    note(HistoryKey::FillsOf(one, market));
+    if other != one {
+        note(HistoryKey::FillsOf(other, market));
     }
 }
 

@@ -7,12 +7,13 @@
 
 use std::cmp::Ordering;
 
+use super::digests::{LotDigest, TextDigest, TransferTag};
 use counterfoil_core::HistoryEntry;
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader, record};
 use counterfoil_core::command::{CommandKey, Scope};
 use counterfoil_core::digest::hash64;
 use counterfoil_core::types::{
-    AccountId, AssetId, Code, CommandId, MarketId, OrderId, PlantId, PurchaseId, Sequence, StockCause, ValueStage,
+    AccountId, AssetId, CommandId, MarketId, OrderId, PlantId, PurchaseId, Sequence, StockCause, ValueStage,
     WorkOrderId,
 };
 
@@ -102,6 +103,10 @@ pub enum HistoryKey {
     DrawsFrom(WorkOrderId),
     /// The `TradingHoursSet` events that gave this market a running calendar, which requires feature level 4.
     CalendarsOf(MarketId),
+    /// An account's trades and corrections in one market, from feature level 4.
+    FillsOf(AccountId, MarketId),
+    /// The first event in which each transfer with this tag posts to an account, from feature level 4.
+    TransfersOf(AccountId, TransferTag),
 }
 
 impl HistoryKey {
@@ -131,31 +136,9 @@ impl HistoryKey {
     }
 }
 
-/// The hash of a reference or a metadata value, used because the text does not fit in a key. Texts with the same hash
-/// share one history, so readers must filter the events.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct TextDigest(u64);
-
-impl From<&str> for TextDigest {
-    fn from(text: &str) -> Self {
-        Self(hash64(text.as_bytes()))
-    }
-}
-
 /// Only one in this many postings to a balance gets an index entry. Seeking into the middle of a history therefore
 /// reads at most this many postings for each balance that the query covers.
 pub const POSTINGS_APART: u64 = 8;
-
-/// The hash of a lot number, used because a lot number does not fit in a key. Lots with the same hash share one
-/// history, so readers must filter the events.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct LotDigest(u64);
-
-impl From<Code> for LotDigest {
-    fn from(number: Code) -> Self {
-        Self(hash64(number.as_str().as_bytes()))
-    }
-}
 
 /// The bytes of a key, on the stack.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -226,6 +209,12 @@ impl From<HistoryKey> for KeyBytes {
             HistoryKey::ValueOf(order) => Self::new(33).with(&order.0.to_be_bytes()),
             HistoryKey::DrawsFrom(order) => Self::new(34).with(&order.0.to_be_bytes()),
             HistoryKey::CalendarsOf(market) => Self::new(35).with(&market.0.to_be_bytes()),
+            HistoryKey::FillsOf(account, market) => {
+                Self::new(36).with(&account.0.to_be_bytes()).with(&market.0.to_be_bytes())
+            }
+            HistoryKey::TransfersOf(account, tag) => {
+                Self::new(37).with(&account.0.to_be_bytes()).with(&tag.0.to_be_bytes())
+            }
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

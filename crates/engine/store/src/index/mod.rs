@@ -20,6 +20,7 @@ mod block_reader;
 mod bloom;
 mod builder;
 mod cursor;
+mod digests;
 mod files;
 mod filter;
 mod filter_cache;
@@ -48,12 +49,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 pub use builder::RunBuilder;
 pub use cursor::Cursor;
+pub use digests::{LotDigest, TextDigest, TransferTag};
 pub use files::IndexFiles;
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use footer::Footer;
 #[cfg(test)]
 pub(crate) use histories::for_each_history;
-pub use key::{HistoryKey, POSTINGS_APART, TextDigest};
+pub use key::{HistoryKey, POSTINGS_APART};
 pub use key_runs::{fetch_key_runs, write_empty_key_run, write_key_run};
 pub use memtable::Memtable;
 pub use name::RunName;

@@ -9,8 +9,9 @@ use std::collections::BTreeMap;
 
 use super::RequirementsError;
 use crate::ledger::Ledger;
+use crate::ledger::records::Balance;
 use crate::production::mrp::{NEVER, PlanError, Stock, StockByExpiry};
-use crate::production::records::WorkOrder;
+use crate::production::records::{Requirement, WorkOrder};
 use crate::types::{AccountId, AssetId, Day, PlantId, Quantity, WorkOrderId, WorkOrderState};
 
 /// A plant's stock, as planning input.
@@ -32,27 +33,31 @@ pub(super) struct Reservation {
 }
 
 impl Ledger {
-    pub(super) fn stock_to_plan(&self, plant: PlantId, today: Day) -> Result<PlantStock, RequirementsError> {
+    pub(super) fn stock_to_plan(
+        &self,
+        plant: PlantId,
+        today: Day,
+        items: impl Iterator<Item = AssetId>,
+    ) -> Result<PlantStock, RequirementsError> {
         // Stock in a frozen location is not available to any order.
         let locations = self.plant(plant).into_iter().flat_map(|plant| plant.locations.iter().copied());
         let locations: Vec<_> = locations.filter(|location| self.active_account(*location).is_ok()).collect();
         let mut stock = PlantStock::default();
-        let mut dated: BTreeMap<AssetId, StockByExpiry> = BTreeMap::new();
-        for &location in &locations {
-            for (item, free) in self.unreserved_lots(location, today, &mut stock.reservations) {
-                for (&last, &quantity) in free.range(..NEVER) {
-                    let sum = dated.entry(item).or_default().entry(last).or_default();
+        for item in items {
+            let mut dated = StockByExpiry::new();
+            let has_terms = self.production.lots.terms.has_terms_for(item);
+            for balance in locations.iter().filter(|_| has_terms).filter_map(|location| self.balance(*location, item)) {
+                for (&last, &quantity) in self.unreserved_lots(balance, today, &mut stock.reservations).range(..NEVER) {
+                    let sum = dated.entry(last).or_default();
                     *sum = sum.saturating_add(quantity);
                 }
             }
-        }
-        for item in self.items().map(|item| item.asset) {
             let available = self.stock_without_orders(&locations, item).available().max(0);
             let overflow = |_| RequirementsError::Plan(PlanError::Overflow(item));
             let mut left = i64::try_from(available).map_err(overflow)?.unsigned_abs();
             // If a location has a deficit, the plant's total is less than the sum of its lots. The difference is taken
             // first from the stock without an expiry date, and then from the lots that expire first.
-            let lots = dated.remove(&item).into_iter().flatten().rev().map(|(last, quantity)| (Some(last), quantity));
+            let lots = dated.into_iter().rev().map(|(last, quantity)| (Some(last), quantity));
             for (expires, quantity) in lots.chain([(None, u64::MAX)]) {
                 let quantity = Quantity(quantity.min(left));
                 left -= quantity.0;
@@ -62,42 +67,45 @@ impl Ledger {
         Ok(stock)
     }
 
-    /// Returns a location's unreserved stock of the items that have expiry dates, and adds its work orders'
-    /// reservations of these items to `reservations`.
-    fn unreserved_lots(
+    /// Returns the released work orders' requirements for a component in a location.
+    pub(super) fn requirements_for(
         &self,
         location: AccountId,
+        item: AssetId,
+    ) -> impl Iterator<Item = (&WorkOrder, &Requirement)> {
+        let orders = &self.production.work_orders;
+        let parts =
+            orders.by_component.get(&(location, item)).into_iter().flat_map(|list| list.iter(&orders.of_component));
+        parts.map(|part| (&orders.entries[orders.by_id[&orders.parts[part].work_order]].order, orders.line(part)))
+    }
+
+    /// Returns the unreserved stock of a balance, and adds its work orders' reservations to `reservations`.
+    fn unreserved_lots(
+        &self,
+        balance: &Balance,
         today: Day,
         reservations: &mut BTreeMap<(WorkOrderId, AssetId), Reservation>,
-    ) -> Vec<(AssetId, StockByExpiry)> {
-        let has_terms = |item: AssetId| self.production.lots.terms.has_terms_for(item);
-        let is_waiting = |order: &WorkOrder| order.state != WorkOrderState::Completed;
-        let mut holds: BTreeMap<AssetId, Vec<(Day, WorkOrderId, u64)>> = BTreeMap::new();
-        for (order, item, amount) in self.work_order_holds(location) {
-            if has_terms(item) && is_waiting(order) {
-                holds.entry(item).or_default().push((order.start.max(today), order.id, amount.0.unsigned_abs()));
+    ) -> StockByExpiry {
+        let item = balance.asset;
+        let mut usable = self.unblocked_lots(balance.account, item);
+        let lines = self.requirements_for(balance.account, item);
+        let waiting = lines.filter(|(order, line)| line.reserved.0 > 0 && order.state != WorkOrderState::Completed);
+        let mut holds: Vec<_> =
+            waiting.map(|(order, line)| (order.start.max(today), order.id, line.reserved.0)).collect();
+        holds.sort_unstable();
+        let held: u64 = holds.iter().map(|(_, _, quantity)| quantity).sum();
+        take_first(&mut usable, balance.reserved.0.unsigned_abs().saturating_sub(held));
+        let mut expired = StockByExpiry::new();
+        for (start, order, quantity) in holds {
+            while let Some(lot) = usable.first_entry().filter(|lot| *lot.key() < start) {
+                expired.extend([lot.remove_entry()]);
             }
+            let last = usable.keys().next().copied().unwrap_or(NEVER);
+            let uncovered = quantity - take_first(&mut usable, quantity);
+            reservations.insert((order, item), Reservation { lapsed: take_first(&mut expired, uncovered), last });
         }
-        let balances = self.balances(location).filter(|balance| has_terms(balance.asset));
-        let unreserved = balances.map(|balance| {
-            let (item, mut usable) = (balance.asset, self.unblocked_lots(location, balance.asset));
-            let mut holds = holds.remove(&item).unwrap_or_default();
-            holds.sort_unstable();
-            let held: u64 = holds.iter().map(|(_, _, quantity)| quantity).sum();
-            take_first(&mut usable, balance.reserved.0.unsigned_abs().saturating_sub(held));
-            let mut expired = StockByExpiry::new();
-            for (start, order, quantity) in holds {
-                while let Some(lot) = usable.first_entry().filter(|lot| *lot.key() < start) {
-                    expired.extend([lot.remove_entry()]);
-                }
-                let last = usable.keys().next().copied().unwrap_or(NEVER);
-                let uncovered = quantity - take_first(&mut usable, quantity);
-                reservations.insert((order, item), Reservation { lapsed: take_first(&mut expired, uncovered), last });
-            }
-            usable.append(&mut expired);
-            (item, usable)
-        });
-        unreserved.collect()
+        usable.append(&mut expired);
+        usable
     }
 
     fn unblocked_lots(&self, location: AccountId, item: AssetId) -> StockByExpiry {

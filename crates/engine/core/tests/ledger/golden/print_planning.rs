@@ -131,10 +131,10 @@ pub fn requirements(ledger: &Ledger, question: &RequirementsQuery, names: &mut N
 
 /// Writes the available-to-promise quantities of an item by day.
 pub fn promise(ledger: &Ledger, item: AssetId, question: &RequirementsQuery, names: &Names, out: &mut String) {
-    match ledger.requirements_input(question) {
+    match ledger.promised(question.plant, item, question.planning_date) {
         Err(error) => drop(writeln!(out, "  {error}")),
-        Ok(inquiry) => {
-            for promised in inquiry.promised(item) {
+        Ok(days) => {
+            for promised in days {
                 let _ = writeln!(out, "  {} from day {}", goods(promised.quantity, item, names), promised.from);
             }
         }

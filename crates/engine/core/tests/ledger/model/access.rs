@@ -543,6 +543,12 @@ impl Model {
                 let expires_at = [expires_at, limit, lifetime].into_iter().flatten().min();
                 let has_expired = |it: &TokenAdded| it.expires_at.is_some_and(|at| at <= self.time);
                 ended = self.access.remove_tokens(|it| parent.is_some() && it.parent == parent && has_expired(it));
+                if ended.is_empty() && self.level >= 4 {
+                    let age = |it: &TokenAdded| it.expires_at.map_or(0, |at| self.time.0.saturating_sub(at.0));
+                    ended =
+                        self.access.remove_tokens(|it| it.principal == principal && age(it) >= 720 * 3_600_000_000_000);
+                    ended.sort_by_key(|it| if let EventBody::TokenRemoved(it) = it { Some(it.token) } else { None });
+                }
                 let added = TokenAdded { token: command.id, principal, name, expires_at, parent };
                 self.access.tokens.push(added.clone());
                 EventBody::TokenAdded(Box::new(added))

@@ -251,7 +251,7 @@ impl Model {
     fn settle_report(&mut self, report: Sequence, events: &mut Vec<EventBody>) {
         let terms = self.reports[&report].terms;
         let settled = self.end_report(report, ReportState::Settled);
-        let trade = SettledTrade { report, ..self.new_trade(terms, events) };
+        let trade = SettledTrade { report, is_indexed: self.level >= 4, ..self.new_trade(terms, events) };
         self.trades.push(trade);
         self.post_changes(self.settlement(&terms));
         self.emit(events, EventBody::TradeSettled(Box::new(trade)));
@@ -271,6 +271,7 @@ impl Model {
             buy_order: OrderId(0),
             sell_order: OrderId(0),
             taker_side: None,
+            is_indexed: false,
         }
     }
 
@@ -447,7 +448,8 @@ impl Model {
         }
         self.emit(&mut events, EventBody::TradeCancelled(Box::new(TradeCancelled { trade: old, last_price })));
         if let Some(terms) = new {
-            let trade = SettledTrade { id: self.new_trade(terms, &events).id, terms, corrects: old.id, ..old };
+            let id = self.new_trade(terms, &events).id;
+            let trade = SettledTrade { id, terms, corrects: old.id, is_indexed: self.level >= 4, ..old };
             self.trades.push(trade);
             self.post_changes(correction);
             self.emit(&mut events, EventBody::TradeSettled(Box::new(trade)));

@@ -46,7 +46,8 @@ impl Model {
                 self.pending.push(Pending { id, transfer: transfer.clone(), since: self.sequence + 1 });
             }
         }
-        EventBody::Transferred(Transferred { id, transfer: transfer.clone() })
+        let is_indexed = self.level >= 4 && (transfer.code > 0 || transfer.user_data > 0);
+        EventBody::Transferred(Transferred { id, transfer: transfer.clone(), is_indexed })
     }
 
     pub(super) fn check_pending(&self, id: CommandId, rejections: &mut Vec<Rejection>) {
@@ -80,7 +81,8 @@ impl Model {
         self.change(transfer.debit, transfer.asset, -i128::from(amount.0), -i128::from(transfer.amount.0));
         self.change(transfer.credit, transfer.asset, amount.0.into(), 0);
         self.settled.insert(post.transfer, Transfer { amount, ..transfer });
-        EventBody::PendingPosted(PendingPosted { transfer: post.transfer, amount })
+        let (code, user_data) = if self.level >= 4 { (transfer.code, transfer.user_data) } else { (0, 0) };
+        EventBody::PendingPosted(PendingPosted { transfer: post.transfer, amount, code, user_data })
     }
 
     pub(super) fn end_pending(&mut self, id: CommandId) -> PendingEnded {

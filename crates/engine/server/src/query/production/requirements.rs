@@ -9,7 +9,7 @@ use crate::errors::ApiError;
 use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::mrp::PlanError;
-use counterfoil_core::production::{RequirementsError, RequirementsInput, RequirementsQuery};
+use counterfoil_core::production::{RequirementsError, RequirementsInput};
 use counterfoil_core::types::{Day, PlanId, PlantId};
 use counterfoil_machine as machine;
 use counterfoil_proto::convert::request::{self, Consistency};
@@ -23,12 +23,10 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = request::plant_id(req.plant_id)?;
         let item = request::asset_id(req.item_id, "item_id")?;
-        let mrp_query = RequirementsQuery::new(plant, Day(req.planning_day));
         let promise = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             known_item(ledger, item)?;
-            let input = ledger.requirements_input(&mrp_query).map_err(|error| api_error(ledger, &error))?;
-            Ok(input.promised(item))
+            ledger.promised(plant, item, Day(req.planning_day)).map_err(|error| api_error(ledger, &error))
         };
         let state_read = self.reads.inspect(consistency, promise).await?;
         let promised =

@@ -44,7 +44,7 @@ fn record(number: u64) -> Record {
         number: POSTINGS_APART,
         back: 0,
     };
-    let body = EventBody::Transferred(Transferred { id: key(number).id, transfer });
+    let body = EventBody::Transferred(Transferred { id: key(number).id, transfer, is_indexed: false });
     Record {
         sequence: Sequence(number),
         stamp: Stamp { term: Term(1), index: LogIndex(number), time: Timestamp(number) },

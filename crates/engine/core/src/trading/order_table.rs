@@ -1,0 +1,178 @@
+//! The stored orders, with summaries that spare a command from reading all orders of an account.
+//!
+//! Most accounts never need a summary, so the first command that does builds it. Every mutable access to an order passes
+//! through [`OrderTable`], which notes the order for the summary's next use. A summary is dropped when updating it would
+//! cost as much as building it again. Summaries are not stored, and affect no outcome.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Deref, Index, IndexMut};
+
+use super::orders::OrderEntry;
+use crate::ledger::Ledger;
+use crate::ledger::slots::Slab;
+use crate::table::Slot;
+use crate::types::{AssetId, MarketId, Side};
+
+/// An account with fewer orders is scanned. Debug builds summarise nearly all accounts, so that tests cover both ways.
+const SUMMARY_ORDERS_MIN: u32 = if cfg!(debug_assertions) { 2 } else { 32 };
+
+/// The open orders.
+#[derive(Debug)]
+pub struct OrderTable {
+    entries: Slab<OrderEntry>,
+    /// By the account's slot.
+    summaries: RefCell<BTreeMap<Slot, Summary>>,
+}
+
+/// What a summary records about an order.
+#[derive(Debug, Clone, Copy)]
+struct OrderFacts {
+    market: MarketId,
+    side: Side,
+    received_asset: AssetId,
+    receives: i128,
+}
+
+#[derive(Debug, Default)]
+struct Summary {
+    orders: BTreeMap<Slot, OrderFacts>,
+    by_market: BTreeSet<(MarketId, Side, Slot)>,
+    receives: BTreeMap<(AssetId, Side), i128>,
+    /// The slots that may have changed since the last use.
+    outdated: Vec<Slot>,
+}
+
+impl Summary {
+    fn replace(&mut self, slot: Slot, new: Option<OrderFacts>) {
+        if let Some(old) = self.orders.remove(&slot) {
+            self.by_market.remove(&(old.market, old.side, slot));
+            *self.receives.entry((old.received_asset, old.side)).or_default() -= old.receives;
+        }
+        if let Some(new) = new {
+            self.orders.insert(slot, new);
+            self.by_market.insert((new.market, new.side, slot));
+            *self.receives.entry((new.received_asset, new.side)).or_default() += new.receives;
+        }
+    }
+}
+
+impl OrderTable {
+    pub(super) fn new(entries: Slab<OrderEntry>) -> Self {
+        Self { entries, summaries: RefCell::default() }
+    }
+
+    pub(super) fn insert(&mut self, entry: OrderEntry) -> Slot {
+        let slot = self.entries.insert(entry);
+        self.note_change(slot);
+        slot
+    }
+
+    pub(super) fn remove(&mut self, slot: Slot) -> OrderEntry {
+        self.note_change(slot);
+        self.entries.remove(slot)
+    }
+
+    /// Drops all summaries, because a market now rounds its notionals differently.
+    pub(super) fn forget_summaries(&mut self) {
+        self.summaries.get_mut().clear();
+    }
+
+    #[inline]
+    fn note_change(&mut self, slot: Slot) {
+        if !self.summaries.get_mut().is_empty() {
+            self.outdate(slot);
+        }
+    }
+
+    #[inline(never)]
+    fn outdate(&mut self, slot: Slot) {
+        let owner = self.entries[slot].owner;
+        let summaries = self.summaries.get_mut();
+        let Some(summary) = summaries.get_mut(&owner).filter(|it| it.outdated.last() != Some(&slot)) else { return };
+        summary.outdated.push(slot);
+        if summary.outdated.len() >= summary.orders.len() {
+            summaries.remove(&owner);
+        }
+    }
+}
+
+impl Deref for OrderTable {
+    type Target = Slab<OrderEntry>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.entries
+    }
+}
+
+impl Index<Slot> for OrderTable {
+    type Output = OrderEntry;
+
+    #[inline]
+    fn index(&self, slot: Slot) -> &OrderEntry {
+        &self.entries[slot]
+    }
+}
+
+impl IndexMut<Slot> for OrderTable {
+    #[inline]
+    fn index_mut(&mut self, slot: Slot) -> &mut OrderEntry {
+        self.note_change(slot);
+        &mut self.entries[slot]
+    }
+}
+
+impl Ledger {
+    /// Returns the slots of an account's open orders on these sides of a market, in id order.
+    pub(super) fn orders_in_market(&self, owner: Slot, market: MarketId, sides: &[Side]) -> Vec<Slot> {
+        let order = |slot: &Slot| &self.orders.entries[*slot].order;
+        let summarised = self.read_summary(owner, |summary| {
+            let of_side = |&side| summary.by_market.range((market, side, 0)..=(market, side, Slot::MAX));
+            let mut slots: Vec<Slot> = sides.iter().flat_map(of_side).map(|(.., slot)| *slot).collect();
+            slots.sort_by_key(|slot| order(slot).id);
+            slots
+        });
+        let is_selected = |slot: &Slot| order(slot).market == market && sides.contains(&order(slot).side);
+        summarised.unwrap_or_else(|| self.order_slots(owner).filter(is_selected).collect())
+    }
+
+    /// Returns how much of an asset an account's open orders on these sides would receive at their own prices.
+    pub(super) fn ordered(&self, owner: Slot, asset: AssetId, sides: &[Side]) -> i128 {
+        let sum = |summary: &Summary| sides.iter().filter_map(|side| summary.receives.get(&(asset, *side))).sum();
+        self.read_summary(owner, sum).unwrap_or_else(|| {
+            let orders = self.order_slots(owner).map(|slot| self.facts_of(&self.orders.entries[slot]));
+            orders.filter(|it| it.received_asset == asset && sides.contains(&it.side)).map(|it| it.receives).sum()
+        })
+    }
+
+    fn order_slots(&self, owner: Slot) -> impl Iterator<Item = Slot> {
+        self.accounts[owner].orders.iter(&self.orders.of_owner)
+    }
+
+    fn facts_of(&self, OrderEntry { order, .. }: &OrderEntry) -> OrderFacts {
+        let market = self.markets.find(order.market).expect("markets are never removed");
+        OrderFacts {
+            market: order.market,
+            side: order.side,
+            received_asset: market.received_asset(order.side),
+            receives: market.receives(order, None, order.open),
+        }
+    }
+
+    /// Updates and reads an account's summary, unless the account has few orders.
+    fn read_summary<T>(&self, owner: Slot, read: impl FnOnce(&Summary) -> T) -> Option<T> {
+        let count = self.accounts[owner].orders.len();
+        if count < SUMMARY_ORDERS_MIN {
+            return None;
+        }
+        let mut summaries = self.orders.entries.summaries.borrow_mut();
+        let empty = || Summary { outdated: self.order_slots(owner).collect(), ..Summary::default() };
+        let summary = summaries.entry(owner).or_insert_with(empty);
+        for slot in std::mem::take(&mut summary.outdated) {
+            let entry = self.orders.entries.get(slot).filter(|entry| entry.owner == owner);
+            summary.replace(slot, entry.map(|entry| self.facts_of(entry)));
+        }
+        assert_eq!(summary.by_market.len(), count as usize, "a summary lists each open order once");
+        Some(read(summary))
+    }
+}
