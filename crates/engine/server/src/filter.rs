@@ -6,6 +6,44 @@ use counterfoil_core::types::{AccountId, AssetId, MarketId};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 
+/// Something that a record concerns.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Subject {
+    /// Every record has this subject.
+    Any,
+    Account(AccountId),
+    Market(MarketId),
+    Asset(AssetId),
+}
+
+impl Subject {
+    /// Calls `note` at least once with each subject of a record.
+    pub fn for_each_of(record: &Record, note: impl FnMut(Self)) {
+        Self::for_each(record.origin, record.postings.iter(), record.events.iter().map(|event| &event.body), note);
+    }
+
+    fn for_each<'a, 'b>(
+        origin: Option<Origin>,
+        postings: impl Iterator<Item = &'a Posting>,
+        bodies: impl Iterator<Item = &'b EventBody>,
+        mut note: impl FnMut(Self),
+    ) {
+        note(Self::Any);
+        if let Some(origin) = origin {
+            note(Self::Account(origin.key.account));
+        }
+        for posting in postings {
+            note(Self::Account(posting.account));
+            note(Self::Asset(posting.asset));
+        }
+        for subjects in bodies.map(EventBody::subjects) {
+            subjects.accounts.into_iter().flatten().map(Self::Account).for_each(&mut note);
+            subjects.market.into_iter().map(Self::Market).for_each(&mut note);
+            subjects.assets.into_iter().flatten().map(Self::Asset).for_each(&mut note);
+        }
+    }
+}
+
 /// Selects the records that a watcher receives. An empty list matches everything.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Filter {
@@ -43,6 +81,16 @@ fn ids<N: Copy + Default + PartialEq, T: Ord>(numbers: &[N], make: fn(N) -> T, f
 }
 
 impl Filter {
+    /// Returns subjects of which each matching record has at least one.
+    pub fn subjects(&self) -> Vec<Subject> {
+        let lists: [Vec<Subject>; 3] = [
+            self.accounts.iter().copied().map(Subject::Account).collect(),
+            self.markets.iter().copied().map(Subject::Market).collect(),
+            self.assets.iter().copied().map(Subject::Asset).collect(),
+        ];
+        lists.into_iter().find(|list| !list.is_empty()).unwrap_or_else(|| vec![Subject::Any])
+    }
+
     /// Returns whether the record matches every non-empty list.
     #[must_use]
     pub fn passes(&self, record: &Record) -> bool {
@@ -61,19 +109,12 @@ impl Filter {
         }
         let (mut account, mut market, mut asset) =
             (self.accounts.is_empty(), self.markets.is_empty(), self.assets.is_empty());
-        if let Some(origin) = origin {
-            account |= self.accounts.binary_search(&origin.key.account).is_ok();
-        }
-        for posting in postings {
-            account |= self.accounts.binary_search(&posting.account).is_ok();
-            asset |= self.assets.binary_search(&posting.asset).is_ok();
-        }
-        for body in bodies {
-            let subjects = body.subjects();
-            account |= subjects.accounts.iter().flatten().any(|id| self.accounts.binary_search(id).is_ok());
-            market |= subjects.market.is_some_and(|id| self.markets.binary_search(&id).is_ok());
-            asset |= subjects.assets.iter().flatten().any(|id| self.assets.binary_search(id).is_ok());
-        }
+        Subject::for_each(origin, postings, bodies, |subject| match subject {
+            Subject::Any => {}
+            Subject::Account(id) => account |= self.accounts.binary_search(&id).is_ok(),
+            Subject::Market(id) => market |= self.markets.binary_search(&id).is_ok(),
+            Subject::Asset(id) => asset |= self.assets.binary_search(&id).is_ok(),
+        });
         account && market && asset
     }
 }

@@ -274,9 +274,16 @@ impl Service {
         let queries = Queries::new(reads.clone(), history.clone(), freshness.clone());
         let operations = Operations::new(commands.clone(), queries.clone(), history);
         let carry_over = CarryOverTask::new(&replica, reads.clone(), queries.clone(), commands.clone());
-        let market =
-            MarketData::new(reads.clone(), streamed.clone(), ancestry.clone(), freshness.clone(), config.clone());
-        let events = Events::new(reads.clone(), streamed, ancestry, freshness.clone(), config.clone());
+        let feeds = feed::Feeds::new(streamed.clone(), reads.published(), config.stream_step_bytes);
+        let market = MarketData::new(
+            reads.clone(),
+            streamed.clone(),
+            feeds.clone(),
+            ancestry.clone(),
+            freshness.clone(),
+            config.clone(),
+        );
+        let events = Events::new(reads.clone(), streamed, feeds, ancestry, freshness.clone(), config.clone());
         let cluster_service = Cluster::new(
             (cluster, ledger.clone()),
             replica.clone(),

@@ -299,6 +299,12 @@ pub const BOOK_ORDERS_MAX: usize = 10_000;
 pub const CACHED_CANDLES_MAX: usize = 600_000;
 /// The maximum number of cached positions of all accounts, at about 200 bytes each.
 pub const CACHED_POSITIONS_MAX: usize = 200_000;
+/// The maximum number of cached one-hour candles: a day of 10,000 markets.
+pub const CACHED_HOURS_MAX: usize = 250_000;
+/// The maximum number of cached backdated and postdated entries of all accounts, at about 100 bytes each.
+pub const CACHED_DATED_MAX: usize = 1_000_000;
+/// The interval between a filtered stream's progress messages while no record matches.
+pub const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 /// The minimum interval between messages of a conflated stream, which sends only the latest value.
 pub const CONFLATION_INTERVAL: Duration = Duration::from_millis(250);
 /// The maximum length of a log filter, in bytes.

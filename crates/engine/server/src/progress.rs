@@ -2,14 +2,14 @@
 //! that point even if nothing matched. Messages stay within the default size limit of gRPC clients.
 
 use std::collections::VecDeque;
-use std::time::Duration;
+use std::sync::Arc;
 
 use futures::Stream;
 use tonic::Status;
 
 use crate::errors::ApiError;
 use crate::feed::Feed;
-use crate::limits::STREAM_MESSAGE_BYTES_MAX;
+use crate::limits::{PROGRESS_INTERVAL, STREAM_MESSAGE_BYTES_MAX};
 use crate::position::{LastRecord, StreamStart};
 use crate::reads::Reads;
 use crate::stream::Resume;
@@ -17,9 +17,6 @@ use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
 use counterfoil_proto::convert::request::Consistency;
-
-/// The interval between progress messages while no record matches.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// An item selected for the stream.
 #[derive(Debug)]
@@ -37,13 +34,13 @@ pub trait Pick<T>: Send + 'static {
     /// Appends the items of `records` to `items`. An error ends the stream.
     fn pick(
         &mut self,
-        records: Vec<Record>,
+        records: Vec<Arc<Record>>,
         items: &mut VecDeque<Item<T>>,
     ) -> impl Future<Output = Result<(), ApiError>> + Send;
 }
 
 impl<T: Send, F: FnMut(&Record, &mut VecDeque<Item<T>>) + Send + 'static> Pick<T> for F {
-    async fn pick(&mut self, records: Vec<Record>, items: &mut VecDeque<Item<T>>) -> Result<(), ApiError> {
+    async fn pick(&mut self, records: Vec<Arc<Record>>, items: &mut VecDeque<Item<T>>) -> Result<(), ApiError> {
         for record in &records {
             self(record, items);
         }
@@ -108,7 +105,7 @@ where
                     Err(_) => break,
                 }
             };
-            self.scanned = records.last().map(LastRecord::of);
+            self.scanned = records.last().map(|record| LastRecord::of(record));
             self.pick.pick(records, &mut self.picked).await?;
             if self.last_sent.elapsed() >= PROGRESS_INTERVAL {
                 break;

@@ -12,7 +12,7 @@ use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::auth::redact::{RedactedRecord, Viewer, redacted};
 use crate::errors::ApiError;
-use crate::feed::Feed;
+use crate::feed::Feeds;
 use crate::filter::{Filter, filter};
 use crate::history::History;
 use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig, TIMELINES_MAX};
@@ -32,6 +32,7 @@ use counterfoil_proto::v1 as pb;
 pub struct Events {
     reads: Reads,
     history: History,
+    feeds: Feeds,
     ancestry: Ancestry,
     freshness: Freshness,
     config: Arc<ServerConfig>,
@@ -43,11 +44,12 @@ impl Events {
     pub fn new(
         reads: Reads,
         history: History,
+        feeds: Feeds,
         ancestry: Ancestry,
         freshness: Freshness,
         config: Arc<ServerConfig>,
     ) -> Self {
-        Self { reads, history, ancestry, freshness, config }
+        Self { reads, history, feeds, ancestry, freshness, config }
     }
 
     async fn compare_ancestry(&self, request: pb::GetAncestryRequest) -> Result<pb::GetAncestryResponse, ApiError> {
@@ -73,7 +75,7 @@ impl Events {
         let filter = filter(call.req.filter.take())?;
         let shortcut = may_skip.then(|| Shortcut::to_orders_of(&filter.accounts));
         let from = start.from;
-        let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
+        let feed = self.feeds.open(from).about(filter.subjects());
         let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());
         let pick = Selection { reads, history, caller, filter, from };
         pick.check_filter()?;
@@ -137,7 +139,11 @@ impl Selection {
 }
 
 impl Pick<pb::Record> for Selection {
-    async fn pick(&mut self, mut records: Vec<Record>, items: &mut VecDeque<Item<pb::Record>>) -> Result<(), ApiError> {
+    async fn pick(
+        &mut self,
+        mut records: Vec<Arc<Record>>,
+        items: &mut VecDeque<Item<pb::Record>>,
+    ) -> Result<(), ApiError> {
         // Filter before redacting, because redaction may read the archive. This drops no match: if the whole record
         // does not match, its visible part cannot match either.
         records.retain(|record| self.filter.passes(record));

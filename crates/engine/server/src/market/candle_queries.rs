@@ -108,7 +108,7 @@ impl MarketData {
         let until = (req.until_time > 0).then_some(Timestamp(req.until_time));
         let req = CandleQuery::new(market, interval, (Timestamp(req.from_time), until), state_read.sequence);
         let req = req.with_trading_dates(has_dates);
-        let minutes = self.minutes.clone();
+        let minutes = self.caches.minutes.clone();
         let read =
             move |reading: &HistoryReader| req.since(reading.first_since(created)).page(&minutes, reading, &page);
         let (candles, next_page_token) = self.history.read_available(read).await?;
@@ -137,7 +137,7 @@ impl MarketData {
         let responses = try_unfold(begin, async |(data, mut throttle, mut feed, resume)| {
             loop {
                 throttle.next(Duration::MAX).await?;
-                let (minutes, last) = (data.minutes.clone(), data.reads.last());
+                let (minutes, last) = (data.caches.minutes.clone(), data.reads.last());
                 let update = move |reading: &HistoryReader| Ok((feed.update(&minutes, reading, last)?, feed));
                 let ((response, is_whole), updated) = data.history.read(update).await?;
                 feed = updated;

@@ -25,6 +25,8 @@ pub struct Interval(u64);
 impl Interval {
     /// One minute.
     pub const MINUTE: Self = Self(60 * SECOND);
+    /// One hour.
+    pub const HOUR: Self = Self(60 * Self::MINUTE.0);
     /// One day.
     pub const DAY: Self = Self(24 * 60 * Self::MINUTE.0);
     const WEEK: Self = Self(7 * Self::DAY.0);
@@ -247,7 +249,7 @@ impl CandleQuery {
         }
         let mut candles = Vec::new();
         while let Some(time) = self.next_trade(reading, &period, false)? {
-            let (day, is_whole) = minutes.day(reading, self.market, Interval::DAY.begin_of(time), self.last)?;
+            let (day, is_whole) = minutes.within(reading, self.market, Interval::DAY, time, self.last)?;
             for minute in day {
                 append(&mut candles, minute.starting_at(self.interval.begin_of(minute.time)));
             }
@@ -270,7 +272,7 @@ impl CandleQuery {
         let mut candles: BTreeMap<Timestamp, Candle> = BTreeMap::new();
         let mut times = self.trade_times(period);
         while let Some(time) = self.next_trade(reading, &times, false)? {
-            let (day, is_whole) = minutes.day(reading, self.market, Interval::DAY.begin_of(time), self.last)?;
+            let (day, is_whole) = minutes.within(reading, self.market, Interval::DAY, time, self.last)?;
             if !is_whole {
                 return Ok((Vec::new(), false));
             }
@@ -284,7 +286,7 @@ impl CandleQuery {
     }
 
     /// Returns the time of the first event of the market's trade history in a period, or of the last if `descending`.
-    fn next_trade(
+    pub fn next_trade(
         &self,
         reading: &HistoryReader,
         period: &Range<Timestamp>,

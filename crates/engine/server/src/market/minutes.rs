@@ -1,6 +1,6 @@
-//! The one-minute candles of a market and UTC day.
+//! The one-minute candles of a market in a *period*: a UTC day or an hour.
 //!
-//! The store provides the newest minutes, and older ones are built from the journal's trades. Days are cached, so a
+//! The store provides the newest minutes, and older ones are built from the journal's trades. Periods are cached, so a
 //! repeated query only pays for the new minutes. A cancelled trade cannot be subtracted from a candle, so its minute is
 //! rebuilt from the journal.
 
@@ -44,12 +44,12 @@ struct PartialMinute {
     candle: Option<Candle>,
 }
 
-/// The cached candles of one market and day.
+/// The cached candles of one market and period.
 #[derive(Debug, Clone, Default)]
-struct Day {
+struct Period {
     /// The candles of the trades as they were executed, ignoring later cancellations and corrections.
     minutes: Vec<Candle>,
-    /// The last event scanned for trades, or `ENDED` once the day is complete.
+    /// The last event scanned for trades, or `ENDED` once the period is complete.
     through: Sequence,
     /// The market's last cancellation that was examined.
     revised_through: Sequence,
@@ -67,7 +67,7 @@ struct RebuiltMinute {
     through: Sequence,
 }
 
-impl Day {
+impl Period {
     /// Appends complete candles that cover the events up to `through`.
     fn extend(&mut self, candles: Vec<Candle>, through: Sequence) {
         candles.into_iter().for_each(|candle| append(&mut self.minutes, candle));
@@ -78,9 +78,9 @@ impl Day {
 /// The one-minute candles of all markets. Cheap to clone.
 #[derive(Debug, Clone)]
 pub struct Minutes {
-    days: Lru<(MarketId, Timestamp), Day>,
+    periods: Lru<(MarketId, Interval, Timestamp), Period>,
     partial: Lru<MarketId, PartialMinute>,
-    /// The maximum number of journal events that one read of a day examines.
+    /// The maximum number of journal events that one read of a period examines.
     events_max: usize,
 }
 
@@ -93,7 +93,7 @@ impl Default for Minutes {
 impl Minutes {
     /// Creates an empty cache.
     pub fn new(events_max: usize) -> Self {
-        Self { days: Lru::new(CACHED_CANDLES_MAX), partial: Lru::new(CACHED_CANDLES_MAX), events_max }
+        Self { periods: Lru::new(CACHED_CANDLES_MAX), partial: Lru::new(CACHED_CANDLES_MAX), events_max }
     }
 
     /// Returns the candle of the trades after event `after` in the minute that begins at `start`, as of event `last`.
@@ -129,65 +129,68 @@ impl Minutes {
         Ok(candle)
     }
 
-    /// Returns the candles of the day that begins at `start`, and whether they are complete. They are incomplete if the
+    /// Returns the candles of the period that contains `time`, and whether they are complete. They are incomplete if the
     /// read reached its limit on journal events. Complete candles cover at least the events up to `last`, which must
-    /// not be before the day.
-    pub fn day(
+    /// not be before the period.
+    pub fn within(
         &self,
         reading: &HistoryReader,
         market: MarketId,
-        start: Timestamp,
+        length: Interval,
+        time: Timestamp,
         last: Sequence,
     ) -> Result<(Vec<Candle>, bool), ReadFault> {
-        let day = match self.days.get((market, start)) {
-            Some(day) => day,
+        let start = length.begin_of(time);
+        let period = match self.periods.get((market, length, start)) {
+            Some(period) => period,
             None => {
                 let through = reading.last_before(start, last)?;
-                Arc::new(Day { through, revised_through: through, ..Day::default() })
+                Arc::new(Period { through, revised_through: through, ..Period::default() })
             }
         };
         let events = EventReader::new(reading);
-        let mut builder = DayBuilder { reading, events, events_max: self.events_max, market, start, day };
+        let mut builder = PeriodBuilder { reading, events, events_max: self.events_max, market, length, start, period };
         let (executed, is_read) = builder.executed()?;
         builder.load_revisions(last)?;
         let (minutes, is_revised) = builder.revise(executed)?;
-        let day = builder.day;
-        let weight = 1 + day.minutes.len() + 2 * day.revised.len() + day.rebuilt.len();
-        self.days.put((market, start), &day, weight, |cached| cached.through > day.through);
+        let period = builder.period;
+        let weight = 1 + period.minutes.len() + 2 * period.revised.len() + period.rebuilt.len();
+        self.periods.put((market, length, start), &period, weight, |cached| cached.through > period.through);
         Ok((minutes, is_read && is_revised))
     }
 }
 
-/// Updates one day. It copies the cached day only if something changes.
-struct DayBuilder<'a> {
+/// Updates one period. It copies the cached period only if something changes.
+struct PeriodBuilder<'a> {
     reading: &'a HistoryReader,
     events: EventReader<'a>,
     events_max: usize,
     market: MarketId,
+    length: Interval,
     start: Timestamp,
-    day: Arc<Day>,
+    period: Arc<Period>,
 }
 
-impl DayBuilder<'_> {
-    /// Returns the day's candles without the effect of cancellations and corrections, and whether they are complete.
+impl PeriodBuilder<'_> {
+    /// Returns the period's candles without the effect of cancellations and corrections, and whether they are complete.
     fn executed(&mut self) -> Result<(Vec<Candle>, bool), ReadFault> {
-        let end = Interval::DAY.end_of(self.start);
+        let end = self.length.end_of(self.start);
         let (mut growing, mut is_whole) = (None, true);
-        while is_whole && self.day.through != ENDED {
-            match self.reading.candles().behind(self.market, self.day.through, end) {
+        while is_whole && self.period.through != ENDED {
+            match self.reading.candles().behind(self.market, self.period.through, end) {
                 CandleLookup::InJournal(last) => is_whole = self.read_journal(last, end)?,
-                CandleLookup::Ended(complete) => Arc::make_mut(&mut self.day).extend(complete, ENDED),
+                CandleLookup::Ended(complete) => Arc::make_mut(&mut self.period).extend(complete, ENDED),
                 CandleLookup::Newest(mut complete) => {
                     growing = complete.pop();
                     if let Some(last) = complete.last().map(|candle| candle.last) {
-                        Arc::make_mut(&mut self.day).extend(complete, last);
+                        Arc::make_mut(&mut self.period).extend(complete, last);
                     }
                     break;
                 }
             }
         }
-        let mut minutes = Vec::with_capacity(self.day.minutes.len() + 1);
-        minutes.extend_from_slice(&self.day.minutes);
+        let mut minutes = Vec::with_capacity(self.period.minutes.len() + 1);
+        minutes.extend_from_slice(&self.period.minutes);
         if let Some(growing) = growing {
             append(&mut minutes, growing);
         }
@@ -196,33 +199,36 @@ impl DayBuilder<'_> {
 
     /// Adds the journal's trades up to event `last` and before `end`. Returns `false` if it stopped at the read limit.
     fn read_journal(&mut self, last: Sequence, end: Timestamp) -> Result<bool, ReadFault> {
-        let day = Arc::make_mut(&mut self.day);
-        let day_end = self.reading.last_before(end, last)?;
-        for sequence in Scan::forward(self.reading, HistoryKey::TradesIn(self.market), day.through.plus(1)..=day_end) {
+        let period = Arc::make_mut(&mut self.period);
+        let period_end = self.reading.last_before(end, last)?;
+        for sequence in
+            Scan::forward(self.reading, HistoryKey::TradesIn(self.market), period.through.plus(1)..=period_end)
+        {
             let sequence = sequence?;
             let (record, body, _) = self.events.event(sequence)?;
             if let EventBody::Trade(trade) = body {
-                append(&mut day.minutes, Candle::of(record.stamp.time, sequence, trade));
+                append(&mut period.minutes, Candle::of(record.stamp.time, sequence, trade));
             }
-            day.through = sequence;
+            period.through = sequence;
             if self.events.events_read() >= self.events_max {
                 return Ok(false);
             }
         }
-        day.through = if day_end < last { ENDED } else { last };
+        period.through = if period_end < last { ENDED } else { last };
         Ok(true)
     }
 
     /// Records the new cancellations up to event `last`, and restarts the rebuilding of their minutes.
     fn load_revisions(&mut self, last: Sequence) -> Result<(), ReadFault> {
-        for (original, revision) in Revisions::of_market(self.reading, self.market, self.day.revised_through, last)? {
-            let day = Arc::make_mut(&mut self.day);
-            day.revised_through = day.revised_through.max(revision.sequence);
-            if Interval::DAY.begin_of(revision.time) == self.start {
+        for (original, revision) in Revisions::of_market(self.reading, self.market, self.period.revised_through, last)?
+        {
+            let period = Arc::make_mut(&mut self.period);
+            period.revised_through = period.revised_through.max(revision.sequence);
+            if self.length.begin_of(revision.time) == self.start {
                 let minute = Interval::MINUTE.begin_of(revision.time);
                 let through = self.reading.last_before(minute, last)?;
-                day.revised.insert(original, revision.correction.as_ref().map(Candle::of_correction));
-                day.rebuilt.insert(minute, RebuiltMinute { candle: None, through });
+                period.revised.insert(original, revision.correction.as_ref().map(Candle::of_correction));
+                period.rebuilt.insert(minute, RebuiltMinute { candle: None, through });
             }
         }
         Ok(())
@@ -231,18 +237,18 @@ impl DayBuilder<'_> {
     /// Replaces the candles that contain a cancelled trade. Returns `false` if it stopped at the read limit, and then
     /// omits the remaining candles.
     fn revise(&mut self, executed: Vec<Candle>) -> Result<(Vec<Candle>, bool), ReadFault> {
-        if self.day.rebuilt.is_empty() {
+        if self.period.rebuilt.is_empty() {
             return Ok((executed, true));
         }
         let mut minutes = Vec::with_capacity(executed.len());
         for candle in executed {
-            let Some(mut minute) = self.day.rebuilt.get(&candle.time).copied() else {
+            let Some(mut minute) = self.period.rebuilt.get(&candle.time).copied() else {
                 minutes.push(candle);
                 continue;
             };
             if minute.through < candle.last {
                 self.rebuild(&mut minute, candle.last)?;
-                Arc::make_mut(&mut self.day).rebuilt.insert(candle.time, minute);
+                Arc::make_mut(&mut self.period).rebuilt.insert(candle.time, minute);
             }
             if minute.through < candle.last {
                 return Ok((minutes, false));
@@ -258,7 +264,7 @@ impl DayBuilder<'_> {
             minute.through = sequence?;
             if let (record, EventBody::Trade(trade), _) = self.events.event(minute.through)? {
                 let executed = Candle::of(record.stamp.time, minute.through, trade);
-                let counted = self.day.revised.get(&minute.through).copied().unwrap_or(Some(executed));
+                let counted = self.period.revised.get(&minute.through).copied().unwrap_or(Some(executed));
                 extend(&mut minute.candle, counted);
             }
             if self.events.events_read() >= self.events_max {

@@ -8,9 +8,11 @@
 mod book;
 mod candle_queries;
 mod candles;
+mod hours;
 pub mod lru;
 mod minutes;
 pub mod revisions;
+mod shared_updates;
 mod statistics;
 mod streams;
 #[cfg(test)]
@@ -23,18 +25,19 @@ use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
 
-use self::minutes::Minutes;
-use self::statistics::PreviousCloses;
+use self::shared_updates::SharedUpdates;
+use self::statistics::Caches;
 use crate::ancestry::Ancestry;
 use crate::auth::authenticate::Caller;
 use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::auth::redact::redacted;
 use crate::errors::ApiError;
+use crate::feed::Feeds;
 use crate::history::History;
 use crate::limits::{BOOK_DEPTH_DEFAULT, BOOK_DEPTH_MAX, BOOK_ORDERS_DEFAULT, BOOK_ORDERS_MAX, ServerConfig};
 use crate::position::ReaderTimeline;
-use crate::reads::Reads;
+use crate::reads::{Reads, StateRead};
 use crate::stream::ResponseStream;
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Market;
@@ -48,10 +51,11 @@ use counterfoil_proto::v1 as pb;
 pub struct MarketData {
     reads: Reads,
     history: History,
+    feeds: Feeds,
     ancestry: Ancestry,
     freshness: Freshness,
-    minutes: Minutes,
-    closes: PreviousCloses,
+    caches: Caches,
+    updates: SharedUpdates<StateRead<pb::MarketStatistics>>,
     config: Arc<ServerConfig>,
 }
 
@@ -61,6 +65,7 @@ impl MarketData {
     pub fn new(
         reads: Reads,
         history: History,
+        feeds: Feeds,
         ancestry: Ancestry,
         freshness: Freshness,
         config: Arc<ServerConfig>,
@@ -68,10 +73,11 @@ impl MarketData {
         Self {
             reads,
             history,
+            feeds,
+            updates: SharedUpdates::default(),
             ancestry,
             freshness,
-            minutes: Minutes::default(),
-            closes: PreviousCloses::default(),
+            caches: Caches::default(),
             config,
         }
     }

@@ -5,10 +5,12 @@ use std::time::Duration;
 
 use futures::stream::try_unfold;
 
-use super::candles::{CandleQuery, Interval, merged, merged_from, to_wire};
+use super::candles::{Interval, merged, merged_from, to_wire};
+use super::hours::Hours;
 use super::lru::Lru;
 use super::minutes::Minutes;
 use super::revisions::last_price;
+use super::shared_updates::{Coverage, Update};
 use super::throttle::UpdateThrottle;
 use super::trading_day::{DayStart, day_start};
 use super::{MarketData, level, no_market};
@@ -31,6 +33,14 @@ use counterfoil_store::index::HistoryKey;
 
 /// The maximum number of markets whose previous close is cached.
 const CACHED_CLOSES_MAX: usize = 10_000;
+
+/// What a node remembers about the trades of all markets. Cheap to clone.
+#[derive(Debug, Clone, Default)]
+pub struct Caches {
+    pub minutes: Minutes,
+    hours: Hours,
+    closes: PreviousCloses,
+}
 
 /// The part of a market's statistics that comes from the live state.
 #[derive(Debug)]
@@ -76,7 +86,7 @@ impl LiveStatistics {
     /// Adds the statistics of the trades, as of the cluster time `now`. The live state was read at event `last`.
     pub fn complete(
         &self,
-        (minutes, closes): &(Minutes, PreviousCloses),
+        Caches { minutes, hours, closes }: &Caches,
         reading: &HistoryReader,
         now: Timestamp,
         last: Sequence,
@@ -86,8 +96,8 @@ impl LiveStatistics {
         let (opened_at, after) = self.day.map_or((starts_at, Sequence(0)), |day| (day.opened_at, day.after));
         let first_minute = Interval::MINUTE.begin_of(opened_at);
         let day_ago = Interval::MINUTE.begin_of(Interval::DAY.before(now));
-        let candles = CandleQuery::new(market, Interval::MINUTE, (first_minute.min(day_ago), None), last);
-        let recent = reading.optional(candles.all(minutes, reading))?;
+        let recent =
+            reading.optional(hours.since(minutes, reading, market, [first_minute, day_ago], (self.time, last)))?;
         let read_day = || -> Result<_, ReadFault> {
             let before_minute = reading.last_before(first_minute, last)?;
             let close = closes.before(reading, self, before_minute.max(after), last)?;
@@ -121,7 +131,7 @@ impl LiveStatistics {
 /// Adds the trade statistics to each market in turn. Stops once `events_max` journal events have been read.
 pub fn complete_within(
     live: &[LiveStatistics],
-    caches: &(Minutes, PreviousCloses),
+    caches: &Caches,
     reading: &HistoryReader,
     (now, last): (Timestamp, Sequence),
     events_max: usize,
@@ -133,7 +143,7 @@ pub fn complete_within(
 /// The previous day's closing price of each market. The price is cached, because finding it requires reading every
 /// cancellation since the closing trade.
 #[derive(Debug, Clone)]
-pub struct PreviousCloses(Lru<MarketId, PreviousClose>);
+struct PreviousCloses(Lru<MarketId, PreviousClose>);
 
 #[derive(Debug, Clone)]
 struct PreviousClose {
@@ -185,7 +195,7 @@ impl MarketData {
     ) -> Result<StateRead<pb::MarketStatistics>, ApiError> {
         let inspect = move |ledger: &Ledger| LiveStatistics::with_auction(ledger, market);
         let StateRead { value, sequence, position } = self.reads.inspect(consistency, inspect).await?;
-        let (live, caches) = (value.ok_or_else(|| no_market(market))?, (self.minutes.clone(), self.closes.clone()));
+        let (live, caches) = (value.ok_or_else(|| no_market(market))?, self.caches.clone());
         let value = self.history.read_available(move |reading| live.complete(&caches, reading, now, sequence)).await?;
         Ok(StateRead { value, sequence, position })
     }
@@ -219,7 +229,7 @@ impl MarketData {
         };
         let StateRead { value: ((indexes, live), token), sequence, position } =
             self.reads.inspect(consistency, list).await?;
-        let (caches, now) = ((self.minutes.clone(), self.closes.clone()), self.reads.now());
+        let (caches, now) = (self.caches.clone(), self.reads.now());
         let complete =
             move |reading: &HistoryReader| complete_within(&live, &caches, reading, (now, sequence), LIST_EVENTS_MAX);
         let tickers = self.history.read_available(complete).await?;
@@ -234,24 +244,57 @@ impl MarketData {
         let market = request::market_id(call.req.market_id, "market_id")?;
         self.check_market_exists(market).await?;
         let resume = Resume::default();
-        let begin = (self.clone(), UpdateThrottle::new(&self.reads), Timestamp(0), None, resume.clone());
-        let responses = try_unfold(begin, move |(data, mut throttle, mut now, mut last_sent, resume)| async move {
-            loop {
-                // The trading day and the 24-hour window move at the start of a minute, even without new events.
-                let until_next_minute = Interval::MINUTE.end_of(now).0.saturating_sub(data.reads.now().0);
-                throttle.next(Duration::from_nanos(until_next_minute)).await?;
-                now = data.reads.now();
-                let state_read = data.statistics_at(market, Consistency::Stale, now).await?;
-                throttle.through = state_read.sequence;
-                resume.set(state_read.sequence.plus(1));
-                if last_sent.as_ref() != Some(&state_read.value) {
-                    let statistics = *last_sent.insert(state_read.value);
-                    let through_sequence = state_read.sequence.0;
-                    let response = pb::StreamStatisticsResponse { statistics: Some(statistics), through_sequence };
-                    return Ok(Some((response, (data, throttle, now, last_sent, resume))));
-                }
-            }
-        });
+        let feed = StatisticsFeed {
+            data: self.clone(),
+            market,
+            throttle: UpdateThrottle::new(&self.reads),
+            now: Timestamp(0),
+            update: None,
+            last_sent: None,
+            resume: resume.clone(),
+        };
+        let responses = try_unfold(feed, |mut feed| async move { Ok(Some((feed.next().await?, feed))) });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
+    }
+}
+
+/// The state of a statistics stream.
+struct StatisticsFeed {
+    data: MarketData,
+    market: MarketId,
+    throttle: UpdateThrottle,
+    /// The cluster time of the last update.
+    now: Timestamp,
+    /// The last update, which is kept for the market's other subscribers.
+    update: Option<Arc<Update<StateRead<pb::MarketStatistics>>>>,
+    last_sent: Option<pb::MarketStatistics>,
+    resume: Resume,
+}
+
+impl StatisticsFeed {
+    async fn next(&mut self) -> Result<pb::StreamStatisticsResponse, ApiError> {
+        loop {
+            // The trading day and the 24-hour window move at the start of a minute, even without new events.
+            let until_next_minute = Interval::MINUTE.end_of(self.now).0.saturating_sub(self.data.reads.now().0);
+            self.throttle.next(Duration::from_nanos(until_next_minute)).await?;
+            let StateRead { value, sequence, .. } = self.read().await?;
+            self.throttle.through = sequence;
+            self.resume.set(sequence.plus(1));
+            if self.last_sent.replace(value) != Some(value) {
+                return Ok(pb::StreamStatisticsResponse { statistics: Some(value), through_sequence: sequence.0 });
+            }
+        }
+    }
+
+    async fn read(&mut self) -> Result<StateRead<pb::MarketStatistics>, ApiError> {
+        self.now = self.data.reads.now();
+        let Self { market, now, .. } = *self;
+        let last = self.data.reads.last();
+        // The first message is current. A later one only needs to be newer than its predecessor.
+        let sequence = if self.update.is_some() { last.min(self.throttle.through.plus(1)) } else { last };
+        let needed = Coverage { sequence, minute: Interval::MINUTE.begin_of(now) };
+        let data = self.data.clone();
+        let compute = async move { data.statistics_at(market, Consistency::Stale, now).await };
+        self.update.insert(self.data.updates.get(market, needed, last, compute)).result.clone().await
     }
 }

@@ -11,6 +11,7 @@ use super::{MarketData, level, no_market};
 use crate::auth::authorized::Authorized;
 use crate::errors::ApiError;
 use crate::feed::Feed;
+use crate::filter::Subject;
 use crate::limits::{SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
 use crate::position::StreamStart;
 use crate::progress::{Item, Progress};
@@ -116,7 +117,7 @@ impl MarketData {
             left = Some(value.left);
         };
         let next = first.unwrap_or(last.sequence).plus(1);
-        let mut feed = Feed::new(self.history.clone(), self.reads.published(), next, self.config.stream_step_bytes);
+        let mut feed = self.feeds.open(next);
         let mut book = self.history.read(move |_| Ok(BookProjection::new(market, orders))).await?;
         let SnapshotChunk { mut last_price, mut phase, .. } = last.value;
         while feed.position() <= last.sequence {
@@ -126,6 +127,7 @@ impl MarketData {
                 phase = change.phase.map_or(phase, |phase| i32::from(phase.number()));
             }
         }
+        let feed = feed.about(vec![Subject::Market(market)]);
         let next = feed.position();
         let sequence = Sequence(next.0 - 1);
         let position = pb::Position { sequence: sequence.0, ..last.position };
@@ -195,7 +197,7 @@ impl MarketData {
         let market = request::market_id(call.req.market_id, "market_id")?;
         self.check_market_exists(market).await?;
         let from = start.from;
-        let feed = Feed::new(self.history.clone(), self.reads.published(), from, self.config.stream_step_bytes);
+        let feed = self.feeds.open(from).about(vec![Subject::Market(market)]);
         let pick =
             move |record: &Record, items: &mut VecDeque<Item<TradeUpdate>>| pick_trades(record, market, from, items);
         let (responses, resume) = Progress::new(feed, start, pick).responses(trades_response);

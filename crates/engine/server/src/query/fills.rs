@@ -1,14 +1,16 @@
 //! An account's fills: its own side of each trade.
 
+use std::ops::RangeInclusive;
+
 use super::Queries;
 use super::paging::PageQuery;
 use super::trades::creation;
-use super::walk::page_within;
+use super::walk::{page_of_parts, page_within, split_after};
 use crate::errors::ApiError;
-use crate::history::HistoryReader;
-use counterfoil_core::Record;
+use crate::history::{HistoryReader, ReadFault};
 use counterfoil_core::event::{EventBody, SettledTrade};
-use counterfoil_core::types::{AccountId, Side, Timestamp};
+use counterfoil_core::types::{AccountId, MarketId, Sequence, Side, Timestamp};
+use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -21,17 +23,16 @@ impl Queries {
         let (from_time, until_time) = (req.from_time, req.until_time);
         let filters = [req.account_id, u64::from(req.market_id), from_time, until_time];
         let page = PageQuery::of(req.page.as_ref(), "fills", &filters)?;
-        let exists = self.reads.inspect(consistency, move |ledger| creation(ledger, Some(account), market)).await?;
-        let (created, last) = (exists.value?, exists.sequence);
-        let convert_event = move |record: &Record, sequence, body: &EventBody| {
-            let trade = SettledTrade::of(sequence, record.stamp.time, body)?;
-            market.is_none_or(|market| market == trade.terms.market).then(|| fill(&trade, record.stamp.time, account))
-        };
+        let find =
+            move |ledger: &Ledger| creation(ledger, Some(account), market).map(|it| (it, ledger.level_4_after()));
+        let exists = self.reads.inspect(consistency, find).await?;
+        let (created, indexed_after) = exists.value?;
+        let last = exists.sequence;
         let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let end = if until_time == 0 { last } else { before(until_time)? };
             let first = before(from_time)?.plus(1).max(reading.first_since(created));
-            page_within(reading, HistoryKey::TradesOf(account), &page, first..=end, convert_event)
+            page_of_fills(reading, (account, market), &page, first..=end, indexed_after)
         };
         let (mut fills, next_page_token) = self.history.read_available(read).await?;
         let cancelled = self.cancelled_among(fills.iter().map(|fill| fill.trade_id).collect(), last).await?;
@@ -40,6 +41,26 @@ impl Queries {
         }
         Ok(pb::ListFillsResponse { fills, next_page_token, position: Some(exists.position) })
     }
+}
+
+/// Lists the fills in a range of events. The index has those after `indexed_after` by market.
+fn page_of_fills(
+    reading: &HistoryReader,
+    (account, market): (AccountId, Option<MarketId>),
+    page: &PageQuery,
+    range: RangeInclusive<Sequence>,
+    indexed_after: Sequence,
+) -> Result<(Vec<pb::Fill>, String), ReadFault> {
+    let convert_event = |record: &Record, sequence, body: &EventBody| {
+        let trade = SettledTrade::of(sequence, record.stamp.time, body)?;
+        market.is_none_or(|market| market == trade.terms.market).then(|| fill(&trade, record.stamp.time, account))
+    };
+    let all = HistoryKey::TradesOf(account);
+    let Some(market) = market else { return page_within(reading, all, page, range, convert_event) };
+    page_of_parts(reading, page, split_after(page, range, indexed_after)?, |is_indexed, page, range| {
+        let key = if is_indexed { HistoryKey::FillsOf(account, market) } else { all };
+        page_within(reading, key, page, range, convert_event)
+    })
 }
 
 /// Returns an account's side of a trade that settled at `time`. An account never trades with itself.
@@ -64,5 +85,36 @@ fn fill(trade: &SettledTrade, time: Timestamp, account: AccountId) -> pb::Fill {
         report_id: trade.report.0,
         corrects_trade_id: trade.corrects.0,
         cancelled: false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::market::testing::{MARKETS, TRADERS, Venue};
+    use crate::query::walk::all_pages;
+
+    #[tokio::test]
+    async fn the_index_lists_the_same_fills_as_a_scan_with_fewer_reads() {
+        let mut venue = Venue::new(1);
+        (0..200).for_each(|_| venue.step());
+        let last = venue.last();
+        for (size, descending) in [(1, false), (3, true), (100, false)] {
+            let list = |indexed_after| {
+                venue.read(move |reading| {
+                    let owner = (TRADERS[0], Some(MARKETS[0].0));
+                    let read =
+                        |page: &_| page_of_fills(reading, owner, page, Sequence(1)..=last, Sequence(indexed_after));
+                    Ok((all_pages(size, descending, read), reading.events_read()))
+                })
+            };
+            let (scanned, scan_reads) = list(u64::MAX).await;
+            assert!(scanned.iter().any(|it| it.report_id > 0) && scanned.iter().any(|it| it.corrects_trade_id > 0));
+            for boundary in [0, scanned[scanned.len() / 2].trade_id] {
+                let (found, reads) = list(boundary).await;
+                assert_eq!(found, scanned);
+                assert!(reads < scan_reads);
+            }
+        }
     }
 }

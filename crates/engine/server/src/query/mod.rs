@@ -61,6 +61,7 @@ pub struct Queries {
     /// Permits for requirements and cost calculations, and for large reports.
     calculations: Arc<Semaphore>,
     reports: accounting::ReportCache,
+    dated: accounting::DatedTables,
     positions: positions::PositionCache,
     replays: production::ReplayCache,
 }
@@ -76,6 +77,7 @@ impl Queries {
             freshness,
             calculations,
             reports: accounting::ReportCache::default(),
+            dated: accounting::DatedTables::default(),
             positions: positions::PositionCache::default(),
             replays: production::ReplayCache::default(),
         }

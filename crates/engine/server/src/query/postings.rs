@@ -6,6 +6,7 @@
 //! scans the journal sequentially.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
@@ -43,19 +44,21 @@ impl Queries {
         // Omit unset times from the digest, so that tokens from before the time filters existed stay valid.
         let filters = if (from_time, until_time) == (0, 0) { &filters[..2] } else { &filters[..] };
         let page = PageQuery::of(req.page.as_ref(), "postings", filters)?;
-        let (listed, position) = self.read_postings(&req, page, caller, |_, _, listed| Ok(listed)).await?;
+        let read = move |reading: &HistoryReader, account: &AccountPostings, range| account.page(reading, &page, range);
+        let (listed, position) = self.read_postings(&req, caller, read).await?;
         let (postings, next_page_token) = listed;
         Ok(pb::ListPostingsResponse { postings, next_page_token, position: Some(position) })
     }
 
-    /// Reads a page of postings and passes it to `make` within the same history read, with the last event that the
-    /// response reflects.
+    /// Calls `make` in a history read, with the requested account and range of events.
     pub(super) async fn read_postings<T: Send + 'static>(
         &self,
         req: &pb::ListPostingsRequest,
-        page: PageQuery,
         caller: Caller,
-        make: impl Fn(&HistoryReader, Sequence, PostingPage) -> Result<T, ReadFault> + Send + Sync + 'static,
+        make: impl Fn(&HistoryReader, &AccountPostings, RangeInclusive<Sequence>) -> Result<T, ReadFault>
+        + Send
+        + Sync
+        + 'static,
     ) -> Result<(T, pb::Position), ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let account = request::account_id(req.account_id, "account_id")?;
@@ -69,19 +72,48 @@ impl Queries {
                 Some(asset) => ledger.balance(account, asset).copied().into_iter().collect::<Vec<_>>(),
                 None => ledger.balances(account).copied().collect(),
             };
-            Ok((balances, viewer, Creation::of_account(ledger, account)))
+            let source = AccountPostings {
+                account,
+                asset,
+                balances,
+                viewer,
+                last: ledger.sequence(),
+                level_4_after: ledger.level_4_after(),
+            };
+            Ok((source, Creation::of_account(ledger, account)))
         };
         let state_read = self.reads.inspect(consistency, find).await?;
-        let (balances, viewer, created) = state_read.value?;
+        let (source, created) = state_read.value?;
         let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let before = |time| reading.last_before(Timestamp(time), last);
             let first = before(from_time)?.plus(1).max(reading.first_since(created));
             let end = if until_time == 0 { last } else { before(until_time)? };
-            let listed = postings(reading, (account, asset), &balances, &page, &viewer, (first, end))?;
-            make(reading, last, listed)
+            make(reading, &source, first..=end)
         };
         Ok((self.history.read_available(read).await?, state_read.position))
+    }
+}
+
+/// The state from which an account's postings are found.
+pub(super) struct AccountPostings {
+    pub account: AccountId,
+    pub asset: Option<AssetId>,
+    pub balances: Vec<Balance>,
+    pub viewer: Viewer,
+    /// The last event that the response reflects.
+    pub last: Sequence,
+    pub level_4_after: Sequence,
+}
+
+impl AccountPostings {
+    pub fn page(
+        &self,
+        reading: &HistoryReader,
+        page: &PageQuery,
+        range: RangeInclusive<Sequence>,
+    ) -> Result<PostingPage, ReadFault> {
+        postings(reading, (self.account, self.asset), &self.balances, page, &self.viewer, range.into_inner())
     }
 }
 

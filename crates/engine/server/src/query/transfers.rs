@@ -1,8 +1,11 @@
 //! Queries for transfers and for the results of past commands.
 
+use std::ops::RangeInclusive;
+
 use super::Queries;
 use super::paging::{Cursor, PageQuery};
-use super::postings::PostingPage;
+use super::postings::AccountPostings;
+use super::walk::{page_of_items, page_of_parts, split_after};
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::{Viewer, redact_result};
 use crate::errors::ApiError;
@@ -11,12 +14,12 @@ use crate::limits::PAGE_SIZE_MAX;
 use counterfoil_core::command::{CommandKey, Scope, TransferMode};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::reply::Summary;
-use counterfoil_core::types::{CommandId, Sequence};
+use counterfoil_core::types::{AccountId, CommandId, Sequence};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::{ToWire, event, id_bytes, keys, request, result};
 use counterfoil_proto::text::escape_hidden;
 use counterfoil_proto::v1 as pb;
-use counterfoil_store::index::HistoryKey;
+use counterfoil_store::index::{HistoryKey, TransferTag};
 
 impl Queries {
     pub(super) async fn get_transfer(
@@ -41,7 +44,6 @@ impl Queries {
         Ok(pb::GetTransferResponse { position: Some(state_read.position), transfer_key, ..response })
     }
 
-    /// Lists an account's transfers by scanning its postings.
     pub(super) async fn list_transfers(
         &self,
         req: pb::ListTransfersRequest,
@@ -52,31 +54,11 @@ impl Queries {
         let own = [user_data as u64, (user_data >> u64::BITS) as u64];
         let filters = [account_id, asset_id.into(), from_time, until_time, code.into(), own[0], own[1]];
         let page = PageQuery::of(req.page.as_ref(), "transfers", &filters)?;
-        // Scan a full page of postings, because many of them do not belong to transfers.
-        let scan_page = page.sized(PAGE_SIZE_MAX);
         let postings = pb::ListPostingsRequest { account_id, asset_id, page: None, consistency, from_time, until_time };
-        let is_selected = move |it: &pb::Transfer| {
-            (code == 0 || it.code == code) && (user_data == 0 || it.user_data == req.user_data)
+        let make = move |reading: &HistoryReader, source: &AccountPostings, range| {
+            TransferList { reading, source, code, user_data }.page(&page, range)
         };
-        let make = move |reading: &HistoryReader, last, (entries, token): PostingPage| {
-            let (mut found, mut events, mut end) = (Vec::new(), EventReader::new(reading), None);
-            for entry in &entries {
-                let transfer = match transfer_of(&mut events, entry, last) {
-                    Err(fault) if reading.tolerates(&fault) && end.is_some() => return Ok(page.finish(found, end)),
-                    transfer => transfer?.filter(|it| it.transfer.as_ref().is_some_and(&is_selected)),
-                };
-                // A transfer has one posting per account, so offset 1 continues after the transfer's event.
-                let at = Cursor { key: entry.sequence, offset: 1 };
-                found.extend(transfer.map(|transfer| (at, transfer)));
-                end = Some(at);
-                if found.len() > page.size {
-                    break;
-                }
-            }
-            let (transfers, cut) = page.finish(found, None);
-            Ok((transfers, if cut.is_empty() { token } else { cut }))
-        };
-        let ((transfers, next_page_token), position) = self.read_postings(&postings, scan_page, caller, make).await?;
+        let ((transfers, next_page_token), position) = self.read_postings(&postings, caller, make).await?;
         Ok(pb::ListTransfersResponse { transfers, next_page_token, position: Some(position) })
     }
 
@@ -121,6 +103,72 @@ impl Queries {
             transfer_id,
             transaction_id: first.and_then(|event| event.body.transaction()).map(id_bytes).unwrap_or_default(),
         })
+    }
+}
+
+/// An account's transfers with a code and user data, where zero matches any.
+struct TransferList<'a> {
+    reading: &'a HistoryReader,
+    source: &'a AccountPostings,
+    code: u32,
+    user_data: u128,
+}
+
+type TransferPage = (Vec<pb::GetTransferResponse>, String);
+
+impl TransferList<'_> {
+    fn page(&self, page: &PageQuery, range: RangeInclusive<Sequence>) -> Result<TransferPage, ReadFault> {
+        let Some(tag) = TransferTag::all(self.code, self.user_data).next() else { return self.scan(page, range) };
+        let key = HistoryKey::TransfersOf(self.source.account, tag);
+        page_of_parts(
+            self.reading,
+            page,
+            split_after(page, range, self.source.level_4_after)?,
+            |is_indexed, page, range| {
+                if is_indexed {
+                    page_of_items(self.reading, key, page, range, |events, at| self.selected(events, at))
+                } else {
+                    self.scan(page, range)
+                }
+            },
+        )
+    }
+
+    fn selected(
+        &self,
+        events: &mut EventReader<'_>,
+        at: Sequence,
+    ) -> Result<Option<pb::GetTransferResponse>, ReadFault> {
+        let is_selected = |it: &pb::Transfer| {
+            (self.code == 0 || it.code == self.code)
+                && (self.user_data == 0 || request::user_data(&it.user_data, "user_data") == Ok(self.user_data))
+                && self.source.asset.is_none_or(|asset| asset.0 == it.asset_id)
+        };
+        let transfer = transfer_of(events, self.source.account, at, self.source.last)?;
+        Ok(transfer.filter(|it| it.transfer.as_ref().is_some_and(is_selected)))
+    }
+
+    /// Scans a full page of postings, because many of them do not belong to transfers.
+    fn scan(&self, page: &PageQuery, range: RangeInclusive<Sequence>) -> Result<TransferPage, ReadFault> {
+        let (entries, token) = self.source.page(self.reading, &page.sized(PAGE_SIZE_MAX), range)?;
+        let mut events = EventReader::new(self.reading);
+        let mut found = Vec::new();
+        let mut end = None;
+        for entry in &entries {
+            let transfer = match self.selected(&mut events, Sequence(entry.sequence)) {
+                Err(fault) if self.reading.tolerates(&fault) && end.is_some() => return Ok(page.finish(found, end)),
+                transfer => transfer?,
+            };
+            // A transfer has one posting per account, so offset 1 continues after the transfer's event.
+            let at = Cursor { key: entry.sequence, offset: 1 };
+            found.extend(transfer.map(|transfer| (at, transfer)));
+            end = Some(at);
+            if found.len() > page.size {
+                break;
+            }
+        }
+        let (transfers, cut) = page.finish(found, None);
+        Ok((transfers, if cut.is_empty() { token } else { cut }))
     }
 }
 
@@ -173,18 +221,21 @@ impl TransferLookup {
     }
 }
 
-/// Returns the transfer that a posting belongs to, as of event `last`. Returns `None` for other postings, and for the
+/// Returns the transfer that posts to an account in event `at`, as of event `last`. Returns `None` for other events, and for the
 /// sender's side of a posted pending transfer, because the sender's list already has that transfer at its creation.
 fn transfer_of(
     events: &mut EventReader<'_>,
-    entry: &pb::PostingEntry,
+    account: AccountId,
+    at: Sequence,
     last: Sequence,
 ) -> Result<Option<pb::GetTransferResponse>, ReadFault> {
-    let (reading, at) = (events.reading(), Sequence(entry.sequence));
-    let (record, body, _) = events.event(at)?;
+    let reading = events.reading();
+    let (record, body, postings) = events.event(at)?;
     let id = match body {
         EventBody::Transferred(it) => it.id,
-        EventBody::PendingPosted(it) if entry.posting.is_some_and(|posting| posting.amount > 0) => it.transfer,
+        EventBody::PendingPosted(it) if postings.iter().any(|it| it.account == account && it.amount.0 > 0) => {
+            it.transfer
+        }
         _ => return Ok(None),
     };
     if record.origin.is_some_and(|origin| origin.key == CommandKey::transfer(id)) {
@@ -306,6 +357,7 @@ pub(super) fn not_found(what: &'static str, given: &[u8]) -> ApiError {
 mod tests {
     use super::*;
     use crate::market::testing::{QUOTE, SECOND, Venue};
+    use crate::query::walk::all_pages;
     use counterfoil_core::command::Proposal;
     use counterfoil_proto::convert::command::command;
     use pb::command::Body;
@@ -347,9 +399,50 @@ mod tests {
 
     /// Returns the transfer that a list shows for the payee's posting in event `at`.
     async fn listed(venue: &Venue, at: Sequence) -> pb::GetTransferResponse {
-        let posting = Some(pb::Posting { amount: 1, ..Default::default() });
-        let (entry, last) = (pb::PostingEntry { sequence: at.0, posting, ..Default::default() }, venue.last());
-        venue.read(move |reading| transfer_of(&mut EventReader::new(reading), &entry, last)).await.expect("a transfer")
+        let last = venue.last();
+        venue
+            .read(move |reading| transfer_of(&mut EventReader::new(reading), AccountId(2), at, last))
+            .await
+            .expect("a transfer")
+    }
+
+    #[tokio::test]
+    async fn the_index_lists_the_same_transfers_as_a_scan_with_fewer_reads() {
+        let mut venue = Venue::new(1);
+        for number in 1_000..1_090 {
+            let Body::Transfer(transfer) = pay(5, number % 2 == 0) else { unreachable!() };
+            let user_data = if number % 5 == 0 { id_bytes(CommandId(7)) } else { Default::default() };
+            send(
+                &mut venue,
+                CommandId(number),
+                Body::Transfer(pb::Transfer { code: number as u32 % 3, user_data, ..transfer }),
+            );
+            if number % 4 == 0 {
+                venue.send(Body::PostPending(pb::PostPending { transfer_id: id_bytes(CommandId(number)), amount: 3 }));
+            }
+        }
+        let last = venue.last();
+        for (account, code, user_data, descending) in
+            [(1, 1, 0, false), (2, 2, 0, true), (2, 0, 7, false), (1, 1, 7, true)]
+        {
+            let account = AccountId(account);
+            let list = |boundary| {
+                let balances = venue.store.ledger().balances(account).copied().collect();
+                let viewer = Viewer::of(&Caller::anonymous()).expect("access control is disabled");
+                let source =
+                    AccountPostings { account, asset: None, balances, viewer, last, level_4_after: Sequence(boundary) };
+                venue.read(move |reading| {
+                    let list = TransferList { reading, source: &source, code, user_data };
+                    Ok((all_pages(4, descending, |page| list.page(page, Sequence(1)..=last)), reading.events_read()))
+                })
+            };
+            let (scanned, scan_reads) = list(u64::MAX).await;
+            for boundary in [0, scanned[scanned.len() / 2].sequence] {
+                let (found, reads) = list(boundary).await;
+                assert_eq!(found, scanned);
+                assert!(reads < scan_reads);
+            }
+        }
     }
 
     #[tokio::test]

@@ -19,14 +19,19 @@ pub(super) fn scan_from<'a>(
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
 ) -> Result<Scan<'a>, ApiError> {
+    let range = remainder(page, range)?;
+    let direction = if page.descending { Direction::Backward } else { Direction::Forward };
+    Ok(Scan::new(reading, key, range, direction).with_step(page.size + 1))
+}
+
+/// Returns the events of a range that follow the previous page.
+fn remainder(page: &PageQuery, range: RangeInclusive<Sequence>) -> Result<RangeInclusive<Sequence>, ApiError> {
     let (first, last) = range.into_inner();
-    let range = match page.after_within(last)? {
+    Ok(match page.after_within(last)? {
         None => first..=last,
         Some(after) if page.descending => first..=Sequence(after.key.saturating_sub(1)),
         Some(after) => first.max(Sequence(after.key).plus(1))..=last,
-    };
-    let direction = if page.descending { Direction::Backward } else { Direction::Forward };
-    Ok(Scan::new(reading, key, range, direction).with_step(page.size + 1))
+    })
 }
 
 /// Passes the events of [`scan_from`] to `visit`, until it returns `false`. Returns the position after which the list
@@ -55,6 +60,49 @@ pub(super) fn walk(
             Err(fault) => return Err(fault),
         }
     }
+}
+
+/// Splits the rest of a list after event `boundary`. Returns the parts that have events, in the page's direction, each
+/// with whether it is the later part.
+pub(super) fn split_after(
+    page: &PageQuery,
+    range: RangeInclusive<Sequence>,
+    boundary: Sequence,
+) -> Result<impl Iterator<Item = (bool, RangeInclusive<Sequence>)>, ApiError> {
+    let (first, last) = remainder(page, range)?.into_inner();
+    let boundary = boundary.min(last);
+    let mut parts = [(false, first..=boundary), (true, first.max(boundary.plus(1))..=last)];
+    if page.descending {
+        parts.reverse();
+    }
+    Ok(parts.into_iter().filter(|(_, part)| !part.is_empty()))
+}
+
+/// Fills one page from the parts of [`split_after`]. `read` lists a part, given a page with the room that is left.
+pub(super) fn page_of_parts<T>(
+    reading: &HistoryReader,
+    page: &PageQuery,
+    parts: impl Iterator<Item = (bool, RangeInclusive<Sequence>)>,
+    read: impl Fn(bool, &PageQuery, RangeInclusive<Sequence>) -> Result<(Vec<T>, String), ReadFault>,
+) -> Result<(Vec<T>, String), ReadFault> {
+    let mut items = Vec::new();
+    for (index, (is_later, range)) in parts.enumerate() {
+        let before = Cursor::at(if page.descending { range.end().0 + 1 } else { range.start().0 - 1 });
+        if items.len() == page.size {
+            return Ok((items, page.token(before)));
+        }
+        let mut rest = page.sized(page.size - items.len());
+        rest.after = None;
+        let (found, token) = match read(is_later, &rest, range) {
+            Err(fault) if reading.tolerates(&fault) && index > 0 => return Ok((items, page.token(before))),
+            listed => listed?,
+        };
+        items.extend(found);
+        if !token.is_empty() {
+            return Ok((items, token));
+        }
+    }
+    Ok((items, String::new()))
 }
 
 /// Returns a page of the items that `item_at` builds from the events under one index key, and the next page's token. A
@@ -86,6 +134,27 @@ pub(super) fn page_within<T>(
         let (record, body, _) = events.event(sequence)?;
         Ok(convert_event(record, sequence, body))
     })
+}
+
+/// Follows the pages of a list to its end.
+#[cfg(test)]
+pub(super) fn all_pages<T>(
+    size: u32,
+    descending: bool,
+    read: impl Fn(&PageQuery) -> Result<(Vec<T>, String), ReadFault>,
+) -> Vec<T> {
+    let mut page = counterfoil_proto::v1::Page { size, descending, token: String::new() };
+    let mut all = Vec::new();
+    loop {
+        let (items, token) =
+            read(&PageQuery::of(Some(&page), "", &[]).expect("a valid page")).expect("a readable list");
+        assert!(items.len() <= size as usize);
+        all.extend(items);
+        if token.is_empty() {
+            return all;
+        }
+        page.token = token;
+    }
 }
 
 #[cfg(test)]

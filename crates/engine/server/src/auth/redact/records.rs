@@ -1,6 +1,7 @@
 //! Redaction of journal records for `Watch`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use super::hide_others;
 use super::owners::{book_trade_market, owners};
@@ -25,7 +26,7 @@ impl Viewer {
     /// Returns an error if the state or the history cannot be read.
     pub async fn prepared_for(
         mut self,
-        records: &[Record],
+        records: &[Arc<Record>],
         reads: &Reads,
         history: &History,
     ) -> Result<Self, ApiError> {

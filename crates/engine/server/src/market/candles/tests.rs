@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::*;
 use crate::limits::LIST_EVENTS_MAX;
 use crate::market::candle_queries::CandleFeed;
-use crate::market::statistics::{LiveStatistics, PreviousCloses, complete_within};
+use crate::market::statistics::{Caches, LiveStatistics, complete_within};
 use crate::market::testing::{MARKETS, Venue};
 use counterfoil_core::command::TradingPeriod;
 use counterfoil_core::event::SettledTrade;
@@ -128,7 +128,8 @@ async fn a_client_of_the_stream_has_the_current_candles() {
 #[tokio::test]
 async fn statistics_match_the_trades_at_any_later_time() {
     for (mut venue, events_max) in venues() {
-        let caches = (Minutes::new(events_max), PreviousCloses::default());
+        let mut caches = Caches::default();
+        caches.minutes = Minutes::new(events_max);
         for _ in 0..150 {
             venue.step();
             let now = venue.now.0 + venue.random.below(2) * venue.random.below(2 * DAY);
@@ -141,7 +142,7 @@ async fn statistics_match_the_trades_at_any_later_time() {
 #[tokio::test]
 async fn statistics_follow_the_recorded_trading_day() {
     const MINUTE: u64 = 60 * SECOND;
-    let (mut venue, caches) = (Venue::new(1), (Minutes::default(), PreviousCloses::default()));
+    let (mut venue, caches) = (Venue::new(1), Caches::default());
     let at = |day: u64, minute: u64| Timestamp(day * DAY + minute * MINUTE);
     let trade = |venue: &mut Venue, quantity, price| {
         for (account_id, side) in [(1, pb::Side::Buy), (2, pb::Side::Sell)] {
@@ -183,7 +184,7 @@ async fn statistics_follow_the_recorded_trading_day() {
     assert_eq!(statistics(&venue).await, friday, "Sunday morning still shows Friday");
 }
 
-async fn check_statistics(venue: &Venue, caches: &(Minutes, PreviousCloses), now: u64) {
+async fn check_statistics(venue: &Venue, caches: &Caches, now: u64) {
     let (ledger, caches, last) = (venue.store.ledger(), caches.clone(), venue.last());
     let live = LiveStatistics::of(ledger, ledger.market(MARKET).expect("the market exists"));
     let found = venue.read(move |reading| live.complete(&caches, reading, Timestamp(now), last)).await;
@@ -206,7 +207,7 @@ async fn check_statistics(venue: &Venue, caches: &(Minutes, PreviousCloses), now
 
 #[tokio::test]
 async fn only_queries_for_archived_periods_read_the_archive() {
-    let (mut venue, caches) = (Venue::archived(1), (Minutes::default(), PreviousCloses::default()));
+    let (mut venue, caches) = (Venue::archived(1), Caches::default());
     // The market has been idle since its last trade was archived.
     check_statistics(&venue, &caches, venue.now.0).await;
     let start = Interval::DAY.begin_of(venue.now).0;
@@ -231,7 +232,7 @@ async fn tickers_end_after_the_market_that_spends_the_budget() {
     for (events_max, expected) in [(1, 1), (LIST_EVENTS_MAX, 2)] {
         let (ledger, at) = (venue.store.ledger(), (venue.now, venue.last()));
         let live: Vec<_> = ledger.markets().map(|market| LiveStatistics::of(ledger, market)).collect();
-        let caches = (Minutes::default(), PreviousCloses::default());
+        let caches = Caches::default();
         let tickers = venue.read(move |reading| complete_within(&live, &caches, reading, at, events_max)).await;
         assert_eq!(tickers.len(), expected);
     }

@@ -12,3 +12,4 @@ mod transactions;
 mod trial_balance;
 
 pub use reports::{Bookmark, ReportCache, ReportPage};
+pub use statement::DatedTables;

@@ -5,6 +5,7 @@
 //! entries are read in advance and cached.
 
 mod corrections;
+mod dated_table;
 mod lines;
 mod pager;
 #[cfg(test)]
@@ -29,6 +30,7 @@ use counterfoil_proto::convert::accounting::date;
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::convert::{Invalid, Reason, state};
 use counterfoil_proto::v1 as pb;
+pub use dated_table::DatedTables;
 use pager::{LineCursor, Pager};
 
 /// A statement with more backdated or postdated records than this waits for a calculation permit to read them.
@@ -158,15 +160,20 @@ impl Queries {
         if let Some(corrections) = self.reports.get(&query) {
             return Ok(corrections);
         }
+        let tables = self.dated.clone();
         let load_few = move |reading: &HistoryReader| {
-            let is_large = Corrections::exceed(reading, &query, DATED_WITHOUT_PERMIT_MAX)?;
-            (!is_large).then(|| Corrections::load(reading, &query)).transpose()
+            let is_large = Corrections::exceed(reading, &tables, &query, DATED_WITHOUT_PERMIT_MAX)?;
+            (!is_large).then(|| Corrections::load(reading, &tables, &query)).transpose()
         };
         if let Some(corrections) = self.history.read(load_few).await? {
             return Ok(Arc::new(corrections));
         }
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
-        self.history.calculate(Some(permit), move |reading| Corrections::load(reading, &query)).await.map(Arc::new)
+        let tables = self.dated.clone();
+        self.history
+            .calculate(Some(permit), move |reading| Corrections::load(reading, &tables, &query))
+            .await
+            .map(Arc::new)
     }
 }
 

@@ -182,7 +182,7 @@ fn amounts_through(
                 Ok(())
             },
         )?;
-        for_each_record(reading, postdated(reading, account, recorded, through), |record| {
+        for_each_record(reading, postdated(reading, account, Sequence(1)..=recorded, through), |record| {
             if record.view().effective_date() > through {
                 apply(record, -1);
             }

@@ -33,12 +33,15 @@ pub fn backdated(
     Scan::forward(reading, HistoryKey::Backdated(account), range).with_step(INDEX_STEP).skipping(is_later)
 }
 
-/// Scans the postdated records up to event `last`. It may omit those that are dated on or before `after`.
-pub fn postdated(reading: &HistoryReader, account: Option<AccountId>, last: Sequence, after: Day) -> Scan<'_> {
+/// Scans the postdated records in a range. It may omit those that are dated on or before `after`.
+pub fn postdated(
+    reading: &HistoryReader,
+    account: Option<AccountId>,
+    range: RangeInclusive<Sequence>,
+    after: Day,
+) -> Scan<'_> {
     let is_earlier = move |volume: &Volume| volume.summary.is_some_and(|it| it.postdated_through <= Some(after));
-    Scan::forward(reading, HistoryKey::Postdated(account), Sequence(1)..=last)
-        .with_step(INDEX_STEP)
-        .skipping(is_earlier)
+    Scan::forward(reading, HistoryKey::Postdated(account), range).with_step(INDEX_STEP).skipping(is_earlier)
 }
 
 /// Reads the records whose first sequences `scan` yields, and passes each to `visit`. The scan must be in ascending

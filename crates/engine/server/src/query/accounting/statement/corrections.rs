@@ -5,14 +5,15 @@
 //! point.
 
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
+use super::dated_table::{DatedTables, Dating, Step};
 use super::{LineKey, StatementQuery};
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, ReadFault, Scan};
 use crate::limits::STATEMENT_DATED_MAX;
 use crate::query::accounting::reports::{backdated, for_each_record, postdated};
-use counterfoil_core::Record;
-use counterfoil_core::types::{AssetId, Day};
+use counterfoil_core::types::{AssetId, Sequence};
 
 /// The backdated and postdated entries that affect a statement. Empty on the recorded basis.
 #[derive(Debug, Default)]
@@ -35,8 +36,15 @@ struct AssetCorrections {
 
 impl Corrections {
     /// Returns whether [`Self::load`] would read more than `records` backdated or postdated records.
-    pub fn exceed(reading: &HistoryReader, query: &StatementQuery, records: usize) -> Result<bool, ReadFault> {
-        for scan in histories(reading, query)? {
+    pub fn exceed(
+        reading: &HistoryReader,
+        tables: &DatedTables,
+        query: &StatementQuery,
+        records: usize,
+    ) -> Result<bool, ReadFault> {
+        let ranges = DatedRanges::of(reading, query)?;
+        let outside = |(dating, range)| ranges.scans(dating, tables.cached(query, dating, &range).outside(&range));
+        for scan in ranges.all().into_iter().flat_map(outside) {
             if scan.with_step(records + 1).take(records + 1).collect::<Result<Vec<_>, _>>()?.len() > records {
                 return Ok(true);
             }
@@ -45,10 +53,22 @@ impl Corrections {
     }
 
     /// Reads the account's backdated and postdated records.
-    pub fn load(reading: &HistoryReader, query: &StatementQuery) -> Result<Self, ReadFault> {
+    pub fn load(reading: &HistoryReader, tables: &DatedTables, query: &StatementQuery) -> Result<Self, ReadFault> {
         let mut corrections = Self::default();
-        for scan in histories(reading, query)? {
-            for_each_record(reading, scan, |record| corrections.add(record, query))?;
+        let ranges = DatedRanges::of(reading, query)?;
+        for (dating, range) in ranges.all() {
+            let table = tables.covering(reading, query, dating, &range)?;
+            for (asset, opening, mut steps) in table.of_period(query) {
+                corrections.assets.entry(asset).or_default().opening += opening;
+                steps.try_for_each(|step| corrections.add(asset, step, query))?;
+            }
+            for scan in ranges.scans(dating, table.outside(&range)) {
+                for_each_record(reading, scan, |record| {
+                    let mut steps =
+                        Step::all(record, query.account).filter(|(asset, _)| query.asset.is_none_or(|it| it == *asset));
+                    steps.try_for_each(|(asset, step)| corrections.add(asset, &step, query))
+                })?;
+            }
         }
         corrections.keys.sort_unstable();
         for AssetCorrections { opening, steps } in corrections.assets.values_mut() {
@@ -62,24 +82,16 @@ impl Corrections {
         Ok(corrections)
     }
 
-    /// Adds the entries of a backdated or postdated record. Each event with postings is a leg, which posts to an
-    /// account at most once.
-    fn add(&mut self, record: &Record, query: &StatementQuery) -> Result<(), ApiError> {
-        let (recorded, effective) = (Day::of(record.stamp.time), record.view().effective_date());
+    fn add(&mut self, asset: AssetId, step: &Step, query: &StatementQuery) -> Result<(), ApiError> {
+        let asset = self.assets.entry(asset).or_default();
         let period = query.from..=query.through;
-        for (sequence, _, postings) in record.view().events() {
-            for posting in postings.iter().filter(|posting| query.lists(posting)) {
-                let (asset, amount) = (self.assets.entry(posting.asset).or_default(), i128::from(posting.amount.0));
-                for (day, amount) in [(recorded, -amount), (effective, amount)] {
-                    if day < query.from {
-                        asset.opening += amount;
-                    } else if day <= query.through {
-                        asset.steps.push((LineKey { day, sequence }, amount));
-                    }
-                }
-                self.keys.extend(period.contains(&effective).then_some(LineKey { day: effective, sequence }));
-                self.count += usize::from(period.contains(&recorded) || period.contains(&effective));
-            }
+        if step.key.day < query.from {
+            asset.opening += step.amount();
+        } else if period.contains(&step.key.day) {
+            asset.steps.push((step.key, step.amount()));
+            let is_effective = step.key.day == step.effective;
+            self.keys.extend(is_effective.then_some(step.key));
+            self.count += usize::from(is_effective || !period.contains(&step.effective));
         }
         if self.count > STATEMENT_DATED_MAX {
             return Err(ApiError::Incalculable(format!(
@@ -110,13 +122,32 @@ impl Corrections {
     }
 }
 
-/// Returns the records to read. A backdated record from before the period, or a postdated one from after it, has both
-/// of its dates on the same side of the period, and needs no correction.
-fn histories<'a>(reading: &'a HistoryReader, query: &StatementQuery) -> Result<[Scan<'a>; 2], ReadFault> {
-    let before = reading.last_before(query.eve().end(), query.pinned)?;
-    let end = reading.last_before(query.through.end(), query.pinned)?;
-    Ok([
-        backdated(reading, Some(query.account), before.plus(1)..=query.pinned, (end, query.through)),
-        postdated(reading, Some(query.account), end, query.eve()),
-    ])
+/// The records that a statement needs. A backdated record from before the period, or a postdated one from after it, has
+/// both of its dates on the same side of the period, so its steps have no effect.
+struct DatedRanges<'a> {
+    reading: &'a HistoryReader,
+    query: &'a StatementQuery,
+    /// The last events before the period and in the period.
+    before: Sequence,
+    end: Sequence,
+}
+
+impl<'a> DatedRanges<'a> {
+    fn of(reading: &'a HistoryReader, query: &'a StatementQuery) -> Result<Self, ReadFault> {
+        let before = reading.last_before(query.eve().end(), query.pinned)?;
+        let end = reading.last_before(query.through.end(), query.pinned)?;
+        Ok(Self { reading, query, before, end })
+    }
+
+    fn all(&self) -> [(Dating, RangeInclusive<Sequence>); 2] {
+        [(Dating::Backdated, self.before.plus(1)..=self.query.pinned), (Dating::Postdated, Sequence(1)..=self.end)]
+    }
+
+    fn scans(&self, dating: Dating, parts: [RangeInclusive<Sequence>; 2]) -> [Scan<'a>; 2] {
+        let account = Some(self.query.account);
+        parts.map(|part| match dating {
+            Dating::Backdated => backdated(self.reading, account, part, (self.end, self.query.through)),
+            Dating::Postdated => postdated(self.reading, account, part, self.query.eve()),
+        })
+    }
 }

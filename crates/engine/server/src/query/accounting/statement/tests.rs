@@ -31,12 +31,14 @@ fn expected(books: &Books, query: &StatementQuery, balances: &[Balance]) -> Summ
 
 fn read_pages(
     reading: &HistoryReader,
+    tables: &DatedTables,
     query: &StatementQuery,
     balances: &[Balance],
     (size, descending): (usize, bool),
 ) -> Result<Summary, ReadFault> {
     let viewer = Viewer::of(&Caller::anonymous())?;
-    let corrections = if query.is_effective { Corrections::load(reading, query)? } else { Corrections::default() };
+    let corrections =
+        if query.is_effective { Corrections::load(reading, tables, query)? } else { Corrections::default() };
     let pager = || Pager::new(reading, query, balances, &corrections, &viewer);
     let (mut all, mut after) = (Vec::new(), None);
     loop {
@@ -60,6 +62,7 @@ async fn pages_match_the_sorted_entries() {
         [(2, 0, 40, &[1, 7, 1_000][..]), (2, 4, 10, &[7, 1_000]), (200, 0, 8, &[100])]
     {
         let books = Books::with_volumes(&mut rng, assets, volumes);
+        let tables = DatedTables::default();
         for _ in 0..rounds {
             let days = [random_day(&mut rng), random_day(&mut rng)];
             let query = StatementQuery {
@@ -73,7 +76,8 @@ async fn pages_match_the_sorted_entries() {
             let mut balances = books.balances.clone();
             balances.retain(|it| it.account == query.account && query.asset.is_none_or(|asset| asset == it.asset));
             let (expected, page) = (expected(&books, &query, &balances), (*rng.pick(sizes), rng.chance(50)));
-            let found = books.history.read(move |reading| read_pages(reading, &query, &balances, page)).await;
+            let tables = tables.clone();
+            let found = books.history.read(move |reading| read_pages(reading, &tables, &query, &balances, page)).await;
             assert_eq!(found, Ok(expected), "{query:?} {page:?}");
         }
     }
@@ -92,7 +96,9 @@ async fn a_recent_statement_does_not_read_the_archive() {
             let query = StatementQuery { account, asset: None, from, through, is_effective, pinned };
             for page in [(100, false), (100, true)] {
                 let (expected, balances) = (expected(&books, &query, &balances), balances.clone());
-                let found = books.history.read(move |reading| read_pages(reading, &query, &balances, page)).await;
+                let tables = DatedTables::default();
+                let found =
+                    books.history.read(move |reading| read_pages(reading, &tables, &query, &balances, page)).await;
                 assert_eq!(found, Ok(expected), "{query:?}");
                 assert_eq!(books.store.requests(), 0, "{query:?}");
             }
@@ -109,7 +115,8 @@ async fn forged_cursor_stays_within_the_period() {
     let balances = [books.balances[0]];
     let (allowed, _) = expected(&books, &query, &balances);
     let read = move |reading: &HistoryReader| {
-        let (viewer, corrections) = (Viewer::of(&Caller::anonymous())?, Corrections::load(reading, &query)?);
+        let (viewer, corrections) =
+            (Viewer::of(&Caller::anonymous())?, Corrections::load(reading, &DatedTables::default(), &query)?);
         let extremes = [0, 1, day.0 as u64, i32::MAX as u64, 1 << 31, u64::MAX];
         let mut all = Vec::new();
         for _ in 0..200 {

@@ -109,7 +109,7 @@ impl ValueTotals {
             Ok(())
         };
         for_each_record(reading, backdated(reading, None, recorded.plus(1)..=last, (recorded, through)), &mut adjust)?;
-        for_each_record(reading, postdated(reading, None, recorded, through), &mut adjust)?;
+        for_each_record(reading, postdated(reading, None, Sequence(1)..=recorded, through), &mut adjust)?;
         Ok(amounts)
     }
 

@@ -26,15 +26,16 @@ const RECORDS_AFTER_SKIP: usize = 32;
 
 /// A reader that tails the journal.
 #[derive(Debug)]
-pub struct Feed {
+pub struct JournalTail {
     history: History,
     published: watch::Receiver<AppliedPosition>,
-    next: Sequence,
+    /// The next event.
+    pub next: Sequence,
     step_bytes: usize,
     shortcut: Option<Arc<Mutex<Shortcut>>>,
 }
 
-impl Feed {
+impl JournalTail {
     /// Creates a reader that starts at the record containing event `from` and reads `step_bytes` of journal per step.
     #[must_use]
     pub fn new(
@@ -56,7 +57,7 @@ impl Feed {
     ///
     /// # Errors
     /// Returns an error if the journal cannot be read or the node is stopping.
-    pub async fn next(&mut self) -> Result<Vec<Record>, ApiError> {
+    pub async fn next(&mut self) -> Result<Vec<Arc<Record>>, ApiError> {
         loop {
             let from = self.next;
             let published = self.published.wait_for(|published| published.sequence >= from);
@@ -79,14 +80,13 @@ impl Feed {
             };
             if let Some(last) = records.last() {
                 self.next = last.view().last_sequence().plus(1);
-                return Ok(records);
+                return Ok(records.into_iter().map(Arc::new).collect());
             }
         }
     }
 
-    /// Returns the sequence of the next event.
-    #[must_use]
-    pub fn position(&self) -> Sequence {
-        self.next
+    /// Returns the event that follows the last published one.
+    pub fn end(&self) -> Sequence {
+        self.published.borrow().sequence.plus(1)
     }
 }
