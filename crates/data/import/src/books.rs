@@ -63,9 +63,8 @@ impl PreparedBooks {
             Ok(books) => return Ok(books),
             Err(error) => Round::new(error),
         };
-        let mut assumed = options.clone();
-        assumed.new_assets.push((UNKNOWN.to_owned(), ASSUMED_SCALE));
-        while round.assume(|name, value| assumed.set(name, value)) {
+        while let Some(mut assumed) = round.next_pass(options, BooksOptions::set) {
+            assumed.new_assets.push((UNKNOWN.to_owned(), ASSUMED_SCALE));
             round.record(Self::prepare(client, &assumed, &mut Vec::new()).await);
         }
         Err(round.finish())

@@ -203,7 +203,8 @@ impl<'a> FileReader<'a, '_> {
             let names = names.join(", ");
             return Err(Question::new(format!(
                 "has parts on several worksheets ({names}): choose one with --sheet, or add them up with --sheet '{ALL_SHEETS}'"
-            )).assuming(format!("--sheet {}", usable[0].0.sheet)));
+            )).assuming(format!("--sheet {}", usable[0].0.sheet))
+            .or_assuming(usable[1..].iter().map(|it| &*it.0.sheet).chain([ALL_SHEETS]).map(|it| format!("--sheet {it}"))));
         }
         for (table, ..) in &others {
             self.note(format_args!(
@@ -377,6 +378,12 @@ fn interpret(
     duplicates::resolve(&mut members, remarks, options.reading.similar_rows, are_chosen)?;
 
     let mut lists: Vec<List> = Vec::new();
+    let scope = match sections {
+        [first, others @ ..] if others.iter().all(|it| it.sheet.scope == first.sheet.scope) => {
+            first.sheet.scope.clone()
+        }
+        _ => "SHEET:".to_owned(),
+    };
     for kind in sections.iter().map(|section| section.columns.kind).collect::<BTreeSet<Kind>>() {
         let (mut bills, mut facts) = (Bills::default(), Vec::new());
         for (index, entries) in
@@ -387,7 +394,7 @@ fn interpret(
             }
             facts.extend(entries.drain(..).filter_map(|entry| entry.fact));
         }
-        lists.push(List { kind, bills: bills.finish(options.product.as_deref())?, facts });
+        lists.push(List { kind, scope: scope.clone(), bills: bills.finish(options.product.as_deref())?, facts });
     }
     Ok(lists)
 }

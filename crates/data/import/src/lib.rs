@@ -67,8 +67,7 @@ impl PreparedImport {
             Ok(import) => return Ok(import),
             Err(error) => Round::new(error),
         };
-        let mut assumed = options.clone();
-        while round.assume(|name, value| assumed.set(name, value)) {
+        while let Some(assumed) = round.next_pass(options, Options::set) {
             round.record(Self::prepare(client, &assumed, &mut Report::default()).await);
         }
         Err(round.finish())

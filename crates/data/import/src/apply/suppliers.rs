@@ -188,7 +188,8 @@ impl Terms {
         let mut terms = Self { minimum: units(lowest)?, ..Self::default() };
         let (mut breaks, mut multiple) = (BTreeMap::new(), None);
         for row in rows {
-            let in_line = |reason: String| format!("{reason} (line {})", row.line);
+            let in_line =
+                |reason: String| format!("{reason} (line {}): leave out such rows with --skip-rows", row.line);
             if Text::new(&row.code).is_none() {
                 return Err(in_line(format!("has a supplier's part number longer than {} bytes", Text::LEN_MAX)));
             }

@@ -13,6 +13,8 @@ pub struct Question {
     pub answers: Vec<Answer>,
     /// The option under which the files are read again to find further questions. It never affects an import.
     pub(crate) assumption: Option<String>,
+    /// Other likely answers, under which the files are read again too.
+    pub(crate) alternatives: Vec<String>,
     /// Whether an answer to an earlier question may settle this one.
     is_follow_up: bool,
 }
@@ -29,7 +31,7 @@ pub struct Answer {
 impl Question {
     /// Creates a question without answers.
     pub fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), answers: Vec::new(), assumption: None, is_follow_up: false }
+        Self { text: text.into(), answers: Vec::new(), assumption: None, alternatives: Vec::new(), is_follow_up: false }
     }
 
     pub(crate) fn answer(mut self, option: impl Into<String>, condition: impl Into<String>) -> Self {
@@ -41,6 +43,11 @@ impl Question {
 
     pub(crate) fn assuming(self, option: impl Into<String>) -> Self {
         Self { assumption: Some(option.into()), ..self }
+    }
+
+    pub(crate) fn or_assuming(mut self, options: impl IntoIterator<Item = String>) -> Self {
+        self.alternatives.extend(options);
+        self
     }
 
     pub(crate) fn follow_up(self) -> Self {

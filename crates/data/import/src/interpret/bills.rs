@@ -4,7 +4,7 @@ use std::collections::btree_map::Entry as Slot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 
-use crate::base::{LineRemarks, Question, argument};
+use crate::base::{LineRemarks, Question, argument, ranges};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
@@ -117,7 +117,8 @@ impl Bills {
             return Err(Question::new(format!(
                 "has batch sizes in column {name:?} but no assembly column: specify --columns assembly=HEADING, or \
                  {ignore} instead of makes= if the quantities are for one unit"
-            )));
+            ))
+            .assuming(ignore));
         }
         let mut needs: BTreeMap<Option<usize>, Vec<Usage>> = BTreeMap::new();
         for entry in entries.iter() {
@@ -195,7 +196,12 @@ impl Bills {
                         let batch = if columns.text(row, Field::Output).is_empty() { "unit" } else { "batch" };
                         remarks.add(row.line, format!("is a product; the quantities of its parts are for one {batch}"))
                     }
-                    None => return Err(no_assembly(columns, row, field)),
+                    None => {
+                        let orphans = entries.iter().zip(&products).filter(|(_, product)| product.is_none());
+                        let lines: Vec<usize> = orphans.map(|(entry, _)| entry.row.line).collect();
+                        let skip = reader.sheet.option("--skip-rows", &ranges(&lines));
+                        return Err(no_assembly(columns, row, field).answer(skip, "if no product requires these rows"));
+                    }
                 }
                 continue;
             };
@@ -208,7 +214,7 @@ impl Bills {
                 let skip = reader.sheet.option("--skip-rows", &row.line.to_string());
                 let reason =
                     format!("makes the part its own assembly, which is a cycle: rename one of them, or specify {skip}");
-                return Err(columns.invalid(row, field, reason));
+                return Err(columns.invalid(row, field, reason).assuming(skip));
             }
             if columns.has(Field::Times) {
                 let quantity =
@@ -286,7 +292,7 @@ fn no_assembly(columns: &Columns, row: &Row, field: Field) -> Question {
     let (heading, ignore) =
         (columns.header.reference(columns.column(field).unwrap_or_default()), columns.ignore_option(field));
     let reason = format!("is empty: specify --fill-down {} to repeat the cell above, or {ignore}", argument(&heading));
-    columns.invalid(row, field, reason)
+    columns.invalid(row, field, reason).assuming(format!("--fill-down {}", argument(&heading)))
 }
 
 /// Derives each quantity per assembly from the quantities in the whole product, if the user assigned those.

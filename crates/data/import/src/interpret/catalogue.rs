@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::Question;
+use crate::base::{Question, argument};
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
@@ -301,7 +301,12 @@ impl Catalogue {
     /// Records what a row says about a part.
     fn learn(&mut self, key: &PartKey, fact: &PartRow, list: &List, file: usize) -> Result<(), Question> {
         let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
-        part.learn(fact, list.kind, file).map_err(|reason| Question::of_part(fact.line, &part.name, reason))
+        part.learn(fact, list.kind, file).map_err(|reason| {
+            let skip = format!("--skip-rows {}", argument(&format!("{}{}", list.scope, fact.line)));
+            let can_skip = reason.answers.is_empty() && fact.export.is_none();
+            let question = Question::of_part(fact.line, &part.name, reason);
+            if can_skip { question.answer(skip, "if this row does not count") } else { question }
+        })
     }
 
     /// Gives a name to each part that has none. An InvenTree export identifies an assembly only by its id.

@@ -259,7 +259,7 @@ impl Resolver<'_, '_> {
             "{what} here but is counted in {} in line {}: correct the unit, or specify {skip}",
             measured.fact.unit, measured.row.line
         );
-        Err(Question::of_part(plain.row.line, &plain.key().1, reason))
+        Err(Question::of_part(plain.row.line, &plain.key().1, reason).assuming(skip))
     }
 
     fn report(&mut self, added: &[usize], are_tables_chosen: bool) -> Result<(), Question> {

@@ -80,7 +80,7 @@ pub fn read(table: &Table, title: String) -> Result<(List, TableReport), Questio
     if !totals.is_empty() {
         remarks.push(format!("{}: ignored: total of the rows below", lines(&totals)));
     }
-    Ok((List { kind, bills: Vec::new(), facts }, TableReport { title, columns, remarks }))
+    Ok((List { kind, facts, ..List::default() }, TableReport { title, columns, remarks }))
 }
 
 /// The cells of a row, by heading.

@@ -86,6 +86,8 @@ pub struct PartRow {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct List {
     pub kind: Kind,
+    /// The prefix of the file's line numbers in an option.
+    pub scope: String,
     pub bills: Vec<Bill>,
     pub facts: Vec<PartRow>,
 }

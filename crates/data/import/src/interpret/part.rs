@@ -215,6 +215,7 @@ impl Part {
         if let Some(to) = Converter::to_first(&row.unit, &self.unit) {
             // Convert a zero too, so that incompatible units are detected even in a row without quantities.
             to.quantity(Decimal::default())?;
+            to.price(new.prices().find(|it| it.unit.is_empty()).map(|it| it.amount)).map_err(or_without("price"))?;
             new.convert(&to)?;
         }
         if self.unit.is_empty() {

@@ -42,7 +42,9 @@ pub fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, Q
     let invalid = |field: Field| {
         move |(row, reason): (&Row, String)| {
             let ignore = columns.ignore_option(field);
-            columns.invalid(row, field, format!("{reason}. Correct it, or specify {ignore} to read a flat list"))
+            columns
+                .invalid(row, field, format!("{reason}. Correct it, or specify {ignore} to read a flat list"))
+                .assuming(ignore)
         }
     };
     let has_levels = rows.iter().all(|row| level(&columns.cell(row, Field::Level).text).is_some());

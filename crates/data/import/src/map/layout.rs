@@ -194,7 +194,10 @@ impl Sheet<'_> {
     fn other_table(&self, rows: &[Row]) -> Question {
         let (first, last) = (rows.first().map_or(0, |row| row.line), rows.last().map_or(0, |row| row.line));
         let skip = self.option("--skip-rows", &format!("{first}-{last}"));
-        Question::new(format!("has another table, which {}; or ignore it with {skip}", self.unrecognized(rows)))
+        let question = self.unrecognized(rows);
+        Question::new(format!("has another table, which {question}; or ignore it with {skip}"))
+            .assuming(skip)
+            .or_assuming(question.assumption)
     }
 
     fn fill_down(&self, block: &mut Block) {

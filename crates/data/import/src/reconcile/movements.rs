@@ -11,7 +11,7 @@ use crate::notation::{mentions, readings};
 use crate::read::Row;
 
 /// The length of the longest list of lines that an error message suggests.
-const LINES_BYTES_MAX: usize = 300;
+const LINES_BYTES_MAX: usize = 4_000;
 
 /// Returns whether `end` is `start` plus the incoming and less the outgoing quantity in a row.
 fn adds_up(start: Option<f64>, row: &Row, [inward, outward]: [usize; 2], end: Option<f64>) -> bool {
@@ -129,10 +129,8 @@ impl<'a> StockList<'a> {
         let skip = lines.map(|lines| sheet.option("--skip-rows", &lines));
         if self.is_running_balance(&pairs) {
             let evidence = format!("{:?} is a running balance", self.name(self.quantity));
-            return Err(error(
-                &evidence,
-                &skip.map(|it| format!(", or keep only the last rows with {it}")).unwrap_or_default(),
-            ));
+            let remedy = skip.as_ref().map(|it| format!(", or keep only the last rows with {it}")).unwrap_or_default();
+            return Err(skip.into_iter().fold(error(&evidence, &remedy), Question::assuming));
         }
         for column in self.columns.ignored.iter().copied().filter(|column| self.is_period(*column)) {
             let differ = |[one, next]: &&[&Row; 2]| one.cell(column).text != next.cell(column).text;

@@ -9,7 +9,7 @@ use crate::map::books::options::BooksOptions;
 const HLEDGER: &str = "txnidx,date,account,amount,commodity,posting-comment\n";
 
 /// Returns the legs of all transactions, or the error.
-fn legs(accounts: &str, journal: impl AsRef<[u8]>, settings: Settings<'_>) -> String {
+pub fn legs(accounts: &str, journal: impl AsRef<[u8]>, settings: Settings<'_>) -> String {
     let mut options = BooksOptions { transactions: Some(InputFile::default()), round: true, ..options() };
     for (name, value) in settings {
         options.set(name, value).expect("a valid option");

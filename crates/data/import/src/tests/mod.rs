@@ -46,8 +46,7 @@ fn import(options: &Options) -> (Result<Catalogue, String>, String) {
     let catalogue = files::read(options, &mut report).and_then(|lists| merge(lists, options.product.as_deref()));
     let all_questions = |error| {
         let mut round = Round::new(error);
-        let mut assumed = options.clone();
-        while round.assume(|name, value| assumed.set(name, value)) {
+        while let Some(assumed) = round.next_pass(options, Options::set) {
             round.record(files::read(&assumed, &mut Report::default()));
         }
         round.finish().to_string()

@@ -264,7 +264,9 @@ fn only_worksheet(
         let names = list(usable.iter().map(|table| &table.sheet));
         let option = layout.sheet_option;
         let text = format!("has several worksheets with the required columns ({names}): choose one with {option}");
-        return Err(Question::new(text).assuming(format!("{option} {}", usable[0].sheet)));
+        return Err(Question::new(text)
+            .assuming(format!("{option} {}", usable[0].sheet))
+            .or_assuming(usable[1..].iter().map(|table| format!("{option} {}", table.sheet))));
     }
     usable.into_iter().chain(others).find(|table| !table.rows.is_empty()).ok_or_else(|| "is empty".into())
 }
