@@ -121,9 +121,10 @@ fn type_pair(text: &str) -> Result<String, &'static str> {
 
 impl Import {
     fn answers(&self) -> Result<Answers, CliError> {
+        let joined = |pairs: &[String]| (!pairs.is_empty()).then(|| pairs.join(","));
         Ok(self.answers.load(&[
-            ("columns", &self.columns),
-            ("account-columns", &self.account_columns),
+            ("columns", joined(&self.columns).as_slice()),
+            ("account-columns", joined(&self.account_columns).as_slice()),
             ("sheet", self.sheet.as_slice()),
             ("account-sheet", self.account_sheet.as_slice()),
             ("encoding", self.encoding.map(|it| it.name().to_owned()).as_slice()),

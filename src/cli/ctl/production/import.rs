@@ -239,9 +239,16 @@ fn column_mapping(import: &Import) -> Result<ColumnMapping, CliError> {
         profiles::configuration(MAPPINGS_FILE).ok_or(CliError::usage("--columns", reason))
     };
     let mut mapping = ColumnMapping::default();
+    let mut assignments = Vec::new();
     for text in &import.columns {
-        let is_name = !text.contains('=');
-        mapping.extend(if is_name { ColumnMapping::load(&path()?, text)? } else { ColumnMapping::parse(text)? });
+        if text.contains('=') {
+            // Assignments replace those of a saved mapping, but must not replace each other.
+            assignments.extend(ColumnMapping::parse(text)?.assignments());
+            mapping.extend(ColumnMapping::parse(&assignments.join(","))?);
+        } else {
+            assignments.clear();
+            mapping.extend(ColumnMapping::load(&path()?, text)?);
+        }
     }
     if let Some(name) = &import.remember_columns {
         mapping.save(&path()?, name)?;

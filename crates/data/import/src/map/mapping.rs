@@ -22,6 +22,14 @@ fn wrong(reason: String) -> ImportError {
     ImportError::option("--columns", reason)
 }
 
+/// Returns the error for an assignment to a field that already has the column `first`.
+pub fn second_column(option: &'static str, assignment: &str, first: &str) -> ImportError {
+    ImportError::option(
+        option,
+        format!("{assignment:?} assigns a second column to the same field, after {first:?}: keep one"),
+    )
+}
+
 /// Explicit assignments of fields to column headings. The default mapping is empty, so all columns are detected.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ColumnMapping(pub(crate) ColumnChoices);
@@ -39,10 +47,17 @@ impl ColumnMapping {
                 let field = Field::assignable().find(|(known, _)| *known == name.trim())?;
                 Some((field.1, column.trim().to_owned()))
             });
-            let is_second = known.as_ref().is_some_and(|(field, _)| chosen.iter().any(|(other, _)| other == field));
+
             match (known, chosen.last_mut()) {
-                _ if is_second => return Err(wrong(format!("{part:?} assigns a second column to the same field"))),
-                (Some(known), _) => chosen.push(known),
+                (Some((field, column)), _) => {
+                    chosen.retain(|it| it.0 != field || !column.is_empty() && !it.1.is_empty() && it.1 != column);
+                    if let Some((_, first)) =
+                        chosen.iter().find(|it| it.0 == field && !field.is_condition() && field != Field::Variant)
+                    {
+                        return Err(second_column("--columns", part, first));
+                    }
+                    chosen.push((field, column));
+                }
                 (None, Some((_, column))) => *column = format!("{column},{part}"),
                 (None, None) => {
                     let known = Field::assignable().map(|(name, _)| *name).collect::<Vec<_>>().join(", ");
@@ -55,9 +70,22 @@ impl ColumnMapping {
         Ok(Self(chosen))
     }
 
-    /// Returns each assignment as `FIELD=COLUMN`.
+    /// Returns the assignments of each field, as `FIELD=COLUMN`.
     pub fn assignments(&self) -> impl Iterator<Item = String> {
-        self.0.iter().map(|(field, column)| format!("{}={column}", field.name()))
+        self.by_field().into_iter().map(|(field, columns)| format!("{field}={columns}"))
+    }
+
+    /// Returns the column of each field. Further columns of the field follow as `,FIELD=COLUMN`.
+    fn by_field(&self) -> BTreeMap<String, String> {
+        let mut fields = BTreeMap::new();
+        for (field, column) in &self.0 {
+            let name = field.name();
+            fields
+                .entry(name.to_owned())
+                .and_modify(|it| *it = format!("{it},{name}={column}"))
+                .or_insert(column.clone());
+        }
+        fields
     }
 
     /// Adds the assignments of another mapping. They replace earlier assignments of the same fields.
@@ -90,8 +118,7 @@ impl ColumnMapping {
     /// Returns an error if the file is invalid or cannot be read or written.
     pub fn save(&self, path: &Path, name: &str) -> Result<(), ImportError> {
         let mut saved = read(path)?;
-        let column = |(field, column): &(Field, String)| (field.name().to_owned(), column.clone());
-        saved.insert(name.to_owned(), self.0.iter().map(column).collect());
+        saved.insert(name.to_owned(), self.by_field());
         let text = toml::to_string(&saved).map_err(|error| wrong(error.to_string()))?;
         let file = |source| ImportError::Io { path: path.to_owned(), source };
         if let Some(directory) = path.parent() {
