@@ -320,6 +320,8 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
     let books = Books::start();
     let open = "Id,Date,Account,Amount,Currency\n1,01/02/2024,Till,5,SEK\n1,01/02/2024,Safe,-1,CAD\n";
     books.assert_fails(open, &[], 1, &["--date-order", "SEK=", "CAD=", "--conversion-account", "no type: Till, Safe"]);
+    let unbalanced = "Id,Date,Account,Amount\n1,2024-01-02,Till,5\n1,2024-01-02,Safe,-4\n";
+    books.assert_fails(unbalanced, &[], 1, &["does not balance", "no type: Till, Safe"]);
 
     let journal = "Id,Date,Debit,Credit,Amount,Status\n1,2024-03-01,assets:bank,income:sales,5,Posted\n";
     let chart = books.file("accounts.csv", "Name,Balance\nassets:bank,9\nincome:sales,5\n");
@@ -333,8 +335,12 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
     assert_eq!(books.balance("assets:bank", ""), 500);
 
     books.file("accounts.csv", "Name,Balance\nassets:bank,70\nincome:sales,0\n");
-    let (code, _, notes) = books.run(journal, &["--accounts", &chart]);
-    assert!(code == 0 && notes.contains("balances of assets:bank (line 2), income:sales (line 3)"), "{notes}");
+    books.assert_fails(
+        journal,
+        &["--accounts", &chart],
+        1,
+        &["balances of assets:bank (line 2), income:sales (line 3)"],
+    );
 
     assert_eq!(books.import(format!("{journal}2,2024-03-01,assets:bank,income:sales,7,Posted\n"), &[]), [1, 1]);
     books.assert_fails(journal, &[], 1, &["no longer has them: import:books:id:2"]);
@@ -353,6 +359,9 @@ fn codes_vouchers_and_reversals_carry_over_to_later_imports() {
     books.assert_fails(&renamed, &[], 1, &["--value assets:giro=assets:bank"]);
     assert_eq!(books.import(&renamed, &["--value", "assets:giro=assets:bank"]), [1, 0]);
     assert_eq!(books.balance("assets:bank", ""), 1_000);
+    let chart = books.file("accounts.csv", "Code,Name\n10,assets:giro\n40,income:sales\n");
+    books.assert_fails(&renamed, &["--accounts", &chart], 1, &["--value assets:giro=assets:bank"]);
+    assert_eq!(books.import(&renamed, &["--accounts", &chart, "--value", "assets:giro=assets:bank"]), [0, 1]);
 
     let first = format!("{NUMBERED}1,2024-01-01,10,40,5\n");
     books.assert_fails(&format!("{first}3,2024-01-01,10,40,6\n"), &[], 1, &["no longer has them: import:books:id:2"]);

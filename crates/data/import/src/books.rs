@@ -78,11 +78,13 @@ impl PreparedBooks {
         if let Some(sheet) = files.journal.as_ref().filter(|_| options.accounts.is_none()) {
             files.chart.stored_codes = existing::stored_codes(client, sheet, options).await?;
         }
-        let mut transactions = files.transactions(options, &assets, today(), notes)?;
+        files.questions.extend(existing::match_renamed(client, &mut files.chart, options).await?);
+        let transactions = files.transactions(options, &assets, today(), notes);
         let Files { chart, mut questions, openings, accounts, unposted, journal } = files;
         let path = options.transactions.as_ref().map(|file| file.path.clone()).unwrap_or_default();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let existing = existing::load(client, &chart, &caller).await?;
+        let mut transactions = transactions.map_err(|error| with_missing_types(error, &chart, &existing))?;
         let first_day = transactions.first().map_or_else(today, |first| first.day);
         let unopened = earlier::check_openings(client, &openings, first_day, &assets).await?;
         let unlisted = unlisted_accounts(&chart, &existing).filter(|_| !options.adds_unknown_accounts);
@@ -115,7 +117,7 @@ impl PreparedBooks {
         };
         if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);
-            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances(), notes)))?;
+            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances())))?;
         }
         books.note_new_accounts(notes);
         books.check_permissions()?;
@@ -171,6 +173,21 @@ impl PreparedBooks {
     }
 }
 
+/// Adds the new accounts without a type to an error that no assumed answer gets past. Otherwise the check of the funds
+/// names them.
+fn with_missing_types(error: ImportError, chart: &Chart, existing: &[Option<ExistingAccount>]) -> ImportError {
+    let mut questions = error.questions();
+    let new = chart.accounts.iter().zip(existing).filter(|it| it.1.is_none()).map(|it| &it.0.open);
+    let names: Vec<&str> =
+        new.filter(|it| it.r#type() == api::AccountType::Unspecified && !it.issuer).map(|it| &*it.name).collect();
+    if names.is_empty() || questions.iter().any(|question| question.assumption.is_some()) {
+        return error;
+    }
+    let advice = "If one has a debit balance, specify --accounts or --type NAME=TYPE (NAME can end in *)";
+    questions.push(format!("these new accounts have no type: {}. {advice}", names.join(", ")).into());
+    ImportError::Questions(questions)
+}
+
 fn unlisted_accounts(chart: &Chart, existing: &[Option<ExistingAccount>]) -> Option<Question> {
     let names = list(chart.unlisted().into_iter().filter(|it| existing[*it].is_none()).map(|it| chart.name(it)));
     (!names.is_empty()).then(|| {
@@ -202,7 +219,7 @@ impl Files {
         let mut chart = Chart::new(options)?;
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
-            questions = of_chart(sheet, &options.reading);
+            questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.is_type(text));
             questions.extend(chart.unknown_types(sheet));
             if let Err(error) = chart.read(sheet, notes) {
                 return unless_open(Err(error), questions);
@@ -224,6 +241,7 @@ impl Files {
         notes: &mut Vec<String>,
     ) -> Result<Vec<Transaction>, ImportError> {
         let Some(sheet) = &self.journal else { return Ok(Vec::new()) };
+        let has_open_columns = !self.questions.is_empty();
         let mut lines = LineRemarks::default();
         let money = MoneyReader::new(sheet, assets, options);
         let result = journal::read(&money, &mut self.chart, options, today, &mut lines).and_then(|journal| {
@@ -242,7 +260,12 @@ impl Files {
         }
         // A skipped row can be the cause of an error, so the notes are reported in either case.
         lines.report(&sheet.path, notes);
-        let Ok(transactions) = result else { return unless_open(result, std::mem::take(&mut self.questions)) };
+        let transactions = match result {
+            Ok(transactions) => transactions,
+            // A wrong reading of the columns makes valid rows look invalid, so the next pass judges the rows.
+            Err(_) if has_open_columns => return Err(ImportError::Questions(std::mem::take(&mut self.questions))),
+            error => return unless_open(error, std::mem::take(&mut self.questions)),
+        };
         self.questions.extend(check_overlap(sheet, &transactions));
         Ok(transactions)
     }

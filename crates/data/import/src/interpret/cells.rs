@@ -8,6 +8,7 @@ use crate::base::{LineRemarks, Question};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
 use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
+use crate::notation::numbers::without_excess_places;
 use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, folded};
 use crate::notation::{
     DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, format_finest, readings,
@@ -97,7 +98,8 @@ impl<'a> Reader<'a> {
             table::Kind::Number => Ok(Style::fixed(DecimalMark::Point)),
             table::Kind::Text => Ok(self.style),
         };
-        let text = if field == self.price_field(row) { without_excess_places(text) } else { text.to_owned() };
+        let text =
+            if field == self.price_field(row) { without_excess_places(text, PLACES_MAX) } else { text.to_owned() };
         let mut number = style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))?;
         if let Some(factor) = self.sheet.settings.factor(&self.columns.name(field)) {
             number.value = number.value.times(factor).ok_or((field, "is out of range".to_owned()))?;
@@ -203,7 +205,7 @@ impl<'a> Reader<'a> {
         if text.is_empty() {
             return None;
         }
-        self.parse(row, field, &without_excess_places(split_price(text).0)).ok().map(|number| number.value)
+        self.parse(row, field, &without_excess_places(split_price(text).0, PLACES_MAX)).ok().map(|number| number.value)
     }
 
     /// Returns the reason why a line's own cells exclude it from its bill of materials.
@@ -490,14 +492,6 @@ impl<'a> Reader<'a> {
         }
         Ok(fact)
     }
-}
-
-/// Truncates a computed price such as 1.55555555555556 to the decimal places of a [`Decimal`]. The ledger stores even
-/// fewer places.
-fn without_excess_places(text: &str) -> String {
-    let start = text.rfind(['.', ',']).map_or(text.len(), |mark| mark + 1);
-    let places = text[start..].bytes().take_while(u8::is_ascii_digit).count();
-    [&text[..start + places.min(PLACES_MAX as usize)], &text[start + places..]].concat()
 }
 
 /// Splits `21.00/reel` or `4.20 per 1000` into the amount and what it is for. Also removes the dash of `12,-`.

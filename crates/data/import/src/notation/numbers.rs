@@ -331,6 +331,13 @@ pub fn format_finest(number: i128) -> String {
     decimal::format(number, PLACES_MAX as u8).trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
+/// Truncates a computed number such as 1.55555555555556.
+pub fn without_excess_places(text: &str, places_max: u32) -> String {
+    let start = text.rfind(['.', ',']).map_or(text.len(), |mark| mark + 1);
+    let places = text[start..].bytes().take_while(u8::is_ascii_digit).count();
+    [&text[..start + places.min(places_max as usize)], &text[start + places..]].concat()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

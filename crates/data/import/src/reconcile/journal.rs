@@ -6,7 +6,7 @@ use crate::base::{Question, list, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::journal::{Entry, Journal};
 use crate::interpret::books::{Chart, MoneyReader, Posting, Transaction, lines_of};
-use crate::map::books::{AMOUNT_FIELDS, Field, RowRole, Sheet, is_from_hledger, keep_or_skip};
+use crate::map::books::{AMOUNT_FIELDS, Field, RowRole, Sheet, has_no_amount, is_from_hledger, keep_or_skip};
 use crate::notation::format_finest;
 use crate::notation::vocabulary::{CREDITS, folded};
 use crate::read::Row;
@@ -148,13 +148,10 @@ pub fn check_balances<'a>(
 
 /// Asks about the balances in a chart of accounts that the import does not produce. `balances` has the results by
 /// account and asset. A chart can show either side as positive, and can include subaccounts.
-///
-/// If the journal changes all these accounts and confirms no balance, the chart is for another date, which is a note.
 pub fn check_chart(
     money: &MoneyReader<'_>,
     chart: &Chart,
     balances: &BTreeMap<(usize, u32), i128>,
-    notes: &mut Vec<String>,
 ) -> Option<Question> {
     let sheet = money.sheet;
     let mut sums: HashMap<(&str, u32), [i128; 2]> = HashMap::new();
@@ -167,13 +164,15 @@ pub fn check_chart(
     }
     let assets: BTreeSet<u32> = balances.keys().map(|key| key.1).collect();
     let mut differences = Vec::new();
-    let mut is_relevant = false;
+
     for (index, row) in chart.rows(sheet) {
-        let Some(stated) = money.figure(row, Field::Balance) else { continue };
+        let cell = sheet.cell(row, Field::Balance);
+        let dash = (has_no_amount(cell) && !cell.is_blank()).then_some(0);
+        let Some(stated) = money.figure(row, Field::Balance).or(dash) else { continue };
         let name = chart.name(index);
         let results: Vec<_> = assets.iter().filter_map(|asset| sums.get(&(name, *asset))).collect();
         let agrees = results.iter().any(|[own, below]| [own.abs(), (own + below).abs()].contains(&stated.abs()));
-        is_relevant |= stated != 0 && (agrees || results.is_empty());
+
         if !agrees && (stated != 0 || !results.is_empty()) {
             differences.push(format!("{name} (line {})", row.line));
         }
@@ -186,11 +185,11 @@ pub fn check_chart(
         sheet.path.display(),
         list(differences)
     );
-    if !is_relevant || balances.is_empty() {
-        notes.push(text);
-        return None;
-    }
-    Some(Question::new(text).answer("--account-columns balance=", "if they are for another date"))
+
+    Some(
+        Question::new(text)
+            .answer("--account-columns balance=", "if they are for another date, or you post them separately"),
+    )
 }
 
 /// Asks about the entries in which every row appears more than once. hledger numbers each entry itself.

@@ -148,18 +148,7 @@ pub async fn stored_codes(
         codes.entry(identifier(sheet.cell(row, Field::Code))).or_insert(name);
     }
     codes.retain(|code, _| !code.is_empty() && code.len() <= CODE_BYTES_MAX && !code.contains(':'));
-    let query = async |code: &str| {
-        let request = api::ListNamedAccountsRequest {
-            metadata_key: CODE_KEY.to_owned(),
-            metadata_value: code.to_owned(),
-            ..Default::default()
-        };
-        let accounts = client.list(request).await?.into_iter().filter_map(|it| it.account);
-        let names: Vec<String> = accounts.map(|it| it.name).filter(|it| !it.is_empty()).collect();
-        Ok::<_, ImportError>(names)
-    };
-    let responses: Vec<_> =
-        futures::stream::iter(codes.keys().copied()).map(query).buffered(QUERIES_IN_FLIGHT).try_collect().await?;
+    let responses = names_by_code(client, codes.keys().copied().collect()).await?;
     let mut stored = HashMap::new();
     let mut questions = Vec::new();
     for ((code, name), names) in codes.into_iter().zip(responses) {
@@ -169,15 +158,56 @@ pub async fn stored_codes(
         let matches: Vec<&String> = names.iter().filter(|it| it.ends_with(&wanted)).collect();
         match (&matches[..], names.first()) {
             ([only], _) => stored.extend([(code.to_owned(), (*only).clone())]),
-            ([], Some(other)) if meaning.is_none() => questions.push(
-                Question::new(format!("{name} has the code {code}, like {} in the ledger", list(&names)))
-                    .answer(value_option(name, other), "if that account was renamed")
-                    .answer(value_option(name, name), "if it is another account"),
-            ),
+            ([], Some(_)) if meaning.is_none() => questions.push(rename_question(name, code, &names)),
             ([], _) => {}
             _ => questions
                 .push(format!("several accounts have the code {code} ({}): specify --accounts", list(matches)).into()),
         }
     }
     unless_open(Ok(stored), questions)
+}
+
+/// Gives each account of the chart that was renamed since an earlier import its name in the ledger.
+pub async fn match_renamed(
+    client: &Client,
+    chart: &mut Chart,
+    options: &BooksOptions,
+) -> Result<Vec<Question>, ImportError> {
+    let code = |account: &Account| Some(account.open.metadata.iter().find(|it| it.key == CODE_KEY)?.value.clone());
+    let codes: Vec<_> = chart.accounts.iter().enumerate().filter_map(|(index, it)| Some((index, code(it)?))).collect();
+    let responses = names_by_code(client, codes.iter().map(|it| it.1.as_str()).collect()).await?;
+    let mut questions = Vec::new();
+    for ((index, code), names) in codes.iter().zip(responses) {
+        let name = chart.name(*index);
+        let is_stored = |name: &str| names.iter().any(|it| it == name);
+        match options.reading.meaning(name) {
+            _ if names.is_empty() || is_stored(name) => {}
+            Some(stored) if is_stored(stored) => chart.rename(*index, stored).map_err(ImportError::Invalid)?,
+            Some(own) if own == name => {}
+            _ => questions.push(rename_question(name, code, &names)),
+        }
+    }
+    Ok(questions)
+}
+
+/// Asks about an account whose code the ledger has under other `names`, of which there is at least one.
+fn rename_question(name: &str, code: &str, names: &[String]) -> Question {
+    Question::new(format!("{name} has the code {code}, like {} in the ledger", list(names)))
+        .answer(value_option(name, &names[0]), "if that account was renamed")
+        .answer(value_option(name, name), "if it is another account")
+        .assuming(value_option(name, name))
+}
+
+/// Returns for each code the names of the ledger's accounts that have it.
+async fn names_by_code(client: &Client, codes: Vec<&str>) -> Result<Vec<Vec<String>>, ImportError> {
+    let query = async |code: &str| {
+        let request = api::ListNamedAccountsRequest {
+            metadata_key: CODE_KEY.to_owned(),
+            metadata_value: code.to_owned(),
+            ..Default::default()
+        };
+        let accounts = client.list(request).await?.into_iter().filter_map(|it| it.account);
+        Ok::<Vec<String>, ImportError>(accounts.map(|it| it.name).filter(|it| !it.is_empty()).collect())
+    };
+    futures::stream::iter(codes).map(query).buffered(QUERIES_IN_FLIGHT).try_collect().await
 }

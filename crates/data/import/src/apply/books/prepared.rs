@@ -51,7 +51,7 @@ impl PreparedBooks {
             }
         }
         let assets: BTreeSet<u32> = self.file_balances.keys().map(|key| key.1).collect();
-        balances.retain(|key, _| assets.contains(&key.1));
+        balances.retain(|key, _| assets.is_empty() || assets.contains(&key.1));
         balances.into_iter().map(|(key, balance)| (key, balance * unit(self.assets.get(key.1).scale))).collect()
     }
 

@@ -1,9 +1,13 @@
 //! Parses signed amounts of money, such as `-$1,200.50`, `(1.200,50 €)`, `1200.50-` and `1200.50 CR`.
 
-use crate::notation::{Decimal, DecimalMark, MINUS_SIGNS, Style};
+use crate::notation::numbers::{PLACES_MAX, format_finest, without_excess_places};
+use crate::notation::{Decimal, DecimalMark, MINUS_SIGNS, Number, Style};
 use crate::read::{Cell, Kind};
 
 const EXPONENT_LETTERS: [char; 4] = ['e', 'E', 'ｅ', 'Ｅ'];
+
+/// The decimal places that are kept of an amount that has too many to be represented.
+pub const APPROXIMATE_PLACES: u32 = 9;
 
 /// An amount as a cell shows it.
 #[derive(Debug, PartialEq, Eq)]
@@ -12,6 +16,8 @@ pub struct Money<'a> {
     /// Whether the sign comes from the suffix CR (negative) or DR (positive).
     pub has_side: bool,
     pub value: Decimal,
+    /// Whether the value was rounded to [`APPROXIMATE_PLACES`].
+    pub is_approximate: bool,
     /// The currency symbol or code, or empty.
     pub symbol: &'a str,
 }
@@ -60,11 +66,13 @@ pub fn read(cell: &Cell, style: Style, is_asset: impl Fn(&str) -> bool) -> Resul
         return Err(format!("{}: CR or DR can only be its last word", invalid()));
     }
     let has_exponent = cell.kind == Kind::Text && number.contains(EXPONENT_LETTERS);
-    let number = style.read(number)?;
+    let exact = style.read(number);
+    let is_approximate = exact.is_err();
+    let number = exact.or_else(|reason| approximate(number, style).ok_or(reason))?;
     if has_exponent {
         return Err(format!("{:?} has an exponent, so a spreadsheet may have rounded it: write all digits", cell.text));
     }
-    let money = Money { is_negative, has_side: side.is_some(), value: number.value, symbol };
+    let money = Money { is_negative, has_side: side.is_some(), value: number.value, is_approximate, symbol };
     if number.unit.is_empty() { Ok(money) } else { Err(invalid()) }
 }
 
@@ -107,6 +115,14 @@ pub fn symbol(cell: &Cell) -> &str {
 
 fn is_sign(letter: char) -> bool {
     letter.is_whitespace() || MINUS_SIGNS.contains(&letter) || "+()".contains(letter)
+}
+
+/// Reads a result of floating-point arithmetic, such as 99.99999999999999.
+fn approximate(text: &str, style: Style) -> Option<Number> {
+    let number = style.read(&without_excess_places(text, APPROXIMATE_PLACES + 1)).ok()?;
+    let units = i128::from(number.value.rounded(APPROXIMATE_PLACES).ok()?);
+    let value = Decimal::read(&format_finest(units * 10_i128.pow(PLACES_MAX - APPROXIMATE_PLACES))).ok()?;
+    Some(Number { value, ..number })
 }
 
 #[cfg(test)]

@@ -77,8 +77,10 @@ impl Assets {
     pub fn of_amount(&self, symbol: &str, stated: &str, default: &str) -> Result<&api::Asset, Question> {
         let currency = if stated.is_empty() { default } else { stated };
         match (symbol, currency) {
-            ("", "") => Err(Question::new("the amount has no currency: specify --currency")
-                .assuming(format!("--currency {UNKNOWN}"))),
+            ("", "") => Err(Question::new(
+                "the amount has no currency: specify --currency CODE, and --new-asset CODE=DECIMALS if it is new",
+            )
+            .assuming(format!("--currency {UNKNOWN}"))),
             ("", currency) => self.find(currency, default),
             (symbol, currency) if stated.is_empty() => self.find(symbol, currency),
             (symbol, currency) => {

@@ -74,6 +74,20 @@ impl Chart {
         self.accounts[index].name.as_str()
     }
 
+    pub fn is_type(&self, text: &str) -> bool {
+        self.types.of_value(text).is_some()
+    }
+
+    /// Gives an account the name that it has in the ledger. Transactions can use either name.
+    pub fn rename(&mut self, index: AccountIndex, name: &str) -> Result<(), String> {
+        if self.by_name.insert(name.to_owned(), index).is_some_and(|other| other != index) {
+            return Err(format!("{} cannot be {name}, because the chart lists both", self.name(index)));
+        }
+        self.accounts[index].name = self.account(name, None)?.name;
+        name.clone_into(&mut self.accounts[index].open.name);
+        Ok(())
+    }
+
     /// Returns a question for each unknown value in the type column.
     pub fn unknown_types(&self, sheet: &Sheet) -> Vec<Question> {
         let is_hledger = sheet.rows.iter().any(|row| sheet.cell(row, Field::Type).text.eq_ignore_ascii_case("x"));
@@ -124,7 +138,7 @@ impl Chart {
                         first.name,
                         first.line.unwrap_or(0)
                     );
-                    return Err(sheet.invalid(row, Field::Account, reason));
+                    return Err(sheet.invalid(row, Field::Account, or_skip_account(sheet, row, reason.into())));
                 }
                 skipped.add(row.line, "skipped as a repeated account");
                 continue;
@@ -133,7 +147,11 @@ impl Chart {
                 return Err(sheet.invalid(row, Field::Number, "another account has the same number"));
             }
             let index = self.push(account);
-            self.index_code(code, written, index).map_err(|reason| sheet.invalid(row, Field::Code, reason))?;
+            self.index_code(code, written, index).map_err(|reason| {
+                let question =
+                    Question::new(reason).answer("--account-columns code=", "if the journal uses only names");
+                sheet.invalid(row, Field::Code, or_skip_account(sheet, row, question))
+            })?;
         }
         skipped.report(&sheet.path, notes);
         Ok(())
@@ -298,7 +316,8 @@ impl Chart {
         let text = |field| identifier(sheet.cell(row, field));
         let kind = self.types.of_value(text(Field::Type));
         let account = self.account(name, kind);
-        let mut account = account.map_err(|reason| sheet.invalid(row, Field::Account, reason))?;
+        let mut account =
+            account.map_err(|reason| sheet.invalid(row, Field::Account, or_skip_account(sheet, row, reason.into())))?;
         let open = &mut account.open;
         match plain(text(Field::Issuer)).as_str() {
             "yes" | "y" | "true" | "t" | "1" | "x" => open.issuer = true,
@@ -365,4 +384,9 @@ pub fn account_name(text: &str) -> String {
     } else {
         text.split(':').map(str::trim).collect::<Vec<_>>().join(":")
     }
+}
+
+fn or_skip_account(sheet: &Sheet, row: &Row, question: Question) -> Question {
+    let line = argument(&format!("{}:{}", sheet.path.display(), row.line));
+    question.answer(format!("--skip-rows {line}"), "if the journal does not use this account")
 }

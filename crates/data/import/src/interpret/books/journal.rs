@@ -3,22 +3,26 @@
 //! Rows with the same id form one entry, wherever they are. A row without an id and a date continues the previous row's
 //! entry. In a file that has a date on every row but no ids, an entry ends as soon as it balances.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
 use counterfoil_client::dates;
 use counterfoil_core::types::Memo;
 
-use crate::base::{ImportError, LineRemarks, Question, unless_open};
+use crate::base::{ImportError, LineRemarks, Question, listed, ranges, unless_open};
+use crate::interpret::books::amounts::APPROXIMATE_PLACES;
 use crate::interpret::books::chart::{Account, AccountIndex, Chart};
-use crate::interpret::books::legs::{Imbalance, Posting};
+use crate::interpret::books::legs::{Imbalance, Posting, unit};
 use crate::interpret::books::money::MoneyReader;
 use crate::map::SIDE;
 use crate::map::books::{
     AMOUNT_FIELDS, BooksOptions, Field, RowRole, Sheet, classify, has_movements, has_no_amount, identifier,
     is_from_hledger,
 };
-use crate::notation::{DateStyle, currencies, has_two_digit_year, readings};
+use crate::notation::{DateOrder, DateStyle, currencies, has_two_digit_year, readings};
 use crate::read::{Cell, Row};
+
+/// In an asset with more decimal places, the tolerances of an entry could add up to its smallest unit.
+const TOLERANT_SCALE_MAX: u32 = 4;
 
 /// The rows of one transaction.
 #[derive(Debug, Default)]
@@ -114,8 +118,30 @@ pub fn read<'a>(
         current: None,
         resumed: HashMap::new(),
     };
-    rows.into_iter().try_for_each(|row| reader.add(row))?;
+    let mut invalid = Vec::new();
+    for row in &rows {
+        match reader.add(row) {
+            Err(ImportError::File { source, .. }) if source.assumption.is_none() => invalid.push((*row, source.text)),
+            result => result?,
+        }
+    }
+    if !invalid.is_empty() {
+        let id = |row| identifier(sheet.cell(row, Field::Id));
+        let ids: HashSet<&str> = invalid.iter().map(|it| id(it.0)).filter(|id| !id.is_empty()).collect();
+        let lines = rows.iter().filter(|row| ids.contains(id(row))).chain(invalid.iter().map(|it| &it.0));
+        let question = Question::new(listed(invalid.iter().map(|it| &it.1), "; "));
+        return Err(or_skip(sheet, question, lines.map(|row| row.line).collect(), rows.len()));
+    }
     Ok(Journal { entries: reader.entries, roles, changes: reader.changes })
+}
+
+/// Returns the error for invalid transactions. It offers to skip their lines, unless they are all rows of the journal.
+pub fn or_skip(sheet: &Sheet, mut question: Question, lines: BTreeSet<usize>, row_count: usize) -> ImportError {
+    if lines.len() < row_count {
+        let skip = format!("--skip-rows {}", ranges(&Vec::from_iter(lines)));
+        question = question.answer(skip, "to import the books without these transactions");
+    }
+    ImportError::in_file(&sheet.path, question)
 }
 
 /// Returns why the amounts of a column cannot end with CR or DR, or `None` if they can.
@@ -229,10 +255,12 @@ impl<'a> Reader<'a, '_> {
         if self.resumed.get(&index).is_some_and(|earlier| earlier.is_repeated_by(postings)) {
             let reason = format!(
                 "the row repeats a posting of transaction {}, which starts on line {} and is already complete. Remove \
-                 the duplicate rows or, if the posting does occur twice, make the transaction's rows adjacent",
+                 the duplicate rows (--skip-rows) or, if the posting does occur twice, \
+                 make the transaction's rows adjacent",
                 entry.id, entry.line
             );
-            return Err(self.sheet.invalid_line(row.line, reason));
+            let question = Question::new(reason).assuming(format!("--skip-rows {}", row.line));
+            return Err(self.sheet.invalid_line(row.line, question));
         }
         Ok(())
     }
@@ -245,7 +273,18 @@ impl<'a> Reader<'a, '_> {
         let day = day.map_err(|reason| {
             let question = Question::new(reason);
             let is_open = self.options.reading.date_order.is_none() && !readings(&date.text, None).is_empty();
-            sheet.invalid(row, Field::Date, if is_open { question.assuming("--date-order dmy") } else { question })
+            let fits = |order| {
+                sheet
+                    .rows
+                    .iter()
+                    .filter(|row| !readings(&sheet.cell(row, Field::Date).text, Some(order)).is_empty())
+                    .count()
+            };
+            if !is_open {
+                return sheet.invalid(row, Field::Date, question);
+            }
+            let order = if fits(DateOrder::MonthFirst) > fits(DateOrder::DayFirst) { "mdy" } else { "dmy" };
+            sheet.invalid(row, Field::Date, question.assuming(format!("--date-order {order}")))
         })?;
         if let Some(&index) = self.by_id.get(id) {
             let first = &self.entries[index];
@@ -285,13 +324,18 @@ impl<'a> Reader<'a, '_> {
     fn postings(&mut self, row: &'a Row) -> Result<Vec<Posting>, ImportError> {
         let mut postings = Vec::new();
         for field in AMOUNT_FIELDS {
-            let Some((asset, amount)) = self.amount(row, field)? else { continue };
+            let Some((asset, amount, tolerance)) = self.amount(row, field)? else { continue };
             let amount = if field == Field::Credit || self.is_credit(row, amount)? { -amount } else { amount };
             if has_movements(self.sheet) {
-                postings.push(Posting { account: self.account(row, Field::DebitAccount)?, asset, amount });
-                postings.push(Posting { account: self.account(row, Field::CreditAccount)?, asset, amount: -amount });
+                postings.push(Posting { account: self.account(row, Field::DebitAccount)?, asset, amount, tolerance });
+                postings.push(Posting {
+                    account: self.account(row, Field::CreditAccount)?,
+                    asset,
+                    amount: -amount,
+                    tolerance,
+                });
             } else {
-                postings.push(Posting { account: self.account(row, Field::Account)?, asset, amount });
+                postings.push(Posting { account: self.account(row, Field::Account)?, asset, amount, tolerance });
             }
         }
         Ok(postings)
@@ -303,15 +347,24 @@ impl<'a> Reader<'a, '_> {
             return Ok(false);
         }
         let reason = match SIDE.read(&self.sheet.cell(row, Field::Side).text, &self.options.reading) {
-            _ if amount < 0 => "the amount has both a sign and a side. To use only signs, specify --columns side=",
+            _ if amount < 0 && !self.sheet.kept.contains(row.line) => {
+                Question::new("the amount has both a sign and a side")
+                    .answer("--columns side=", "if all credits are negative and all debits positive")
+                    .answer(format!("--keep-rows {}", self.negative_lines()), "if a negative amount reverses its side")
+            }
             Some(is_debit) => return Ok(!is_debit),
-            None => "expected debit or credit",
+            None => "expected debit or credit".into(),
         };
         Err(self.sheet.invalid(row, Field::Side, reason))
     }
 
-    /// Returns the asset and the signed amount in a cell, or `None` if it is blank or zero.
-    fn amount(&mut self, row: &'a Row, field: Field) -> Result<Option<(u32, i128)>, ImportError> {
+    fn negative_lines(&self) -> String {
+        let rows = self.sheet.rows.iter().filter(|row| self.money.figure(row, Field::Amount).is_some_and(|it| it < 0));
+        ranges(&rows.map(|row| row.line).collect::<Vec<_>>())
+    }
+
+    /// Returns the asset, the signed amount and the tolerance of a cell, or `None` if it is blank or zero.
+    fn amount(&mut self, row: &'a Row, field: Field) -> Result<Option<(u32, i128, u32)>, ImportError> {
         let (sheet, cell) = (self.sheet, self.sheet.cell(row, field));
         if has_no_amount(cell) {
             return Ok(None);
@@ -330,7 +383,10 @@ impl<'a> Reader<'a, '_> {
             return Err(invalid(format!("{:?} ends with CR or DR, but {reason}", cell.text).into()));
         }
         let asset = self.money.asset(row, field, money.symbol).map_err(invalid)?;
-        if money.value.places() > asset.scale {
+        if money.is_approximate && asset.scale > APPROXIMATE_PLACES {
+            return Err(invalid(format!("{:?} has too many digits", cell.text).into()));
+        }
+        if money.value.places() > asset.scale || money.is_approximate {
             if !self.options.round {
                 let (text, code, scale) = (&cell.text, &asset.code, asset.scale);
                 let text = format!("{text:?} has more than the {scale} decimal places of {code}: specify --round");
@@ -338,7 +394,10 @@ impl<'a> Reader<'a, '_> {
             }
             self.notes.add(row.line, "rounded");
         }
-        Ok(Some((asset.asset_id, money.signed())))
+        let is_computed =
+            asset.scale <= TOLERANT_SCALE_MAX && (money.is_approximate || money.value.places() > APPROXIMATE_PLACES);
+        let tolerance = if is_computed { unit(APPROXIMATE_PLACES) as u32 } else { 0 };
+        Ok(Some((asset.asset_id, money.signed(), tolerance)))
     }
 
     fn account(&mut self, row: &Row, field: Field) -> Result<AccountIndex, ImportError> {

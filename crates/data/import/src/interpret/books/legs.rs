@@ -11,6 +11,8 @@ pub struct Posting {
     pub account: AccountIndex,
     pub asset: u32,
     pub amount: i128,
+    /// The largest error of an amount that the file gives only approximately, such as a third.
+    pub tolerance: u32,
 }
 
 /// A positive amount that moves from the debit account to the credit account.
@@ -22,9 +24,9 @@ pub struct Leg<Amount = u64> {
     pub amount: Amount,
 }
 
-/// Debits minus credits, for each asset in which they differ.
+/// Debits minus credits, for each asset in which they differ by more than its tolerance, and the tolerances.
 #[derive(Debug, Default)]
-pub struct Imbalance(pub BTreeMap<u32, i128>);
+pub struct Imbalance(pub BTreeMap<u32, i128>, BTreeMap<u32, i128>);
 
 impl Imbalance {
     pub fn of(postings: &[Posting]) -> Self {
@@ -36,7 +38,9 @@ impl Imbalance {
     pub fn add(&mut self, posting: &Posting) {
         let sum = self.0.entry(posting.asset).or_default();
         *sum += posting.amount;
-        if *sum == 0 {
+        let tolerance = self.1.entry(posting.asset).or_default();
+        *tolerance += i128::from(posting.tolerance);
+        if sum.abs() <= *tolerance {
             self.0.remove(&posting.asset);
         }
     }
@@ -56,8 +60,10 @@ pub fn pair(postings: &[Posting], scale: impl Fn(u32) -> u32) -> Vec<Leg<i128>> 
     }
     let mut sums: Vec<_> = sums.into_iter().filter(|(_, (_, sum))| *sum != 0).collect();
     sums.sort_by_key(|((asset, _), (position, _))| (*asset, *position));
-    let mut net: Vec<Posting> =
-        sums.into_iter().map(|((asset, account), (_, amount))| Posting { account, asset, amount }).collect();
+    let mut net: Vec<Posting> = sums
+        .into_iter()
+        .map(|((asset, account), (_, amount))| Posting { account, asset, amount, tolerance: 0 })
+        .collect();
     for postings in net.chunk_by_mut(|one, next| one.asset == next.asset) {
         round(postings, unit(scale(postings[0].asset)));
     }
@@ -98,7 +104,7 @@ fn round(postings: &mut [Posting], unit: i128) {
         errors.push((rounded - posting.amount, index));
         posting.amount = rounded;
     }
-    let excess: i128 = errors.iter().map(|(error, _)| error).sum();
+    let excess: i128 = postings.iter().map(|posting| posting.amount).sum();
     errors.sort_by_key(|(error, _)| error * excess.signum());
     for ((_, index), _) in errors.into_iter().rev().zip(0..excess.abs() / unit) {
         postings[index].amount -= unit * excess.signum();
@@ -112,7 +118,7 @@ mod tests {
     #[test]
     fn legs_have_the_same_effect_as_their_postings() {
         let postings = [(0, 1, 70), (1, 2, -5), (2, 1, -100), (3, 1, 40), (0, 2, 5), (0, 1, -10), (4, 1, 0)];
-        let postings = postings.map(|(account, asset, amount)| Posting { account, asset, amount });
+        let postings = postings.map(|(account, asset, amount)| Posting { account, asset, amount, tolerance: 0 });
         assert!(Imbalance::of(&postings).0.is_empty());
         let legs: Vec<_> =
             pair(&postings, |_| PLACES_MAX).iter().map(|leg| (leg.debit, leg.credit, leg.asset, leg.amount)).collect();

@@ -6,7 +6,7 @@ use counterfoil_client::api;
 
 use crate::base::Question;
 use crate::interpret::books::amounts::{self, Money};
-use crate::interpret::books::assets::{ASSUMED_SCALE, Assets};
+use crate::interpret::books::assets::{ASSUMED_SCALE, Assets, UNKNOWN};
 use crate::map::books::columns::split_currency;
 use crate::map::books::{AMOUNT_FIELDS, BooksOptions, Field, Sheet, is_from_hledger};
 use crate::notation::{DecimalMark, SIGNS, Style, currencies};
@@ -73,7 +73,9 @@ impl<'a> MoneyReader<'a> {
                 let (_, places) = missing
                     .entry(question.text.clone())
                     .or_insert((question.in_cell(row.line, self.sheet.heading(field)), 0));
-                *places = money.value.places().max(*places);
+                if !money.is_approximate {
+                    *places = money.value.places().max(*places);
+                }
             }
         }
         missing
@@ -143,10 +145,10 @@ impl<'a> MoneyReader<'a> {
                 Some(code) => code,
                 None if !is_converted => of_row,
                 None if symbol.is_empty() && (default.is_empty() || default == of_row) => {
-                    return Err(format!(
+                    let text = format!(
                         "the amount was converted from {of_row}: specify --currency with the currency of the books"
-                    )
-                    .into());
+                    );
+                    return Err(Question::new(text).assuming(format!("--currency {UNKNOWN}")));
                 }
                 None => "",
             };
@@ -157,7 +159,7 @@ impl<'a> MoneyReader<'a> {
 /// Adds the decimal places that a missing currency requires to the question about it.
 fn with_places(mut question: Question, places: u32) -> Question {
     if places > ASSUMED_SCALE {
-        question.text = format!("{}. Its amounts have {places} decimal places", question.text);
+        question.text = format!("{}. Its amounts have {places} decimal places; fewer require --round", question.text);
         question.assumption =
             question.assumption.map(|it| it.replace(&format!("={ASSUMED_SCALE}"), &format!("={places}")));
     }

@@ -1,19 +1,23 @@
 //! Turns journal entries into validated transactions, each with a key that stays the same when the file is saved again.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use counterfoil_client::{DerivedIds, api, dates};
 use counterfoil_core::types::{CommandId, Memo};
 use counterfoil_proto::convert::command::command;
 
-use crate::base::{ImportError, LineRemarks, Question, ranges};
+use crate::base::{ImportError, LineRemarks, Question, listed, ranges};
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, Chart};
-use crate::interpret::books::journal::Entry;
+use crate::interpret::books::journal::{Entry, or_skip};
 use crate::interpret::books::keys::{ID_BYTES_MAX, Identity, LABEL_KEY, VOUCHER_KEY};
 use crate::interpret::books::legs::{self, Imbalance, Leg, Posting};
 use crate::map::books::{BooksOptions, Field, Sheet, has_movements, identifier, is_from_hledger};
 use crate::notation::format_finest;
+
+const LAYOUT_ADVICE: &str = ". Each transaction requires both sides. If a column gives the side, specify --columns \
+    side=HEADING and --value 'X=debit;Y=credit'. If a row names both accounts, specify --columns \
+    debit-account=HEADING,credit-account=HEADING";
 
 /// A transaction of the file.
 #[derive(Debug)]
@@ -97,9 +101,39 @@ pub fn build(
     let has_stable_ids = !is_from_hledger(sheet);
     let mut builder = Builder { sheet, chart, assets, options, notes, has_stable_ids, occurrences: HashMap::new() };
     let mut transactions = Vec::with_capacity(entries.len());
-    for entry in entries {
-        let line = entry.line;
-        transactions.extend(builder.build(entry).map_err(|reason| sheet.invalid_line(line, reason))?);
+    let row_count = entries.iter().filter(|it| !it.postings.is_empty()).map(|entry| entry.rows.len()).sum();
+    let numbers_rows = entries.iter().filter(|it| it.rows.len() == 1 && !it.id.is_empty()).count() * 2 > entries.len();
+    let mut reasons = Vec::new();
+    let mut lines = BTreeSet::new();
+    for mut entry in entries {
+        match builder.build(&mut entry) {
+            Ok(transaction) => transactions.extend(transaction),
+            Err(reason) if reason.assumption.is_some() => return Err(sheet.invalid_line(entry.line, reason)),
+            Err(reason) if numbers_rows && entry.postings.len() == 1 => {
+                return Err(sheet.invalid_line(
+                    entry.line,
+                    reason.answer("--columns id=", "if the id column only numbers the rows"),
+                ));
+            }
+            Err(reason) => {
+                reasons.push(format!("line {}: {reason}", entry.line));
+                lines.extend(entry.rows.iter().map(|row| row.line));
+            }
+        }
+    }
+    if !reasons.is_empty() {
+        let mut question = Question::new(listed(reasons, "; "));
+        if lines.len() * 2 > row_count && !has_movements(sheet) {
+            question.text += LAYOUT_ADVICE;
+        }
+        // Without ids, an unbalanced entry includes the rest of its day.
+        let numbers = sheet.columns.of(Field::Voucher).chain(sheet.columns.of(Field::Reference));
+        if let Some(column) = numbers.take(1).find(|_| !sheet.columns.has(Field::Id) && !has_movements(sheet)) {
+            let option = sheet.assign_option("--columns", "id", column);
+            question.text += &format!(". If a column numbers the transactions, assign it, as in {option}");
+            question = question.or_assuming([option]);
+        }
+        return Err(or_skip(sheet, question, lines, row_count));
     }
     transactions.sort_unstable_by_key(|transaction| (transaction.day, transaction.line));
     Ok(transactions)
@@ -119,8 +153,8 @@ struct Builder<'a> {
 impl Builder<'_> {
     /// Builds the transaction for an entry. Returns `None` if the entry changes no balance and has no id. An entry with
     /// an id is kept even then, because it must be compared with what an earlier import recorded under that id.
-    fn build(&mut self, mut entry: Entry<'_>) -> Result<Option<Transaction>, Question> {
-        let (line, day, legs) = (entry.line, entry.day, self.legs(&mut entry)?);
+    fn build(&mut self, entry: &mut Entry<'_>) -> Result<Option<Transaction>, Question> {
+        let (line, day, legs) = (entry.line, entry.day, self.legs(entry)?);
         let has_id = self.has_stable_ids && !entry.id.is_empty();
         if legs.is_empty() {
             self.notes.add(line, "skipped as a transaction that changes no balance");
@@ -194,10 +228,6 @@ impl Builder<'_> {
         }
         let mut assumption = None;
         let advice = match (imbalance.is_exchange(), &self.options.conversion_account) {
-            (false, _) if entry.postings.len() == 1 && !entry.id.is_empty() => {
-                assumption = Some("--columns id=");
-                ". If the id column only numbers the rows, specify --columns id="
-            }
             (false, _) => "",
             (true, account)
                 if entry.ends_by_balance
@@ -212,7 +242,12 @@ impl Builder<'_> {
             }
             (true, Some(name)) => {
                 let account = self.chart.resolve_conversion(name)?;
-                entry.postings.extend(imbalance.0.iter().map(|(&asset, sum)| Posting { account, asset, amount: -sum }));
+                entry.postings.extend(imbalance.0.iter().map(|(&asset, sum)| Posting {
+                    account,
+                    asset,
+                    amount: -sum,
+                    tolerance: 0,
+                }));
                 self.notes.add(entry.line, "balanced through the conversion account");
                 return Ok(());
             }

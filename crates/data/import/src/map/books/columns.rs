@@ -1,12 +1,14 @@
 //! Finds the header of a table, and assigns its columns to fields.
 
+use std::collections::BTreeMap;
+
 use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
-use crate::map::shape::Shape;
-use crate::notation::vocabulary::{BOOKS, text};
-use crate::notation::{looks_like_date, plain};
+use crate::map::shape::{Shape, split_camel_case};
+use crate::notation::vocabulary::{BOOKS, set, text};
+use crate::notation::{looks_like_date, mentions, plain};
 use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
@@ -53,10 +55,17 @@ impl Columns {
         }
         best.settle_shape(mapping);
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
-            let question =
-                Question::new(format!("has the headings {}, but requires {}", headings(), layout.requirement));
-            let suggestions = layout.shapes.iter().filter_map(|shape| best.suggest(table, layout, shape));
-            let options = suggestions.map(|pairs| format!("{} {}", layout.columns_option, argument(&pairs.join(","))));
+            let fields = listed(layout.fields().map(|it| it.1), ", ");
+            let question = Question::new(format!(
+                "has the headings {}, but requires {}. The fields are {fields}",
+                headings(),
+                layout.requirement
+            ));
+            let mut suggestions: Vec<_> =
+                layout.shapes.iter().filter_map(|shape| best.suggest(table, layout, shape)).collect();
+            suggestions.sort_by_key(|pairs| !pairs.iter().any(|pair| pair.starts_with("debit")));
+            let options =
+                suggestions.iter().map(|pairs| format!("{} {}", layout.columns_option, argument(&pairs.join(","))));
             return Err(options.fold(question, |question, option| question.answer(option, "if that is what they hold")));
         }
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
@@ -69,7 +78,11 @@ impl Columns {
         let is_repeated = |pair: &&[(Field, usize)]| pair[0].0 == pair[1].0 && !pair[0].0.allows_several();
         if let Some(pair) = best.fields.windows(2).find(is_repeated) {
             let heading = &header.cell(pair[0].1).text;
-            return Err(Question::new(format!("has several columns named {heading:?}: rename all but one")));
+            let name = layout.fields().find(|it| it.0 == pair[0].0).map_or("", |it| it.1);
+            let question = Question::new(format!("has several columns named {heading:?}"));
+            return Err(pair.iter().fold(question, |question, (_, column)| {
+                question.answer(format!("{} '{name}=#{}'", layout.columns_option, column + 1), "to use this column")
+            }));
         }
         Ok(best)
     }
@@ -77,19 +90,36 @@ impl Columns {
     /// Returns an assignment for each missing field of `shape`, if headings or values suggest columns for all of them.
     fn suggest(&self, table: &Table, layout: &Layout, shape: &[Field]) -> Option<Vec<String>> {
         let rows: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(HEADER_ROWS_MAX).collect();
-        let mut free: Vec<_> = table.rows[self.header]
+        let header = &table.rows[self.header];
+        let is_replaceable = |field| {
+            !shape.contains(&field)
+                && [Field::Account, Field::Debit, Field::Credit, Field::Reference, Field::Memo].contains(&field)
+        };
+        let mut free: Vec<_> = header
             .filled()
-            .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column))
+            .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column || is_replaceable(it.0)))
             .collect();
-        let mut pairs = Vec::new();
-        for (field, name) in layout.fields().filter(|it| shape.contains(&it.0) && !self.has(it.0)) {
-            let keyword = name.split('-').next()?;
-            let fits = |column| fits(field, Values { rows: &rows, column });
-            let named = free.iter().position(|(_, cell)| plain(&cell.text).contains(keyword));
-            let (_, cell) = free.remove(named.or_else(|| free.iter().position(|it| fits(it.0)))?);
-            pairs.push(format!("{name}={}", cell.text.replace(',', " ")));
+        free.sort_by_key(|(column, _)| self.fields.iter().any(|it| it.1 == *column));
+        let mut missing: Vec<_> = layout.fields().filter(|it| shape.contains(&it.0) && !self.has(it.0)).collect();
+        let mut pairs = BTreeMap::new();
+        // Headings are better evidence than values, so they choose first.
+        for is_by_heading in [true, false] {
+            missing.retain(|&(field, name)| {
+                let keywords = set(text(&BOOKS["keywords"][name]));
+                let found = free.iter().position(|&(column, cell)| {
+                    let values = Values { rows: &rows, column };
+                    if is_by_heading {
+                        mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
+                    } else {
+                        fits(field, values)
+                    }
+                });
+                let Some(index) = found else { return true };
+                pairs.insert(field, format!("{name}={}", header::reference(&header.texts(), free.remove(index).0)));
+                false
+            });
         }
-        Some(pairs)
+        missing.is_empty().then(|| pairs.into_values().collect())
     }
 
     pub fn has(&self, field: Field) -> bool {
@@ -174,6 +204,21 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
 /// Returns the columns that an option gives by heading or position.
 pub fn find_all(row: &Row, wanted: &[String]) -> Vec<usize> {
     wanted.iter().filter_map(|wanted| header::find(&row.texts(), wanted)).collect()
+}
+
+/// Returns whether a column's values allow the field that its heading suggests.
+fn is_possible(field: Field, values: Values<'_>) -> bool {
+    match field {
+        Field::Date => values.most(Cell::has_digit),
+        Field::Amount | Field::Debit | Field::Credit => {
+            values.most(|cell| cell.has_digit() && cell.text.matches(char::is_alphabetic).count() <= CURRENCY_CODE_LEN)
+                && !values.are_dates()
+        }
+        _ => {
+            values.cells().count() * 4 > values.rows.len() * 3
+                && !values.cells().any(|cell| cell.text.parse() == Ok(0.0))
+        }
+    }
 }
 
 /// Returns whether a column's values suit a required field. Amounts of postings have signs, or an empty side.

@@ -1,11 +1,13 @@
 //! Accounts for every populated column of a chart of accounts or a journal, and returns the questions that remain.
 
-use crate::base::{Question, argument, lines, ranges};
+use std::collections::HashSet;
+
+use crate::base::{Question, lines, ranges};
 use crate::map::books::columns::find_all;
-use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL};
+use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{RowRole, entry_rows, status_rows, title_or_total};
-use crate::map::books::sheet::{Sheet, is_from_hledger};
+use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger};
 use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
@@ -21,21 +23,50 @@ use crate::notation::vocabulary::{
 use crate::notation::{currencies, mentions, words};
 use crate::read::{Cell, Row};
 
-/// Returns the questions about a chart of accounts. Only an opening balance could be lost from it.
-pub fn of_chart(sheet: &Sheet, settings: &ReadSettings) -> Vec<Question> {
+/// Returns the questions about a chart of accounts, whose unread columns may hold codes, types or opening balances.
+pub fn of_chart(
+    sheet: &Sheet,
+    journal: Option<&Sheet>,
+    settings: &ReadSettings,
+    is_type: impl Fn(&str) -> bool,
+) -> Vec<Question> {
     let rows: Vec<&Row> = sheet.rows.iter().collect();
+    let mut unlisted = HashSet::new();
+    if let Some(journal) = journal {
+        unlisted.extend(journal.rows.iter().flat_map(|row| ACCOUNT_FIELDS.map(|it| identifier(journal.cell(row, it)))));
+    }
+    let used = unlisted.len();
+    for cell in rows.iter().flat_map(|row| [Field::Account, Field::Code, Field::Id].map(|it| sheet.cell(row, it))) {
+        unlisted.remove(identifier(cell));
+    }
     let mut questions = Vec::new();
-    for (name, values) in unread(sheet, &rows, settings) {
-        if !sheet.metadata.contains(&values.column)
-            && shape_of(&name, values) == Shape::Numbers
+    for (name, values) in unread(sheet, &rows, settings).filter(|it| !sheet.metadata.contains(&it.1.column)) {
+        let assign = |field| sheet.assign_option("--account-columns", field, values.column);
+        let ignore = ignore_option(&sheet.header.texts(), values.column);
+        let question = column_question(&name, values).at(sheet.path.display());
+        let is_unique = values.distinct() == values.cells().count();
+        if is_unique && used > 0 && values.cells().filter(|it| unlisted.contains(identifier(it))).count() * 2 >= used {
+            questions.push(
+                question
+                    .answer(assign("code"), "if it holds the codes that the journal uses")
+                    .answer(ignore, "if it does not"),
+            );
+        } else if !sheet.columns.has(Field::Type)
+            && values.most(|cell| is_type(&cell.text) && SIDE.read(&cell.text, settings).is_none())
+        {
+            questions
+                .push(question.answer(assign("type"), "if it holds account types").answer(ignore, "if it does not"));
+        } else if shape_of(&name, values) == Shape::Numbers
             && words(&name).last().is_none_or(|word| word != "id")
             && !is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_IN_BOOKS, &HARMLESS_IN_CHARTS])
         {
-            let question = column_question(&name, values).answer(
-                ignore_option(&sheet.header.texts(), values.column),
-                "if it holds no opening balances, or the journal has them too",
-            );
-            questions.push(question.at(sheet.path.display()));
+            let question = question.answer(ignore, "if it holds no opening balances, or the journal has them too");
+            let may_be_code = is_unique && !sheet.columns.has(Field::Code);
+            questions.push(if may_be_code {
+                question.answer(assign("code"), "if it holds account codes")
+            } else {
+                question
+            });
         }
     }
     questions
@@ -60,16 +91,48 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Void, &VOID), (Field::Side, &SIDE)] {
         for column in sheet.columns.of(field) {
             let values = Values { rows: &status_rows(sheet, &rows, column), column };
-            questions.extend(meanings.questions(&sheet.header.cell(column).text, values, settings));
+            let mut unknown = meanings.questions(&sheet.header.cell(column).text, values, settings);
+            // The entries can only balance if one of the sides is a credit.
+            if let Some(last) = unknown.last_mut().filter(|_| {
+                field == Field::Side && values.cells().all(|it| SIDE.read(&it.text, settings) != Some(false))
+            }) {
+                last.assumption = last.answers.last().map(|answer| answer.option.clone());
+            }
+            questions.extend(unknown);
         }
     }
     questions.extend(AMOUNT_FIELDS.iter().filter_map(|field| of_scale(sheet.heading(*field), settings)));
+    questions.extend(of_total_currency(sheet, is_foreign));
     questions.extend(of_virtual_postings(sheet));
     questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
     let lines = ranges(&concealed.map(|row| row.line).filter(|line| !sheet.kept.contains(*line)).collect::<Vec<_>>());
     let located = questions.into_iter().map(|question| question.at(sheet.path.display()));
     located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
+}
+
+/// Asks about a currency that only totals or balances show.
+fn of_total_currency(sheet: &Sheet, is_foreign: impl Fn(&str) -> bool) -> Option<Question> {
+    let mut seen = HashSet::new();
+    for row in &sheet.rows {
+        let is_total = title_or_total(sheet, row) == Some(RowRole::Total);
+        for field in AMOUNT_FIELDS.into_iter().filter(|_| is_total).chain([Field::Balance]) {
+            let Some(codes) = currencies::in_heading(&sheet.cell(row, field).text) else { continue };
+            if seen.insert(codes) && is_foreign(codes) {
+                let code = codes.split(' ').next()?;
+                let skip = if is_total { format!("--skip-rows {}", row.line) } else { "--columns balance=".to_owned() };
+                let question =
+                    Question::new(format!("is in {code}, but the amounts would be posted in another currency"));
+                return Some(
+                    question
+                        .in_cell(row.line, sheet.heading(field))
+                        .answer(format!("--currency {code}"), "if the amounts are in that currency too")
+                        .answer(skip, "if they are not"),
+                );
+            }
+        }
+    }
+    None
 }
 
 /// Asks about hledger's unbalanced virtual postings, whose accounts are in parentheses.
@@ -159,10 +222,19 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         Shape::Labels if Shape::of(name, Values { rows: &entries, ..values }) == Shape::Text => Shape::Text,
         shape => shape,
     };
-    let has_sides = !sheet.columns.has(Field::Debit)
+    let has_sides = !sheet.columns.has(Field::Debit) && !sheet.columns.has(Field::Side) && are_sides(values);
+    let is_signed = || {
+        values.rows.iter().any(|row| {
+            let text = &sheet.cell(row, Field::Amount).text;
+            text.contains(['-', '−', '(']) || text.to_uppercase().ends_with("CR")
+        })
+    };
+    // Postings without signs cannot balance unless some column gives their sides.
+    let may_have_sides = sheet.columns.has(Field::Amount)
         && !sheet.columns.has(Field::Side)
-        && values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some());
-    let is_signed = || values.rows.iter().any(|row| sheet.cell(row, Field::Amount).text.contains(['-', '(']));
+        && !has_movements(sheet)
+        && values.distinct() == 2
+        && !(0..sheet.header.cells.len()).any(|column| are_sides(Values { column, ..values }));
     let is_foreign = |row: &&Row| {
         sheet.has_no_currency(row, options)
             || currencies::of_label(&row.cell(values.column).text)
@@ -176,6 +248,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         }
         () if mentions(&heading, &UNPOSTED) => return None,
         () if has_sides && !is_signed() => &["side"],
+        () if may_have_sides && !is_signed() => &["side", "status"],
         () if may_exclude_entries(&heading, shape, values) => &["status"],
         () if shape == Shape::Currencies && values.rows.iter().any(is_foreign) => &["currency"],
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
@@ -188,7 +261,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],
             Shape::Flags => &["status", "void"],
-            Shape::Labels | Shape::Units | Shape::References => &["status", "currency", "id", "memo"],
+            Shape::Labels | Shape::Units | Shape::References => &["status", "currency", "id", "memo", "account-type"],
         },
     };
     let mut question = column_question(&reference(&sheet.header.texts(), values.column), values);
@@ -197,19 +270,28 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             || **offer == "status"
             || JOURNAL.fields().any(|it| it.1 == **offer && !sheet.columns.has(it.0))
     };
-    for field in offers.iter().filter(is_open).filter(|_| !name.is_empty()) {
-        let option = argument(&format!("{field}={}", name.replace(',', " ")));
+    for field in offers.iter().filter(is_open) {
         let advice = match *field {
             "status" => ENTRY_STATUS.preview(values, settings),
+            "side" => SIDE.preview(values, settings),
             "void" => VOID.preview(values, settings),
             "date" => date_advice(values, settings).to_owned(),
             _ => String::new(),
         };
         let condition = format!("if it holds {}{advice}", text(&OFFERS["books"][*field]));
-        question = question.answer(format!("--columns {option}"), condition);
+        question = question.answer(sheet.assign_option("--columns", field, values.column), condition);
     }
     // The later questions depend on the sides and the currencies.
-    let sides = question.assumption.clone().filter(|_| offers == ["side"] || offers == ["currency"]);
     let ignore = ignore_option(&sheet.header.texts(), values.column);
-    Some(or_ignore(question, ignore.clone()).assuming(sides.unwrap_or(ignore)))
+    let first = question.assumption.clone();
+    let question = or_ignore(question, ignore);
+    Some(match (offers, first) {
+        (["side", ..] | ["currency"], Some(option)) => question.assuming(option),
+        (["void" | "date"], option) => question.or_assuming(option),
+        _ => question,
+    })
+}
+
+fn are_sides(values: Values<'_>) -> bool {
+    values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some())
 }

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, list};
+use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, argument, list, ranges};
 use crate::map::books::columns::{Columns, Mapping, add_missing_header, assign, has_positions, normalized};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
+use crate::map::header::reference;
 use crate::map::settings::Numbers;
 use crate::notation::vocabulary::JOURNAL_TOTALS;
 use crate::notation::{currencies, plain};
@@ -91,7 +92,8 @@ impl Sheet {
         skipped.report(&file.path, notes);
         notes.extend(rows.is_empty().then(|| format!("{}: has no rows below the header", file.path.display())));
         if table.separator.is_some() {
-            check_widths(&rows, header.cells.len()).map_err(in_file)?;
+            let scope = if is_main { String::new() } else { format!("{name}:") };
+            check_widths(&rows, header.cells.len(), &scope).map_err(in_file)?;
         }
 
         let wanted: Vec<String> = options.metadata.iter().map(|heading| plain(heading)).collect();
@@ -179,6 +181,11 @@ impl Sheet {
         &self.cell(&self.header, field).text
     }
 
+    /// Returns `option` with the value that assigns a column to a field.
+    pub fn assign_option(&self, option: &str, field: &str, column: usize) -> String {
+        format!("{option} {}", argument(&format!("{field}={}", reference(&self.header.texts(), column))))
+    }
+
     /// Returns which of several joined exports a line belongs to.
     pub fn export_of(&self, line: usize) -> usize {
         self.joints.partition_point(|joint| *joint < line)
@@ -235,10 +242,13 @@ fn mapping(file: &InputFile, layout: &Layout) -> Result<Mapping, ImportError> {
 
 /// Fails for a row with extra fields, because an unquoted separator, as in `1,200.00`, shifts its values. Blank extra
 /// fields are accepted if every row has them.
-fn check_widths(rows: &[Row], expected: usize) -> Result<(), Question> {
+fn check_widths(rows: &[Row], expected: usize, scope: &str) -> Result<(), Question> {
     let usual = rows.iter().map(|row| row.cells.len()).filter(|len| *len >= expected).min().unwrap_or(expected);
     let is_too_wide = |row: &&Row| row.cells.len() > usual || !row.cells.iter().skip(expected).all(Cell::is_blank);
-    rows.iter().find(is_too_wide).map_or(Ok(()), |row| Err(row.too_wide(expected)))
+    let Some(row) = rows.iter().find(is_too_wide) else { return Ok(()) };
+    let lines = ranges(&rows.iter().filter(is_too_wide).map(|row| row.line).collect::<Vec<_>>());
+    let skip = format!("--skip-rows {}", argument(&format!("{scope}{lines}")));
+    Err(row.too_wide(expected).answer(skip, "to import the books without these rows"))
 }
 
 /// Returns whether a file has one row per movement, not one per posting.
