@@ -300,3 +300,12 @@ async fn free_stock_does_not_get_the_price_of_other_rows() {
     let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
     assert!(report.contains("10.00 in the files, 10.00 in the ledger"), "{report}");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_price_has_one_column_and_can_give_a_new_item_its_unit() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    firm.stops("--columns price=A --columns price=B --items", "Part,A,B\nSand,1,2\n", "a second column");
+    firm.import("--items", "Part,Price per kg\nSand,2.50\n");
+    assert_eq!(firm.table("production item list", "item,unit"), ["Sand,kg"]);
+    firm.stops("--stock", "Part,Qty,Price per kg\nLime,4,2.50\n", "--value 'per kg=unit'");
+}

@@ -272,7 +272,8 @@ impl<'a> FileReader<'a, '_> {
             )).assuming(format!("--table {all}")));
         }
         let (mut sections, mut remarks) = (Vec::new(), Vec::new());
-        for (number, (sheet, block)) in (1..).zip(blocks) {
+        for (number, (sheet, mut block)) in (1..).zip(blocks) {
+            block.replace_values(sheet.settings);
             let (first, last) = (block.header.line.max(1), block.rows.last().map_or(block.header.line, |row| row.line));
             let table = if count > 1 { format!(", table {number}") } else { String::new() };
             let title = format!("{}{table}, lines {first}-{last}", self.source_label(sheet));
@@ -286,7 +287,7 @@ impl<'a> FileReader<'a, '_> {
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
             self.report.tables.push(describe(&title, &columns));
             movements::check(&columns, &typical, sheet)?;
-            self.questions.extend(of_columns(&columns, &typical, self.options)?);
+            self.questions.extend(of_columns(&columns, &typical, self.options, count == 1)?);
             if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
                 self.questions.extend(of_titles(&columns, &sheet.titles, &self.options.currency));
             }

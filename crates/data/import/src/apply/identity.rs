@@ -81,7 +81,7 @@ pub fn is_made(asset: &api::Asset) -> bool {
 
 /// Returns the scale of a new part's asset. Parts in kg, m or l get at least 3 places, because the scale is permanent
 /// and a later file may use grams, for example.
-fn new_scale(part: &Part) -> u32 {
+pub fn new_scale(part: &Part) -> u32 {
     let has_thousandths = ["kg", "m", "l"].iter().any(|unit| part.unit.eq_ignore_ascii_case(unit));
     let exported = part.settings.as_ref().and_then(|settings| settings.scale);
     part.places.max(exported.unwrap_or(if has_thousandths { 3 } else { 0 }))

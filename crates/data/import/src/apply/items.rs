@@ -105,6 +105,9 @@ impl Item<'_> {
         if let Some(reorder_point) = part.reorder_point {
             item.reorder_point = self.units(reorder_point)?;
         }
+        if let Some(safety_stock) = part.safety_stock {
+            item.safety_stock = self.units(safety_stock)?;
+        }
         item.lead_days = part.lead_days.unwrap_or(item.lead_days);
         item.phantom |= part.kit;
         Ok(item)

@@ -7,13 +7,30 @@ use counterfoil_core::command::Units;
 use counterfoil_core::production::UnitError;
 use counterfoil_core::types::UnitName;
 
-use crate::apply::identity::Parts;
+use crate::apply::identity::{Parts, new_scale};
 use crate::apply::known::LedgerState;
-use crate::base::ImportError;
+use crate::base::{ImportError, Question};
 use crate::interpret::conversion::Converter;
-use crate::interpret::prices::Price;
+use crate::map::value_option;
+
 use crate::interpret::{Catalogue, Part, PartKey};
 use crate::notation::is_measure;
+
+/// Gives a new part that the files price but do not count the unit of its price, such as kg.
+pub fn adopt_price_units(catalogue: &mut Catalogue, parts: &mut Parts, known: &LedgerState) {
+    for (key, part) in &mut catalogue.parts {
+        let is_open = part.unit.is_empty()
+            && !part.is_pieces
+            && part.stock.is_empty()
+            && (catalogue.boms.is_empty() || part.only_in_stock.is_some());
+        if is_open && !known.assets.contains_key(&parts.ids[key]) && part.prices().all(|price| is_measure(&price.unit))
+        {
+            let unit = part.prices().next().map(|price| price.unit.clone());
+            part.unit = unit.unwrap_or_default();
+            parts.scales.insert(key.clone(), new_scale(part));
+        }
+    }
+}
 
 /// Converts the catalogue's quantities in place. Fails if a unit is unknown or a conversion is not exact.
 pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Result<(), ImportError> {
@@ -67,21 +84,25 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
         if units.stock.as_str().is_empty() {
             units.stock = UnitName::cut(&part.unit);
         }
-        convert_prices(part, &units, parts.scales[key]).map_err(|reason| invalid(&part.name, reason))?;
+        convert_prices(part, &units, parts.scales[key])
+            .map_err(|question| ImportError::Questions(vec![question.at(&part.name)]))?;
     }
     Ok(())
 }
 
 /// Converts each price that names a unit, such as 21.00 per reel, to a price for a quantity in the stock unit.
-fn convert_prices(part: &mut Part, units: &Units, scale: u32) -> Result<(), String> {
+fn convert_prices(part: &mut Part, units: &Units, scale: u32) -> Result<(), Question> {
+    let has_no_unit = units.stock.as_str().is_empty() && !part.is_pieces;
     for price in part.prices().filter(|price| !price.unit.is_empty()) {
         let to = Converter { from: &price.unit, units: units.clone(), scale: u8::try_from(scale).unwrap_or(u8::MAX) };
         price.per = to.quantity(price.per).map_err(|_| {
-            let Price { amount, unit, .. } = &*price;
-            format!(
-                "costs {price}, but the size of a {unit} is unknown. Write the quantity instead, as in {amount}/100, or \
-                 import the part without this price first and run `production item describe` with --conversion {unit}=100"
-            )
+            let unit = &price.unit;
+let basis = format!("per {unit}");
+let mut question = Question::new(format!(
+                "costs {price}, but the size of a {unit} is unknown. If every {unit} holds 100, specify {}. An existing \
+                 item can get its own size from `production item describe` with --conversion {unit}=100", value_option(&basis, "100")));
+if has_no_unit { question = question.answer(value_option(&basis, "unit"), format!("if such parts are counted in {unit}")); }
+question.answer("--columns price=", "to import the parts without prices")
         })?;
         price.unit.clear();
     }

@@ -1,6 +1,6 @@
 //! Parses the cells of a row: quantities, units, prices, flags and dates.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 
 use counterfoil_client::dates;
 
@@ -9,7 +9,7 @@ use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
 use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::numbers::without_excess_places;
-use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, folded};
+use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, TOTALS, folded};
 use crate::notation::{
     DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, format_finest, readings,
     today, units, words,
@@ -29,6 +29,7 @@ const NUMERIC: &[Field] = &[
     Field::Price,
     Field::LineTotal,
     Field::Minimum,
+    Field::SafetyStock,
     Field::Times,
     Field::Output,
     Field::Loss,
@@ -52,6 +53,10 @@ pub struct Reader<'a> {
     /// Each line that names a currency, with the currency codes that its text can mean. A row without a currency uses
     /// that of the nearest such line above it.
     listed_currencies: Vec<(usize, String)>,
+    /// The first line on which a price or a total shows each currency.
+    cell_currencies: BTreeMap<&'static str, usize>,
+    /// Whether a line total gives the price of a row that has none.
+    derives_prices: bool,
     style: Style,
     /// The names, numbers and positions to which an alternate can refer.
     parts: HashSet<String>,
@@ -80,7 +85,38 @@ impl<'a> Reader<'a> {
         let cells = rows().filter(|_| columns.has(Field::AlternateFor)).flat_map(|row| columns.used(row));
         let names = cells.filter(|(field, cell)| (field.is_text() || *field == Field::ItemNumber) && !cell.is_blank());
         let parts = names.map(|(_, cell)| cell.text.clone()).collect();
-        Self { columns, sheet, currency, other_currencies, listed_currencies, style, parts, dates }
+        let mut cell_currencies = BTreeMap::new();
+        for row in rows() {
+            let is_total = row.cells.iter().any(|cell| TOTALS.contains(&folded(&cell.text)));
+            let amounts = [Field::Price, Field::LineTotal].map(|field| columns.cell(row, field));
+            for cell in row.cells.iter().filter(|_| is_total).chain(amounts).filter(|cell| cell.has_digit()) {
+                if let Some(codes) = currencies::in_heading(&cell.text) {
+                    cell_currencies.entry(codes).or_insert(row.line);
+                }
+            }
+        }
+        // In a nested list, a total may cover several assemblies. A bare `Total` may be a quantity.
+        let is_nested = columns.has_any(&[Field::Level, Field::Times, Field::TotalQuantity])
+            || rows().any(|row| evidence::position(columns.text(row, Field::ItemNumber)).contains('.'));
+        let total = columns.name(Field::LineTotal);
+        let is_money = !TOTALS.contains(&folded(&total))
+            || currencies::in_heading(&total).is_some()
+            || !cell_currencies.is_empty();
+        let is_only_cost =
+            columns.kind == Kind::Bill && is_money && !columns.header.is_declined(Field::Price, sheet.settings);
+        let derives_prices = !(is_nested && columns.kind == Kind::Bill) && (columns.has(Field::Price) || is_only_cost);
+        Self {
+            columns,
+            sheet,
+            currency,
+            other_currencies,
+            cell_currencies,
+            derives_prices,
+            listed_currencies,
+            style,
+            parts,
+            dates,
+        }
     }
 
     fn heading(&self, field: Field) -> Option<&Heading> {
@@ -235,13 +271,18 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the field that gives a row's price: the line total, if the user assigned it and no unit price, or if
-    /// stock has a value but no unit price.
+    /// the row has only a total.
     pub fn price_field(&self, row: &Row) -> Field {
         let columns = self.columns;
         let is_chosen = columns.is_chosen(Field::LineTotal) && !columns.is_chosen(Field::Price);
-        let is_missing =
-            columns.kind == Kind::Stock && columns.has(Field::Price) && !columns.cell(row, Field::Price).has_digit();
-        if is_chosen || is_missing && columns.cell(row, Field::LineTotal).has_digit() {
+        let is_missing = self.derives_prices && !columns.cell(row, Field::Price).has_digit();
+        if is_chosen
+            || is_missing
+                && columns
+                    .cell(row, Field::LineTotal)
+                    .text
+                    .contains(|it| matches!(it, '1'..='9') || it == '0' && columns.kind == Kind::Stock)
+        {
             Field::LineTotal
         } else {
             Field::Price
@@ -260,7 +301,11 @@ impl<'a> Reader<'a> {
         let is_open = named.iter().flatten().all(|codes| codes.contains(' '));
         let implied =
             self.other_currencies.first().copied().filter(|_| is_open && self.other_currencies.iter().all(is_foreign));
-        let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied) else { return Ok(()) };
+        let is_bare = named.iter().all(Option::is_none) && self.cell_currencies.keys().all(is_foreign);
+        let elsewhere = self.cell_currencies.first_key_value().filter(|_| is_bare && implied.is_none());
+        let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied).or(elsewhere.map(|it| *it.0)) else {
+            return Ok(());
+        };
         let (code, used) = (codes.split(' ').next().unwrap_or_default(), self.currency);
         let ignore = self.columns.ignore_option(field);
         let option = if currencies::of_price(code).is_some() {
@@ -268,8 +313,13 @@ impl<'a> Reader<'a> {
         } else {
             value_option(codes, "CODE")
         };
-        let reason = format!("is in {code} but the import uses {used}: specify {option}, or {ignore}");
-        Err(self.columns.invalid(row, field, reason).assuming(ignore))
+        let source = elsewhere.map(|(_, line)| format!(", like the amount in line {line},")).unwrap_or_default();
+        let reason = format!("is in {code}{source} but the import uses {used}: specify {option}, or {ignore}");
+        Err(self
+            .columns
+            .invalid(row, field, reason)
+            .assuming(ignore)
+            .or_assuming(option.starts_with("--currency").then_some(option)))
     }
 
     /// Reads the price, and the quantity and unit that it is for.
@@ -317,6 +367,18 @@ impl<'a> Reader<'a> {
         (fact.price, fact.price_per) =
             (Some(self.discounted(row, price.value)?), count.filter(|count| *count != Decimal::ONE));
         fact.price_unit = Some(units::canonical(&unit)).filter(|unit| *unit != fact.unit).unwrap_or_default();
+        match self.sheet.settings.meaning(&format!("per {}", fact.price_unit)) {
+            Some("unit") if fact.unit.is_empty() && !fact.is_pieces => fact.unit = std::mem::take(&mut fact.price_unit),
+            Some("unit") | None => {}
+            Some(size) => {
+                let per = Decimal::read(size).ok().and_then(|it| it.times(count.unwrap_or(Decimal::ONE)));
+                fact.price_per = Some(
+                    per.filter(|it| !it.is_zero())
+                        .ok_or((field, format!("{size:?} (from --value) is not a quantity")))?,
+                );
+                fact.price_unit.clear();
+            }
+        }
         Ok(())
     }
 
@@ -465,7 +527,12 @@ impl<'a> Reader<'a> {
             description: columns.cell(row, Field::Description).text.clone(),
             counted: value.filter(|_| columns.kind == Kind::Stock),
             minimum: self.number(row, Field::Minimum, &unit)?,
-            location: text(Field::Location),
+            safety_stock: self.number(row, Field::SafetyStock, &unit)?,
+            location: if columns.header.locations.is_empty() {
+                text(Field::Location)
+            } else {
+                columns.name(Field::Quantity)
+            },
             lot: text(Field::Lot),
             expiry: self.expiry(row)?,
             is_blocked: columns.kind == Kind::Stock && self.is_blocked(row)?,

@@ -64,6 +64,7 @@ pub struct PartRow {
     pub counted: Option<Decimal>,
     /// The reorder point.
     pub minimum: Option<Decimal>,
+    pub safety_stock: Option<Decimal>,
     pub location: String,
     pub lot: String,
     /// The last day of use, in days since 1970-01-01.

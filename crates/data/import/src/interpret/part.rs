@@ -24,6 +24,7 @@ pub struct Part {
     pub cost: Option<Price>,
     /// The stock level at which the part is reordered.
     pub reorder_point: Option<Decimal>,
+    pub safety_stock: Option<Decimal>,
     /// The lead time in working days, from a row that names no supplier.
     pub lead_days: Option<u32>,
     /// The settings in an exported item list.
@@ -139,7 +140,7 @@ impl Part {
         let stock = self.stock.iter_mut().flat_map(|it| [&mut it.quantity, &mut it.blocked]);
         let offers = self.offers.iter_mut().flat_map(|it| [&mut it.minimum, &mut it.multiple, &mut it.price_from]);
         let settings = self.settings.iter_mut().flat_map(ItemSettings::quantities);
-        stock.chain(offers.flatten()).chain(settings).chain(&mut self.reorder_point)
+        stock.chain(offers.flatten()).chain(settings).chain(&mut self.reorder_point).chain(&mut self.safety_stock)
     }
 
     /// Returns whether the stock's prices count. If they are all zero, they stand for "unknown".
@@ -198,6 +199,7 @@ impl Part {
         Self {
             cost: price.filter(|_| !(is_listed && offer.is_some())),
             reorder_point: row.minimum,
+            safety_stock: row.safety_stock,
             lead_days: row.lead_days.filter(|_| offer.is_none()),
             settings: export.and_then(|export| export.settings.clone()),
             currency: export.and_then(|export| export.currency.clone()),
@@ -227,9 +229,13 @@ impl Part {
         }
         self.places = new.quantities().map(|it| it.places()).fold(self.places, u32::max).max(new.places);
         // Each row of stock has its own price. The first one is the standard cost, unless another list gives one.
-        let is_settled = !new.stock.is_empty() && self.cost.is_some();
+        let is_settled = self
+            .cost
+            .as_ref()
+            .is_some_and(|cost| !new.stock.is_empty() || new.cost.as_ref().is_some_and(|it| it.is_same_rate(cost)));
         agree("costs", &mut self.cost, new.cost.filter(|_| !is_settled)).map_err(or_without("price"))?;
         agree("has reorder point", &mut self.reorder_point, new.reorder_point).map_err(or_without("minimum"))?;
+        agree("has safety stock", &mut self.safety_stock, new.safety_stock).map_err(or_without("safety-stock"))?;
         agree("has lead time", &mut self.lead_days, new.lead_days).map_err(or_without("lead-time"))?;
         agree("is priced in", &mut self.currency, new.currency)?;
         if self.settings.is_some() && new.settings.is_some() && self.settings != new.settings {

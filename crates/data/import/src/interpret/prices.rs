@@ -51,6 +51,12 @@ impl Price {
         format!("has the price {self}, which is out of range")
     }
 
+    /// Returns whether two prices are equal per unit, like 10 for 4 and 5 for 2.
+    pub fn is_same_rate(&self, other: &Self) -> bool {
+        self.unit == other.unit
+            && self.amount.times(other.per).is_some_and(|it| Some(it) == other.amount.times(self.per))
+    }
+
     /// Returns the price of one whole unit with `places` decimal places, and whether that is exact.
     pub fn per_unit(&self, places: u32) -> Result<(u64, bool), String> {
         let fits = |(price, is_exact): (u128, bool)| Some((i64::try_from(price).ok()?.unsigned_abs(), is_exact));

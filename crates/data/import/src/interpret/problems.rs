@@ -4,18 +4,37 @@ use std::collections::BTreeMap;
 
 use crate::base::{Answer, Question, argument, listed, ranges};
 use crate::interpret::cells::{Invalid, Reader};
-use crate::map::{Field, IDENTITY, Sheet};
+use crate::map::{Field, IDENTITY, Sheet, value_option};
 use crate::notation::{units, words};
 use crate::read::{Cell, Row};
 
 /// The answer that imports a doubtful row. [`row_questions`] adds the lines.
 pub const KEEP_ROWS: &str = "--keep-rows";
 
+/// The answer that replaces an unreadable cell. It has placeholders, so [`row_questions`] moves it into the text.
+pub const REPLACE_VALUE: &str = "--value TEXT=NUMBER";
+/// The answers to an ambiguous number and to an ambiguous date.
+const NOTATIONS: [[(&str, &str); 2]; 2] = [
+    [("--decimal point", "if 1,234 is a whole number"), ("--decimal comma", "if 1.234 is a whole number")],
+    [("--date-order dmy", "if the day comes first"), ("--date-order mdy", "if the month comes first")],
+];
+
 /// Returns the question about an invalid cell. `first_name` is the first line that names a part.
 pub fn cell_question(reader: &Reader<'_>, row: &Row, (field, reason): Invalid, first_name: usize) -> Question {
     let columns = reader.columns;
     let header = &columns.header;
-    let question = columns.invalid(row, field, reason);
+    let notation = NOTATIONS.into_iter().find(|it| reason.contains(&format!("specify {}", it[0].0)));
+    let mut question = columns.invalid(row, field, reason);
+    if let Some(answers) = notation {
+        return answers.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition));
+    }
+    if field == Field::Unit {
+        let option = value_option(columns.text(row, field), "pack");
+        return question.answer(option, "if the quantity counts such packs; or name another unit, such as pcs");
+    }
+    if field.is_figure() {
+        question = question.answer(REPLACE_VALUE, "");
+    }
     let Some(column) = columns.column(field).filter(|_| field != reader.quantity_field()) else { return question };
     if field == Field::Loss && reader.figure(row, field).is_some() {
         return question
@@ -23,7 +42,8 @@ pub fn cell_question(reader: &Reader<'_>, row: &Row, (field, reason): Invalid, f
             .answer(header.assign_option(Field::Loss, column), "if 5 means 5%");
     }
     if !IDENTITY.contains(&field) {
-        return question.answer(header.ignore_option(column), "if every row is correct without that column");
+        return question
+            .answer(header.ignore_option(column), format!("to import all rows without their {}", field.name()));
     }
     // The row may name its part in a column that was not recognized, or be another size of the part above it.
     let is_name = |column: &&usize| is_text(row.cell(**column)) && !row.cell(**column).text.contains("://");
@@ -64,6 +84,11 @@ pub fn row_questions(problems: &[(usize, Question)], sheet: &Sheet<'_>) -> Vec<Q
         let lines = ranges(&lines);
         let mut question = Question::new(listed(reasons, "; "));
         for Answer { option, condition } in answers {
+            if option == REPLACE_VALUE {
+                question.text +=
+                    &format!(". {REPLACE_VALUE} replaces the text of such a cell, and --value TEXT= empties it");
+                continue;
+            }
             let option = if option == KEEP_ROWS { sheet.option(option, &lines) } else { option.clone() };
             question = question.answer(option, condition);
         }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
-use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
+use crate::interpret::problems::{KEEP_ROWS, REPLACE_VALUE, cell_question, is_text};
 use crate::interpret::sections::{self, Section};
 use crate::interpret::tree;
 use crate::map::shape::is_harmless_heading;
@@ -437,9 +437,13 @@ impl<'a> Classifier<'a, '_> {
             Err((_, reason)) if !cell.has_digit() && !words::is_formula_error(&cell.text) => reason,
             other => return Ok(other?),
         };
-        let question = Question::new(format!(", {}: {reason}", self.columns.name(field)));
+        let mut question = Question::new(format!(", {}: {reason}", self.columns.name(field)));
+        if self.columns.kind == Kind::Stock {
+            question = question.answer("--missing-quantity 0", "if none is in stock");
+        }
+        question = question.answer("--missing-quantity 1", "if each is one piece");
         let value =
-            missing.ok_or_else(|| Stop::Row(question.answer("--missing-quantity 1", "if each is one piece")))?;
+            missing.ok_or(Stop::Row(if cell.is_blank() { question } else { question.answer(REPLACE_VALUE, "") }))?;
         self.remarks.add(row.line, format!("quantity {value} from --missing-quantity"));
         Ok(Some(Number { value, unit: String::new() }))
     }

@@ -286,6 +286,14 @@ impl<'a> Choice<'a> {
                 self.remove(candidate);
             }
         }
+        // A number is no unit, and a location's id from another program could match an unrelated account.
+        let ids =
+            self.of(Field::Location).into_iter().filter(|it| lookup("stock-otherwise", &self.key(it.column)).is_some());
+        for candidate in ids.chain(self.of(Field::Unit)).collect::<Vec<_>>() {
+            if self.values(candidate.column).all(|it| it.has_digit() && !it.text.contains(char::is_alphabetic)) {
+                self.remove(candidate);
+            }
+        }
         let is_flag = |cell: &Cell| cell.text.len() > 1 && words::flag(&cell.text).is_some();
         for candidate in IDENTITY.iter().chain([&Field::ParentName]).flat_map(|it| self.of(*it)).collect::<Vec<_>>() {
             if self.values(candidate.column).all(is_flag) && candidate.field != Field::PartId {
@@ -303,7 +311,6 @@ impl<'a> Choice<'a> {
             let is_number = candidate.field == Field::Number
                 && self.kind != Kind::Bill
                 && !self.has(&[Field::Number, Field::MakerNumber])
-                && !values.most(evidence::is_number)
                 && self.best(Field::Name).is_some_and(|name| values.determine(name.column));
             if is_unnamed || is_number {
                 self.fix(candidate);
@@ -397,7 +404,10 @@ impl<'a> Choice<'a> {
         }
         for candidate in self.of(Field::Number).into_iter().filter(|candidate| candidate.rank == WEAK_NUMBER_RANK) {
             let is_alone = self.columns(IDENTITY).iter().all(|column| *column == candidate.column);
+            // In a flat bill of materials, short ids are positions. Elsewhere other rows and files refer to them.
+            let is_id = self.key(candidate.column).ends_with("id") && (self.kind != Kind::Bill || self.has(PARENTS));
             if !is_alone
+                && !is_id
                 && self.values(candidate.column).cells().any(|cell| is_short(cell) && evidence::is_number(cell))
             {
                 self.remove(candidate);

@@ -29,6 +29,8 @@ pub struct Header {
     pub chosen: Vec<(Field, usize)>,
     /// The columns that the user excluded.
     pub dismissed: Vec<usize>,
+    /// The columns that each hold the stock of the location that their heading names.
+    pub locations: Vec<usize>,
     pub candidates: Vec<Candidate>,
     /// The number of columns that were recognized or assigned by their headings.
     pub known: usize,
@@ -72,6 +74,13 @@ impl Header {
         self.chosen.iter().copied().chain(self.candidates.iter().map(|it| (it.field, it.column)))
     }
 
+    /// Returns whether the user excluded a field or one of its columns.
+    pub fn is_declined(&self, field: Field, settings: &ReadSettings) -> bool {
+        let mut dismissed = self.dismissed.iter().filter_map(|column| self.headings.get(*column));
+        settings.columns.0.iter().any(|it| it.0 == field && it.1.is_empty())
+            || dismissed.any(|heading| heading.meanings.iter().any(|it| it.0 == field))
+    }
+
     /// Returns the headings as a row.
     pub fn row(&self) -> Row {
         Row { line: self.line, cells: self.names.iter().map(|name| Cell::text(name)).collect(), is_hidden: false }
@@ -110,6 +119,13 @@ impl Header {
         let mut dismissed: Vec<usize> = candidates.iter().filter(is_unwanted).map(|it| it.column).collect();
         dismissed.extend(settings.ignored_columns.iter().filter_map(|wanted| find(&names, wanted)));
         dismissed.extend(programs::order_columns(&plain_names));
+        let is_location = |it: &usize| kind == Kind::Stock && settings.meaning(&names[*it]) == Some("location");
+        let locations: Vec<usize> = (0..names.len()).filter(is_location).collect();
+        if let Some(first) = locations.first() {
+            chosen.retain(|it| it.0 != Field::Quantity);
+            chosen.insert(0, (Field::Quantity, *first));
+            dismissed.extend(&locations);
+        }
         // A price and a line total that disagree are settled by ignoring one of them.
         let is_ignored = |column| settings.ignored_columns.iter().any(|wanted| find(&names, wanted) == Some(column));
         chosen.retain(|it| !(matches!(it.0, Field::Price | Field::LineTotal) && is_ignored(it.1)));
@@ -151,6 +167,7 @@ impl Header {
             program,
             chosen,
             dismissed,
+            locations,
             candidates,
             known: known.len(),
             is_complete,

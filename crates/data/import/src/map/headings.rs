@@ -3,7 +3,8 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{FILLERS, HEADINGS, PER, entries, folded, groups, set};
+use crate::notation::vocabulary::{ESTIMATES, FILLERS, HEADINGS, PER, entries, folded, groups, set};
+use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, is_east_asian, mentions, units};
 
 /// Defines `Field`, and `FIELDS` with the name of each field in options, reports and the vocabulary.
@@ -68,6 +69,7 @@ fields! {
     LossFraction = "loss-fraction",
     Currency = "currency",
     Minimum = "minimum",
+    SafetyStock = "safety-stock",
     Unit = "unit",
     Optional = "optional",
     /// Flags that mark a part as not placed, or as placed.
@@ -174,6 +176,12 @@ impl Field {
         matches!(self, Self::Status | Self::Blocked | Self::Placed | Self::NotPlaced)
     }
 
+    /// Returns whether the field holds a number or a date that `--value` can replace.
+    pub fn is_figure(self) -> bool {
+        use Field::*;
+        matches!(self, Quantity | Price | PricePer | LineTotal | Minimum | SafetyStock | OrderMinimum | Expiry)
+    }
+
     /// Returns whether the field is plain text, so that an addition to its heading cannot change how it is read.
     pub fn is_text(self) -> bool {
         use Field::*;
@@ -252,6 +260,15 @@ impl Heading {
         if heading.meanings.is_empty() {
             heading.meanings = of_parts(text, kind);
         }
+        if heading.meanings.is_empty() {
+            let spaced = split_camel_case(text);
+            let (first, rest) = spaced.split_once([' ', '_', '.']).unwrap_or_default();
+            heading = Self::qualified(if ESTIMATES.contains(&folded(first)) { rest } else { &spaced }, kind);
+            // A weaker match never competes with a heading that is known as a whole.
+            heading.meanings.iter_mut().for_each(|meaning| meaning.1 += PARTIAL_RANK);
+            heading.meanings.retain(|it| matches!(it.0, Field::Price | Field::LineTotal | Field::LeadTime));
+        }
+
         heading
     }
 

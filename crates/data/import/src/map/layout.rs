@@ -1,6 +1,6 @@
 //! Splits a worksheet or text file into its tables.
 
-use crate::base::Question;
+use crate::base::{CELLS_MAX, Question, too_many_cells};
 use crate::map::evidence::is_number;
 use crate::map::header::{self, Candidate, Header};
 use crate::map::headings::{Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind};
@@ -172,7 +172,7 @@ impl Sheet<'_> {
             tables.extend(side_by_side::split(self, block)?);
         }
         tables.iter_mut().for_each(|block| self.fill_down(block));
-        Ok(tables)
+        Ok(tables.into_iter().map(by_location).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
     }
 
     /// Fails if the rows above the first recognized header contain a table: headings, and then rows with a number in
@@ -220,6 +220,23 @@ impl Sheet<'_> {
             }
         }
     }
+}
+
+/// Returns one table for each column that holds the stock of a location.
+fn by_location(block: Block) -> Result<Vec<Block>, Question> {
+    if block.rows.iter().map(|row| row.cells.len()).sum::<usize>().saturating_mul(block.header.locations.len())
+        > CELLS_MAX
+    {
+        return Err(too_many_cells());
+    }
+    let mut tables = Vec::new();
+    for column in block.header.locations.iter().skip(1) {
+        let mut header = block.header.clone();
+        header.chosen[0] = (Field::Quantity, *column);
+        tables.push(Block::new(header, block.rows.clone()));
+    }
+    tables.insert(0, block);
+    Ok(tables)
 }
 
 static NO_HEADER: Row = Row { line: 0, cells: Vec::new(), is_hidden: false };

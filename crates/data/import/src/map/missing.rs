@@ -6,9 +6,12 @@ use crate::base::{Question, argument};
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, hints};
+use crate::map::shape::{has_harmless_noun, is_harmless_heading};
 use crate::map::{flows, products, side_by_side};
 use crate::notation::mentions;
-use crate::notation::vocabulary::{BALANCES, COMPONENTS, LIMITS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES};
+use crate::notation::vocabulary::{
+    BALANCES, COMPONENTS, HARMLESS, HARMLESS_PARTS, LIMITS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES,
+};
 use crate::read::{Cell, Row};
 
 /// Returns the error for a table without a part column or a quantity column. It suggests columns by their values.
@@ -26,7 +29,12 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let all = || table.clone().map(|column| Values { rows, column });
     let is_free =
         |it: &Values<'_>| header.candidates.iter().all(|known| known.column != it.column || !has(known.field));
-    let is_harmless = |it: &Values<'_>| mentions(&header.name(it.column), &NOT_IDENTIFYING);
+    let is_harmless = |it: &Values<'_>| {
+        let name = header.name(it.column);
+        mentions(&name, &NOT_IDENTIFYING)
+            || is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS])
+            || has_harmless_noun(&name)
+    };
     let mut pairs = Vec::new();
     if !IDENTITY.iter().any(|field| has(*field)) {
         let is_name =
@@ -37,7 +45,7 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let best = all().filter(|it| is_free(it) || is_component(it)).filter(is_name).rev().max_by_key(rank);
         pairs.push(format!("part={}", best.map_or("HEADING".to_owned(), |it| header.reference(it.column))));
     }
-    let mut otherwise = "";
+    let mut others = Vec::new();
     if kind.has_quantities() && !has(Field::Quantity) {
         let all = || all().filter(|it| !flows::is_term(header, kind, it.column));
         let is_hinted =
@@ -55,15 +63,21 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             return flows::error(&evidence, ", or name its column with --columns quantity=HEADING");
         }
         let quantity = named.or_else(|| numeric().find(|it| it.are_counts())).or_else(|| numeric().next());
+        let stocks: Vec<String> =
+            numeric().map(|it| header.name(it.column)).filter(|it| !mentions(it, &LIMITS)).collect();
+        if kind == Kind::Stock && header.line > 0 && stocks.len() > 1 {
+            let option = format!("--value {}", argument(&(stocks.join("=location;") + "=location")));
+            others.push((option, "instead of quantity=, if each of these columns holds the stock of one location"));
+        }
+        if named.is_none() {
+            others.push(("--missing-quantity 1".to_owned(), "instead of quantity=, if each row is one piece"));
+        }
         match (quantity, all().find(|it| it.are_designators())) {
             (Some(it), _) => pairs.push(format!("quantity={}", header.reference(it.column))),
             (None, Some(it)) if kind == Kind::Bill => {
                 pairs.push(format!("designators={}", header.reference(it.column)))
             }
-            (None, _) => {
-                pairs.push("quantity=HEADING".to_owned());
-                otherwise = ", or specify --missing-quantity 1 if each row is one piece";
-            }
+            (None, _) => pairs.push("quantity=HEADING".to_owned()),
         }
     }
     let needs = match (IDENTITY.iter().any(|field| has(*field)), pairs.len()) {
@@ -82,11 +96,14 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     });
     let other = other.unwrap_or_default();
     let text = format!("has no recognized {needs} in {place}");
-    if option.contains("=HEADING") {
-        return Question::new(format!("{text}: name the columns, as in --columns {option}{otherwise}{other}"));
-    }
-    Question::new(text + &other)
-        .answer(format!("--columns {option}"), "if that is what they hold; otherwise name other columns")
+    let question = if option.contains("=HEADING") {
+        Question::new(format!("{text}: name the columns, as in --columns {option}{other}"))
+    } else {
+        Question::new(text + &other)
+            .answer(format!("--columns {option}"), "if that is what they hold; otherwise name other columns")
+    };
+    let question = question.or_assuming(others.first().map(|it| it.0.clone()));
+    others.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition))
 }
 
 /// Returns an unread column of money in which at least half of the rows have their quantity times their price.

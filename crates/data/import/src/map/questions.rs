@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::base::{Question, list};
 use crate::map::columns::Columns;
-use crate::map::evidence::{Values, is_number};
+use crate::map::evidence::{Values, amount, is_number};
 use crate::map::flows;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key, lookup};
@@ -12,9 +12,13 @@ use crate::map::missing::incomplete;
 use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, has_other_currency, is_harmless_heading, is_idle_flag, or_ignore};
+use crate::map::shape::{
+    Shape, column_question, has_harmless_noun, has_other_currency, is_harmless_heading, is_idle_flag, or_ignore,
+};
 use crate::map::titles::Title;
-use crate::map::values::{Binary, LINE_STATUS, STOCK_STATUS, blocked_locations, date_advice, of_scale, unit_questions};
+use crate::map::values::{
+    Binary, LINE_STATUS, STOCK_STATUS, blocked_locations, date_advice, of_scale, unit_questions, value_option,
+};
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
     HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
@@ -27,7 +31,12 @@ use crate::read::{Cell, Row};
 const INDENT_MIN: u8 = 2;
 
 /// Checks the columns against the typical rows of their table. Fails if the rows cannot be read at all.
-pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result<Vec<Question>, Question> {
+pub fn of_columns(
+    columns: &Columns,
+    rows: &[&Row],
+    options: &Options,
+    is_only_table: bool,
+) -> Result<Vec<Question>, Question> {
     let settings = &options.reading;
     let has_quantity = columns.has_any(&[Field::Quantity, Field::Designators]) || settings.missing_quantity.is_some();
     if !columns.has_any(IDENTITY) || columns.kind.has_quantities() && !has_quantity {
@@ -45,6 +54,14 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result
         .columns(Field::Status)
         .filter(|column| !columns.has(Field::PartId) || !table.values(*column).all(is_number))
     {
+        // A product requires some lines, so a status that all its lines have does not exclude them.
+        if is_only_table
+            && columns.kind == Kind::Bill
+            && table.values(column).is_constant()
+            && !table.may_exclude_rows(column)
+        {
+            continue;
+        }
         let unknown = table.status().questions(&table.header.name(column), table.values(column), settings);
         questions.extend(
             unknown.into_iter().map(|it| {
@@ -69,7 +86,9 @@ pub fn of_columns(columns: &Columns, rows: &[&Row], options: &Options) -> Result
     );
     // Stock without a price would lose the value that the file states.
     let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
-    let value = columns.column(Field::LineTotal).filter(|it| table.is_unpriced() && is_value(*it));
+    let value = columns
+        .column(Field::LineTotal)
+        .filter(|it| columns.kind == Kind::Stock && table.is_unpriced() && is_value(*it));
     questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
     questions.extend(
         [table.missing_supplier(), table.counted_designators(), table.row_numbers(), table.indentation()]
@@ -95,6 +114,11 @@ pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Que
         }
     }
     questions
+}
+
+fn is_cost(heading: &str) -> bool {
+    let heading = words::split_camel_case(heading);
+    (mentions(&heading, &COSTS) || currencies::in_heading(&heading).is_some()) && !mentions(&heading, &SALES_PRICES)
 }
 
 /// Returns the word after a number.
@@ -199,6 +223,7 @@ impl<'a> Audit<'a> {
             }
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
+            Shape::Numbers | Shape::Labels | Shape::Codes if has_harmless_noun(&name) => is_hinted,
             Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
             Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
                 is_hinted
@@ -225,11 +250,11 @@ impl<'a> Audit<'a> {
         if self.columns.kind == Kind::Stock { &STOCK_STATUS } else { &LINE_STATUS }
     }
 
-    /// Returns whether stock or offers would have no prices, although the user has not excluded them.
+    /// Returns whether the parts would have no prices, although the user has not excluded them.
     fn is_unpriced(&self) -> bool {
         let is_decided = self.settings.columns.0.iter().any(|it| matches!(it.0, Field::Price | Field::LineTotal))
-            || self.header.dismissed.iter().any(|column| self.meanings(*column).contains(&Field::Price));
-        self.columns.kind != Kind::Bill && !self.columns.has(Field::Price) && !is_decided
+            || self.header.is_declined(Field::Price, self.settings);
+        !self.columns.has(Field::Price) && !is_decided
     }
 
     /// Returns whether a column's values may replace or qualify the quantity or the price, whatever its heading.
@@ -246,6 +271,10 @@ impl<'a> Audit<'a> {
                 && !is_attribute
                 && self.rows.iter().any(is_denied);
         }
+        if !self.header.locations.is_empty() && self.meanings(column).contains(&Field::Quantity) {
+            let sum = |row| self.header.locations.iter().filter_map(|it| amount(row, *it)).sum::<f64>();
+            return self.rows.iter().any(|row| amount(row, column).is_none_or(|total| (total - sum(row)).abs() > 1e-6));
+        }
         let is_quantity = self.meanings(column).contains(&Field::Quantity) && !self.columns.is_chosen(Field::Quantity);
         // Next to incoming and outgoing quantities, `Balance` or `Available` may be the closing stock.
         let is_derived =
@@ -260,14 +289,14 @@ impl<'a> Audit<'a> {
         let is_unit = self.columns.has(Field::LeadTime)
             && values.most(|cell| units::working_days(&cell.text).is_some())
             || self.columns.has(Field::Price) && values.most(|cell| cell.text.to_lowercase().starts_with("per "));
-        let is_cost = mentions(&name, &COSTS) && !mentions(&name, &SALES_PRICES);
+        let is_cost = is_cost(&name);
         let is_basis = key(&name).ends_with("per") || values.all(|cell| cell.text.trim_end_matches('0') == "1");
         // Next to a cost, a price is usually the sales price.
         let is_better = self.columns.kind != Kind::Bill
             && !self.columns.is_chosen(Field::Price)
             && self.columns.has(Field::Price)
-            && mentions(&name, &PURCHASE_PRICES)
-            && !mentions(&self.columns.name(Field::Price), &PURCHASE_PRICES);
+            && mentions(&words::split_camel_case(&name), &PURCHASE_PRICES)
+            && !mentions(&words::split_camel_case(&self.columns.name(Field::Price)), &PURCHASE_PRICES);
         is_unit
             || is_cost && shape == Shape::Units
             || values.most(Cell::has_digit)
@@ -279,9 +308,7 @@ impl<'a> Audit<'a> {
         match field {
             Field::Status => self.status().preview(values, self.settings),
             Field::Expiry | Field::ValidFrom | Field::ValidTo => date_advice(values, self.settings).to_owned(),
-            Field::Quantity if self.columns.kind == Kind::Stock => {
-                "; if each location has a column, import them one at a time with --location".to_owned()
-            }
+
             Field::Location => "; --unknown-locations add creates the missing ones".to_owned(),
             Field::Unit => {
                 let unknown =
@@ -365,6 +392,15 @@ impl<'a> Audit<'a> {
         };
         let mut suggested = [self.meanings(column), hints(&name, kind)].concat();
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
+        suggested
+            .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));
+        suggested.extend(match shape {
+            Shape::Numbers if is_cost(&name) && !suggested.contains(&Field::LineTotal) => Some(Field::Price),
+            Shape::Units if !self.columns.has(Field::Unit) => Some(Field::Unit),
+            Shape::Currencies => Some(Field::Currency),
+            Shape::References => Some(Field::ParentName),
+            _ => None,
+        });
         let mut fields: BTreeMap<Field, &str> = suggested.iter().map(|field| (*field, "that field")).collect();
         for (field, contents) in groups(&OFFERS["parts"][offers]).filter_map(|offer| offer.split_once(": ")) {
             let field = Field::of_vocabulary(field);
@@ -379,9 +415,20 @@ impl<'a> Audit<'a> {
         let mut question = column_question(&name, self.values(column));
         for (field, contents) in fields {
             let condition = format!("if it holds {contents}{}", self.advice(field, self.values(column)));
-            question = question.answer(self.header.assign_option(field, column), condition);
+            let option = self.header.assign_option(field, column);
+            let is_likely = suggested.contains(&field) && field != Field::Status;
+            question = question.answer(&option, condition).or_assuming(is_likely.then_some(option));
         }
-        or_ignore(question, self.header.ignore_option(column))
+        if kind == Kind::Stock && shape == Shape::Numbers && !is_cost(&name) {
+            let condition = "if it holds the stock of one location; repeat it for each such column, and specify \
+                             --unknown-locations add and, for empty cells, --missing-quantity 0";
+            question = question.answer(value_option(&name, "location"), condition);
+        }
+        let ignore = self.header.ignore_option(column);
+        if suggested.contains(&Field::Unit) && !self.columns.has(Field::Unit) {
+            return question.answer(&ignore, "only if all quantities count pieces").assuming(ignore);
+        }
+        or_ignore(question, ignore)
     }
 
     /// Asks about a supplier list that names no suppliers, and so would store no terms.

@@ -7,8 +7,10 @@ use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, PACKS, QUALIFIERS, REMARKS, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, Words, folded,
+    APPROVALS, BLOCKED, HARMLESS_NOUNS, PACKS, QUALIFIERS, REMARKS, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, Words,
+    folded,
 };
+use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
 use crate::read::Cell;
 
@@ -101,27 +103,26 @@ impl Shape {
 /// Returns whether the lists account for a whole heading. One harmless word is not enough: `SMT Populate` matters.
 pub fn is_harmless_heading(heading: &str, lists: &[&Words]) -> bool {
     let is_listed = |word: &String| lists.iter().any(|list| list.contains(word));
-    let is_qualifier = |word: &String| {
-        QUALIFIERS.contains(word)
-            || word.parse::<u32>().is_ok()
-            || units::is_measure(word)
-            || currencies::in_heading(word).is_some()
-    };
+
     let words: Vec<String> = words::words(&split_camel_case(heading)).collect();
     is_listed(&key(heading))
         || is_listed(&folded(heading))
         || words.iter().any(is_listed) && words.iter().all(|word| is_listed(word) || is_qualifier(word))
 }
 
-pub fn split_camel_case(heading: &str) -> String {
-    let mut text = String::new();
-    for letter in heading.chars() {
-        if letter.is_uppercase() && text.ends_with(char::is_lowercase) {
-            text.push(' ');
-        }
-        text.push(letter);
-    }
-    text
+fn is_qualifier(word: &String) -> bool {
+    QUALIFIERS.contains(word)
+        || word.parse::<u32>().is_ok()
+        || units::is_measure(word)
+        || currencies::in_heading(word).is_some()
+}
+
+/// Returns whether the noun that ends a heading is harmless, whichever words precede it.
+pub fn has_harmless_noun(heading: &str) -> bool {
+    words::words(&split_camel_case(heading))
+        .filter(|word| !is_qualifier(word))
+        .last()
+        .is_some_and(|noun| HARMLESS_NOUNS.contains(&noun))
 }
 
 /// Returns the question about a column, with sample values and without answers.

@@ -5,7 +5,7 @@ use crate::map::header::Header;
 use crate::map::headings::Kind;
 use crate::map::settings::{Numbers, ReadSettings};
 use crate::map::titles::Title;
-use crate::read::Row;
+use crate::read::{Cell, Row, table};
 
 /// The settings for one worksheet or text file.
 #[derive(Debug, Clone)]
@@ -46,5 +46,20 @@ impl Sheet<'_> {
 impl Block {
     pub fn new(header: Header, rows: Vec<Row>) -> Self {
         Self { header, rows, remarks: LineRemarks::default(), is_side_by_side: false }
+    }
+
+    /// Replaces the texts to which the user gave a number, a date or nothing, as in `--value 2-3=3`.
+    pub fn replace_values(&mut self, settings: &ReadSettings) {
+        let columns: Vec<usize> = self.header.fields().filter(|it| it.0.is_figure()).map(|it| it.1).collect();
+        for row in &mut self.rows {
+            for &column in &columns {
+                let text = &row.cell(column).text;
+                let Some(new) = settings.meaning(text).filter(|it| !it.starts_with(char::is_alphabetic)) else {
+                    continue;
+                };
+                self.remarks.add(row.line, format!("{text:?} is read as {new:?}, from --value"));
+                row.set(column, Cell { text: new.to_owned(), kind: table::Kind::Number, ..row.cell(column).clone() });
+            }
+        }
     }
 }

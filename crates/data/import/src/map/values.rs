@@ -5,11 +5,11 @@ use std::collections::{BTreeSet, HashSet};
 use crate::base::{Question, argument, list};
 use crate::map::evidence::Values;
 use crate::map::settings::ReadSettings;
-use crate::map::shape::split_camel_case;
 use crate::notation::vocabulary::{
     APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, MINOR_UNITS, POSTED, SCALES, UNPOSTED, USABLE, Words,
     folded,
 };
+use crate::notation::words::split_camel_case;
 use crate::notation::{readings, today, units, words};
 use crate::read::Cell;
 

@@ -110,6 +110,14 @@ impl PartsTable<'_> {
         } else {
             columns.header.assign_option(Field::LineTotal, column)
         };
+        if let Some(entry) = self.unpriced_total() {
+            let question = columns.invalid(entry.row, Field::LineTotal, "has no unit price, so the part would cost 0");
+            return Some(
+                question
+                    .answer(trust_totals, "if each total is the price of the quantity in its row")
+                    .answer(columns.header.ignore_option(column), "if the totals give no costs"),
+            );
+        }
         let reasons = listed(
             self.entries.iter().zip(multipliers).filter_map(|(entry, times)| self.line_total(entry, *times)),
             "; ",
@@ -118,6 +126,21 @@ impl PartsTable<'_> {
             Question::new(reasons + ". If a quantity is wrong, correct the file")
                 .answer(trust_totals, "if the quantities and totals are correct, to derive the prices")
                 .answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct")
+        })
+    }
+
+    /// Returns a purchased component that has a total, but no price.
+    fn unpriced_total(&self) -> Option<&Entry<'_>> {
+        let Reader { columns, sheet, .. } = self.reader;
+        if columns.kind != Kind::Bill || columns.header.is_declined(Field::Price, sheet.settings) {
+            return None;
+        }
+        let rows: Vec<&Row> = self.entries.iter().map(|entry| entry.row).collect();
+        let assemblies: BTreeSet<usize> = tree::parents(columns, &rows).into_iter().flatten().flatten().collect();
+        let mut leaves = self.entries.iter().enumerate().filter(|it| !assemblies.contains(&it.0)).map(|it| it.1);
+        leaves.find(|entry| {
+            entry.fact.as_ref().is_some_and(|fact| fact.price.is_none())
+                && self.reader.figure(entry.row, Field::LineTotal).is_some_and(|total| !total.is_zero())
         })
     }
 

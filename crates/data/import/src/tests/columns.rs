@@ -30,7 +30,7 @@ fn batch_sizes_scrap_and_units_are_read() {
     assert_eq!(recipe.lines[0].loss.map(|loss| loss.attrition), Some(200_000));
     assert_eq!(cake.parts[&recipe.lines[0].component].unit, "g");
     assert_settled("Part,Qty,Scrap rate\nA,1,0.05", ("columns", "loss-fraction=Scrap rate"), "BOARD = 1 A");
-    assert_settled("Part,Qty,Unit\nA,1,Stg", ("value", "Stg=pcs"), "BOARD = 1 A");
+    assert_settled("Part,Qty,Unit\nA,1,Zork", ("value", "Zork=pcs"), "BOARD = 1 A");
 }
 
 #[test]
@@ -96,7 +96,7 @@ fn doubtful_stock_is_a_question_whose_answer_gives_the_right_stock() {
         ("Part,Qty,Stock Value\nA,10,50.00", ("columns", "line-total=Stock Value"), "10 A"),
         ("Part,Qty,Price,Total\nA,19000,0.01,100.00", ("columns", "line-total=Total"), "19000 A"),
         ("Part,Qty,Packing\nA,2,box of 100", ("ignore-columns", "Packing"), "2 A"),
-        ("Part,Qty\nA,5 Stg", ("value", "Stg=pcs"), "5 A"),
+        ("Part,Qty\nA,5 Zork", ("value", "Zork=pcs"), "5 A"),
         ("part_id,description,stock\n1,A,3\n2,A,4\n3,B,1", ("similar-rows", "separate"), "3 A 1; 4 A 2; 1 B"),
     ] {
         let error = stock(list, &[]).expect_err(list);
@@ -109,7 +109,7 @@ fn doubtful_stock_is_a_question_whose_answer_gives_the_right_stock() {
 
 #[test]
 fn a_line_is_neither_dropped_nor_added_by_a_guess() {
-    assert_settled("Part,Qty,Status\nA,4,N", ("value", "N=include"), "BOARD = 4 A");
+    assert_settled("Part,Qty,Status\nA,4,N\nB,1,Y", ("value", "N=include"), "BOARD = 4 A + 1 B");
     assert_eq!(read_with("Part,Qty,Alternate For\nA,4,No\nB,4,A", &[]).0, "BOARD = 4 A");
     assert_eq!(read_with("Qty,Ref,Value,LibPart\n1,C1,1n,Device:C\n1,C2,1n,Device:C_Small", &[]).0, "BOARD = 2 1n");
     for (list, cause) in [

@@ -1,6 +1,7 @@
 //! Tests that read realistic files, from their bytes to the merged catalogue.
 
 mod ambiguities;
+mod answers;
 mod assemblies;
 mod books;
 mod columns;

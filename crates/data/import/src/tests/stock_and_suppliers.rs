@@ -159,7 +159,7 @@ fn stock_is_valued_at_its_cost() {
         ("Quantities in grams\nPart,Qty\nA,500", "unit of all quantities"),
         ("Part,Qty,Unit cost,Total value\nA,10000,0.50,5040", "line-total=Total value"),
         ("Part,Qty,Unit cost,Discount\nA,2,4,10%", "discount=Discount"),
-        ("Part,Qty,North\nA,2,4", "--location"),
+        ("Part,Qty,North\nA,2,4", "--value North=location"),
         ("Part,Qty\nA,2\nQuarantine:\nResins:\nB,7", "Quarantine:=blocked"),
         ("Prices in EUR\nPart,Qty,Price\nA,2,4", "may change all amounts"),
         ("Part,Stock,Physical Count\nA,20,18", "quantity=Physical Count"),

@@ -6,8 +6,9 @@ use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
-use crate::map::shape::{Shape, split_camel_case};
+use crate::map::shape::Shape;
 use crate::notation::vocabulary::{BOOKS, set, text};
+use crate::notation::words::split_camel_case;
 use crate::notation::{looks_like_date, mentions, plain};
 use crate::read::{Cell, Row, Table};
 

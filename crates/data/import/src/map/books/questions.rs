@@ -11,15 +11,14 @@ use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger
 use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{
-    Shape, column_question, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore, split_camel_case,
-};
+use crate::map::shape::{Shape, column_question, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore};
 use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale};
 use crate::notation::vocabulary::{
     HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
     STATUS_HEADINGS, UNPOSTED, folded, text,
 };
+use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, words};
 use crate::read::{Cell, Row};
 
