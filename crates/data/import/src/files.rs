@@ -201,10 +201,13 @@ impl<'a> FileReader<'a, '_> {
         if usable.len() > 1 && self.options.reading.sheet.is_none() {
             let names: Vec<String> = usable.iter().map(|(table, ..)| report::argument(&table.sheet)).collect();
             let names = names.join(", ");
-            return Err(Question::new(format!(
-                "has parts on several worksheets ({names}): choose one with --sheet, or add them up with --sheet '{ALL_SHEETS}'"
-            )).assuming(format!("--sheet {}", usable[0].0.sheet))
-            .or_assuming(usable[1..].iter().map(|it| &*it.0.sheet).chain([ALL_SHEETS]).map(|it| format!("--sheet {it}"))));
+            let question = Question::new(format!(
+                "has parts on several worksheets ({names}): choose one with --sheet, or add them up with \
+                 --sheet '{ALL_SHEETS}'"
+            ));
+            let option = |sheet: &str| format!("--sheet {}", report::argument(sheet));
+            let others = usable[1..].iter().map(|it| &*it.0.sheet).chain([ALL_SHEETS]);
+            return Err(question.assuming(option(&usable[0].0.sheet)).or_assuming(others.map(option)));
         }
         for (table, ..) in &others {
             self.note(format_args!(

@@ -15,7 +15,7 @@ pub struct AnswerArgs {
     #[arg(long, value_name = "COLUMNS")]
     ignore_columns: Vec<String>,
     /// Meaning of an unknown status, side or unit, such as Q2=blocked, Old=exclude or Ltrs=l (repeatable)
-    #[arg(long = "value", value_name = "VALUE=MEANING")]
+    #[arg(long = "value", value_name = "VALUE=MEANING", allow_hyphen_values = true)]
     values: Vec<String>,
     /// Lines to ignore, such as 7,12-15, or bom.csv:7 if there are several parts files (repeatable)
     #[arg(long, value_name = "LINES")]

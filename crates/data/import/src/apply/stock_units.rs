@@ -97,12 +97,17 @@ fn convert_prices(part: &mut Part, units: &Units, scale: u32) -> Result<(), Ques
         let to = Converter { from: &price.unit, units: units.clone(), scale: u8::try_from(scale).unwrap_or(u8::MAX) };
         price.per = to.quantity(price.per).map_err(|_| {
             let unit = &price.unit;
-let basis = format!("per {unit}");
-let mut question = Question::new(format!(
-                "costs {price}, but the size of a {unit} is unknown. If every {unit} holds 100, specify {}. An existing \
-                 item can get its own size from `production item describe` with --conversion {unit}=100", value_option(&basis, "100")));
-if has_no_unit { question = question.answer(value_option(&basis, "unit"), format!("if such parts are counted in {unit}")); }
-question.answer("--columns price=", "to import the parts without prices")
+            let basis = format!("per {unit}");
+            let size = value_option(&basis, "100");
+            let mut question = Question::new(format!(
+                "costs {price}, but the size of a {unit} is unknown. If it is 100 for all parts, specify {size}. For \
+                 an existing item, run `production item describe` with --conversion {unit}=100"
+            ));
+            if has_no_unit {
+                question =
+                    question.answer(value_option(&basis, "unit"), format!("if such parts are counted in {unit}"));
+            }
+            question.answer("--columns price=", "to import the parts without prices")
         })?;
         price.unit.clear();
     }

@@ -12,7 +12,7 @@ use crate::read::{Cell, Row};
 pub const KEEP_ROWS: &str = "--keep-rows";
 
 /// The answer that replaces an unreadable cell. It has placeholders, so [`row_questions`] moves it into the text.
-pub const REPLACE_VALUE: &str = "--value TEXT=NUMBER";
+const REPLACE_VALUE: &str = "--value TEXT=NUMBER";
 /// The answers to an ambiguous number and to an ambiguous date.
 const NOTATIONS: [[(&str, &str); 2]; 2] = [
     [("--decimal point", "if 1,234 is a whole number"), ("--decimal comma", "if 1.234 is a whole number")],

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
-use crate::interpret::problems::{KEEP_ROWS, REPLACE_VALUE, cell_question, is_text};
+use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
 use crate::interpret::sections::{self, Section};
 use crate::interpret::tree;
 use crate::map::shape::is_harmless_heading;
@@ -135,7 +135,16 @@ pub fn read<'a>(
                 question.text.insert_str(0, &format!("line {}", row.line));
                 question
             }
-            Err(Stop::Cell(invalid)) => cell_question(reader, row, invalid, first_name),
+            Err(Stop::Cell(invalid)) => {
+                // Replacing the quantity must not reveal another invalid cell.
+                if invalid.0 == Field::Quantity
+                    && let Err(other) = reader.part(row, None, &mut LineRemarks::default())
+                    && other.0 != invalid.0
+                {
+                    problems.push((row.line, cell_question(reader, row, other, first_name)));
+                }
+                cell_question(reader, row, invalid, first_name)
+            }
         };
         classifier.follows_text = false;
         classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
@@ -442,8 +451,7 @@ impl<'a> Classifier<'a, '_> {
             question = question.answer("--missing-quantity 0", "if none is in stock");
         }
         question = question.answer("--missing-quantity 1", "if each is one piece");
-        let value =
-            missing.ok_or(Stop::Row(if cell.is_blank() { question } else { question.answer(REPLACE_VALUE, "") }))?;
+        let value = missing.ok_or(Stop::Row(question))?;
         self.remarks.add(row.line, format!("quantity {value} from --missing-quantity"));
         Ok(Some(Number { value, unit: String::new() }))
     }

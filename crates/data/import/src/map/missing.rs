@@ -72,7 +72,7 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         if named.is_none() {
             others.push(("--missing-quantity 1".to_owned(), "instead of quantity=, if each row is one piece"));
         }
-        match (quantity, all().find(|it| it.are_designators())) {
+        match (quantity, all().find(|it| is_free(it) && it.are_designators())) {
             (Some(it), _) => pairs.push(format!("quantity={}", header.reference(it.column))),
             (None, Some(it)) if kind == Kind::Bill => {
                 pairs.push(format!("designators={}", header.reference(it.column)))

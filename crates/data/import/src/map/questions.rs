@@ -365,6 +365,8 @@ impl<'a> Audit<'a> {
         match field {
             _ if columns.is_chosen(field) || field.is_text() && field != Field::Lot => true,
             Field::Quantity => columns.kind == Kind::Stock,
+            // In a bill of materials, a lot can be the quantity that the price is for.
+            Field::Lot if columns.kind == Kind::Bill => !columns.has(Field::Price) || columns.has(Field::LineTotal),
             Field::Price
             | Field::LineTotal
             | Field::Minimum
@@ -395,7 +397,9 @@ impl<'a> Audit<'a> {
         suggested
             .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));
         suggested.extend(match shape {
-            Shape::Numbers if is_cost(&name) && !suggested.contains(&Field::LineTotal) => Some(Field::Price),
+            Shape::Numbers if (is_cost(&name) || key(&name) == "unit") && !suggested.contains(&Field::LineTotal) => {
+                Some(Field::Price)
+            }
             Shape::Units if !self.columns.has(Field::Unit) => Some(Field::Unit),
             Shape::Currencies => Some(Field::Currency),
             Shape::References => Some(Field::ParentName),

@@ -20,7 +20,7 @@ pub fn in_heading(text: &str) -> Option<&'static str> {
     let mut words = text.split(|letter: char| !letter.is_ascii_alphabetic());
     let code = words.find_map(|word| {
         let is_suffix = |code: &&str| word.eq_ignore_ascii_case(code) || word.ends_with(code) && !word.ends_with("PHP");
-        CODES.split_whitespace().find(is_suffix).or((word == "Rp").then_some("IDR"))
+        CODES.split_whitespace().find(is_suffix).or((word == "Rp").then_some("IDR")).or((word == "Rs").then_some("INR"))
     });
     code.or_else(|| SIGNS.iter().find(|(sign, _)| text.contains(sign)).map(|(_, codes)| *codes))
 }

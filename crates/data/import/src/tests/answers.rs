@@ -34,6 +34,7 @@ fn line_totals_give_the_missing_prices() {
 fn the_only_costs_of_a_bill_are_read_or_a_question() {
     assert_eq!(costs("Part,Qty,Est. Price per Part (USD)\nA,4,2", &[]), "200");
     assert_contains(&costs("Part,Qty,Amazon price\nA,4,2", &[]), &["price=Amazon price"]);
+    assert_contains(&costs("Part,Qty,Lot,Price\nA,1,5,2", &[]), &["price-per=Lot"]);
 }
 
 #[test]
@@ -63,6 +64,7 @@ fn an_unreadable_cell_can_be_replaced() {
     let list = "Part,Qty,Price\nA,2-3,1\nB,1,5 or 6";
     assert_contains(&costs(list, &[]), &["--value TEXT=NUMBER"]);
     assert_eq!(costs(list, &[("value", "2-3=3;5 or 6=5.50")]), "100, 550");
+    assert_contains(&costs("Part,Qty,Price\nA,2-3,5 or 6", &[]), &["2-3", "5 or 6"]);
 }
 
 #[test]

@@ -117,6 +117,7 @@ pub fn read<'a>(
         by_id: HashMap::new(),
         current: None,
         resumed: HashMap::new(),
+        repetitions: Vec::new(),
     };
     let mut invalid = Vec::new();
     for row in &rows {
@@ -131,6 +132,17 @@ pub fn read<'a>(
         let lines = rows.iter().filter(|row| ids.contains(id(row))).chain(invalid.iter().map(|it| &it.0));
         let question = Question::new(listed(invalid.iter().map(|it| &it.1), "; "));
         return Err(or_skip(sheet, question, lines.map(|row| row.line).collect(), rows.len()));
+    }
+    if let Some(&(line, index)) = reader.repetitions.first() {
+        let Entry { id, line: start, .. } = reader.entries[index];
+        let lines = ranges(&reader.repetitions.iter().map(|it| it.0).collect::<Vec<_>>());
+        let text = format!(
+            "the row repeats a posting of transaction {id}, which starts on line {start} and is already complete"
+        );
+        let question = Question::new(text)
+            .answer(format!("--skip-rows {lines}"), "if these rows are duplicates")
+            .answer(format!("--keep-rows {lines}"), "if the postings do occur twice");
+        return Err(sheet.invalid_line(line, question));
     }
     Ok(Journal { entries: reader.entries, roles, changes: reader.changes })
 }
@@ -200,6 +212,8 @@ struct Reader<'a, 'b> {
     current: Option<(usize, Imbalance)>,
     /// The entries whose rows are not adjacent, by index.
     resumed: HashMap<usize, EarlierPostings>,
+    /// The lines that repeat a posting of a complete entry, each with the index of that entry.
+    repetitions: Vec<(usize, usize)>,
 }
 
 impl<'a> Reader<'a, '_> {
@@ -210,7 +224,7 @@ impl<'a> Reader<'a, '_> {
         if postings.is_empty() {
             self.notes.add(row.line, "no posting, because the amount is blank or zero");
         }
-        self.check_not_repeated(row, index, &postings)?;
+        self.record_repetition(row, index, &postings);
         postings.iter().try_for_each(|posting| self.check_currency(row, posting))?;
 
         self.previous_line = row.line;
@@ -244,25 +258,19 @@ impl<'a> Reader<'a, '_> {
         ))
     }
 
-    /// Fails if a row repeats part of a complete entry after other entries, as it does where two exports overlap.
-    fn check_not_repeated(&mut self, row: &Row, index: usize, postings: &[Posting]) -> Result<(), ImportError> {
+    /// Records a row that repeats part of a complete entry after other entries, as it does where two exports overlap.
+    fn record_repetition(&mut self, row: &Row, index: usize, postings: &[Posting]) {
         let entry = &self.entries[index];
         let is_resumed = self.current.as_ref().is_some_and(|(current, _)| *current != index)
             || self.sheet.export_of(self.previous_line) != self.sheet.export_of(row.line);
         if !entry.postings.is_empty() && is_resumed {
             self.resumed.entry(index).or_default().update(&entry.postings);
         }
-        if self.resumed.get(&index).is_some_and(|earlier| earlier.is_repeated_by(postings)) {
-            let reason = format!(
-                "the row repeats a posting of transaction {}, which starts on line {} and is already complete. Remove \
-                 the duplicate rows (--skip-rows) or, if the posting does occur twice, \
-                 make the transaction's rows adjacent",
-                entry.id, entry.line
-            );
-            let question = Question::new(reason).assuming(format!("--skip-rows {}", row.line));
-            return Err(self.sheet.invalid_line(row.line, question));
+        if self.resumed.get(&index).is_some_and(|earlier| earlier.is_repeated_by(postings))
+            && !self.sheet.kept.contains(row.line)
+        {
+            self.repetitions.push((row.line, index));
         }
-        Ok(())
     }
 
     /// Returns the index of the entry that a row belongs to, and adds the entry if the row starts it.

@@ -92,10 +92,8 @@ impl Columns {
     fn suggest(&self, table: &Table, layout: &Layout, shape: &[Field]) -> Option<Vec<String>> {
         let rows: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(HEADER_ROWS_MAX).collect();
         let header = &table.rows[self.header];
-        let is_replaceable = |field| {
-            !shape.contains(&field)
-                && [Field::Account, Field::Debit, Field::Credit, Field::Reference, Field::Memo].contains(&field)
-        };
+        let is_replaceable =
+            |field| !shape.contains(&field) && [Field::Account, Field::Debit, Field::Credit].contains(&field);
         let mut free: Vec<_> = header
             .filled()
             .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column || is_replaceable(it.0)))
@@ -112,7 +110,7 @@ impl Columns {
                     if is_by_heading {
                         mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
                     } else {
-                        fits(field, values)
+                        self.fields.iter().all(|it| it.1 != column) && fits(field, values)
                     }
                 });
                 let Some(index) = found else { return true };
