@@ -152,7 +152,10 @@ impl Work {
             for ((id, step), result) in std::mem::take(&mut open).into_iter().zip(response.results) {
                 if result.rejection == 0 {
                     count(counts, result.duplicate);
-                    counts.quarantined += result.quarantined.len();
+                    // A quarantine that the files request is no reason for a warning.
+                    if !matches!(step.body, Body::SetLot(_)) {
+                        counts.quarantined += result.quarantined.len();
+                    }
                 } else if result.duplicate || result.rejection() == api::Rejection::IdReused {
                     open.push((retry_id(id), step));
                 } else {

@@ -6,7 +6,7 @@ use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
-use crate::map::missing::line_total;
+use crate::map::missing::price_or_total;
 use crate::map::options::Options;
 use crate::map::{flows, products};
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS, TOTALS, folded};
@@ -132,7 +132,7 @@ impl Columns {
         }
         let mut fields = header.chosen.clone();
         fields.extend(choice.fields()?);
-        fields.extend(line_total(&header, typical, &fields).map(|column| (Field::LineTotal, column)));
+        fields.extend(price_or_total(&header, typical, &fields, &options.reading));
         fields.retain(|(field, _)| field.applies_to(kind));
 
         let (mut unknown, mut remarks) = (Vec::new(), Vec::new());

@@ -6,7 +6,8 @@ use crate::base::{Question, argument};
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, hints};
-use crate::map::shape::{has_harmless_noun, is_harmless_heading};
+use crate::map::settings::ReadSettings;
+use crate::map::shape::{IF_SUGGESTED, has_harmless_noun, is_harmless_heading};
 use crate::map::{flows, products, side_by_side};
 use crate::notation::mentions;
 use crate::notation::vocabulary::{
@@ -43,6 +44,8 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let is_component = |it: &Values<'_>| products::is_number_of(&header.name(it.column), &COMPONENTS).is_some();
         let rank = |it: &Values<'_>| (is_component(it), !mentions(&header.name(it.column), &REMARKS), distinct(it));
         let best = all().filter(|it| is_free(it) || is_component(it)).filter(is_name).rev().max_by_key(rank);
+        let is_quantity = |it: &Values<'_>| header.fields().any(|known| known == (Field::Quantity, it.column));
+        let best = best.or_else(|| all().filter(|it| !is_quantity(it)).rev().max_by_key(distinct));
         pairs.push(format!("part={}", best.map_or("HEADING".to_owned(), |it| header.reference(it.column))));
     }
     let mut others = Vec::new();
@@ -99,30 +102,41 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let question = if option.contains("=HEADING") {
         Question::new(format!("{text}: name the columns, as in --columns {option}{other}"))
     } else {
-        Question::new(text + &other)
-            .answer(format!("--columns {option}"), "if that is what they hold; otherwise name other columns")
+        Question::new(text + &other).answer(format!("--columns {option}"), IF_SUGGESTED)
     };
     let question = question.or_assuming(others.first().map(|it| it.0.clone()));
     others.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition))
 }
 
-/// Returns an unread column of money in which at least half of the rows have their quantity times their price.
-pub fn line_total(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usize> {
+/// Returns the missing one of the price and the line total: an unread column of money with which the quantity times
+/// the price is the total in at least half of the rows.
+pub fn price_or_total(
+    header: &Header,
+    rows: &[&Row],
+    fields: &[(Field, usize)],
+    settings: &ReadSettings,
+) -> Option<(Field, usize)> {
     const HALF_CENT: f64 = 0.005;
     let column_of = |field| fields.iter().find(|it| it.0 == field).map(|it| it.1);
-    let quantity = column_of(Field::Quantity).filter(|_| column_of(Field::LineTotal).is_none())?;
-    let price = column_of(Field::Price)?;
+    let quantity = column_of(Field::Quantity)?;
+    let (field, known) = match (column_of(Field::Price), column_of(Field::LineTotal)) {
+        (Some(price), None) => (Field::LineTotal, price),
+        (None, Some(total)) if !header.is_declined(Field::Price, settings) => (Field::Price, total),
+        _ => return None,
+    };
     let agrees = |row: &Row, column| {
-        let total = evidence::amount(row, column).filter(|total| *total > 0.0)?;
+        let (price, total) = if field == Field::Price { (column, known) } else { (known, column) };
+        let total = evidence::amount(row, total).filter(|total| *total > 0.0)?;
         Some((evidence::amount(row, quantity)? * evidence::amount(row, price)? - total).abs() < HALF_CENT)
     };
     let unread = (0..header.names.len())
         .filter(|column| !header.dismissed.contains(column) && fields.iter().all(|it| it.1 != *column));
-    unread.filter(|it| mentions(&header.names[*it], &MONEY) && !mentions(&header.names[*it], &SALES_PRICES)).find(
-        |column| {
+    unread
+        .filter(|it| mentions(&header.names[*it], &MONEY) && !mentions(&header.names[*it], &SALES_PRICES))
+        .find(|column| {
             let multiples = rows.iter().filter(|row| evidence::whole(&row.cell(quantity).text) != Some(1));
             let results: Vec<bool> = multiples.filter_map(|row| agrees(row, *column)).collect();
             results.contains(&true) && results.iter().filter(|it| **it).count() * 2 >= results.len()
-        },
-    )
+        })
+        .map(|column| (field, column))
 }

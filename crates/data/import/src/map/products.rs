@@ -59,7 +59,7 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     let is_comparable = is_numbered(&components) || products.iter().any(|it| !it.1);
     let is_distinct = !is_vague(component) && (count < rows.len() || product < component.0);
     let is_certain = !is_sap
-        && !is_sku
+        && (!is_sku || product < component.0 && is_numbered(&components))
         && is_comparable
         && (is_explicit || is_distinct || groups_rows && are_both_numbered && product < component.0);
     if count == 1 && has_product && !is_part(product) || !is_certain && !groups_rows {

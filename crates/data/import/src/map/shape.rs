@@ -7,8 +7,8 @@ use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, HARMLESS_NOUNS, PACKS, QUALIFIERS, REMARKS, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, Words,
-    folded,
+    APPROVALS, BLOCKED, DISTRIBUTORS, HARMLESS_NOUNS, PACKS, QUALIFIERS, REMARKS, STATUS_HEADINGS, TEXT_HEADINGS,
+    UNPOSTED, Words, folded,
 };
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
@@ -26,6 +26,10 @@ const NAMES_MIN: usize = 5;
 
 /// A text with at least this many words is a note.
 const NOTE_WORDS_MIN: usize = 3;
+
+/// The condition of an answer that suggests columns. A rejected suggestion leaves its column unread.
+pub const IF_SUGGESTED: &str =
+    "if that is what they hold; otherwise name other columns, and assign these or add them to --ignore-columns";
 
 /// What a column's values look like.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -87,6 +91,7 @@ impl Shape {
             () if values.cells().filter(|cell| is_figure(cell)).count() * 2 >= count => Self::Numbers,
             () if mentions(heading, &REMARKS) || mentions(heading, &TEXT_HEADINGS) => Self::Text,
             () if values.most(|cell| cell.text.contains("://") || cell.text.starts_with("www.")) => Self::Text,
+            () if values.most(|cell| DISTRIBUTORS.contains(&folded(&cell.text))) => Self::Text,
             () if values.most(is_pack_size) => Self::Numbers,
             // A text such as "Not for this build" may be a status.
             () if values.cells().any(|cell| words::with_negations(&cell.text).nth(1).is_some_and(|it| it.0)) => {

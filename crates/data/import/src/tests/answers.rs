@@ -130,3 +130,15 @@ fn all_invalid_entries_are_listed_together() {
         assert_eq!(legs("", &journal, &[("skip-rows", "2-3,6-7")]), "a > b 500 USD");
     }
 }
+
+#[test]
+fn a_missing_column_gets_a_plausible_suggestion() {
+    assert_contains(&error("id,a,qty\nP1,5,2\nP2,5,3", &[]), &["part=id", "\"a\" is not read"]);
+    let journal = "Date,Account,Foo,Bar\n2024-03-01,a,,300\n2024-03-01,b,0.2,300";
+    assert_contains(&legs("", journal, &[]), &["amount=Bar", "--ignore-columns"]);
+}
+
+#[test]
+fn values_identify_prices_and_distributors() {
+    assert_eq!(costs("Part,Qty,Shop Price,Total,Field3\nA,4,2,8,Digikey\nB,1,3,3,Mouser", &[]), "200, 300");
+}

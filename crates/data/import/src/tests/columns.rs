@@ -76,7 +76,9 @@ fn a_column_that_may_group_or_exclude_rows_is_a_question() {
     let rows = "\nP1,A,2\nP1,B,1\nP2,C,1";
     let expected = "P1 = 2 A + 1 B; P2 = 1 C";
     assert_eq!(read_with(format!("product_id,material_id,qty{rows}"), &[]).0, expected);
-    assert_settled(format!("sku,component_id,qty{rows}"), ("columns", "assembly=sku,number=component_id"), expected);
+    for headings in ["sku,component_id", "sku_id,material_id"] {
+        assert_eq!(read_with(format!("{headings},qty{rows}"), &[]).0, expected);
+    }
     assert_settled(format!("product_id,sku,qty{rows}"), ("columns", "assembly=product_id"), expected);
     assert_settled("Product,Part No,Qty\nBolt,B1,2\nBolt,B2,1", ("columns", "part=Product"), "BOARD = 2 Bolt + 1 Bolt");
     assert!(error("Part,Qty,Use\nA,2,Not for this build\nB,1,OK", &[]).contains("status=Use"));

@@ -314,8 +314,8 @@ impl PreparedBooks {
             format!("{} ({state}) is {missing} {} short on line {line}", self.chart.name(account), asset.code)
         };
         let mut detail = format!(
-            "{}: {}. Add the missing opening balances, or give each new account its type with --accounts or \
-             --type NAME=TYPE (NAME can end in *), or have a controller set a credit limit (and allow the asset, if \
+            "{}: {}. Give each new account its type with --accounts or --type NAME=TYPE (NAME can end in *), or \
+             add the missing opening balances, or have a controller set a credit limit (and allow the asset, if \
              the account is restricted)",
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")

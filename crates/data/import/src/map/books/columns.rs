@@ -6,7 +6,7 @@ use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
-use crate::map::shape::Shape;
+use crate::map::shape::{IF_SUGGESTED, Shape};
 use crate::notation::vocabulary::{BOOKS, set, text};
 use crate::notation::words::split_camel_case;
 use crate::notation::{looks_like_date, mentions, plain};
@@ -19,6 +19,13 @@ const CURRENCY_CODE_LEN: usize = 3;
 
 /// The headings that the user assigned to fields, normalized. An empty heading excludes the field.
 pub type Mapping = Vec<(Field, String)>;
+
+/// The reasons to suggest a column, from the strongest to the weakest.
+enum Evidence {
+    Heading,
+    Values,
+    Numbers,
+}
 
 /// The meaning of a table's columns.
 #[derive(Debug)]
@@ -67,7 +74,7 @@ impl Columns {
             suggestions.sort_by_key(|pairs| !pairs.iter().any(|pair| pair.starts_with("debit")));
             let options =
                 suggestions.iter().map(|pairs| format!("{} {}", layout.columns_option, argument(&pairs.join(","))));
-            return Err(options.fold(question, |question, option| question.answer(option, "if that is what they hold")));
+            return Err(options.fold(question, |question, option| question.answer(option, IF_SUGGESTED)));
         }
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
         {
@@ -101,16 +108,27 @@ impl Columns {
         free.sort_by_key(|(column, _)| self.fields.iter().any(|it| it.1 == *column));
         let mut missing: Vec<_> = layout.fields().filter(|it| shape.contains(&it.0) && !self.has(it.0)).collect();
         let mut pairs = BTreeMap::new();
-        // Headings are better evidence than values, so they choose first.
-        for is_by_heading in [true, false] {
+        for evidence in [Evidence::Heading, Evidence::Values, Evidence::Numbers] {
             missing.retain(|&(field, name)| {
                 let keywords = set(text(&BOOKS["keywords"][name]));
                 let found = free.iter().position(|&(column, cell)| {
                     let values = Values { rows: &rows, column };
-                    if is_by_heading {
-                        mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
-                    } else {
-                        self.fields.iter().all(|it| it.1 != column) && fits(field, values)
+                    let is_dense = values.cells().count() * 2 > rows.len();
+                    match evidence {
+                        Evidence::Heading => {
+                            mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
+                        }
+                        _ if self.fields.iter().any(|it| it.1 == column) || field == Field::Amount && !is_dense => {
+                            false
+                        }
+                        Evidence::Values => fits(field, values),
+                        Evidence::Numbers => {
+                            matches!(field, Field::Account | Field::Amount)
+                                && is_dense
+                                && values.most(is_number)
+                                && !values.are_dates()
+                                && !values.are_positions()
+                        }
                     }
                 });
                 let Some(index) = found else { return true };
