@@ -201,9 +201,13 @@ impl<'a> FileReader<'a, '_> {
         if usable.len() > 1 && self.options.reading.sheet.is_none() {
             let names: Vec<String> = usable.iter().map(|(table, ..)| report::argument(&table.sheet)).collect();
             let names = names.join(", ");
-            return Err(Question::new(format!(
-                "has parts on several worksheets ({names}): choose one with --sheet, or add them up with --sheet '{ALL_SHEETS}'"
-            )).assuming(format!("--sheet {}", usable[0].0.sheet)));
+            let question = Question::new(format!(
+                "has parts on several worksheets ({names}): choose one with --sheet, or add them up with \
+                 --sheet '{ALL_SHEETS}'"
+            ));
+            let option = |sheet: &str| format!("--sheet {}", report::argument(sheet));
+            let others = usable[1..].iter().map(|it| &*it.0.sheet).chain([ALL_SHEETS]);
+            return Err(question.assuming(option(&usable[0].0.sheet)).or_assuming(others.map(option)));
         }
         for (table, ..) in &others {
             self.note(format_args!(
@@ -271,7 +275,8 @@ impl<'a> FileReader<'a, '_> {
             )).assuming(format!("--table {all}")));
         }
         let (mut sections, mut remarks) = (Vec::new(), Vec::new());
-        for (number, (sheet, block)) in (1..).zip(blocks) {
+        for (number, (sheet, mut block)) in (1..).zip(blocks) {
+            block.replace_values(sheet.settings);
             let (first, last) = (block.header.line.max(1), block.rows.last().map_or(block.header.line, |row| row.line));
             let table = if count > 1 { format!(", table {number}") } else { String::new() };
             let title = format!("{}{table}, lines {first}-{last}", self.source_label(sheet));
@@ -285,7 +290,7 @@ impl<'a> FileReader<'a, '_> {
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
             self.report.tables.push(describe(&title, &columns));
             movements::check(&columns, &typical, sheet)?;
-            self.questions.extend(of_columns(&columns, &typical, self.options)?);
+            self.questions.extend(of_columns(&columns, &typical, self.options, count == 1)?);
             if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
                 self.questions.extend(of_titles(&columns, &sheet.titles, &self.options.currency));
             }
@@ -377,6 +382,12 @@ fn interpret(
     duplicates::resolve(&mut members, remarks, options.reading.similar_rows, are_chosen)?;
 
     let mut lists: Vec<List> = Vec::new();
+    let scope = match sections {
+        [first, others @ ..] if others.iter().all(|it| it.sheet.scope == first.sheet.scope) => {
+            first.sheet.scope.clone()
+        }
+        _ => "SHEET:".to_owned(),
+    };
     for kind in sections.iter().map(|section| section.columns.kind).collect::<BTreeSet<Kind>>() {
         let (mut bills, mut facts) = (Bills::default(), Vec::new());
         for (index, entries) in
@@ -387,7 +398,7 @@ fn interpret(
             }
             facts.extend(entries.drain(..).filter_map(|entry| entry.fact));
         }
-        lists.push(List { kind, bills: bills.finish(options.product.as_deref())?, facts });
+        lists.push(List { kind, scope: scope.clone(), bills: bills.finish(options.product.as_deref())?, facts });
     }
     Ok(lists)
 }

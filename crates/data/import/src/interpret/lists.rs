@@ -64,6 +64,7 @@ pub struct PartRow {
     pub counted: Option<Decimal>,
     /// The reorder point.
     pub minimum: Option<Decimal>,
+    pub safety_stock: Option<Decimal>,
     pub location: String,
     pub lot: String,
     /// The last day of use, in days since 1970-01-01.
@@ -86,6 +87,8 @@ pub struct PartRow {
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct List {
     pub kind: Kind,
+    /// The prefix of the file's line numbers in an option.
+    pub scope: String,
     pub bills: Vec<Bill>,
     pub facts: Vec<PartRow>,
 }

@@ -135,7 +135,16 @@ pub fn read<'a>(
                 question.text.insert_str(0, &format!("line {}", row.line));
                 question
             }
-            Err(Stop::Cell(invalid)) => cell_question(reader, row, invalid, first_name),
+            Err(Stop::Cell(invalid)) => {
+                // Replacing the quantity must not reveal another invalid cell.
+                if invalid.0 == Field::Quantity
+                    && let Err(other) = reader.part(row, None, &mut LineRemarks::default())
+                    && other.0 != invalid.0
+                {
+                    problems.push((row.line, cell_question(reader, row, other, first_name)));
+                }
+                cell_question(reader, row, invalid, first_name)
+            }
         };
         classifier.follows_text = false;
         classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
@@ -437,9 +446,12 @@ impl<'a> Classifier<'a, '_> {
             Err((_, reason)) if !cell.has_digit() && !words::is_formula_error(&cell.text) => reason,
             other => return Ok(other?),
         };
-        let question = Question::new(format!(", {}: {reason}", self.columns.name(field)));
-        let value =
-            missing.ok_or_else(|| Stop::Row(question.answer("--missing-quantity 1", "if each is one piece")))?;
+        let mut question = Question::new(format!(", {}: {reason}", self.columns.name(field)));
+        if self.columns.kind == Kind::Stock {
+            question = question.answer("--missing-quantity 0", "if none is in stock");
+        }
+        question = question.answer("--missing-quantity 1", "if each is one piece");
+        let value = missing.ok_or(Stop::Row(question))?;
         self.remarks.add(row.line, format!("quantity {value} from --missing-quantity"));
         Ok(Some(Number { value, unit: String::new() }))
     }
