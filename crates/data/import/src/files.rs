@@ -8,7 +8,7 @@ use crate::base::{
 };
 use crate::interpret::bills::{self, Bills};
 use crate::interpret::member::Member;
-use crate::interpret::{Entry, List, Reader, duplicates, exports, row_questions, rows};
+use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
 use crate::map::{Block, Columns, Field, Kind, Options, Sheet, columns};
@@ -357,6 +357,7 @@ fn interpret(
         bills::arrange(&section.columns, &mut table, index, &mut remarks[index])?;
         bills::divide_totals(reader, &mut table)?;
         questions.extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
+        portions::split(reader, &mut table, &mut remarks[index])?;
         entries.push(table);
     }
     let mut members = Vec::new();

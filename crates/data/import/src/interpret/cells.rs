@@ -216,6 +216,9 @@ impl<'a> Reader<'a> {
             let word = folded(&cell.text);
             let is_placed = match words::flag(&cell.text) {
                 Some(flag) => flag == (field == Field::Placed),
+                None if cell == self.columns.cell(row, Field::NotPlaced) && self.placed_designators(row).is_some() => {
+                    self.placed_designators(row) != Some(0)
+                }
                 None if PLACED.contains(&word) => true,
                 None if NOT_PLACED.contains(&word) || word.starts_with("not") || word.starts_with("exclude") => false,
                 None => return Err((field, format!("{:?} is neither yes nor no", cell.text))),
@@ -225,6 +228,23 @@ impl<'a> Reader<'a> {
             }
         }
         Ok(true)
+    }
+
+    /// Returns the number of placed designators, if the row lists the others and its quantity counts them all.
+    pub fn placed_designators(&self, row: &Row) -> Option<u64> {
+        let removed = Some(self.columns.text(row, Field::NotPlaced)).filter(|text| !text.is_empty())?;
+        let all = self.columns.text(row, Field::Designators);
+        let is_counted = self.quantity(row).ok()??.value == Decimal::whole(designators::count(all)?);
+        designators::count_without(all, removed).filter(|_| is_counted)
+    }
+
+    /// Adds up the columns of a field. Returns `None` if a cell is not a plain number.
+    pub fn sum(&self, row: &Row, field: Field) -> Option<Decimal> {
+        let mut cells = self.columns.cells(row, field).filter(|cell| !words::is_placeholder(&cell.text));
+        cells.try_fold(Decimal::default(), |sum, cell| {
+            let style = if cell.kind == table::Kind::Number { Style::fixed(DecimalMark::Point) } else { self.style };
+            sum.plus(style.read(&cell.text).ok().filter(|number| number.unit.is_empty())?.value)
+        })
     }
 
     pub fn flag(&self, row: &Row, field: Field) -> Result<bool, Invalid> {
@@ -470,7 +490,7 @@ impl<'a> Reader<'a> {
                 .or_else(|| STOCK_STATUS.read(text, self.sheet.settings).map(|is_usable| !is_usable));
             // An unknown status is already a question about its column.
             if known.is_none() && field == Field::Blocked {
-                return Err((field, format!("{text:?} is neither yes nor no: give blocked stock a row of its own")));
+                return Err((field, format!("{text:?} is neither yes nor no: assign a number to blocked-quantity")));
             }
             is_blocked |= known != Some(false);
         }

@@ -13,6 +13,7 @@ pub mod member;
 pub mod merge;
 pub mod naming;
 pub mod part;
+pub mod portions;
 pub mod prices;
 pub mod problems;
 pub mod rows;

@@ -423,7 +423,8 @@ impl<'a> Choice<'a> {
         for candidate in self.of(Field::Designators).into_iter().filter(|candidate| candidate.rank > 0) {
             let (values, names) = (self.values(candidate.column), self.columns(IDENTITY));
             let is_electronic = self.has(&[Field::Footprint, Field::Value]) || quantity.is_none();
-            let has_list = values.cells().any(|cell| cell.text.contains([',', ' ']));
+            let has_list = self.key(candidate.column) == "references" && self.has(&[Field::MakerNumber])
+                || values.cells().any(|cell| cell.text.contains([',', ' ']));
             if values.is_empty() || values.are_designators() && (is_electronic || has_list) && !names.is_empty() {
                 continue;
             }

@@ -91,6 +91,8 @@ fields! {
     /// Whether stock is blocked, as a flag or as one of several states.
     Blocked = "blocked",
     Status = "status",
+    /// The portion of the quantity that is blocked.
+    BlockedQuantity = "blocked-quantity",
     Supplier = "supplier",
     /// Whether the supplier comes first among those of its part.
     Preferred = "preferred",
@@ -165,7 +167,7 @@ impl Field {
             ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
             Status | Discount => kind != Kind::Item,
             Preferred => kind == Kind::Supplier,
-            Location | Lot | Expiry | Blocked => kind == Kind::Stock,
+            Location | Lot | Expiry | Blocked | BlockedQuantity => kind == Kind::Stock,
             Quantity | LineTotal => kind.has_quantities(),
             _ => true,
         }
@@ -173,7 +175,7 @@ impl Field {
 
     /// Returns whether the field can exclude or block a row. All columns with such a field apply together.
     pub fn is_condition(self) -> bool {
-        matches!(self, Self::Status | Self::Blocked | Self::Placed | Self::NotPlaced)
+        matches!(self, Self::Status | Self::Blocked | Self::BlockedQuantity | Self::Placed | Self::NotPlaced)
     }
 
     /// Returns whether the field holds a number or a date that `--value` can replace.

@@ -58,10 +58,12 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     // A product's number cannot be matched with a component that has only a name.
     let is_comparable = is_numbered(&components) || products.iter().any(|it| !it.1);
     let is_distinct = !is_vague(component) && (count < rows.len() || product < component.0);
+    // A part has one name, so a number that appears with several products belongs to their shared component.
+    let is_shared = component.1 && !values(component.0).determine(product);
     let is_certain = !is_sap
         && (!is_sku || product < component.0 && is_numbered(&components))
         && is_comparable
-        && (is_explicit || is_distinct || groups_rows && are_both_numbered && product < component.0);
+        && (is_explicit || is_distinct || groups_rows && (are_both_numbered || is_shared) && product < component.0);
     if count == 1 && has_product && !is_part(product) || !is_certain && !groups_rows {
         return Ok(Vec::new());
     }

@@ -396,6 +396,9 @@ impl<'a> Audit<'a> {
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
         suggested
             .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));
+        if shape == Shape::Numbers {
+            suggested.iter_mut().filter(|it| **it == Field::Blocked).for_each(|it| *it = Field::BlockedQuantity);
+        }
         suggested.extend(match shape {
             Shape::Numbers if (is_cost(&name) || key(&name) == "unit") && !suggested.contains(&Field::LineTotal) => {
                 Some(Field::Price)

@@ -39,6 +39,13 @@ pub fn count(text: &str) -> Option<u64> {
     Some(items(text).iter().map(length).sum()).filter(|count| *count > 0)
 }
 
+/// Counts the designators that remain without those in `removed`. Returns `None` unless `all` lists each of those.
+pub fn count_without(all: &str, removed: &str) -> Option<u64> {
+    let mut rest: std::collections::BTreeSet<String> = items(all).into_iter().collect();
+    let is_subset = is_list(removed) && items(removed).iter().all(|item| rest.remove(item));
+    is_subset.then(|| rest.iter().filter_map(|item| count(item)).sum())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -142,3 +142,19 @@ fn a_missing_column_gets_a_plausible_suggestion() {
 fn values_identify_prices_and_distributors() {
     assert_eq!(costs("Part,Qty,Shop Price,Total,Field3\nA,4,2,8,Digikey\nB,1,3,3,Mouser", &[]), "200, 300");
 }
+
+#[test]
+fn a_portion_of_a_row_can_be_unplaced_or_blocked() {
+    assert_eq!(read_with("Designator,Value,Qty,DNP\nD1 D2 D3,LED,3,D2\nR1,1k,1,R1", &[]).0, "BOARD = 2 LED");
+    let list = "Part,Qty,In QA,Stock blocked\nA,10,2,3\nB,4,0,0";
+    assert_contains(&stock_error(list, &[]), &["blocked-quantity=In QA"]);
+    let columns = [("columns", "blocked-quantity=In QA,blocked-quantity=Stock blocked")];
+    assert_eq!(stock(list, &columns).as_deref(), Ok("5 A; 4 B; 5 A blocked"));
+    assert_contains(&stock_error(&list.replace("10", "4"), &columns), &["exceeds"]);
+}
+
+#[test]
+fn currency_codes_are_not_foreign_amounts() {
+    let journal = "Date,Debit,Credit,Amount,Amount_Currency\n2024-03-01,a,b,5,EUR";
+    assert_contains(&legs("", journal, &[]), &["currency=Amount_Currency"]);
+}

@@ -84,7 +84,7 @@ fn blocked_stock_never_arrives_available() {
     for (text, option) in [
         ("Part,Qty,Status\nGlue,1,Q2", "--ignore-columns Status"),
         ("Part,Qty,Quality check\nGlue,1,Blocked", "--columns 'status=Quality check'"),
-        ("Part,Qty,Damaged\nGlue,5,2", "--columns blocked=Damaged"),
+        ("Part,Qty,Damaged\nGlue,5,2", "--columns blocked-quantity=Damaged"),
         ("Part,Qty,Valid to date\nGlue,1,2020-01-31", "--columns 'expiry=Valid to date'"),
         ("Part,Qty,THT\nGlue,1,03/2020", "--columns expiry=THT"),
         ("Part,Qty\nTape,2\nExpired:\nGlue,1", "--skip-rows 3"),

@@ -6,10 +6,12 @@ use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{Field, Layout};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
+use crate::map::settings::ReadSettings;
 use crate::map::shape::{IF_SUGGESTED, Shape};
+use crate::map::values::SIDE;
 use crate::notation::vocabulary::{BOOKS, set, text};
 use crate::notation::words::split_camel_case;
-use crate::notation::{looks_like_date, mentions, plain};
+use crate::notation::{currencies, looks_like_date, mentions, plain};
 use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
@@ -61,6 +63,12 @@ impl Columns {
             let option = layout.columns_option;
             return Err(Question::new(format!("has no column {wanted:?} (from {option}) among {}", headings())));
         }
+        // `Amount Currency` can also be the currency of the amount.
+        let rows: Vec<&Row> = table.rows.iter().skip(best.header + 1).collect();
+        best.fields.retain(|&(field, column)| {
+            field != Field::ForeignAmount
+                || !Values { rows: &rows, column }.most(|cell| currencies::of_label(&cell.text).is_some())
+        });
         best.settle_shape(mapping);
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
             let fields = listed(layout.fields().map(|it| it.1), ", ");
@@ -115,6 +123,7 @@ impl Columns {
                     let values = Values { rows: &rows, column };
                     let is_dense = values.cells().count() * 2 > rows.len();
                     match evidence {
+                        _ if values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some()) => false,
                         Evidence::Heading => {
                             mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
                         }
