@@ -4,12 +4,20 @@ use std::sync::LazyLock;
 
 use crate::notation::vocabulary::{WORDS, groups, text};
 
-/// The currency codes that are recognized in headings.
-static CODES: LazyLock<&str> = LazyLock::new(|| text(&WORDS["currency_codes"]));
+/// The currency codes that are recognized in headings, in ascending order.
+static CODES: LazyLock<Vec<&str>> = LazyLock::new(|| {
+    let mut codes: Vec<&str> = text(&WORDS["currency_codes"]).split_whitespace().collect();
+    codes.sort_unstable();
+    codes
+});
 
 /// Signs, and the codes that each can mean.
 pub static SIGNS: LazyLock<Vec<(&str, &str)>> =
     LazyLock::new(|| groups(&WORDS["signs"]).filter_map(|sign| sign.split_once(' ')).collect());
+
+fn known_code(text: &str) -> Option<&'static str> {
+    CODES.binary_search(&text.to_ascii_uppercase().as_str()).ok().map(|index| CODES[index])
+}
 
 fn is_code(text: &str) -> bool {
     text.len() == 3 && text.bytes().all(|letter| letter.is_ascii_uppercase())
@@ -17,10 +25,18 @@ fn is_code(text: &str) -> bool {
 
 /// Returns the codes, separated by spaces, that a sign or a known code in the text can mean.
 pub fn in_heading(text: &str) -> Option<&'static str> {
+    if text.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.' | b',' | b'-')) {
+        return None;
+    }
     let mut words = text.split(|letter: char| !letter.is_ascii_alphabetic());
     let code = words.find_map(|word| {
-        let is_suffix = |code: &&str| word.eq_ignore_ascii_case(code) || word.ends_with(code) && !word.ends_with("PHP");
-        CODES.split_whitespace().find(is_suffix).or((word == "Rp").then_some("IDR")).or((word == "Rs").then_some("INR"))
+        let suffix = &word[word.len().saturating_sub(3)..];
+        let may_be_code = word.len() == 3 || is_code(suffix) && suffix != "PHP";
+        may_be_code
+            .then(|| known_code(suffix))
+            .flatten()
+            .or((word == "Rp").then_some("IDR"))
+            .or((word == "Rs").then_some("INR"))
     });
     code.or_else(|| SIGNS.iter().find(|(sign, _)| text.contains(sign)).map(|(_, codes)| *codes))
 }
@@ -33,7 +49,7 @@ pub fn of_price(text: &str) -> Option<&str> {
 /// Removes the currency code from the end of a folded heading such as `unitcostusd`.
 pub fn without_code(heading: &str) -> Option<&str> {
     let (stem, suffix) = heading.split_at_checked(heading.len().checked_sub(3)?)?;
-    CODES.split_whitespace().any(|code| code.eq_ignore_ascii_case(suffix)).then_some(stem)
+    known_code(suffix).map(|_| stem)
 }
 
 /// Returns whether the import's currency is one of `codes`. A variant with more decimal places, such as `USD-FINE`,
