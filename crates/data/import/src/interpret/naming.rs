@@ -54,7 +54,12 @@ pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)>
         display_name(&mut naming);
     }
     if is_placeholder(&naming.name) && naming.id.is_empty() || naming.name.is_empty() {
-        let others = [&naming.number, columns.text(row, Field::Description), columns.text(row, Field::SupplierNumber)];
+        let others = [
+            naming.number.as_str(),
+            columns.text(row, Field::Description),
+            columns.text(row, Field::SupplierNumber),
+            if columns.has(Field::Name) { "" } else { footprint(columns.text(row, Field::Footprint)) },
+        ];
         naming.name = others.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
     }
     let named = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field));

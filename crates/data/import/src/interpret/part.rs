@@ -7,6 +7,9 @@ use crate::interpret::prices::Price;
 use crate::map::Kind;
 use crate::notation::{Decimal, alike, canonical};
 
+/// Both fields that can give a cost, as `--columns` disables them.
+const COST_FIELDS: &str = "price=,line-total";
+
 /// A material or product.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Part {
@@ -217,7 +220,8 @@ impl Part {
         if let Some(to) = Converter::to_first(&row.unit, &self.unit) {
             // Convert a zero too, so that incompatible units are detected even in a row without quantities.
             to.quantity(Decimal::default())?;
-            to.price(new.prices().find(|it| it.unit.is_empty()).map(|it| it.amount)).map_err(or_without("price"))?;
+            to.price(new.prices().find(|it| it.unit.is_empty()).map(|it| it.amount))
+                .map_err(or_without(COST_FIELDS))?;
             new.convert(&to)?;
         }
         if self.unit.is_empty() {
@@ -233,7 +237,7 @@ impl Part {
             .cost
             .as_ref()
             .is_some_and(|cost| !new.stock.is_empty() || new.cost.as_ref().is_some_and(|it| it.is_same_rate(cost)));
-        agree("costs", &mut self.cost, new.cost.filter(|_| !is_settled)).map_err(or_without("price"))?;
+        agree("costs", &mut self.cost, new.cost.filter(|_| !is_settled)).map_err(or_without(COST_FIELDS))?;
         agree("has reorder point", &mut self.reorder_point, new.reorder_point).map_err(or_without("minimum"))?;
         agree("has safety stock", &mut self.safety_stock, new.safety_stock).map_err(or_without("safety-stock"))?;
         agree("has lead time", &mut self.lead_days, new.lead_days).map_err(or_without("lead-time"))?;

@@ -365,7 +365,8 @@ impl<'a> Classifier<'a, '_> {
                         label.text.split('(').next().unwrap_or_default(),
                         &[&CHARGES, &CHARGE_QUALIFIERS],
                     );
-            return Ok(!is_named && is_sum || is_charge && !has_quantity);
+            let has_designators = designators::is_list(self.columns.text(row, Field::Designators));
+            return Ok(!is_named && is_sum && !has_designators || is_charge && !has_quantity);
         }
         let other_name = self.columns.used(row).any(|(field, cell)| {
             [Field::Number, Field::Name].contains(&field) && !cell.is_blank() && !std::ptr::eq(cell, label)

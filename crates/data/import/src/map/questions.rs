@@ -281,7 +281,9 @@ impl<'a> Audit<'a> {
             lookup("stock-otherwise", &key(&name)).is_some() && flows::flows(self.header, Kind::Stock).is_none();
         let is_count = is_stock && is_quantity && !is_derived && !flows::is_term(self.header, Kind::Stock, column);
         let is_missing_term = |field: &Field| {
-            (*field == Field::Discount && self.columns.has(Field::Price) || self.columns.kind == Kind::Supplier)
+            (*field == Field::SafetyStock
+                || *field == Field::Discount && self.columns.has(Field::Price)
+                || self.columns.kind == Kind::Supplier)
                 && !self.columns.has(*field)
         };
         let is_term =

@@ -158,3 +158,13 @@ fn currency_codes_are_not_foreign_amounts() {
     let journal = "Date,Debit,Credit,Amount,Amount_Currency\n2024-03-01,a,b,5,EUR";
     assert_contains(&legs("", journal, &[]), &["currency=Amount_Currency"]);
 }
+
+#[test]
+fn unnamed_parts_conflicting_totals_and_safety_stock_have_answers() {
+    assert_eq!(read_with("Designator,Value,Footprint\nR1,1k,R\nU3,,TP4056", &[]).0, "BOARD = 1 1k R + 1 TP4056");
+    assert_contains(&stock_error("Part,Qty,safety_stock_kg\nA,4,2", &[]), &["safety-stock=safety_stock_kg"]);
+    let list = "Part,Qty,Foo\nA,20,3\nA,16,2";
+    let totals = ("columns", "line-total=Foo");
+    assert_contains(&costs(list, &[totals]), &["--columns price=,line-total="]);
+    assert_eq!(costs(list, &[totals, ("columns", "price=,line-total="), ("ignore-columns", "Foo")]), "");
+}
