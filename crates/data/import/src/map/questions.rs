@@ -281,7 +281,9 @@ impl<'a> Audit<'a> {
             lookup("stock-otherwise", &key(&name)).is_some() && flows::flows(self.header, Kind::Stock).is_none();
         let is_count = is_stock && is_quantity && !is_derived && !flows::is_term(self.header, Kind::Stock, column);
         let is_missing_term = |field: &Field| {
-            (*field == Field::Discount && self.columns.has(Field::Price) || self.columns.kind == Kind::Supplier)
+            (*field == Field::SafetyStock
+                || *field == Field::Discount && self.columns.has(Field::Price)
+                || self.columns.kind == Kind::Supplier)
                 && !self.columns.has(*field)
         };
         let is_term =
@@ -396,6 +398,9 @@ impl<'a> Audit<'a> {
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
         suggested
             .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));
+        if shape == Shape::Numbers {
+            suggested.iter_mut().filter(|it| **it == Field::Blocked).for_each(|it| *it = Field::BlockedQuantity);
+        }
         suggested.extend(match shape {
             Shape::Numbers if (is_cost(&name) || key(&name) == "unit") && !suggested.contains(&Field::LineTotal) => {
                 Some(Field::Price)
