@@ -404,8 +404,8 @@ impl<'a> Choice<'a> {
         }
         for candidate in self.of(Field::Number).into_iter().filter(|candidate| candidate.rank == WEAK_NUMBER_RANK) {
             let is_alone = self.columns(IDENTITY).iter().all(|column| *column == candidate.column);
-            // In a flat bill of materials, short ids are positions. Elsewhere other rows and files refer to them.
-            let is_id = self.key(candidate.column).ends_with("id") && (self.kind != Kind::Bill || self.has(PARENTS));
+            // Parent columns refer to short ids. A stock list that gained part numbers would be counted again after an upgrade.
+            let is_id = self.key(candidate.column).ends_with("id") && self.kind == Kind::Bill && self.has(PARENTS);
             if !is_alone
                 && !is_id
                 && self.values(candidate.column).cells().any(|cell| is_short(cell) && evidence::is_number(cell))

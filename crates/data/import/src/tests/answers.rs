@@ -69,8 +69,10 @@ fn an_unreadable_cell_can_be_replaced() {
 
 #[test]
 fn item_ids_and_safety_stock_are_read() {
+    let (_, report) = import(&options(&[b"Parent,ItemID,Name,Qty\nK,1,A,4\nK,2,B,5"], &[], None));
+    assert_contains(&report, &["\"ItemID\" as number"]);
     let (_, report) = import(&options(&[], &[b"ItemID,Name,Qty,safety_stock\n1,A,4,2\n2,B,5,3"], None));
-    assert_contains(&report, &["\"ItemID\" as number", "\"safety_stock\" as safety-stock"]);
+    assert_contains(&report, &["ignored columns: \"ItemID\"", "\"safety_stock\" as safety-stock"]);
 }
 
 #[test]
