@@ -352,8 +352,8 @@ class Rejection(OpenEnum):
     UNKNOWN_ORDER = 56
     # The order is no longer open: it was filled, was cancelled or expired.
     ORDER_NOT_OPEN = 57
-    # The account already has the maximum of 65,536 open orders. If it has a position limit, an order that increases
-    # that position is rejected above 4,096 open orders.
+    # The account already has the maximum of 65,536 open orders. Below feature level 4, an order that increases a
+    # limited position is rejected above 4,096 open orders.
     OPEN_ORDERS_ABOVE_MAX = 58
     # The notional (price × quantity) is less than the quote asset's smallest unit.
     NOTIONAL_BELOW_UNIT = 59

@@ -27,7 +27,7 @@ pub enum ImportError {
         /// The file.
         path: PathBuf,
         /// The cause.
-        source: Question,
+        source: Box<Question>,
     },
     /// The files leave questions open. Nothing was sent.
     #[error("{}", message(.0))]
@@ -62,7 +62,7 @@ impl ImportError {
     }
 
     pub(crate) fn in_file(path: impl Into<PathBuf>, source: Question) -> Self {
-        Self::File { path: path.into(), source }
+        Self::File { path: path.into(), source: Box::new(source) }
     }
 
     pub(crate) fn questions(&self) -> Vec<Question> {

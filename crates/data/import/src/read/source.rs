@@ -27,7 +27,7 @@ impl InputFile {
 pub fn bytes_up_to(path: &Path, bytes_max: u64) -> Result<Vec<u8>, ImportError> {
     let file = |source| ImportError::Io { path: path.to_owned(), source };
     if std::fs::metadata(path).map_err(file)?.len() > bytes_max {
-        return Err(ImportError::File { path: path.to_owned(), source: too_large(bytes_max) });
+        return Err(ImportError::in_file(path, too_large(bytes_max)));
     }
     std::fs::read(path).map_err(file)
 }
