@@ -372,3 +372,11 @@ fn codes_vouchers_and_reversals_carry_over_to_later_imports() {
     assert_eq!([(); 2].map(|()| books.import(voucher, &["--label", "till"])), [[1, 0], [0, 1]]);
     books.assert_fails(&voucher.replace("J1", "J2"), &["--label", "till"], 1, &["changed or missing"]);
 }
+
+#[test]
+fn a_chart_with_balances_can_precede_its_journal() {
+    let books = Books::start();
+    let chart = books.file("accounts.csv", "Name,Balance\nassets:bank,5\n");
+    let (code, _, notes) = books.dev.run(&["ctl", "books", "import", "--accounts", &chart]);
+    assert!(code == 0 && notes.contains("does not give the balances of assets:bank"), "{notes}");
+}

@@ -304,8 +304,24 @@ async fn free_stock_does_not_get_the_price_of_other_rows() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_price_has_one_column_and_can_give_a_new_item_its_unit() {
     let firm = Firm::start(LEVEL_NEWEST).await;
-    firm.stops("--columns price=A --columns price=B --items", "Part,A,B\nSand,1,2\n", "a second column");
+    firm.stops("--columns price=A,price=B --items", "Part,A,B\nSand,1,2\n", "a second column");
     firm.import("--items", "Part,Price per kg\nSand,2.50\n");
     assert_eq!(firm.table("production item list", "item,unit"), ["Sand,kg"]);
     firm.stops("--stock", "Part,Qty,Price per kg\nLime,4,2.50\n", "--value 'per kg=unit'");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn one_error_names_the_lines_of_all_cycles() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let list = "Parent,Part,Qty\nA,B,1\nB,A,1\nC,D,1\nD,C,1\n";
+    firm.stops("--bom", list, "(lines 2, 3)");
+    firm.stops("--bom", list, "--skip-rows 3,5");
+    firm.import("--skip-rows 3,5 --bom", list);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_later_option_replaces_the_column_of_a_field() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    firm.import("--columns part=Name --columns part=Thing --items", "Name,Thing\nSand,Lime\n");
+    assert_eq!(firm.table("production item list", "item"), ["Lime"]);
 }

@@ -59,9 +59,11 @@ impl PreparedBooks {
     /// Returns an error if a file is unreadable or invalid, if it conflicts with the ledger, if the ledger would reject a
     /// command, or if a query fails.
     pub async fn new(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
+        let sizes = options.accounts.iter().chain(&options.transactions).filter_map(|it| it.path.metadata().ok());
+        let file_bytes = sizes.map(|it| it.len() as usize).sum();
         let mut round = match Self::prepare(client, options, notes).await {
             Ok(books) => return Ok(books),
-            Err(error) => Round::new(error),
+            Err(error) => Round::new(error, file_bytes),
         };
         while let Some(mut assumed) = round.next_pass(options, BooksOptions::set) {
             assumed.new_assets.push((UNKNOWN.to_owned(), ASSUMED_SCALE));
@@ -117,7 +119,10 @@ impl PreparedBooks {
         };
         if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);
-            unless_open(Ok(()), Vec::from_iter(check_chart(&money, &books.chart, &books.closing_balances())))?;
+            let mut difference = check_chart(&money, &books.chart, &books.closing_balances());
+            // A chart alone posts nothing, and its journal can follow.
+            notes.extend(difference.take_if(|_| options.transactions.is_none()).map(|question| question.text));
+            unless_open(Ok(()), Vec::from_iter(difference))?;
         }
         books.note_new_accounts(notes);
         books.check_permissions()?;

@@ -11,7 +11,7 @@ use crate::interpret::member::Member;
 use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
-use crate::map::{Block, Columns, Field, Kind, Options, Sheet, columns};
+use crate::map::{Block, Columns, Field, Kind, Options, Sheet, inference};
 use crate::notation::vocabulary::{DECLARED_COUNTS, folded};
 use crate::read::{InputFile, Row, Table, delimited, encoding, workbook};
 use crate::reconcile::movements;
@@ -31,16 +31,17 @@ pub fn read(options: &Options, report: &mut Report) -> Result<Lists, ImportError
     unless_open(result, questions)
 }
 
+/// Returns each file with the kind that the user specified for it.
+pub fn by_kind(options: &Options) -> impl Iterator<Item = (&InputFile, Kind)> {
+    let lists = [&options.boms, &options.stocks, &options.suppliers, &options.items];
+    let kinds = [Kind::Bill, Kind::Stock, Kind::Supplier, Kind::Item];
+    lists.into_iter().zip(kinds).flat_map(|(files, kind)| files.iter().map(move |file| (file, kind)))
+}
+
 fn read_files(options: &Options, report: &mut Report, questions: &mut Vec<Question>) -> Result<Lists, ImportError> {
-    let kinds = [
-        (&options.boms, Kind::Bill),
-        (&options.stocks, Kind::Stock),
-        (&options.suppliers, Kind::Supplier),
-        (&options.items, Kind::Item),
-    ];
-    let files: Vec<(&InputFile, Kind)> =
-        kinds.iter().flat_map(|(files, kind)| files.iter().map(|file| (file, *kind))).collect();
-    let (settings, has_others) = (&options.reading, files.len() > 1);
+    let files: Vec<_> = by_kind(options).collect();
+    let settings = &options.reading;
+    let has_others = files.len() > 1;
     for (option, numbers) in
         [("--skip-rows", &settings.skipped_rows), ("--keep-rows", &settings.kept_rows), ("--table", &settings.tables)]
     {
@@ -286,7 +287,7 @@ impl<'a> FileReader<'a, '_> {
             }
             let rows =
                 block.rows.iter().filter(|row| row.line > block.header.line && !sheet.skipped.contains(row.line));
-            let typical = columns::typical_rows(&block.header, rows);
+            let typical = inference::typical_rows(&block.header, rows);
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
             self.report.tables.push(describe(&title, &columns));
             movements::check(&columns, &typical, sheet)?;
@@ -334,6 +335,7 @@ fn describe(title: &str, columns: &Columns) -> TableReport {
         ),
         (columns.has(Field::Level), "each quantity is per unit of the assembly above it"),
         (columns.has(Field::LeadTime), "lead times are in working days, five to a week"),
+        (columns.has_local_settings, "planning parameters that differ between locations are ignored"),
     ];
     let remarks = assumptions.into_iter().filter(|(applies, _)| *applies).map(|(_, text)| text.to_owned()).collect();
     TableReport { title: format!("{title}: {kind}{program}"), columns: columns.report(), remarks }
@@ -353,11 +355,11 @@ fn interpret(
     for (index, (section, reader)) in sections.iter().zip(&readers).enumerate() {
         let mut problems = Vec::new();
         let (mut table, totals) = rows::read(reader, &section.rows, &mut remarks[index], &mut problems)?;
-        questions.extend(row_questions(&problems, section.sheet));
+        questions.extend(row_questions(&problems, &section.sheet.scope));
         bills::arrange(&section.columns, &mut table, index, &mut remarks[index])?;
         bills::divide_totals(reader, &mut table)?;
         questions.extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
-        portions::split(reader, &mut table, &mut remarks[index])?;
+        questions.extend(portions::split(reader, &mut table, &mut remarks[index]));
         entries.push(table);
     }
     let mut members = Vec::new();

@@ -65,7 +65,7 @@ impl PreparedImport {
     pub async fn new(client: &Client, options: &Options, report: &mut Report) -> Result<Self, ImportError> {
         let mut round = match Self::prepare(client, options, report).await {
             Ok(import) => return Ok(import),
-            Err(error) => Round::new(error),
+            Err(error) => Round::new(error, files::by_kind(options).map(|it| it.0.bytes.len()).sum()),
         };
         while let Some(assumed) = round.next_pass(options, Options::set) {
             round.record(Self::prepare(client, &assumed, &mut Report::default()).await);

@@ -239,14 +239,15 @@ fn column_mapping(import: &Import) -> Result<ColumnMapping, CliError> {
         profiles::configuration(MAPPINGS_FILE).ok_or(CliError::usage("--columns", reason))
     };
     let mut mapping = ColumnMapping::default();
-    let mut assignments = Vec::new();
+    let mut assignments = ColumnMapping::default();
     for text in &import.columns {
         if text.contains('=') {
-            // Assignments replace those of a saved mapping, but must not replace each other.
-            assignments.extend(ColumnMapping::parse(text)?.assignments());
-            mapping.extend(ColumnMapping::parse(&assignments.join(","))?);
+            for heading in assignments.append(ColumnMapping::parse(text)?) {
+                warn(&format!("note: --columns {text} replaces the column {heading:?}"));
+            }
+            mapping.extend(assignments.clone());
         } else {
-            assignments.clear();
+            assignments = ColumnMapping::default();
             mapping.extend(ColumnMapping::load(&path()?, text)?);
         }
     }

@@ -1,22 +1,27 @@
 //! Collects all questions of an import in one round. A question can hide later ones, so the import is prepared again
 //! with assumed answers. Only the questions of these passes are used.
 //!
-//! The first passes assume one answer to each question. Each other likely answer then starts a branch of passes.
+//! The first passes assume one answer to each question, preferably the one that keeps the most data. Each other likely
+//! answer then starts a branch of passes. A check must report all rows that fail it, so that the number of passes does
+//! not grow with the rows.
 
 use std::collections::VecDeque;
 
 use crate::base::error::ImportError;
 use crate::base::question::{Question, split_option};
-use crate::base::report::listed;
 
 /// The maximum number of further passes over the files.
 const PASSES_MAX: usize = 32;
+/// Branches start until this many passes have run, or longer while the passes have read less than [`BRANCH_BYTES`].
+const BRANCH_PASSES: usize = 3;
+const BRANCH_BYTES: usize = 1 << 20;
 /// The assumed answers to the errors that request an option.
 const CHOICES: [&str; 3] = ["--unknown-locations merge", "--unknown-parts add", "--unlisted-lots keep"];
 
 pub struct Round {
     first: ImportError,
-    questions: Vec<Question>,
+    /// Each question, with the answers that raise it if only branches do.
+    questions: Vec<(Question, Vec<String>)>,
     /// The options that the next pass assumes.
     assumptions: Vec<String>,
     has_new_assumptions: bool,
@@ -25,11 +30,12 @@ pub struct Round {
     /// The assumptions of the remaining branches. The last option of each starts it.
     branches: VecDeque<Vec<String>>,
     passes: usize,
+    file_bytes: usize,
 }
 
 impl Round {
-    /// Starts with the error of the import itself.
-    pub fn new(first: ImportError) -> Self {
+    /// Starts with the error of the import itself, and the size of its files.
+    pub fn new(first: ImportError, file_bytes: usize) -> Self {
         let questions = questions_of(&first);
         let mut round = Self {
             first,
@@ -39,6 +45,7 @@ impl Round {
             branch: None,
             branches: VecDeque::new(),
             passes: 0,
+            file_bytes,
         };
         round.add(questions);
         round
@@ -53,7 +60,8 @@ impl Round {
         while self.passes < PASSES_MAX {
             self.passes += 1;
             if !std::mem::take(&mut self.has_new_assumptions) {
-                self.assumptions = self.branches.pop_front()?;
+                let may_branch = self.passes <= BRANCH_PASSES || self.passes * self.file_bytes <= BRANCH_BYTES;
+                self.assumptions = self.branches.pop_front().filter(|_| may_branch)?;
                 self.branch = self.assumptions.last().cloned();
             }
             let mut assumed = options.clone();
@@ -78,28 +86,33 @@ impl Round {
             }
         }
         for question in questions {
-            let conditional = self.branch.as_ref().map(|it| question.clone().at(format_args!("only with {it}")));
-            if self.questions.iter().any(|it| it.text == question.text || Some(it) == conditional.as_ref()) {
+            if let Some((_, causes)) = self.questions.iter_mut().find(|it| it.0.text == question.text) {
+                causes.extend(self.branch.clone().filter(|it| !causes.is_empty() && !causes.contains(it)));
                 continue;
             }
-            for option in other_answers(&question).filter(|_| self.branch.is_none()) {
+            for (rank, option) in other_answers(&question).filter(|_| self.branch.is_none()).enumerate() {
                 let others = self.assumptions.iter().filter(|it| Some(*it) != question.assumption.as_ref());
-                self.branches.push_back(others.chain([option]).cloned().collect());
+                // Every question's most likely alternative precedes the others.
+                let index = if rank == 0 { 0 } else { self.branches.len() };
+                self.branches.insert(index, others.chain([option]).cloned().collect());
             }
             self.branches.truncate(PASSES_MAX);
-            self.questions.push(conditional.unwrap_or(if self.passes == 0 { question } else { question.follow_up() }));
+            let question = if self.passes > 0 && self.branch.is_none() { question.follow_up() } else { question };
+            self.questions.push((question, Vec::from_iter(self.branch.clone())));
         }
     }
 
     /// Adds the later questions to the error of the first pass.
     pub fn finish(self) -> ImportError {
+        let questions = self.questions.into_iter().map(|(question, causes)| {
+            if causes.is_empty() { question } else { question.at(format_args!("only with {}", causes.join(" or "))) }
+        });
         match self.first {
-            first if self.questions.len() == 1 => first,
+            first if questions.len() == 1 => first,
             ImportError::InvalidOption { option, reason } => {
-                let reason = format!("{reason}\n{}", listed(&self.questions[1..], "\n"));
-                ImportError::InvalidOption { option, reason }
+                ImportError::option(option, questions.skip(1).fold(reason, |text, it| format!("{text}\n{it}")))
             }
-            _ => ImportError::Questions(self.questions),
+            _ => ImportError::Questions(questions.collect()),
         }
     }
 }

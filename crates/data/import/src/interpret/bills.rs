@@ -166,6 +166,7 @@ impl Bills {
             naming::parent(columns, entry.row).map_err(|(field, reason)| columns.invalid(entry.row, field, reason))
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
+        check_own_assemblies(reader, field, &entries, &products)?;
         let assemblies: BTreeSet<&str> = products
             .iter()
             .flatten()
@@ -205,17 +206,7 @@ impl Bills {
                 }
                 continue;
             };
-            let is_itself = |usage: Usage| {
-                let own = if product.number.is_empty() { &product.name } else { &product.number };
-                let identifier = if usage.part.number.is_empty() { &usage.part.name } else { &usage.part.number };
-                product.id.is_empty() && own == identifier
-            };
-            if usage(entry).is_some_and(is_itself) {
-                let skip = reader.sheet.option("--skip-rows", &row.line.to_string());
-                let reason =
-                    format!("makes the part its own assembly, which is a cycle: rename one of them, or specify {skip}");
-                return Err(columns.invalid(row, field, reason).assuming(skip));
-            }
+
             if columns.has(Field::Times) {
                 let quantity =
                     positive(reader, row, Field::Times)?.ok_or_else(|| no_assembly(columns, row, Field::Times))?;
@@ -281,6 +272,24 @@ impl Bills {
     }
 }
 
+/// Fails if some rows name their own part as its assembly.
+fn check_own_assemblies(
+    reader: &Reader<'_>,
+    field: Field,
+    entries: &[&Entry<'_>],
+    products: &[Option<PartName>],
+) -> Result<(), Question> {
+    let identifier = |part: PartName| if part.number.is_empty() { part.name } else { part.number };
+    let mut lines = Vec::new();
+    for (usage, product) in entries.iter().zip(products).filter_map(|it| usage(it.0).zip(it.1.clone())) {
+        lines.extend((product.id.is_empty() && identifier(product) == identifier(usage.part)).then_some(usage.line));
+    }
+    let Some(first) = lines.first() else { return Ok(()) };
+    let skip = reader.sheet.option("--skip-rows", &ranges(&lines));
+    let reason = format!("makes the part its own assembly, which is a cycle: rename one of them, or specify {skip}");
+    Err(Question::new(reason).in_cell(*first, &reader.columns.name(field)).assuming(skip))
+}
+
 fn positive(reader: &Reader<'_>, row: &Row, field: Field) -> Result<Option<Decimal>, Question> {
     match reader.number(row, field, "") {
         Ok(Some(number)) if number.is_zero() => Err(reader.columns.invalid(row, field, "must be above 0")),
@@ -292,7 +301,7 @@ fn no_assembly(columns: &Columns, row: &Row, field: Field) -> Question {
     let (heading, ignore) =
         (columns.header.reference(columns.column(field).unwrap_or_default()), columns.ignore_option(field));
     let reason = format!("is empty: specify --fill-down {} to repeat the cell above, or {ignore}", argument(&heading));
-    columns.invalid(row, field, reason).assuming(format!("--fill-down {}", argument(&heading)))
+    columns.invalid(row, field, reason).assuming(format!("--fill-down {}", argument(&heading))).or_assuming([ignore])
 }
 
 /// Derives each quantity per assembly from the quantities in the whole product, if the user assigned those.

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::{Question, argument};
+use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
@@ -46,6 +46,8 @@ pub struct Recipe {
     pub output: Decimal,
     /// The lines in file order, with rows for the same part merged.
     pub lines: Vec<Line>,
+    /// The component of each row, and its line as `--skip-rows` takes it.
+    pub rows: Vec<(PartKey, String)>,
 }
 
 /// The merged contents of all files.
@@ -57,6 +59,8 @@ pub struct Catalogue {
     pub boms: BTreeMap<PartKey, Recipe>,
     /// Notes for the user.
     pub notes: Vec<String>,
+    /// The rows of the current list that conflict with earlier rows, by line.
+    pub conflicts: Vec<(usize, Question)>,
     /// Indexes of the parts by part number and by name. Complete once all bills of materials are added.
     numbers: BTreeMap<String, Vec<PartKey>>,
     names: BTreeMap<String, Vec<PartKey>>,
@@ -96,7 +100,7 @@ impl Catalogue {
     /// Adds bills of materials. Add the parts of all files first, because an assembly is often used in one file and
     /// defined in another. Two different bills for one assembly are merged if they have the same output and no
     /// component in common, and are an error otherwise.
-    pub fn add_bills(&mut self, bills: Vec<Bill>) -> Result<(), Question> {
+    pub fn add_bills(&mut self, bills: Vec<Bill>, scope: &str) -> Result<(), Question> {
         for Bill { product, output, kit, needs } in bills {
             let key = match self.find(&product)? {
                 Some(key) => key,
@@ -107,17 +111,17 @@ impl Catalogue {
                 }
             };
             let name = product.name;
-            let lines = self.lines(needs)?;
+            let new = self.recipe(output, needs, scope)?;
             if let Some(part) = self.parts.get_mut(&key) {
                 part.kit |= kit;
             }
-            let new = Recipe { output, lines };
+
             match self.boms.get_mut(&key) {
                 None => {
                     self.boms.insert(key, new);
                 }
                 // An assembly shared by several products is repeated in each product's file.
-                Some(known) if known.output == new.output && known.lines == new.lines => {}
+                Some(known) if known.output == new.output && known.lines == new.lines => known.rows.extend(new.rows),
                 Some(known) => {
                     let there: BTreeSet<&PartKey> = known.lines.iter().map(|line| &line.component).collect();
                     let is_there = |line: &Line| there.contains(&line.component);
@@ -127,14 +131,16 @@ impl Catalogue {
                         )));
                     }
                     known.lines.extend(new.lines);
+                    known.rows.extend(new.rows);
                 }
             }
         }
         Ok(())
     }
 
-    /// Builds the lines of a bill of materials, summing rows for the same part.
-    fn lines(&mut self, needs: Vec<Usage>) -> Result<Vec<Line>, Question> {
+    /// Builds a bill of materials, summing rows for the same part.
+    fn recipe(&mut self, output: Decimal, needs: Vec<Usage>, scope: &str) -> Result<Recipe, Question> {
+        let mut rows = Vec::new();
         let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
         let mut places: BTreeMap<(PartKey, bool), usize> = BTreeMap::new();
         for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
@@ -145,6 +151,7 @@ impl Catalogue {
                 false => self.find(&part)?.unwrap_or_else(|| own_key(&part)),
             };
             self.part(&component, &part, 0)?;
+            rows.extend((line > 0).then(|| (component.clone(), format!("{scope}{line}"))));
             if let Some(to) = Converter::to_first(&unit, &self.parts[&component].unit) {
                 to.need(&mut quantity, &mut loss).map_err(|reason| Question::of_part(line, &part.name, reason))?;
             }
@@ -169,7 +176,7 @@ impl Catalogue {
                 }
             }
         }
-        Ok(lines)
+        Ok(Recipe { output, lines, rows })
     }
 
     /// Adds a list of stock, suppliers or items. A row can refer to a part by any identifier that an earlier list uses
@@ -301,12 +308,16 @@ impl Catalogue {
     /// Records what a row says about a part.
     fn learn(&mut self, key: &PartKey, fact: &PartRow, list: &List, file: usize) -> Result<(), Question> {
         let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
-        part.learn(fact, list.kind, file).map_err(|reason| {
-            let skip = format!("--skip-rows {}", argument(&format!("{}{}", list.scope, fact.line)));
-            let can_skip = reason.answers.is_empty() && fact.export.is_none();
-            let question = Question::of_part(fact.line, &part.name, reason);
-            if can_skip { question.answer(skip, "if this row does not count") } else { question }
-        })
+        match part.learn(fact, list.kind, file).map_err(|reason| Question::of_part(fact.line, &part.name, reason)) {
+            // The rows of an export cannot be skipped.
+            Err(question) if fact.export.is_some() => return Err(question),
+            Err(question) => self.conflicts.push((fact.line, question)),
+            Ok(()) if fact.is_line_total && part.line_totals == 2 => {
+                self.notes.push(format!("{} gets the average cost of its line totals", part.name))
+            }
+            Ok(()) => {}
+        }
+        Ok(())
     }
 
     /// Gives a name to each part that has none. An InvenTree export identifies an assembly only by its id.

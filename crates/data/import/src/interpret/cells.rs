@@ -8,7 +8,7 @@ use crate::base::{LineRemarks, Question};
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
 use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
-use crate::notation::numbers::without_excess_places;
+use crate::notation::numbers::{without_excess_places, without_float_error};
 use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, TOTALS, folded};
 use crate::notation::{
     DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, format_finest, readings,
@@ -134,8 +134,8 @@ impl<'a> Reader<'a> {
             table::Kind::Number => Ok(Style::fixed(DecimalMark::Point)),
             table::Kind::Text => Ok(self.style),
         };
-        let text =
-            if field == self.price_field(row) { without_excess_places(text, PLACES_MAX) } else { text.to_owned() };
+        let text = without_float_error(text).unwrap_or_else(|| text.to_owned());
+        let text = if field == self.price_field(row) { without_excess_places(&text, PLACES_MAX) } else { text };
         let mut number = style.and_then(|style| style.read(&text)).map_err(|reason| (field, reason))?;
         if let Some(factor) = self.sheet.settings.factor(&self.columns.name(field)) {
             number.value = number.value.times(factor).ok_or((field, "is out of range".to_owned()))?;
@@ -261,7 +261,8 @@ impl<'a> Reader<'a> {
         if text.is_empty() {
             return None;
         }
-        self.parse(row, field, &without_excess_places(split_price(text).0, PLACES_MAX)).ok().map(|number| number.value)
+        let text = without_float_error(text).unwrap_or_else(|| without_excess_places(split_price(text).0, PLACES_MAX));
+        self.parse(row, field, &text).ok().map(|number| number.value)
     }
 
     /// Returns the reason why a line's own cells exclude it from its bill of materials.
@@ -335,11 +336,8 @@ impl<'a> Reader<'a> {
         };
         let source = elsewhere.map(|(_, line)| format!(", like the amount in line {line},")).unwrap_or_default();
         let reason = format!("is in {code}{source} but the import uses {used}: specify {option}, or {ignore}");
-        Err(self
-            .columns
-            .invalid(row, field, reason)
-            .assuming(ignore)
-            .or_assuming(option.starts_with("--currency").then_some(option)))
+        let question = self.columns.invalid(row, field, reason).assuming(&ignore);
+        Err(if option.starts_with("--currency") { question.assuming(option).or_assuming([ignore]) } else { question })
     }
 
     /// Reads the price, and the quantity and unit that it is for.
@@ -384,8 +382,9 @@ impl<'a> Reader<'a> {
         if is_per_piece && !fact.unit.is_empty() {
             return Err((field, format!("is per piece, but the quantity is in {}", fact.unit)));
         }
-        (fact.price, fact.price_per) =
-            (Some(self.discounted(row, price.value)?), count.filter(|count| *count != Decimal::ONE));
+        fact.price = Some(self.discounted(row, price.value)?);
+        fact.price_per = count.filter(|count| *count != Decimal::ONE);
+        fact.is_line_total = field == Field::LineTotal && per.is_empty();
         fact.price_unit = Some(units::canonical(&unit)).filter(|unit| *unit != fact.unit).unwrap_or_default();
         match self.sheet.settings.meaning(&format!("per {}", fact.price_unit)) {
             Some("unit") if fact.unit.is_empty() && !fact.is_pieces => fact.unit = std::mem::take(&mut fact.price_unit),
@@ -490,7 +489,7 @@ impl<'a> Reader<'a> {
                 .or_else(|| STOCK_STATUS.read(text, self.sheet.settings).map(|is_usable| !is_usable));
             // An unknown status is already a question about its column.
             if known.is_none() && field == Field::Blocked {
-                return Err((field, format!("{text:?} is neither yes nor no: assign a number to blocked-quantity")));
+                return Err((field, format!("{text:?} is neither yes nor no")));
             }
             is_blocked |= known != Some(false);
         }
@@ -572,6 +571,9 @@ impl<'a> Reader<'a> {
         for (field, cell) in
             columns.used(row).filter(|(field, cell)| NUMERIC.contains(field) && cell.kind == table::Kind::Text)
         {
+            if without_float_error(&cell.text).is_some() {
+                remarks.add(row.line, "a floating-point error is rounded off");
+            }
             if let Some(mark) = self.style.assumed(split_price(&cell.text).0) {
                 remarks
                     .add(row.line, format!("{:?} is read with a decimal {mark} (see --decimal)", columns.name(field)));

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::base::{LineRemarks, Question, lines};
+use crate::base::{LineRemarks, Question, argument, lines, listed};
 use crate::interpret::member::Member;
 use crate::interpret::{assemblies, naming};
 use crate::map::{Columns, Field, Kind, SimilarRows};
@@ -107,8 +107,9 @@ pub fn resolve(
         }
     }
     assemblies::separate(resolver.members, resolver.remarks, choice)?;
-    for same in resolver.same_parts() {
-        resolver.check_units(&same)?;
+    let parts = resolver.same_parts();
+    resolver.check_units(&parts)?;
+    for same in parts {
         for added in resolver.added(&same) {
             resolver.report(&added, are_tables_chosen)?;
         }
@@ -225,8 +226,8 @@ impl Resolver<'_, '_> {
                 .into_iter()
                 .filter(|it| it.applies_to(*kind) && !first.columns.has(*it))
             {
-                question = question
-                    .answer(header.assign_option(field, *column), format!("if it holds each part's {}", field.name()));
+                let option = header.assign_option(field, *column);
+                question = question.answer(option, format!("if it holds each part's {}", field.name()));
             }
         }
         Err(question)
@@ -246,20 +247,23 @@ impl Resolver<'_, '_> {
     }
 
     /// Fails if a part is counted both in pieces and in a unit. The catalogue converts between other units.
-    fn check_units(&self, same: &[usize]) -> Result<(), Question> {
-        let members = || same.iter().map(|index| &self.members[*index]).filter(|it| it.columns.kind.has_quantities());
-        let (Some(plain), Some(measured)) =
-            (members().find(|it| it.fact.unit.is_empty()), members().find(|it| !it.fact.unit.is_empty()))
-        else {
-            return Ok(());
-        };
-        let what = if plain.fact.is_pieces { "is counted in pieces" } else { "has no unit" };
-        let skip = plain.sheet.option("--skip-rows", &plain.row.line.to_string());
-        let reason = format!(
-            "{what} here but is counted in {} in line {}: correct the unit, or specify {skip}",
-            measured.fact.unit, measured.row.line
-        );
-        Err(Question::of_part(plain.row.line, &plain.key().1, reason).assuming(skip))
+    fn check_units(&self, parts: &[Vec<usize>]) -> Result<(), Question> {
+        let mut reasons = Vec::new();
+        let mut rows = Vec::new();
+        for same in parts {
+            let members = same.iter().map(|index| &self.members[*index]).filter(|it| it.columns.kind.has_quantities());
+            let Some(measured) = members.clone().find(|it| !it.fact.unit.is_empty()) else { continue };
+            for plain in members.filter(|it| it.fact.unit.is_empty()) {
+                let what = if plain.fact.is_pieces { "is counted in pieces" } else { "has no unit" };
+                let reason =
+                    format!("{what} here but is counted in {} in line {}", measured.fact.unit, measured.row.line);
+                reasons.push(Question::of_part(plain.row.line, &plain.key().1, reason));
+                rows.push(format!("{}{}", plain.sheet.scope, plain.row.line));
+            }
+        }
+        let skip = format!("--skip-rows {}", argument(&rows.join(",")));
+        let question = Question::new(format!("{}: correct the unit, or specify {skip}", listed(reasons, "; ")));
+        if rows.is_empty() { Ok(()) } else { Err(question.assuming(skip)) }
     }
 
     fn report(&mut self, added: &[usize], are_tables_chosen: bool) -> Result<(), Question> {

@@ -56,6 +56,7 @@ pub struct PartRow {
     pub price: Option<Decimal>,
     pub price_per: Option<Decimal>,
     pub price_unit: String,
+    pub is_line_total: bool,
     /// The [canonical](crate::notation::units::canonical) unit of measure; empty for pieces or if unspecified.
     pub unit: String,
     /// Whether the row specifies pieces.

@@ -1,8 +1,9 @@
 //! Merges the lists of all files into one catalogue.
 
-use crate::base::ImportError;
+use crate::base::{ImportError, unless_open};
 use crate::interpret::catalogue::Catalogue;
 use crate::interpret::lists::List;
+use crate::interpret::problems::row_questions;
 use crate::map::Kind;
 
 /// Merges named lists. Each file can refer to parts in another, so the lists that define parts come first: bills of
@@ -12,15 +13,22 @@ pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Ca
 
     for (file, (name, list)) in lists.iter().enumerate().filter(|(_, (_, list))| list.kind == Kind::Bill) {
         catalogue.add_parts(list, file).map_err(|it| ImportError::in_file(name.as_str(), it))?;
+        check_conflicts(&catalogue, name, list)?;
     }
     for (name, list) in &mut lists {
-        catalogue.add_bills(std::mem::take(&mut list.bills)).map_err(|it| ImportError::in_file(name.as_str(), it))?;
+        let bills = std::mem::take(&mut list.bills);
+        catalogue.add_bills(bills, &list.scope).map_err(|it| ImportError::in_file(name.as_str(), it))?;
     }
     catalogue.name_the_rest(product);
     let mut others: Vec<_> = lists.iter().enumerate().filter(|(_, (_, list))| list.kind != Kind::Bill).collect();
     others.sort_by_key(|(_, (_, list))| list.kind != Kind::Item);
     for (file, (name, list)) in others {
         catalogue.add_rows(list, file).map_err(|it| ImportError::in_file(name.as_str(), it))?;
+        check_conflicts(&catalogue, name, list)?;
     }
     Ok(catalogue)
+}
+
+fn check_conflicts(catalogue: &Catalogue, file: &str, list: &List) -> Result<(), ImportError> {
+    unless_open(Ok(()), row_questions(&catalogue.conflicts, &list.scope).into_iter().map(|it| it.at(file)).collect())
 }

@@ -25,6 +25,8 @@ pub struct Part {
     pub code: String,
     /// The standard cost.
     pub cost: Option<Price>,
+    /// The number of line totals that `cost` adds up, or 0 if a row gives a unit price.
+    pub line_totals: usize,
     /// The stock level at which the part is reordered.
     pub reorder_point: Option<Decimal>,
     pub safety_stock: Option<Decimal>,
@@ -232,6 +234,16 @@ impl Part {
             return Err(format!("is counted both in pieces and in {}: use one unit in all its rows", self.unit).into());
         }
         self.places = new.quantities().map(|it| it.places()).fold(self.places, u32::max).max(new.places);
+        if new.cost.is_some() && kind == Kind::Bill {
+            let is_total = row.is_line_total && (self.cost.is_none() || self.line_totals > 0);
+            self.line_totals = if is_total { self.line_totals + 1 } else { 0 };
+            if let Some(cost) = &mut self.cost
+                && let Some(total) = new.cost.take_if(|_| is_total)
+            {
+                cost.amount = cost.amount.plus(total.amount).ok_or("has too large a total cost")?;
+                cost.per = cost.per.plus(total.per).ok_or("has too large a total quantity")?;
+            }
+        }
         // Each row of stock has its own price. The first one is the standard cost, unless another list gives one.
         let is_settled = self
             .cost

@@ -3,44 +3,56 @@
 
 use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::Reader;
+use crate::interpret::lists::PartRow;
+use crate::interpret::problems::row_questions;
 use crate::interpret::rows::Entry;
 use crate::map::Field;
 use crate::notation::{Decimal, format_finest};
 
 /// Deducts the designators that are not placed, and gives blocked quantities entries of their own.
-pub fn split(reader: &Reader<'_>, entries: &mut Vec<Entry<'_>>, remarks: &mut LineRemarks) -> Result<(), Question> {
+pub fn split(reader: &Reader<'_>, entries: &mut Vec<Entry<'_>>, remarks: &mut LineRemarks) -> Vec<Question> {
     let mut blocked_entries = Vec::new();
-    for entry in entries.iter_mut() {
-        let (Some(fact), Some(quantity)) = (&mut entry.fact, entry.quantity) else { continue };
+    let mut problems = Vec::new();
+    for entry in entries.iter_mut().filter(|it| it.fact.is_some() && it.quantity.is_some()) {
         let row = entry.row;
         if let Some(placed @ 1..) = reader.placed_designators(row).filter(|_| !reader.sheet.kept.contains(row.line)) {
             entry.quantity = Some(Decimal::whole(placed));
             remarks.add(row.line, "the designators that are not placed are deducted");
         }
-        let invalid = |reason: &str| {
-            let skip = reader.sheet.option("--skip-rows", &row.line.to_string());
-            reader.columns.invalid(row, Field::BlockedQuantity, reason).answer(skip, "if this row does not count")
-        };
-        let blocked = reader.sum(row, Field::BlockedQuantity).ok_or_else(|| invalid("is not a plain number"))?;
-        if blocked.is_zero() || fact.is_blocked {
-            continue;
+        match split_blocked(reader, entry) {
+            Ok(blocked) => blocked_entries.extend(blocked),
+            Err((field, reason)) => problems.push((row.line, reader.columns.invalid(row, field, reason))),
         }
-        let rest = quantity.at_finest_scale() - blocked.at_finest_scale();
-        if rest == 0 {
-            fact.is_blocked = true;
-            continue;
-        }
-        if !fact.lot.is_empty() {
-            return Err(invalid("is a portion of a lot, but a quarantine applies to the whole lot"));
-        }
-        let rest = Decimal::read(&format_finest(rest)).map_err(|_| invalid("exceeds the row's quantity"))?;
-        let mut portion = fact.clone();
-        portion.counted = Some(blocked);
-        portion.is_blocked = true;
-        fact.counted = Some(rest);
-        entry.quantity = Some(rest);
-        blocked_entries.push(Entry { fact: Some(portion), quantity: Some(blocked), group: None, ..*entry });
     }
     entries.append(&mut blocked_entries);
-    Ok(())
+    row_questions(&problems, &reader.sheet.scope)
+}
+
+/// Returns the entry for a row's blocked stock, if the row also has available stock.
+fn split_blocked<'a>(reader: &Reader<'_>, entry: &mut Entry<'a>) -> Result<Option<Entry<'a>>, (Field, &'static str)> {
+    let sum = |field| reader.sum(entry.row, field).ok_or((field, "is not a plain number"));
+    let included = sum(Field::BlockedQuantity)?;
+    let extra = sum(Field::BlockedExtra)?;
+    let field = if extra.is_zero() { Field::BlockedQuantity } else { Field::BlockedExtra };
+    let blocked = included.plus(extra).ok_or((field, "is too large"))?;
+    let Some((fact, quantity)) = entry.fact.as_mut().zip(entry.quantity).filter(|_| !blocked.is_zero()) else {
+        return Ok(None);
+    };
+    if !extra.is_zero() && reader.price_field(entry.row) == Field::LineTotal {
+        return Err((field, "may or may not be included in the line total: give the row a unit price"));
+    }
+    let rest = quantity.at_finest_scale() - included.at_finest_scale();
+    if rest == 0 || fact.is_blocked {
+        fact.is_blocked = true;
+        fact.counted = Some(quantity.plus(extra).ok_or((field, "is too large"))?);
+        return Ok(None);
+    }
+    if !fact.lot.is_empty() {
+        return Err((field, "is a portion of a lot, but a quarantine applies to the whole lot"));
+    }
+    let excess = (Field::BlockedQuantity, "exceeds the row's quantity. If it is additional, assign blocked-extra");
+    fact.counted = Some(Decimal::read(&format_finest(rest)).map_err(|_| excess)?);
+    entry.quantity = fact.counted;
+    let portion = PartRow { counted: Some(blocked), is_blocked: true, ..fact.clone() };
+    Ok(Some(Entry { fact: Some(portion), quantity: Some(blocked), group: None, ..*entry }))
 }

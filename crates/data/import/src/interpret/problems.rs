@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::base::{Answer, Question, argument, listed, ranges};
 use crate::interpret::cells::{Invalid, Reader};
-use crate::map::{Field, IDENTITY, Sheet, value_option};
+use crate::map::{Field, IDENTITY, value_option};
 use crate::notation::{units, words};
 use crate::read::{Cell, Row};
 
@@ -33,13 +33,22 @@ pub fn cell_question(reader: &Reader<'_>, row: &Row, (field, reason): Invalid, f
         return question.answer(option, "if the quantity counts such packs; or name another unit, such as pcs");
     }
     if field.is_figure() {
-        question = question.answer(REPLACE_VALUE, "");
+        // The next pass assumes a replacement, because a skipped row would escape the later checks.
+        let text = &columns.cell(row, field).text;
+        let number = text.split(|it: char| !it.is_ascii_digit()).find(|it| !it.trim_matches('0').is_empty());
+        let replacement = if field == Field::Quantity { number.unwrap_or("1") } else { "" };
+        question = question.answer(REPLACE_VALUE, "").assuming(format!("{text}={replacement}"));
     }
     let Some(column) = columns.column(field).filter(|_| field != reader.quantity_field()) else { return question };
     if field == Field::Loss && reader.figure(row, field).is_some() {
         return question
             .answer(header.assign_option(Field::LossFraction, column), "if 0.05 means 5%")
             .answer(header.assign_option(Field::Loss, column), "if 5 means 5%");
+    }
+    if field == Field::Blocked && reader.figure(row, field).is_some() {
+        return question
+            .answer(header.assign_option(Field::BlockedQuantity, column), "if the quantity includes this stock")
+            .answer(header.assign_option(Field::BlockedExtra, column), "if it does not");
     }
     if !IDENTITY.contains(&field) {
         return question
@@ -73,31 +82,27 @@ pub fn is_text(cell: &Cell) -> bool {
 }
 
 /// Joins the questions about lines that have the same answers, and offers to skip these lines.
-pub fn row_questions(problems: &[(usize, Question)], sheet: &Sheet<'_>) -> Vec<Question> {
-    let mut groups: BTreeMap<&[Answer], Vec<(usize, &str)>> = BTreeMap::new();
+pub fn row_questions(problems: &[(usize, Question)], scope: &str) -> Vec<Question> {
+    let mut groups: BTreeMap<&[Answer], Vec<(usize, &Question)>> = BTreeMap::new();
     for (line, question) in problems {
-        groups.entry(&question.answers).or_default().push((*line, &question.text));
+        groups.entry(&question.answers).or_default().push((*line, question));
     }
     let mut questions = Vec::new();
     for (answers, problems) in groups {
-        let (lines, reasons): (Vec<_>, Vec<_>) = problems.into_iter().unzip();
-        let lines = ranges(&lines);
-        let mut question = Question::new(listed(reasons, "; "));
+        let lines = argument(&format!("{scope}{}", ranges(&Vec::from_iter(problems.iter().map(|it| it.0)))));
+        let skip = format!("--skip-rows {lines}");
+        let mut question = Question::new(listed(problems.iter().map(|it| &it.1.text), "; "));
         for Answer { option, condition } in answers {
             if option == REPLACE_VALUE {
-                question.text +=
-                    &format!(". {REPLACE_VALUE} replaces the text of such a cell, and --value TEXT= empties it");
+                question.text += &format!(". {option} replaces the text of such a cell, and --value TEXT= empties it");
+                let pairs: Vec<_> = problems.iter().filter_map(|it| it.1.assumption.as_deref()).collect();
+                question = question.assuming(format!("--value {}", pairs.join(";"))).or_assuming([skip.clone()]);
                 continue;
             }
-            let option = if option == KEEP_ROWS { sheet.option(option, &lines) } else { option.clone() };
+            let option = if option == KEEP_ROWS { format!("{option} {lines}") } else { option.clone() };
             question = question.answer(option, condition);
         }
-        questions.push(
-            question.answer(
-                sheet.option("--skip-rows", &lines),
-                "if these rows do not count, and do not affect the others",
-            ),
-        );
+        questions.push(question.answer(skip, "if these rows do not count, and do not affect the others"));
     }
     questions
 }

@@ -135,16 +135,7 @@ pub fn read<'a>(
                 question.text.insert_str(0, &format!("line {}", row.line));
                 question
             }
-            Err(Stop::Cell(invalid)) => {
-                // Replacing the quantity must not reveal another invalid cell.
-                if invalid.0 == Field::Quantity
-                    && let Err(other) = reader.part(row, None, &mut LineRemarks::default())
-                    && other.0 != invalid.0
-                {
-                    problems.push((row.line, cell_question(reader, row, other, first_name)));
-                }
-                cell_question(reader, row, invalid, first_name)
-            }
+            Err(Stop::Cell(invalid)) => cell_question(reader, row, invalid, first_name),
         };
         classifier.follows_text = false;
         classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
@@ -243,13 +234,14 @@ impl<'a> Classifier<'a, '_> {
                 || header.dismissed.contains(&column)
                 || header.chosen.iter().any(|it| it.1 == column)
         };
-        match row.filled().find(|(column, _)| !is_known(*column)) {
-            Some((column, _)) if self.reader.sheet.separator.is_some() && header.line > 0 => {
-                let error = row.too_wide(header.names.len());
-                Err(Stop::File(error.answer(header.ignore_option(column), "if the further field is a note")))
-            }
-            _ => Ok(()),
+        if self.reader.sheet.separator.is_none() || header.line == 0 || row.filled().all(|it| is_known(it.0)) {
+            return Ok(());
         }
+        let extra: BTreeSet<_> =
+            self.rows.iter().flat_map(Row::filled).map(|it| it.0).filter(|it| !is_known(*it)).collect();
+        let positions: Vec<_> = extra.into_iter().map(|column| header.reference(column)).collect();
+        let ignore = format!("--ignore-columns '{}'", positions.join(","));
+        Err(Stop::File(row.too_wide(header.names.len()).answer(ignore, "if the further fields are notes")))
     }
 
     /// Returns the reason to ignore a row that is not a part, such as "total or charge". Returns `None` for a part.

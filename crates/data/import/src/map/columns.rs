@@ -6,10 +6,10 @@ use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
-use crate::map::missing::price_or_total;
+use crate::map::inference::{local_settings, price_or_total, title};
 use crate::map::options::Options;
 use crate::map::{flows, products};
-use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS, TOTALS, folded};
+use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS};
 use crate::notation::{currencies, mentions, words};
 use crate::read::{Cell, Row};
 
@@ -57,6 +57,8 @@ pub struct Columns {
     pub kind: Kind,
     /// Whether a row without an assembly belongs to the assembly of the previous row.
     pub continues: bool,
+    /// Whether planning parameters are not read because they differ between locations.
+    pub has_local_settings: bool,
     /// The columns with values whose meaning is unknown, and which could therefore tell two parts apart.
     pub unknown: Vec<usize>,
     /// The columns that have values but are not read, except for those that the user excludes.
@@ -67,23 +69,6 @@ pub struct Columns {
     filled: BTreeSet<usize>,
     /// Pairs of a field and a column index. A field can have several columns.
     fields: Vec<(Field, usize)>,
-}
-
-/// Returns the rows whose values are evidence for the meaning of the columns: not titles, totals or notes.
-pub fn typical_rows<'a>(header: &Header, rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
-    let is_total = |row: &Row| row.filled().next().is_some_and(|(_, cell)| TOTALS.contains(&folded(&cell.text)));
-    let mut rows: Vec<&Row> = rows.filter(|row| !is_total(row)).collect();
-
-    let quantities: Vec<usize> =
-        header.fields().filter(|(field, _)| *field == Field::Quantity).map(|it| it.1).collect();
-    let is_typical = |row: &&Row| {
-        let has_quantity = quantities.is_empty() || quantities.iter().any(|column| row.cell(*column).has_digit());
-        has_quantity && row.filled().nth(1).is_some()
-    };
-    if rows.iter().any(is_typical) {
-        rows.retain(is_typical);
-    }
-    rows
 }
 
 impl Columns {
@@ -133,13 +118,16 @@ impl Columns {
         let mut fields = header.chosen.clone();
         fields.extend(choice.fields()?);
         fields.extend(price_or_total(&header, typical, &fields, &options.reading));
+        fields.extend(title(&header, typical, &fields));
         fields.retain(|(field, _)| field.applies_to(kind));
+        let local = local_settings(&header, typical, &fields);
+        fields.retain(|it| !local.contains(&it.1));
 
         let (mut unknown, mut remarks) = (Vec::new(), Vec::new());
         let is_open = header.program.is_none_or(|program| program.is_extensible);
         let is_unused =
             |column: &&usize| !header.dismissed.contains(column) && fields.iter().all(|it| it.1 != **column);
-        let ignored: Vec<usize> = filled.iter().filter(is_unused).copied().collect();
+        let ignored: Vec<usize> = filled.iter().filter(is_unused).filter(|it| !local.contains(it)).copied().collect();
         for &column in ignored.iter().filter(|_| is_open) {
             match choice.role(column) {
                 Role::Remark => remarks.push(column),
@@ -148,7 +136,8 @@ impl Columns {
             }
         }
         let continues = header.program.is_some_and(|program| program.continues);
-        Ok(Self { header, kind, continues, unknown, ignored, remarks, filled, fields })
+        let has_local_settings = !local.is_empty();
+        Ok(Self { header, kind, continues, has_local_settings, unknown, ignored, remarks, filled, fields })
     }
 
     pub fn has(&self, field: Field) -> bool {
@@ -304,6 +293,7 @@ impl<'a> Choice<'a> {
 
     /// Lets a column such as `Material` identify the part if no other column does, and `Part ID` number a named part.
     fn settle_fallbacks(&mut self) {
+        let last: Vec<Candidate> = self.candidates.extract_if(.., |it| it.rank > FALLBACK_RANK).collect();
         let fallbacks: Vec<Candidate> = self.candidates.extract_if(.., |it| it.rank == FALLBACK_RANK).collect();
         let is_unnamed = self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions());
         for candidate in fallbacks {
@@ -315,6 +305,9 @@ impl<'a> Choice<'a> {
             if is_unnamed || is_number {
                 self.fix(candidate);
             }
+        }
+        if !self.has(IDENTITY) && !self.has(&[Field::Designators]) {
+            self.candidates.extend(last);
         }
     }
 
@@ -423,7 +416,9 @@ impl<'a> Choice<'a> {
         for candidate in self.of(Field::Designators).into_iter().filter(|candidate| candidate.rank > 0) {
             let (values, names) = (self.values(candidate.column), self.columns(IDENTITY));
             let is_electronic = self.has(&[Field::Footprint, Field::Value]) || quantity.is_none();
-            let has_list = self.key(candidate.column) == "references" && self.has(&[Field::MakerNumber])
+            let has_list = self.key(candidate.column) == "references"
+                && self.has(&[Field::MakerNumber])
+                && quantity.is_some_and(|it| values.count_exactly(it))
                 || values.cells().any(|cell| cell.text.contains([',', ' ']));
             if values.is_empty() || values.are_designators() && (is_electronic || has_list) && !names.is_empty() {
                 continue;

@@ -152,6 +152,11 @@ impl<'a> Values<'a> {
             && agreeing().any(|(count, _)| count > 1)
     }
 
+    /// Returns whether each row has as many designators as the column `quantity` says.
+    pub fn count_exactly(self, quantity: usize) -> bool {
+        self.rows.iter().all(|row| designators::count(&row.cell(self.column).text) == whole(&row.cell(quantity).text))
+    }
+
     /// Returns whether this column determines the column `name`: each row with a name has a value, and each value
     /// always appears with the same name.
     pub fn determine(self, name: usize) -> bool {
@@ -162,9 +167,14 @@ impl<'a> Values<'a> {
         })
     }
 
+    /// Returns whether every row has a value.
+    pub fn is_complete(self) -> bool {
+        self.cells().count() == self.rows.len()
+    }
+
     /// Returns whether every row has the same value.
     pub fn is_constant(self) -> bool {
-        self.distinct() == 1 && self.cells().count() == self.rows.len()
+        self.distinct() == 1 && self.is_complete()
     }
 
     pub fn distinct(self) -> usize {

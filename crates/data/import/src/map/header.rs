@@ -104,7 +104,7 @@ impl Header {
             if meanings.is_empty() && program.is_none_or(|program| program.is_extensible) {
                 let later = program.map_or(0, |program| program.columns.len());
                 meanings.extend(headings[column].meanings.iter().map(|(field, rank)| (*field, rank + later)));
-                meanings.extend(lookup("fallback", name).into_iter().flatten().map(|it| (it.0, FALLBACK_RANK)));
+                meanings.extend(lookup("fallback", name).into_iter().flatten().map(|it| (it.0, FALLBACK_RANK + it.1)));
                 // Altium and EasyEDA put a part's value under `Comment`. The `columns` module decides later whether
                 // this column holds values or remarks.
                 meanings.extend((name == "comment").then_some((Field::Value, later)));

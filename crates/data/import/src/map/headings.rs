@@ -93,6 +93,8 @@ fields! {
     Status = "status",
     /// The portion of the quantity that is blocked.
     BlockedQuantity = "blocked-quantity",
+    /// Blocked stock that the quantity does not include.
+    BlockedExtra = "blocked-extra",
     Supplier = "supplier",
     /// Whether the supplier comes first among those of its part.
     Preferred = "preferred",
@@ -167,7 +169,7 @@ impl Field {
             ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
             Status | Discount => kind != Kind::Item,
             Preferred => kind == Kind::Supplier,
-            Location | Lot | Expiry | Blocked | BlockedQuantity => kind == Kind::Stock,
+            Location | Lot | Expiry | Blocked | BlockedQuantity | BlockedExtra => kind == Kind::Stock,
             Quantity | LineTotal => kind.has_quantities(),
             _ => true,
         }
@@ -175,7 +177,13 @@ impl Field {
 
     /// Returns whether the field can exclude or block a row. All columns with such a field apply together.
     pub fn is_condition(self) -> bool {
-        matches!(self, Self::Status | Self::Blocked | Self::BlockedQuantity | Self::Placed | Self::NotPlaced)
+        use Field::*;
+        matches!(self, Status | Blocked | BlockedQuantity | BlockedExtra | Placed | NotPlaced)
+    }
+
+    /// Returns whether the user can assign several columns to the field.
+    pub fn is_repeatable(self) -> bool {
+        self.is_condition() || self == Self::Variant
     }
 
     /// Returns whether the field holds a number or a date that `--value` can replace.

@@ -8,7 +8,7 @@ use crate::map::missing::incomplete;
 use crate::map::programs::SHOPIFY;
 use crate::map::sheet::{Block, Sheet};
 use crate::map::titles::Title;
-use crate::map::{columns, side_by_side};
+use crate::map::{inference, side_by_side};
 use crate::notation::words;
 use crate::read::{Cell, Row};
 
@@ -107,7 +107,7 @@ impl Sheet<'_> {
             .max_by_key(rank)
             .filter(|row| self.header(row).known > 0 || is_first(row) && !row.cells.iter().any(Cell::has_digit));
         let header = self.header(best.unwrap_or(&NO_HEADER));
-        let body = columns::typical_rows(&header, rows.iter().filter(|row| row.line > header.line));
+        let body = inference::typical_rows(&header, rows.iter().filter(|row| row.line > header.line));
 
         incomplete(&header, &body, self.kind, |field| header.fields().any(|it| it.0 == field))
     }

@@ -22,14 +22,6 @@ fn wrong(reason: String) -> ImportError {
     ImportError::option("--columns", reason)
 }
 
-/// Returns the error for an assignment to a field that already has the column `first`.
-pub fn second_column(option: &'static str, assignment: &str, first: &str) -> ImportError {
-    ImportError::option(
-        option,
-        format!("{assignment:?} assigns a second column to the same field, after {first:?}: keep one"),
-    )
-}
-
 /// Explicit assignments of fields to column headings. The default mapping is empty, so all columns are detected.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ColumnMapping(pub(crate) ColumnChoices);
@@ -51,10 +43,8 @@ impl ColumnMapping {
             match (known, chosen.last_mut()) {
                 (Some((field, column)), _) => {
                     chosen.retain(|it| it.0 != field || !column.is_empty() && !it.1.is_empty() && it.1 != column);
-                    if let Some((_, first)) =
-                        chosen.iter().find(|it| it.0 == field && !field.is_condition() && field != Field::Variant)
-                    {
-                        return Err(second_column("--columns", part, first));
+                    if chosen.iter().any(|it| it.0 == field && !field.is_repeatable()) {
+                        return Err(wrong(format!("{part:?} assigns a second column to the same field: keep one")));
                     }
                     chosen.push((field, column));
                 }
@@ -92,6 +82,17 @@ impl ColumnMapping {
     pub fn extend(&mut self, other: Self) {
         self.0.retain(|(field, _)| other.0.iter().all(|(new, _)| new != field));
         self.0.extend(other.0);
+    }
+
+    /// Like [`Self::extend`], but a field that can have several columns keeps them. Returns the replaced headings.
+    pub fn append(&mut self, other: Self) -> Vec<String> {
+        self.0.retain(|old| !other.0.contains(old));
+        let replaced = self.0.extract_if(.., |old| {
+            other.0.iter().any(|new| new.0 == old.0 && (!new.0.is_repeatable() || new.1.is_empty()))
+        });
+        let headings = replaced.map(|it| it.1).collect();
+        self.0.extend(other.0);
+        headings
     }
 
     /// Loads the mapping that was saved under `name` in the TOML file at `path`.

@@ -1,4 +1,4 @@
-//! Suggests columns for a table in which no part, quantity or line total was recognized.
+//! Suggests columns for a table in which no part or quantity was recognized.
 
 use std::collections::BTreeSet;
 
@@ -6,13 +6,10 @@ use crate::base::{Question, argument};
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, hints};
-use crate::map::settings::ReadSettings;
 use crate::map::shape::{IF_SUGGESTED, has_harmless_noun, is_harmless_heading};
 use crate::map::{flows, products, side_by_side};
 use crate::notation::mentions;
-use crate::notation::vocabulary::{
-    BALANCES, COMPONENTS, HARMLESS, HARMLESS_PARTS, LIMITS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES,
-};
+use crate::notation::vocabulary::{BALANCES, COMPONENTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS};
 use crate::read::{Cell, Row};
 
 /// Returns the error for a table without a part column or a quantity column. It suggests columns by their values.
@@ -100,43 +97,11 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let other = other.unwrap_or_default();
     let text = format!("has no recognized {needs} in {place}");
     let question = if option.contains("=HEADING") {
-        Question::new(format!("{text}: name the columns, as in --columns {option}{other}"))
+        let known = pairs.iter().filter(|it| !it.ends_with("=HEADING")).map(|it| format!("--columns {it}"));
+        known.fold(format!("{text}: name the columns, as in --columns {option}{other}").into(), Question::assuming)
     } else {
         Question::new(text + &other).answer(format!("--columns {option}"), IF_SUGGESTED)
     };
     let question = question.or_assuming(others.first().map(|it| it.0.clone()));
     others.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition))
-}
-
-/// Returns the missing one of the price and the line total: an unread column of money with which the quantity times
-/// the price is the total in at least half of the rows.
-pub fn price_or_total(
-    header: &Header,
-    rows: &[&Row],
-    fields: &[(Field, usize)],
-    settings: &ReadSettings,
-) -> Option<(Field, usize)> {
-    const HALF_CENT: f64 = 0.005;
-    let column_of = |field| fields.iter().find(|it| it.0 == field).map(|it| it.1);
-    let quantity = column_of(Field::Quantity)?;
-    let (field, known) = match (column_of(Field::Price), column_of(Field::LineTotal)) {
-        (Some(price), None) => (Field::LineTotal, price),
-        (None, Some(total)) if !header.is_declined(Field::Price, settings) => (Field::Price, total),
-        _ => return None,
-    };
-    let agrees = |row: &Row, column| {
-        let (price, total) = if field == Field::Price { (column, known) } else { (known, column) };
-        let total = evidence::amount(row, total).filter(|total| *total > 0.0)?;
-        Some((evidence::amount(row, quantity)? * evidence::amount(row, price)? - total).abs() < HALF_CENT)
-    };
-    let unread = (0..header.names.len())
-        .filter(|column| !header.dismissed.contains(column) && fields.iter().all(|it| it.1 != *column));
-    unread
-        .filter(|it| mentions(&header.names[*it], &MONEY) && !mentions(&header.names[*it], &SALES_PRICES))
-        .find(|column| {
-            let multiples = rows.iter().filter(|row| evidence::whole(&row.cell(quantity).text) != Some(1));
-            let results: Vec<bool> = multiples.filter_map(|row| agrees(row, *column)).collect();
-            results.contains(&true) && results.iter().filter(|it| **it).count() * 2 >= results.len()
-        })
-        .map(|column| (field, column))
 }

@@ -6,6 +6,7 @@ pub mod evidence;
 pub mod flows;
 pub mod header;
 pub mod headings;
+pub mod inference;
 pub mod layout;
 pub mod mapping;
 pub mod missing;

@@ -39,9 +39,8 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
         products.push(components.remove(0));
     }
     // A SKU is usually the part's own, unless it has several components.
-    let has_several = |sku: &(usize, bool)| {
-        values(sku.0).cells().count() == rows.len() && components.iter().any(|it| !values(sku.0).determine(it.0))
-    };
+    let has_several =
+        |sku: &(usize, bool)| values(sku.0).is_complete() && components.iter().any(|it| !values(sku.0).determine(it.0));
     let is_sku = products.is_empty();
     if is_sku {
         products.extend(find(header, rows, &SKUS).into_iter().filter(has_several));

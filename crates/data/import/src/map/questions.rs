@@ -13,7 +13,8 @@ use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, column_question, has_harmless_noun, has_other_currency, is_harmless_heading, is_idle_flag, or_ignore,
+    Shape, column_question, has_harmless_noun, has_other_currency, is_harmless_heading, is_idle_flag,
+    is_status_heading, or_ignore,
 };
 use crate::map::titles::Title;
 use crate::map::values::{
@@ -22,7 +23,7 @@ use crate::map::values::{
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
     HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
-    Words, folded, groups,
+    STATISTICS, TITLES, Words, folded, groups, text,
 };
 use crate::notation::{currencies, mentions, units, words};
 use crate::read::{Cell, Row};
@@ -50,10 +51,8 @@ pub fn of_columns(
             questions.push(table.question(column, Shape::Labels));
         }
     }
-    for column in columns
-        .columns(Field::Status)
-        .filter(|column| !columns.has(Field::PartId) || !table.values(*column).all(is_number))
-    {
+    let has_codes = |column| columns.has(Field::PartId) && table.values(column).all(is_number);
+    for column in columns.columns(Field::Status).filter(|column| !has_codes(*column)) {
         // A product requires some lines, so a status that all its lines have does not exclude them.
         if is_only_table
             && columns.kind == Kind::Bill
@@ -121,6 +120,10 @@ fn is_cost(heading: &str) -> bool {
     (mentions(&heading, &COSTS) || currencies::in_heading(&heading).is_some()) && !mentions(&heading, &SALES_PRICES)
 }
 
+fn is_statistic(heading: &str) -> bool {
+    words(&words::split_camel_case(heading)).any(|word| STATISTICS.contains(&word)) && !is_status_heading(heading)
+}
+
 /// Returns the word after a number.
 fn unit_suffix(text: &str) -> Option<&str> {
     let suffix = text.trim_start_matches(|letter: char| letter.is_numeric() || "., ".contains(letter));
@@ -186,7 +189,10 @@ impl<'a> Audit<'a> {
         {
             return None;
         }
-        if self.may_exclude_rows(column) {
+        // A title would replace the description as the identifier, so a repeated import would create other parts.
+        let is_title = TITLES.contains(&key(&name))
+            && !columns.has_any(&[Field::Name, Field::Value, Field::Number, Field::MakerNumber]);
+        if is_title || self.may_exclude_rows(column) {
             return Some(self.question(column, Shape::Labels));
         }
         let parent = PARENTS.iter().find_map(|field| columns.column(*field));
@@ -223,7 +229,12 @@ impl<'a> Audit<'a> {
             }
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
+            // Only line totals show which of two prices applies.
+            Shape::Numbers if is_cost(&name) && !is_statistic(&name) && !columns.has(Field::LineTotal) => true,
             Shape::Numbers | Shape::Labels | Shape::Codes if has_harmless_noun(&name) => is_hinted,
+            Shape::Numbers if columns.kind == Kind::Stock && is_statistic(&name) => is_hinted,
+            Shape::Labels if self.status().accepts_all(values) => false,
+            Shape::Labels if self.describes_assemblies(column) => is_hinted,
             Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
             Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
                 is_hinted
@@ -244,6 +255,15 @@ impl<'a> Audit<'a> {
             Shape::Labels | Shape::References | Shape::Dates | Shape::Flags => true,
         };
         matters.then(|| self.question(column, shape))
+    }
+
+    /// Returns whether all lines of each assembly have the same label, which then singles out none of them.
+    fn describes_assemblies(&self, column: usize) -> bool {
+        let mut parents = PARENTS.iter().filter_map(|field| self.columns.column(*field)).map(|it| self.values(it));
+        parents.any(|parent| parent.distinct() * 2 <= self.rows.len() && parent.determine(column))
+            && self.values(column).is_complete()
+            && !self.values(column).most(|cell| currencies::of_price(&cell.text).is_some())
+            && !is_status_heading(&self.header.name(column))
     }
 
     fn status(&self) -> &'static Binary {
@@ -325,11 +345,11 @@ impl<'a> Audit<'a> {
     }
 
     fn may_exclude_rows(&self, column: usize) -> bool {
-        self.values(column).cells().any(|cell| {
-            let word = folded(&cell.text);
+        self.values(column).distinct_texts().into_iter().any(|text| {
+            let word = folded(text);
             match self.columns.kind {
                 Kind::Stock => {
-                    BLOCKED.contains(&word) || DOUBTFUL_STOCK.contains(&word) || words::mentions_blocked(&cell.text)
+                    BLOCKED.contains(&word) || DOUBTFUL_STOCK.contains(&word) || words::mentions_blocked(text)
                 }
                 Kind::Bill | Kind::Supplier => {
                     EXCLUDED.contains(&word)
@@ -350,7 +370,9 @@ impl<'a> Audit<'a> {
             _ => &[&HARMLESS, &HARMLESS_PARTS, &HARMLESS_IN_STOCK, &FLOW_QUALIFIERS],
         };
         // `Stock` and `Qty` are harmless only as a part of a heading such as `Reserved Qty`.
-        let is_quantity = kind != Kind::Bill && is_harmless_heading(&name, &[&FLOW_QUALIFIERS]);
+        let is_quantity = kind != Kind::Bill
+            && !HARMLESS_IN_STOCK.contains(&key(&name))
+            && is_harmless_heading(&name, &[&FLOW_QUALIFIERS]);
         let has_heading = self.header.names.get(column).is_some_and(|name| !name.is_empty());
         flows::is_term(self.header, kind, column)
             || has_heading && !is_quantity && is_harmless_heading(&name, lists)
@@ -396,6 +418,7 @@ impl<'a> Audit<'a> {
         };
         let mut suggested = [self.meanings(column), hints(&name, kind)].concat();
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
+        suggested.extend(TITLES.contains(&key(&name)).then_some(Field::Name));
         suggested
             .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));
         if shape == Shape::Numbers {
@@ -425,7 +448,12 @@ impl<'a> Audit<'a> {
         for (field, contents) in fields {
             let condition = format!("if it holds {contents}{}", self.advice(field, self.values(column)));
             let option = self.header.assign_option(field, column);
-            let is_likely = suggested.contains(&field) && field != Field::Status;
+            let is_tried = text(&OFFERS["parts"]["tried"]).split(' ').any(|it| it == field.name());
+            let is_unlikely = self.columns.has(field)
+                || field == Field::ParentName && !self.values(column).is_complete()
+                || IDENTITY.contains(&field) && shape != Shape::Codes && shape != Shape::Text
+                || field == Field::LineTotal && self.columns.has(Field::Price);
+            let is_likely = suggested.contains(&field) && field != Field::Status || is_tried && !is_unlikely;
             question = question.answer(&option, condition).or_assuming(is_likely.then_some(option));
         }
         if kind == Kind::Stock && shape == Shape::Numbers && !is_cost(&name) {

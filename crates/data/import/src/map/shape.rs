@@ -7,8 +7,8 @@ use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, DISTRIBUTORS, HARMLESS_NOUNS, PACKS, QUALIFIERS, REMARKS, STATUS_HEADINGS, TEXT_HEADINGS,
-    UNPOSTED, Words, folded,
+    APPROVALS, BLOCKED, DISTRIBUTORS, HARMLESS_NOUNS, PACKS, QUALIFIERS, REMARKS, SIGNIFICANT_WORDS, STATUS_HEADINGS,
+    TEXT_HEADINGS, UNPOSTED, Words, folded,
 };
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
@@ -122,12 +122,14 @@ fn is_qualifier(word: &String) -> bool {
         || currencies::in_heading(word).is_some()
 }
 
-/// Returns whether the noun that ends a heading is harmless, whichever words precede it.
+/// Returns whether the noun that ends a heading is harmless. A remark in brackets can follow it. In `Qty by weight`,
+/// the last noun is not the subject.
 pub fn has_harmless_noun(heading: &str) -> bool {
-    words::words(&split_camel_case(heading))
-        .filter(|word| !is_qualifier(word))
-        .last()
-        .is_some_and(|noun| HARMLESS_NOUNS.contains(&noun))
+    let words: Vec<String> = words::words(&split_camel_case(heading.split(['(', '[']).next().unwrap_or(""))).collect();
+    let noun = words.iter().rfind(|word| HARMLESS_NOUNS.contains(*word) || !is_qualifier(word));
+    noun.is_some_and(|noun| HARMLESS_NOUNS.contains(noun))
+        && !words.iter().any(|word| SIGNIFICANT_WORDS.contains(word))
+        && !is_status_heading(heading)
 }
 
 /// Returns the question about a column, with sample values and without answers.

@@ -87,6 +87,11 @@ impl Binary {
         (self.mark)(text)
     }
 
+    /// Returns whether every row has a known word with the first meaning.
+    pub fn accepts_all(&self, values: Values<'_>) -> bool {
+        values.lines().all(|(_, text)| self.meanings[0].2.contains(&folded(text)))
+    }
+
     /// Returns a question for each unknown value of a column.
     pub fn questions(&self, heading: &str, values: Values<'_>, settings: &ReadSettings) -> Vec<Question> {
         let is_known = |text: &str| self.read(text, settings).is_some();
@@ -145,9 +150,12 @@ fn unknown<'a>(
 ) -> impl Iterator<Item = (&'a str, Question)> {
     let mut seen = HashSet::new();
 
-    texts.filter(move |(_, text)| !text.is_empty() && seen.insert(*text) && !is_known(text)).take(VALUES_MAX).map(
-        move |(line, text)| (text, Question::new(format!("line {line}, {heading}: the value {text:?} is unknown"))),
-    )
+    texts
+        .filter(move |(_, text)| !text.is_empty() && seen.insert(text.to_lowercase()) && !is_known(text))
+        .take(VALUES_MAX)
+        .map(move |(line, text)| {
+            (text, Question::new(format!("line {line}, {heading}: the value {text:?} is unknown")))
+        })
 }
 
 /// Returns the addition to an answer that assigns a column of dates, if their order is ambiguous.

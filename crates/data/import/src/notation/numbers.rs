@@ -331,6 +331,17 @@ pub fn format_finest(number: i128) -> String {
     decimal::format(number, PLACES_MAX as u8).trim_end_matches('0').trim_end_matches('.').to_owned()
 }
 
+/// Rounds a number that has too many decimal places only because of a floating-point error: 58.599999999999994.
+pub fn without_float_error(text: &str) -> Option<String> {
+    const RELATIVE_ERROR_MAX: f64 = 1e-14;
+    let mark = if text.contains(',') { "," } else { "." };
+    text.split_once(mark).filter(|(_, places)| places.trim_end_matches('0').len() > PLACES_MAX as usize)?;
+    let value: f64 = text.replace(mark, ".").parse().ok()?;
+    let rounded = format!("{value:.6}");
+    let error = (rounded.parse::<f64>().ok()? - value).abs();
+    (value < 1e6 && error <= value * RELATIVE_ERROR_MAX).then(|| rounded.replace('.', mark))
+}
+
 /// Truncates a computed number such as 1.55555555555556.
 pub fn without_excess_places(text: &str, places_max: u32) -> String {
     let start = text.rfind(['.', ',']).map_or(text.len(), |mark| mark + 1);

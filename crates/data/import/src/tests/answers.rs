@@ -7,7 +7,7 @@ use super::workbooks::sheet;
 use super::{Settings, error, import, options, read_with, with};
 
 /// Returns the costs in a bill of materials, in cents, or the error.
-fn costs(list: &str, settings: Settings<'_>) -> String {
+pub fn costs(list: &str, settings: Settings<'_>) -> String {
     match import(&with(options(&[list.as_bytes()], &[], Some("BOARD")), settings)).0 {
         Ok(catalogue) => {
             let costs = catalogue.parts.values().filter_map(|part| part.cost.as_ref());
@@ -17,7 +17,7 @@ fn costs(list: &str, settings: Settings<'_>) -> String {
     }
 }
 
-fn stock_error(list: &str, settings: Settings<'_>) -> String {
+pub fn stock_error(list: &str, settings: Settings<'_>) -> String {
     import(&with(options(&[], &[list.as_bytes()], None), settings)).0.expect_err(list)
 }
 
@@ -162,11 +162,10 @@ fn currency_codes_are_not_foreign_amounts() {
 }
 
 #[test]
-fn unnamed_parts_conflicting_totals_and_safety_stock_have_answers() {
+fn unnamed_parts_conflicting_prices_and_safety_stock_have_answers() {
     assert_eq!(read_with("Designator,Value,Footprint\nR1,1k,R\nU3,,TP4056", &[]).0, "BOARD = 1 1k R + 1 TP4056");
     assert_contains(&stock_error("Part,Qty,safety_stock_kg\nA,4,2", &[]), &["safety-stock=safety_stock_kg"]);
-    let list = "Part,Qty,Foo\nA,20,3\nA,16,2";
-    let totals = ("columns", "line-total=Foo");
-    assert_contains(&costs(list, &[totals]), &["--columns price=,line-total="]);
-    assert_eq!(costs(list, &[totals, ("columns", "price=,line-total="), ("ignore-columns", "Foo")]), "");
+    let list = "Part,Qty,Price\nA,20,3\nA,16,2";
+    assert_contains(&costs(list, &[]), &["--columns price=,line-total="]);
+    assert_eq!(costs(list, &[("columns", "price=,line-total=")]), "");
 }

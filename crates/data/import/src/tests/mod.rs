@@ -9,7 +9,9 @@ mod journals;
 mod manual_lists;
 mod movements;
 mod mutations;
+mod ordinary;
 mod programs;
+mod rounds;
 mod stock_and_suppliers;
 mod totals;
 mod workbooks;
@@ -46,9 +48,10 @@ fn import(options: &Options) -> (Result<Catalogue, String>, String) {
     let mut report = Report::default();
     let catalogue = files::read(options, &mut report).and_then(|lists| merge(lists, options.product.as_deref()));
     let all_questions = |error| {
-        let mut round = Round::new(error);
+        let mut round = Round::new(error, 0);
         while let Some(assumed) = round.next_pass(options, Options::set) {
-            round.record(files::read(&assumed, &mut Report::default()));
+            let lists = files::read(&assumed, &mut Report::default());
+            round.record(lists.and_then(|lists| merge(lists, assumed.product.as_deref())));
         }
         round.finish().to_string()
     };

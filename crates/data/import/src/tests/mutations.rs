@@ -69,6 +69,7 @@ fn parts(options: &Options) -> Result<String, String> {
         part.only_in_stock = None;
         part.stock.iter_mut().for_each(|holding| holding.line = 0);
     }
+    catalogue.boms.values_mut().for_each(|recipe| recipe.rows.clear());
     Ok(format!("{catalogue:?}"))
 }
 

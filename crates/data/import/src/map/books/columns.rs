@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Question, argument, listed};
-use crate::map::books::headings::{Field, Layout};
+use crate::map::books::headings::{AMOUNT_FIELDS, Field, Layout};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::header;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{IF_SUGGESTED, Shape};
 use crate::map::values::SIDE;
-use crate::notation::vocabulary::{BOOKS, set, text};
+use crate::notation::vocabulary::{BOOKS, KIND_HEADINGS, SIDE_HEADINGS, set, text};
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, looks_like_date, mentions, plain};
 use crate::read::{Cell, Row, Table};
@@ -70,6 +70,7 @@ impl Columns {
                 || !Values { rows: &rows, column }.most(|cell| currencies::of_label(&cell.text).is_some())
         });
         best.settle_shape(mapping);
+        best.settle_postings(header, &rows, mapping, &find_all(header, ignored));
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
             let fields = listed(layout.fields().map(|it| it.1), ", ");
             let question = Question::new(format!(
@@ -123,7 +124,7 @@ impl Columns {
                     let values = Values { rows: &rows, column };
                     let is_dense = values.cells().count() * 2 > rows.len();
                     match evidence {
-                        _ if values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some()) => false,
+                        _ if are_sides(values) => false,
                         Evidence::Heading => {
                             mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
                         }
@@ -155,6 +156,31 @@ impl Columns {
     /// Returns the columns of a field.
     pub fn of(&self, field: Field) -> impl Iterator<Item = usize> {
         self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
+    }
+
+    /// Corrects two readings in which no transaction could balance: an id that differs in every posting, and amounts
+    /// that have neither signs nor sides.
+    fn settle_postings(&mut self, header: &Row, rows: &[&Row], mapping: &Mapping, ignored: &[usize]) {
+        let values = |column| Values { rows, column };
+        let is_open = |field| mapping.iter().all(|it| it.0 != field);
+        let amounts: Vec<usize> = AMOUNT_FIELDS.iter().flat_map(|field| self.of(*field)).collect();
+        let is_posting = |row: &&Row| amounts.iter().filter(|it| amount(row, **it) != Some(0.0)).count() == 1;
+        if !self.has(Field::Account) || rows.len() < 2 || !rows.iter().all(is_posting) {
+            return;
+        }
+
+        let is_unsigned =
+            self.of(Field::Amount).any(|it| values(it).all(|cell| is_number(cell) && !cell.text.contains('-')));
+        let mut sides = header.filled().filter(|(column, cell)| {
+            [&KIND_HEADINGS, &SIDE_HEADINGS].iter().any(|it| it.contains(&plain(&cell.text)))
+                && !ignored.contains(column)
+                && are_sides(values(*column))
+        });
+        if is_unsigned && is_open(Field::Side) && !self.has(Field::Side) {
+            self.fields.extend(sides.next().filter(|_| sides.next().is_none()).map(|it| (Field::Side, it.0)));
+        }
+        let is_id_open = is_open(Field::Id) && (!is_unsigned || self.has(Field::Side));
+        self.fields.retain(|it| it.0 != Field::Id || !is_id_open || values(it.1).distinct() < rows.len());
     }
 
     /// Chooses one set of account and amount columns if the file has several, such as both `Amount` and `Debit` with
@@ -257,8 +283,7 @@ fn fits(field: Field, values: Values<'_>) -> bool {
             values.most(is_number) && amounts().any(|it| it > 0.0) && amounts().any(|it| it == 0.0)
         }
         Field::Account => {
-            let is_complete = values.cells().count() == values.rows.len();
-            is_complete
+            values.is_complete()
                 && values.distinct() > 1
                 && matches!(Shape::of("", values), Shape::Labels | Shape::Text | Shape::Codes)
         }
@@ -281,4 +306,8 @@ pub fn add_missing_header(table: &mut Table) {
         let cells = (1..=width).map(|number| Cell::text(&format!("#{number}"))).collect();
         table.rows.insert(0, Row { line: 0, cells, is_hidden: false });
     }
+}
+
+pub fn are_sides(values: Values<'_>) -> bool {
+    values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some())
 }

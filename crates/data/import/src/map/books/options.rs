@@ -1,12 +1,10 @@
 //! The settings of an import of books. Each field corresponds to an option of `counterfoil ctl books import`.
 
-use std::collections::HashMap;
 use std::path::PathBuf;
 
 use counterfoil_client::api::AccountType;
 
 use crate::base::ImportError;
-use crate::map::mapping::second_column;
 use crate::map::settings::ReadSettings;
 
 /// A text file or a workbook to read.
@@ -72,17 +70,11 @@ impl BooksOptions {
         let file = if name.starts_with("account-") { &mut self.accounts } else { &mut self.transactions };
         match (name, file) {
             ("columns" | "account-columns", Some(file)) => {
-                let option = if name == "columns" { "--columns" } else { "--account-columns" };
-                let mut assigned = HashMap::new();
-                for text in value.split(',') {
-                    let (field, heading) = pair(text)?;
-                    if field != "memo" && field != "status" {
-                        let first = assigned.insert(field.clone(), heading.clone()).unwrap_or_default();
-                        if !first.is_empty() && !heading.is_empty() && first != heading {
-                            return Err(second_column(option, text, &first));
-                        }
-                        file.columns.retain(|it| it.0 != field);
-                    }
+                let pairs = value.split(',').map(pair).collect::<Result<Vec<_>, _>>()?;
+                file.columns
+                    .retain(|old| ["memo", "status"].contains(&&*old.0) || pairs.iter().all(|it| it.0 != old.0));
+                for (field, heading) in pairs {
+                    file.columns.retain(|old| old.0 != field || !heading.is_empty());
                     file.columns.push((field, heading));
                 }
             }

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use crate::base::{Question, lines, ranges};
-use crate::map::books::columns::find_all;
+use crate::map::books::columns::{are_sides, find_all};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{RowRole, entry_rows, status_rows, title_or_total};
@@ -11,7 +11,9 @@ use crate::map::books::sheet::{Sheet, has_movements, identifier, is_from_hledger
 use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, column_question, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore};
+use crate::map::shape::{
+    Shape, column_question, has_harmless_noun, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore,
+};
 use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale};
 use crate::notation::vocabulary::{
@@ -255,6 +257,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () if sheet.metadata.contains(&values.column) => return None,
         () => match shape {
             Shape::Inert | Shape::Text | Shape::Codes | Shape::Currencies => return None,
+            Shape::Labels if has_harmless_noun(name) || ENTRY_STATUS.accepts_all(values) => return None,
             Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
@@ -289,8 +292,4 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         (["void" | "date"], option) => question.or_assuming(option),
         _ => question,
     })
-}
-
-fn are_sides(values: Values<'_>) -> bool {
-    values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some())
 }

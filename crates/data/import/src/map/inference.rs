@@ -1,0 +1,96 @@
+//! The meanings that follow from how a column's values relate to those of the recognized columns.
+
+use std::collections::HashMap;
+
+use crate::map::evidence::{self, Values};
+use crate::map::header::Header;
+use crate::map::headings::{Field, IDENTITY, key};
+use crate::map::settings::ReadSettings;
+use crate::notation::vocabulary::{MONEY, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded};
+use crate::notation::{currencies, mentions, words};
+use crate::read::Row;
+
+/// Returns the rows whose values are evidence for the meaning of the columns: not titles, totals or notes.
+pub fn typical_rows<'a>(header: &Header, rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
+    let is_total = |row: &Row| row.filled().next().is_some_and(|(_, cell)| TOTALS.contains(&folded(&cell.text)));
+    let mut rows: Vec<&Row> = rows.filter(|row| !is_total(row)).collect();
+
+    let quantities: Vec<usize> =
+        header.fields().filter(|(field, _)| *field == Field::Quantity).map(|it| it.1).collect();
+    let is_typical = |row: &&Row| {
+        let has_quantity = quantities.is_empty() || quantities.iter().any(|column| row.cell(*column).has_digit());
+        has_quantity && row.filled().nth(1).is_some()
+    };
+    if rows.iter().any(is_typical) {
+        rows.retain(is_typical);
+    }
+    rows
+}
+
+fn column_of(fields: &[(Field, usize)], field: Field) -> Option<usize> {
+    fields.iter().find(|it| it.0 == field).map(|it| it.1)
+}
+
+fn unread(header: &Header, fields: &[(Field, usize)]) -> impl Iterator<Item = usize> {
+    (0..header.names.len()).filter(|it| !header.dismissed.contains(it) && fields.iter().all(|used| used.1 != *it))
+}
+
+/// Returns a title as the name, if the parts have numbers but no names.
+pub fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
+    let numbers = Values { rows, column: column_of(fields, Field::Number)? };
+    let column =
+        unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && numbers.determine(*it))?;
+    fields.iter().all(|it| !matches!(it.0, Field::Name | Field::Value)).then_some((Field::Name, column))
+}
+
+/// Returns the columns of planning parameters that a part has per location. An item has only one of each.
+pub fn local_settings(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Vec<usize> {
+    let part = IDENTITY.iter().find_map(|field| column_of(fields, *field));
+    let Some((part, location)) = part.zip(column_of(fields, Field::Location)) else { return Vec::new() };
+    let differs_within = |keys: [usize; 2], column: usize| {
+        let mut first = HashMap::new();
+        let mut values = rows.iter().filter(|row| row.cell(column).has_digit());
+        values.any(|row| {
+            let value = evidence::amount(row, column);
+            *first.entry(keys.map(|it| &row.cell(it).text)).or_insert(value) != value
+        })
+    };
+    let settings = fields.iter().filter(|it| matches!(it.0, Field::Minimum | Field::SafetyStock));
+    let columns = settings.filter(|it| !header.chosen.contains(it)).map(|it| it.1);
+    columns.filter(|it| differs_within([part, part], *it) && !differs_within([part, location], *it)).collect()
+}
+
+/// Returns the missing one of the price and the line total: an unread column of money with which the quantity times
+/// the price is the total in at least half of the rows.
+pub fn price_or_total(
+    header: &Header,
+    rows: &[&Row],
+    fields: &[(Field, usize)],
+    settings: &ReadSettings,
+) -> Option<(Field, usize)> {
+    const HALF_CENT: f64 = 0.005;
+    let quantity = column_of(fields, Field::Quantity)?;
+    let (field, known) = match (column_of(fields, Field::Price), column_of(fields, Field::LineTotal)) {
+        (Some(price), None) => (Field::LineTotal, price),
+        (None, Some(total)) if !header.is_declined(Field::Price, settings) => (Field::Price, total),
+        _ => return None,
+    };
+    let agrees = |row: &Row, column| {
+        let (price, total) = if field == Field::Price { (column, known) } else { (known, column) };
+        let total = evidence::amount(row, total).filter(|total| *total > 0.0)?;
+        Some((evidence::amount(row, quantity)? * evidence::amount(row, price)? - total).abs() < HALF_CENT)
+    };
+    unread(header, fields)
+        .filter(|it| is_money(&header.names[*it]))
+        .find(|column| {
+            let multiples = rows.iter().filter(|row| evidence::whole(&row.cell(quantity).text) != Some(1));
+            let results: Vec<bool> = multiples.filter_map(|row| agrees(row, *column)).collect();
+            results.contains(&true) && results.iter().filter(|it| **it).count() * 2 >= results.len()
+        })
+        .map(|column| (field, column))
+}
+
+fn is_money(heading: &str) -> bool {
+    let name: String = words(heading).filter(|word| currencies::in_heading(word).is_none()).collect();
+    SHORT_PRICES.contains(&name) || mentions(heading, &MONEY) && !mentions(heading, &SALES_PRICES)
+}
