@@ -142,13 +142,11 @@ impl PreparedBooks {
     pub fn summary(&self) -> Summary<'_> {
         let mut accounts: Vec<&Account> = self.new_accounts().collect();
         accounts.sort_by_key(|account| &account.name);
+        let new_accounts = accounts.iter().map(|it| NewAccount { open: &it.open, is_listed: it.line.is_some() });
         Summary {
             new_assets: &self.assets.new,
             existing_accounts: self.chart.accounts.len() - accounts.len(),
-            new_accounts: accounts
-                .iter()
-                .map(|it| NewAccount { open: &it.open, is_listed: it.line.is_some() })
-                .collect(),
+            new_accounts: new_accounts.collect(),
             new_transactions: self.transactions.len(),
             days: self.transactions.first().zip(self.transactions.last()).map(|(first, last)| (first.day, last.day)),
             already_imported: self.already_imported,

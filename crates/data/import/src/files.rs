@@ -306,10 +306,8 @@ impl<'a> FileReader<'a, '_> {
         for (section, remarks) in sections.iter().zip(remarks) {
             self.report.tables[section.report].remarks.extend(remarks.finish());
         }
-        if count > 0
-            && self.questions.is_empty()
-            && lists.as_ref().is_ok_and(|lists| lists.iter().all(|list| list.facts.is_empty()))
-        {
+        let is_empty = lists.as_ref().is_ok_and(|lists| lists.iter().all(|list| list.facts.is_empty()));
+        if count > 0 && self.questions.is_empty() && is_empty {
             if sections.iter().any(|section| !section.rows.is_empty()) {
                 return Err(Question::new("has no parts, because all its rows are ignored".to_owned()));
             }
@@ -328,11 +326,9 @@ fn describe(title: &str, columns: &Columns) -> TableReport {
         Kind::Item => "item list",
     };
     let program = columns.header.program.map(|program| format!(" from {}", program.name)).unwrap_or_default();
+    let counts_designators = columns.has(Field::Designators) && !columns.has(Field::Quantity);
     let assumptions = [
-        (
-            columns.has(Field::Designators) && !columns.has(Field::Quantity),
-            "each quantity is the number of designators",
-        ),
+        (counts_designators, "each quantity is the number of designators"),
         (columns.has(Field::Level), "each quantity is per unit of the assembly above it"),
         (columns.has(Field::LeadTime), "lead times are in working days, five to a week"),
         (columns.has_local_settings, "planning parameters that differ between locations are ignored"),

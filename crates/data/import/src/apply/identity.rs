@@ -207,10 +207,8 @@ impl<'a> Search<'a> {
                 None => self.of_its_name(key, part, &names)?,
             };
             if asset.is_some_and(|asset| asset.kind() == api::AssetKind::Currency) {
-                return Err(ImportError::Invalid(format!(
-                    "{} is a currency and cannot be imported as a part",
-                    part.name
-                )));
+                let reason = format!("{} is a currency and cannot be imported as a part", part.name);
+                return Err(ImportError::Invalid(reason));
             }
             if let (None, Some(code)) = (asset, unmatched.get(key)) {
                 return Err(ImportError::Invalid(ambiguous_part_message(key, part, code)));

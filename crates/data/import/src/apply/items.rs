@@ -224,12 +224,8 @@ fn update(
     describe.suppliers = suppliers.map(|suppliers| api::Suppliers { suppliers });
     if known.supports_updates {
         let (describe, exact_prices) = (Some(describe), prices.map(|prices| api::SupplierPrices { prices }));
-        return Ok(Body::UpdateItem(Box::new(api::UpdateItem {
-            describe,
-            part_number,
-            exact_prices,
-            ..Default::default()
-        })));
+        let update = api::UpdateItem { describe, part_number, exact_prices, ..Default::default() };
+        return Ok(Body::UpdateItem(Box::new(update)));
     }
     if prices.is_some_and(|prices| !prices.is_empty()) {
         return Err("has a supplier's price per pack or with more decimal places than the currency, which requires \

@@ -36,13 +36,9 @@ fn check_permissions(PreparedImport { known, site, work, .. }: &PreparedImport) 
     let items = work.items.iter().flat_map(|item| &item.steps);
     let lots = stock().filter(|step| matches!(step.body, Body::SetLot(_)));
     let (everything, plant) = (Over::Everything(true), Over::PlantId(site.plant.plant_id));
+    let creation = work.basics.iter().chain(&work.assets).next();
     for (step, role, scope, name) in [
-        (
-            work.basics.iter().chain(&work.assets).next(),
-            api::Role::Operator,
-            everything,
-            "operator role over everything",
-        ),
+        (creation, api::Role::Operator, everything, "operator role over everything"),
         (items.chain(&work.boms).chain(lots).next(), api::Role::Planner, everything, "planner role over everything"),
         (stock().next(), api::Role::Planner, plant, "planner role over the plant"),
     ] {

@@ -412,10 +412,9 @@ impl<'a> Listed<'a> {
         };
         let (written, terms) = self.lots.entry(lot.clone()).or_insert_with(|| (&holding.lot, api::LotTerms::default()));
         if *written != holding.lot {
-            return Err(format!(
-                "has the lots {written:?} and {:?}, which would both be {lot}: rename one",
-                holding.lot
-            ));
+            let reason =
+                format!("has the lots {written:?} and {:?}, which would both be {lot}: rename one", holding.lot);
+            return Err(reason);
         }
         if let Some((known, day)) = terms.expires_day.zip(holding.expiry).filter(|(known, day)| known != day) {
             let (known, day) = (dates::format(known), dates::format(day));

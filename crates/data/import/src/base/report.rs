@@ -112,6 +112,12 @@ pub struct ControlTotal {
     pub(crate) scale: u32,
 }
 
+impl ControlTotal {
+    pub(crate) fn new(subject: String, scale: u32) -> Self {
+        Self { subject, in_files: 0, in_ledger: 0, scale }
+    }
+}
+
 impl fmt::Display for ControlTotal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let in_files = amounts::format(self.in_files, self.scale);
@@ -138,10 +144,4 @@ pub fn listed<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -
 /// Like [`listed`], with commas.
 pub fn list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
     listed(items, ", ")
-}
-
-impl ControlTotal {
-    pub(crate) fn new(subject: String, scale: u32) -> Self {
-        Self { subject, in_files: 0, in_ledger: 0, scale }
-    }
 }

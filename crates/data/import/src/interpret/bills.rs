@@ -167,12 +167,8 @@ impl Bills {
         };
         let products = entries.iter().map(parent).collect::<Result<Vec<_>, _>>()?;
         check_own_assemblies(reader, field, &entries, &products)?;
-        let assemblies: BTreeSet<&str> = products
-            .iter()
-            .flatten()
-            .flat_map(|it| [it.number.as_str(), it.name.as_str()])
-            .filter(|it| !it.is_empty())
-            .collect();
+        let identifiers = products.iter().flatten().flat_map(|it| [it.number.as_str(), it.name.as_str()]);
+        let assemblies: BTreeSet<&str> = identifiers.filter(|it| !it.is_empty()).collect();
         // Some files name each assembly only in its first row. In such a file, a second row that names the same
         // assembly would start a second bill of materials for it, which is an error.
         let begins = columns.continues && products.iter().any(Option::is_none);
@@ -212,21 +208,11 @@ impl Bills {
                     positive(reader, row, Field::Times)?.ok_or_else(|| no_assembly(columns, row, Field::Times))?;
                 match times.insert(product, quantity) {
                     Some(known) if known != quantity => {
-                        return Err(columns.invalid(
-                            row,
-                            Field::Times,
-                            format!("differs from an earlier row for {}", product.name),
-                        ));
+                        let reason = format!("differs from an earlier row for {}", product.name);
+                        return Err(columns.invalid(row, Field::Times, reason));
                     }
                     Some(_) => {}
-                    None => self.top.push(Usage {
-                        line: 0,
-                        part: product.clone(),
-                        unit: String::new(),
-                        quantity,
-                        optional: false,
-                        loss: None,
-                    }),
+                    None => self.top.push(Usage { part: product.clone(), quantity, ..Usage::default() }),
                 }
                 self.has_times = true;
             }
@@ -321,11 +307,8 @@ pub fn divide_totals(reader: &Reader<'_>, entries: &mut [Entry<'_>]) -> Result<(
         let assemblies = entry.parent.and_then(|parent| total(&entries[parent])).unwrap_or(Decimal::ONE);
         let quantity = total(entry).and_then(|total| total.divided_by(assemblies));
         let inexact = || {
-            reader.columns.invalid(
-                entry.row,
-                Field::TotalQuantity,
-                format!("cannot be divided among {assemblies} assemblies"),
-            )
+            let reason = format!("cannot be divided among {assemblies} assemblies");
+            reader.columns.invalid(entry.row, Field::TotalQuantity, reason)
         };
         entries[index].quantity = Some(quantity.ok_or_else(inexact)?);
     }

@@ -262,11 +262,8 @@ impl Catalogue {
             // Some InvenTree exports prefix the name with the part number.
             let same = part.name.contains(&naming.name) || naming.name.contains(&part.name);
             let other = || {
-                Question::of_part(
-                    line,
-                    &naming.name,
-                    format!("has id {}, which is named {} elsewhere", key.1, part.name),
-                )
+                let reason = format!("has id {}, which is named {} elsewhere", key.1, part.name);
+                Question::of_part(line, &naming.name, reason)
             };
             return if key.0 != INVENTREE || same { Ok(()) } else { Err(other()) };
         }

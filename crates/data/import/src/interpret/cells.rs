@@ -24,20 +24,10 @@ const EXPIRY_DAYS_AHEAD: i32 = 40 * 365;
 /// The `InvenTree` status codes of usable stock: OK, attention needed and returned.
 const INVENTREE_USABLE: [&str; 3] = ["10", "50", "85"];
 /// The fields whose numbers show the file's decimal separator.
-const NUMERIC: &[Field] = &[
-    Field::Quantity,
-    Field::Price,
-    Field::LineTotal,
-    Field::Minimum,
-    Field::SafetyStock,
-    Field::Times,
-    Field::Output,
-    Field::Loss,
-    Field::LossFraction,
-    Field::Overage,
-    Field::SetUp,
-    Field::Multiple,
-];
+const NUMERIC: &[Field] = {
+    use Field::*;
+    &[Quantity, Price, LineTotal, Minimum, SafetyStock, Times, Output, Loss, LossFraction, Overage, SetUp, Multiple]
+};
 
 /// The field of an invalid cell, and the cause.
 pub type Invalid = (Field, String);
@@ -268,10 +258,8 @@ impl<'a> Reader<'a> {
     /// Returns the reason why a line's own cells exclude it from its bill of materials.
     pub fn exclusion(&self, row: &Row) -> Option<&'static str> {
         let columns = self.columns;
-        if columns
-            .cells(row, Field::Status)
-            .any(|cell| LINE_STATUS.read(&cell.text, self.sheet.settings) == Some(false))
-        {
+        let mut statuses = columns.cells(row, Field::Status);
+        if statuses.any(|cell| LINE_STATUS.read(&cell.text, self.sheet.settings) == Some(false)) {
             Some("excluded by its status")
         } else if self.parts.contains(columns.text(row, Field::AlternateFor)) {
             Some("alternate for another part")
@@ -297,17 +285,9 @@ impl<'a> Reader<'a> {
         let columns = self.columns;
         let is_chosen = columns.is_chosen(Field::LineTotal) && !columns.is_chosen(Field::Price);
         let is_missing = self.derives_prices && !columns.cell(row, Field::Price).has_digit();
-        if is_chosen
-            || is_missing
-                && columns
-                    .cell(row, Field::LineTotal)
-                    .text
-                    .contains(|it| matches!(it, '1'..='9') || it == '0' && columns.kind == Kind::Stock)
-        {
-            Field::LineTotal
-        } else {
-            Field::Price
-        }
+        let is_significant = |digit| matches!(digit, '1'..='9') || digit == '0' && columns.kind == Kind::Stock;
+        let has_total = columns.cell(row, Field::LineTotal).text.contains(is_significant);
+        if is_chosen || is_missing && has_total { Field::LineTotal } else { Field::Price }
     }
 
     /// Fails if the row's price is in another currency than the import.
@@ -372,11 +352,8 @@ impl<'a> Reader<'a> {
             _ => self.parse(row, per_field, per).map(|number| (Some(number.value), number.unit))?,
         };
         if count.is_some_and(Decimal::is_zero) {
-            return if field == Field::LineTotal {
-                Ok(())
-            } else {
-                Err((per_field, "the price is for a quantity of 0".to_owned()))
-            };
+            let reason = "the price is for a quantity of 0".to_owned();
+            return if field == Field::LineTotal { Ok(()) } else { Err((per_field, reason)) };
         }
         let is_per_piece = !unit.is_empty() && units::canonical(&unit).is_empty() && !folded(&unit).starts_with("unit");
         if is_per_piece && !fact.unit.is_empty() {
@@ -391,10 +368,8 @@ impl<'a> Reader<'a> {
             Some("unit") | None => {}
             Some(size) => {
                 let per = Decimal::read(size).ok().and_then(|it| it.times(count.unwrap_or(Decimal::ONE)));
-                fact.price_per = Some(
-                    per.filter(|it| !it.is_zero())
-                        .ok_or((field, format!("{size:?} (from --value) is not a quantity")))?,
-                );
+                let per = per.filter(|it| !it.is_zero());
+                fact.price_per = Some(per.ok_or((field, format!("{size:?} (from --value) is not a quantity")))?);
                 fact.price_unit.clear();
             }
         }
@@ -409,16 +384,12 @@ impl<'a> Reader<'a> {
         };
         if unit.is_empty() && !value.is_zero() && value.approximate() < 1.0 {
             let option = value_option(&self.columns.name(Field::Discount), "100");
-            return Err((
-                Field::Discount,
-                format!("{value} can be a fraction or a percentage: add a percent sign, or specify {option}"),
-            ));
+            let reason = format!("{value} can be a fraction or a percentage: add a percent sign, or specify {option}");
+            return Err((Field::Discount, reason));
         }
         let share = Decimal::read(&format_finest(Decimal::ONE.at_finest_scale() - value.at_finest_scale() / 100));
-        share
-            .ok()
-            .and_then(|share| price.times(share))
-            .ok_or((Field::Discount, format!("{value}% cannot be deducted from {price}")))
+        let net = share.ok().and_then(|share| price.times(share));
+        net.ok_or((Field::Discount, format!("{value}% cannot be deducted from {price}")))
     }
 
     /// Returns the row's losses, or `None` if the file has no columns for them.
@@ -539,6 +510,7 @@ impl<'a> Reader<'a> {
             result => result,
         };
         let (order_minimum, order_multiple) = (term(Field::OrderMinimum)?, term(Field::OrderMultiple)?);
+        let has_location_column = columns.header.locations.is_empty();
         let mut fact = PartRow {
             line: row.line,
             part: naming::naming(columns, row)?,
@@ -547,11 +519,7 @@ impl<'a> Reader<'a> {
             counted: value.filter(|_| columns.kind == Kind::Stock),
             minimum: self.number(row, Field::Minimum, &unit)?,
             safety_stock: self.number(row, Field::SafetyStock, &unit)?,
-            location: if columns.header.locations.is_empty() {
-                text(Field::Location)
-            } else {
-                columns.name(Field::Quantity)
-            },
+            location: if has_location_column { text(Field::Location) } else { columns.name(Field::Quantity) },
             lot: text(Field::Lot),
             expiry: self.expiry(row)?,
             is_blocked: columns.kind == Kind::Stock && self.is_blocked(row)?,

@@ -43,10 +43,6 @@ fn unknown(columns: &Columns) -> Vec<usize> {
     if columns.kind == Kind::Supplier { Vec::new() } else { columns.unknown.clone() }
 }
 
-fn remarks(columns: &Columns) -> Vec<usize> {
-    columns.remarks.clone()
-}
-
 impl Member<'_> {
     /// Returns the headings and texts of the selected cells, without empty cells and dates.
     fn cells(&self, select: Selector) -> impl Iterator<Item = (String, &str)> {
@@ -222,10 +218,8 @@ impl Resolver<'_, '_> {
             .answer("--similar-rows merge", "to add them up");
         let Columns { header, unknown, kind, .. } = first.columns;
         for column in unknown.iter().filter(|column| headings.contains(&header.name(**column))) {
-            for field in [Field::Number, Field::ParentName, Field::Location, Field::Lot]
-                .into_iter()
-                .filter(|it| it.applies_to(*kind) && !first.columns.has(*it))
-            {
+            let fields = [Field::Number, Field::ParentName, Field::Location, Field::Lot];
+            for field in fields.into_iter().filter(|it| it.applies_to(*kind) && !first.columns.has(*it)) {
                 let option = header.assign_option(field, *column);
                 question = question.answer(option, format!("if it holds each part's {}", field.name()));
             }
@@ -279,7 +273,7 @@ impl Resolver<'_, '_> {
             );
             return Err(Question::of_part(other.row.line, &other.key().1, reason).assuming(all));
         }
-        let selectors: [Selector; 4] = [attributes, besides_name, besides_number, remarks];
+        let selectors: [Selector; 4] = [attributes, besides_name, besides_number, |it| it.remarks.clone()];
         let headings: BTreeSet<String> =
             selectors.into_iter().flat_map(|select| self.differences(added, select)).collect();
         let place = if elsewhere.is_some() { " with rows of another table" } else { "" };

@@ -19,7 +19,7 @@ pub struct Loss {
 }
 
 /// An assembly's use of a part.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Usage {
     pub line: usize,
     pub part: PartName,

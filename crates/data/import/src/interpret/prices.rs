@@ -39,11 +39,8 @@ fn divide(dividend: Decimal, divisor: Decimal, places: u32) -> Option<(u128, boo
 /// Returns the price of `per_quantity` for an amount in millionths of the currency's smallest unit.
 fn of_millionths(amount: u128, per_quantity: u64) -> Option<api::ExactPrice> {
     let whole = i64::try_from(amount / FINE_UNIT).ok()?.unsigned_abs();
-    (per_quantity > 0).then_some(api::ExactPrice {
-        amount: whole,
-        millionths: (amount % FINE_UNIT) as u32,
-        per_quantity,
-    })
+    let millionths = (amount % FINE_UNIT) as u32;
+    (per_quantity > 0).then_some(api::ExactPrice { amount: whole, millionths, per_quantity })
 }
 
 impl Price {

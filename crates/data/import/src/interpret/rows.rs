@@ -348,15 +348,13 @@ impl<'a> Classifier<'a, '_> {
         let (word, has_quantity) =
             (folded(&label.text), quantity.is_some() && self.reader.quantity_field() == Field::Quantity);
         if !mentions(&label.text, &TOTALS) {
+            let subject = label.text.split('(').next().unwrap_or_default();
             let is_charge = CHARGES.contains(&word)
                 || row.filled().nth(1).is_some()
                     && !has_quantity
                     && self.columns.kind == Kind::Bill
                     && mentions(&label.text, &CHARGES)
-                    && is_harmless_heading(
-                        label.text.split('(').next().unwrap_or_default(),
-                        &[&CHARGES, &CHARGE_QUALIFIERS],
-                    );
+                    && is_harmless_heading(subject, &[&CHARGES, &CHARGE_QUALIFIERS]);
             let has_designators = designators::is_list(self.columns.text(row, Field::Designators));
             return Ok(!is_named && is_sum && !has_designators || is_charge && !has_quantity);
         }
@@ -453,11 +451,8 @@ impl<'a> Classifier<'a, '_> {
     fn check_certain(&self, index: usize, quantity: Option<Decimal>) -> Result<(), Stop> {
         let row = &self.rows[index];
         if let Some(field) = self.reader.out_of_effect(row) {
-            return Err(doubt(format_args!(
-                "may not apply today: {:?} is {}",
-                self.columns.name(field),
-                self.columns.text(row, field)
-            )));
+            let text = self.columns.text(row, field);
+            return Err(doubt(format_args!("may not apply today: {:?} is {text}", self.columns.name(field))));
         }
         let replaced = self.columns.text(row, Field::AlternateFor);
         if !replaced.is_empty() && words::flag(replaced) != Some(false) {
@@ -501,10 +496,8 @@ impl<'a> Classifier<'a, '_> {
             self.remarks.add(row.line, format!("unit {}", fact.unit));
         }
         let listed = self.columns.text(row, Field::Designators);
-        if designators::is_list(listed)
-            && quantity.is_some()
-            && designators::count(listed).map(Decimal::whole) != quantity
-        {
+        let differs = |quantity| designators::count(listed).map(Decimal::whole) != Some(quantity);
+        if designators::is_list(listed) && quantity.is_some_and(differs) {
             self.remarks.add(row.line, "the quantity is used, although the number of designators differs");
         }
     }

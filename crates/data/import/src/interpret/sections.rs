@@ -41,12 +41,8 @@ pub fn question(heading: &str, columns: &Columns) -> Option<Question> {
     {
         Some(question.answer(value_option(heading, "exclude"), "if they do not count"))
     } else if !columns.has(Field::Location) && hints(heading, columns.kind).contains(&Field::Location) {
-        Some(
-            question.answer(
-                value_option(heading, "location"),
-                "if it is their location; also specify --unknown-locations add",
-            ),
-        )
+        let option = value_option(heading, "location");
+        Some(question.answer(option, "if it is their location; also specify --unknown-locations add"))
     } else {
         let changes_quantities =
             columns.kind.has_quantities() && (has_multiplier(heading) || units::is_measure(heading));

@@ -28,12 +28,8 @@ pub fn has_position(columns: &Columns, row: &Row) -> bool {
 
 /// Returns whether the first row encloses all the others.
 pub fn is_root(columns: &Columns, rows: &[Row]) -> bool {
-    let rows: Vec<&Row> = rows
-        .iter()
-        .enumerate()
-        .filter(|(index, row)| *index == 0 || has_position(columns, row))
-        .map(|it| it.1)
-        .collect();
+    let positioned = rows.iter().enumerate().filter(|(index, row)| *index == 0 || has_position(columns, row));
+    let rows: Vec<&Row> = positioned.map(|it| it.1).collect();
     rows.len() > 1 && parents(columns, &rows).is_ok_and(|parents| parents[1..].iter().all(Option::is_some))
 }
 
@@ -93,10 +89,8 @@ fn by_items<'a>(columns: &Columns, rows: &[&'a Row], field: Field) -> Parents<'a
             Some((above, _)) => Some(*indexes.get(above).ok_or_else(|| missing(above))?),
         };
         if indexes.insert(item.clone(), index).is_some() {
-            return Err((
-                row,
-                format!("{item:?} is a duplicate; spreadsheets turn 1.10 into 1.1 unless the cell is text"),
-            ));
+            let reason = format!("{item:?} is a duplicate; spreadsheets turn 1.10 into 1.1 unless the cell is text");
+            return Err((row, reason));
         }
         parents.push(parent);
     }

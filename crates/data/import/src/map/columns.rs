@@ -15,29 +15,15 @@ use crate::read::{Cell, Row};
 
 /// The fields that must map to exactly one column. If two columns match such a field equally well and their values
 /// differ, the import fails and the user must choose.
-const ONE_ONLY: &[Field] = &[
-    Field::ParentNumber,
-    Field::ParentName,
-    Field::Number,
-    Field::Name,
-    Field::Quantity,
-    Field::Unit,
-    Field::Level,
-    Field::Price,
-    Field::Minimum,
-    Field::Lot,
-    Field::Expiry,
-];
+const ONE_ONLY: &[Field] = {
+    use Field::*;
+    &[ParentNumber, ParentName, Number, Name, Quantity, Unit, Level, Price, Minimum, Lot, Expiry]
+};
 /// The fields that are read from every matching column.
-const SEVERAL: &[Field] = &[
-    Field::Value,
-    Field::Variant,
-    Field::SupplierNumber,
-    Field::NotPlaced,
-    Field::Placed,
-    Field::Blocked,
-    Field::Status,
-];
+const SEVERAL: &[Field] = {
+    use Field::*;
+    &[Value, Variant, SupplierNumber, NotPlaced, Placed, Blocked, Status]
+};
 /// A quantity heading with this rank or a higher (worse) one, such as `Count` or `Amount`, is ambiguous. It is accepted
 /// only if the column's values look like quantities.
 const WEAK_QUANTITY_RANK: usize = 2;
@@ -562,13 +548,8 @@ impl<'a> Choice<'a> {
             Field::Name if self.kind == Kind::Bill => values.are_row_numbers(),
             Field::ParentName => self.kind != Kind::Bill || !self.has(PARENTS),
             Field::Quantity => self.has(&[Field::Quantity]),
-            Field::LineTotal
-            | Field::Price
-            | Field::Minimum
-            | Field::Location
-            | Field::Status
-            | Field::Supplier
-            | Field::Maker => true,
+            Field::LineTotal | Field::Price | Field::Supplier | Field::Maker => true,
+            Field::Minimum | Field::Location | Field::Status => true,
             Field::Designators => values.are_designators() || self.has(&[Field::Designators]),
             field => !field.applies_to(self.kind),
         };

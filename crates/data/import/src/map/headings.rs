@@ -126,17 +126,10 @@ impl Kind {
 }
 
 /// The fields that identify a row's part.
-pub const IDENTITY: &[Field] = &[
-    Field::PartId,
-    Field::Number,
-    Field::MakerNumber,
-    Field::CatalogNumber,
-    Field::SupplierNumber,
-    Field::Name,
-    Field::Value,
-    Field::Device,
-    Field::Description,
-];
+pub const IDENTITY: &[Field] = {
+    use Field::*;
+    &[PartId, Number, MakerNumber, CatalogNumber, SupplierNumber, Name, Value, Device, Description]
+};
 /// The fields that identify a row's assembly.
 pub const PARENTS: &[Field] = &[Field::ParentName, Field::ParentNumber, Field::ParentId];
 

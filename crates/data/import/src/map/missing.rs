@@ -85,11 +85,8 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         (false, 1) => "part column",
         (false, _) => "part column and no quantity column",
     };
-    let place = if header.line == 0 {
-        "rows without a header".to_owned()
-    } else {
-        format!("line {} ({})", header.line, header.list())
-    };
+    let heading_line = format!("line {} ({})", header.line, header.list());
+    let place = if header.line == 0 { "rows without a header" } else { &heading_line };
     let option = argument(&pairs.join(","));
     let other = tables.iter().find(|other| **other != table).map(|other| {
         format!(". Columns #{} to #{} may be another table, which is then ignored", other.start + 1, other.end)

@@ -54,19 +54,13 @@ pub fn of_columns(
     let has_codes = |column| columns.has(Field::PartId) && table.values(column).all(is_number);
     for column in columns.columns(Field::Status).filter(|column| !has_codes(*column)) {
         // A product requires some lines, so a status that all its lines have does not exclude them.
-        if is_only_table
-            && columns.kind == Kind::Bill
-            && table.values(column).is_constant()
-            && !table.may_exclude_rows(column)
-        {
+        let is_shared = is_only_table && columns.kind == Kind::Bill && table.values(column).is_constant();
+        if is_shared && !table.may_exclude_rows(column) {
             continue;
         }
         let unknown = table.status().questions(&table.header.name(column), table.values(column), settings);
-        questions.extend(
-            unknown.into_iter().map(|it| {
-                it.answer(table.header.ignore_option(column), "if all rows can be used, whatever their status")
-            }),
-        );
+        let condition = "if all rows can be used, whatever their status";
+        questions.extend(unknown.into_iter().map(|it| it.answer(table.header.ignore_option(column), condition)));
     }
     for column in columns.columns(Field::Location).filter(|_| !columns.has_any(&[Field::Status, Field::Blocked])) {
         questions.extend(blocked_locations(&table.header.name(column), table.values(column), settings));
@@ -78,22 +72,16 @@ pub fn of_columns(
         let suffixes = table.values(column).lines().filter_map(|(line, text)| Some((line, unit_suffix(text)?)));
         questions.extend(unit_questions(&table.header.name(column), suffixes, settings));
     }
-    questions.extend(
-        [Field::Quantity, Field::Price, Field::LineTotal]
-            .iter()
-            .filter_map(|it| of_scale(&columns.name(*it), settings)),
-    );
+    let figures = [Field::Quantity, Field::Price, Field::LineTotal];
+    questions.extend(figures.iter().filter_map(|it| of_scale(&columns.name(*it), settings)));
     // Stock without a price would lose the value that the file states.
     let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
     let value = columns
         .column(Field::LineTotal)
         .filter(|it| columns.kind == Kind::Stock && table.is_unpriced() && is_value(*it));
     questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
-    questions.extend(
-        [table.missing_supplier(), table.counted_designators(), table.row_numbers(), table.indentation()]
-            .into_iter()
-            .flatten(),
-    );
+    let others = [table.missing_supplier(), table.counted_designators(), table.row_numbers(), table.indentation()];
+    questions.extend(others.into_iter().flatten());
     Ok(questions)
 }
 
@@ -105,10 +93,8 @@ pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Que
         questions.extend(title.check_price_basis().filter(|_| is_priced && !columns.has(Field::PricePer)));
         questions.extend(title.check_unit().filter(|_| columns.has(Field::Quantity) && !columns.has(Field::Unit)));
         questions.extend(title.check_money(|codes| is_priced && !currencies::includes(codes, currency)));
-        if columns.kind == Kind::Bill
-            && !columns.has_any(&[Field::Output, Field::Designators, Field::TotalQuantity])
-            && title.line < columns.header.line
-        {
+        let has_basis = columns.has_any(&[Field::Output, Field::Designators, Field::TotalQuantity]);
+        if columns.kind == Kind::Bill && !has_basis && title.line < columns.header.line {
             questions.extend(title.check_batch());
         }
     }
@@ -160,11 +146,8 @@ impl<'a> Audit<'a> {
             *first.entry((parent, part)).or_insert(revision) != revision
         })?;
         let question = Question::new("may start another bill of materials of the assembly: keep one with --skip-rows");
-        Some(
-            question
-                .in_cell(row.line, &name)
-                .answer(self.header.assign_option(Field::Variant, column), "if it requires all these parts"),
-        )
+        let option = self.header.assign_option(Field::Variant, column);
+        Some(question.in_cell(row.line, &name).answer(option, "if it requires all these parts"))
     }
 
     /// Returns whether a column holds a rating of electronic components. Their designators confirm the quantities.
@@ -183,10 +166,8 @@ impl<'a> Audit<'a> {
         let is_hinted = hints(&name, columns.kind)
             .iter()
             .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
-        if values.is_empty()
-            || self.is_copy(column) && !is_hinted
-            || self.header.program.is_some_and(|program| program.is_harmless(&name))
-        {
+        let is_standard = self.header.program.is_some_and(|program| program.is_harmless(&name));
+        if values.is_empty() || self.is_copy(column) && !is_hinted || is_standard {
             return None;
         }
         // A title would replace the description as the identifier, so a repeated import would create other parts.
@@ -213,6 +194,7 @@ impl<'a> Audit<'a> {
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
         let is_reference = columns.kind == Kind::Bill && parts.any(|part| values.refer_to(part));
         let shape = if is_reference { Shape::References } else { Shape::of(&name, values) };
+        let has_no_quantity = columns.kind.has_quantities() && !columns.has(Field::Quantity);
         let matters = match shape {
             Shape::Currencies => {
                 columns.has_any(&[Field::Price, Field::LineTotal])
@@ -220,13 +202,7 @@ impl<'a> Audit<'a> {
                     && has_other_currency(values, self.currency)
             }
             Shape::Units if !columns.has(Field::Unit) => true,
-            Shape::Numbers
-                if !columns.has(Field::Quantity)
-                    && self.meanings(column).contains(&Field::Quantity)
-                    && columns.kind.has_quantities() =>
-            {
-                true
-            }
+            Shape::Numbers if has_no_quantity && self.meanings(column).contains(&Field::Quantity) => true,
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
             // Only line totals show which of two prices applies.
@@ -234,7 +210,6 @@ impl<'a> Audit<'a> {
             Shape::Numbers | Shape::Labels | Shape::Codes if has_harmless_noun(&name) => is_hinted,
             Shape::Numbers if columns.kind == Kind::Stock && is_statistic(&name) => is_hinted,
             Shape::Labels if self.status().accepts_all(values) => false,
-            Shape::Labels if self.describes_assemblies(column) => is_hinted,
             Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
             Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
                 is_hinted
@@ -243,27 +218,21 @@ impl<'a> Audit<'a> {
             _ if columns.kind == Kind::Item => false,
             Shape::Codes if columns.kind == Kind::Stock && !columns.has(Field::Lot) => true,
             Shape::Inert | Shape::Text | Shape::Codes => is_hinted,
-            // A label that all lines share does not single out any of them.
-            Shape::Labels
-                if columns.kind != Kind::Stock
-                    && values.is_constant()
-                    && self.rows.len() > 1
-                    && !values.all(|cell| currencies::of_price(&cell.text).is_some()) =>
-            {
-                is_hinted
-            }
+            Shape::Labels if columns.kind != Kind::Stock && self.is_shared_label(column) => is_hinted,
             Shape::Labels | Shape::References | Shape::Dates | Shape::Flags => true,
         };
         matters.then(|| self.question(column, shape))
     }
 
-    /// Returns whether all lines of each assembly have the same label, which then singles out none of them.
-    fn describes_assemblies(&self, column: usize) -> bool {
+    /// Returns whether all lines of the table, or of each assembly, have one label, which singles out none of them.
+    fn is_shared_label(&self, column: usize) -> bool {
+        let values = self.values(column);
         let mut parents = PARENTS.iter().filter_map(|field| self.columns.column(*field)).map(|it| self.values(it));
-        parents.any(|parent| parent.distinct() * 2 <= self.rows.len() && parent.determine(column))
-            && self.values(column).is_complete()
-            && !self.values(column).most(|cell| currencies::of_price(&cell.text).is_some())
-            && !is_status_heading(&self.header.name(column))
+        let is_per_assembly = parents.any(|it| it.distinct() * 2 <= self.rows.len() && it.determine(column))
+            && values.is_complete()
+            && !is_status_heading(&self.header.name(column));
+        (is_per_assembly || values.is_constant() && self.rows.len() > 1)
+            && !values.most(|cell| currencies::of_price(&cell.text).is_some())
     }
 
     fn status(&self) -> &'static Binary {
@@ -391,12 +360,8 @@ impl<'a> Audit<'a> {
             Field::Quantity => columns.kind == Kind::Stock,
             // In a bill of materials, a lot can be the quantity that the price is for.
             Field::Lot if columns.kind == Kind::Bill => !columns.has(Field::Price) || columns.has(Field::LineTotal),
-            Field::Price
-            | Field::LineTotal
-            | Field::Minimum
-            | Field::ItemNumber
-            | Field::LeadTime
-            | Field::Structure => true,
+            Field::Price | Field::LineTotal | Field::Minimum | Field::LeadTime => true,
+            Field::ItemNumber | Field::Structure => true,
             Field::Location | Field::Lot | Field::ParentName if columns.has(field) => true,
             Field::Expiry | Field::ValidTo | Field::Blocked | Field::TotalQuantity => columns.kind == Kind::Item,
             _ => !field.applies_to(columns.kind),
@@ -471,18 +436,13 @@ impl<'a> Audit<'a> {
     /// Asks about a supplier list that names no suppliers, and so would store no terms.
     fn missing_supplier(&self) -> Option<Question> {
         let columns = self.columns;
-        if columns.kind != Kind::Supplier
-            || columns.has(Field::Supplier)
-            || self.settings.columns.0.iter().any(|it| it.0 == Field::Supplier)
-        {
+        let is_decided = self.settings.columns.0.iter().any(|it| it.0 == Field::Supplier);
+        if columns.kind != Kind::Supplier || columns.has(Field::Supplier) || is_decided {
             return None;
         }
         let mut question = Question::new("has no supplier column");
-        for column in columns
-            .columns(Field::SupplierNumber)
-            .chain(columns.columns(Field::Maker))
-            .chain(columns.ignored.iter().copied())
-        {
+        let known = columns.columns(Field::SupplierNumber).chain(columns.columns(Field::Maker));
+        for column in known.chain(columns.ignored.iter().copied()) {
             question = question.answer(self.header.assign_option(Field::Supplier, column), "if it names the suppliers");
         }
         Some(question.answer("--columns supplier=", "to import only the items, with their costs and lead times"))
@@ -498,12 +458,9 @@ impl<'a> Audit<'a> {
         if is_certain || columns.has(Field::Quantity) || columns.is_chosen(Field::Designators) {
             return None;
         }
-        Some(
-            Question::new("has no quantity column: specify --columns quantity=HEADING").answer(
-                self.header.assign_option(Field::Designators, column),
-                "if each entry in that column is one piece",
-            ),
-        )
+        let option = self.header.assign_option(Field::Designators, column);
+        let question = Question::new("has no quantity column: specify --columns quantity=HEADING");
+        Some(question.answer(option, "if each entry in that column is one piece"))
     }
 
     /// Asks about part numbers that just count the rows. They would match the parts of every other such list.

@@ -179,11 +179,8 @@ impl RawNumber {
         };
         let is_unit =
             unit.chars().count() <= UNIT_LETTERS_MAX && !unit.contains(|letter: char| letter.is_ascii_digit());
-        (is_unit && (-EXPONENT_MAX..=EXPONENT_MAX).contains(&exponent)).then(|| Self {
-            digits,
-            exponent,
-            unit: unit.to_owned(),
-        })
+        let is_in_range = (-EXPONENT_MAX..=EXPONENT_MAX).contains(&exponent);
+        (is_unit && is_in_range).then(|| Self { digits, exponent, unit: unit.to_owned() })
     }
 
     /// Returns what this number reveals about the decimal separator.

@@ -94,11 +94,9 @@ pub async fn remove_imported(
             list(voided)
         )));
     }
-    let new: Vec<Transaction> = transactions
-        .into_iter()
-        .zip(is_imported)
-        .filter_map(|(it, is_imported)| (!is_imported && !it.legs.is_empty()).then_some(it))
-        .collect();
+    let marked = transactions.into_iter().zip(is_imported);
+    let new: Vec<Transaction> =
+        marked.filter_map(|(it, is_imported)| (!is_imported && !it.legs.is_empty()).then_some(it)).collect();
     if !missing.is_empty() && !new.is_empty() {
         return Err(ImportError::Invalid(format!(
             "{path}: these transactions were imported with the label {label:?}, but are changed or missing in this \

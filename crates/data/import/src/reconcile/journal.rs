@@ -186,10 +186,8 @@ pub fn check_chart(
         list(differences)
     );
 
-    Some(
-        Question::new(text)
-            .answer("--account-columns balance=", "if they are for another date, or you post them separately"),
-    )
+    let condition = "if they are for another date, or you post them separately";
+    Some(Question::new(text).answer("--account-columns balance=", condition))
 }
 
 /// Asks about the entries in which every row appears more than once. hledger numbers each entry itself.

@@ -58,10 +58,9 @@ impl<'a> StockList<'a> {
             {
                 let (name, inward, outward) =
                     (self.name(column), &inward.cell(column).text, &outward.cell(column).text);
-                return Err(error(
-                    &format!("column {name:?} marks rows as {inward:?} and {outward:?} (incoming and outgoing)"),
-                    "",
-                ));
+                let evidence =
+                    format!("column {name:?} marks rows as {inward:?} and {outward:?} (incoming and outgoing)");
+                return Err(error(&evidence, ""));
             }
         }
         Ok(())

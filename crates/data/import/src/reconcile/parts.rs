@@ -41,11 +41,8 @@ impl PartsTable<'_> {
             let totals =
                 if field == Field::Price { self.unexplained_costs() } else { self.unexplained_totals(field, false) };
             for (row, sum) in totals {
-                let reason = format!(
-                    "the total is {}, but the rows add up to {}",
-                    self.reader.columns.text(row, field),
-                    format_finest(sum)
-                );
+                let total = self.reader.columns.text(row, field);
+                let reason = format!("the total is {total}, but the rows add up to {}", format_finest(sum));
                 differences.entry(row.line).or_insert(self.reader.columns.invalid(row, field, reason).text);
             }
         }
@@ -56,11 +53,8 @@ impl PartsTable<'_> {
     /// Asks about rows that repeat another in every cell, unless a bill of materials may just use the part again.
     fn repeated_rows(&self) -> Option<Question> {
         let Reader { columns, sheet, .. } = self.reader;
-        let counted: Vec<_> = self
-            .entries
-            .iter()
-            .filter(|it| it.fact.is_some() && it.group.is_some() && it.quantity != Some(Decimal::default()))
-            .collect();
+        let parts = self.entries.iter().filter(|it| it.fact.is_some() && it.group.is_some());
+        let counted: Vec<_> = parts.filter(|it| it.quantity != Some(Decimal::default())).collect();
         let mut seen = BTreeSet::new();
         let copies: Vec<&Row> =
             counted.iter().filter(|it| !seen.insert((it.group, it.row.texts()))).map(|it| it.row).collect();
@@ -69,11 +63,8 @@ impl PartsTable<'_> {
                 || [Field::Designators, Field::ItemNumber].iter().any(|it| columns.cell(row, *it).has_digit())
         };
         let is_doubled = copies.len() > 1 && copies.len() * 2 == counted.len();
-        let lines: Vec<usize> = copies
-            .iter()
-            .filter(|row| (is_doubled || is_unique(row)) && !sheet.kept.contains(row.line))
-            .map(|row| row.line)
-            .collect();
+        let doubtful = copies.iter().filter(|row| (is_doubled || is_unique(row)) && !sheet.kept.contains(row.line));
+        let lines: Vec<usize> = doubtful.map(|row| row.line).collect();
         Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows")
     }
 
@@ -118,10 +109,8 @@ impl PartsTable<'_> {
                     .answer(columns.header.ignore_option(column), "if the totals give no costs"),
             );
         }
-        let reasons = listed(
-            self.entries.iter().zip(multipliers).filter_map(|(entry, times)| self.line_total(entry, *times)),
-            "; ",
-        );
+        let wrong = self.entries.iter().zip(multipliers).filter_map(|(entry, times)| self.line_total(entry, *times));
+        let reasons = listed(wrong, "; ");
         (!reasons.is_empty()).then(|| {
             Question::new(reasons + ". If a quantity is wrong, correct the file")
                 .answer(trust_totals, "if the quantities and totals are correct, to derive the prices")
@@ -174,27 +163,18 @@ impl PartsTable<'_> {
             let in_product = entry.quantity?.approximate() * multiplier;
             let expected = in_product * *products.get_or_insert((total.approximate() / in_product).round().max(1.0));
             ((expected - total.approximate()).abs() > rounding_error(total)).then(|| {
-                columns.invalid(
-                    entry.row,
-                    Field::TotalQuantity,
-                    format!("is {total}, but the quantities give {expected}"),
-                )
+                let reason = format!("is {total}, but the quantities give {expected}");
+                columns.invalid(entry.row, Field::TotalQuantity, reason)
             })
         };
         let reasons = listed(self.entries.iter().zip(multipliers).filter_map(difference), "; ");
         let mut question = (!reasons.is_empty()).then(|| Question::new(reasons))?;
         if !columns.has_any(PARENTS) {
-            question = question.answer(
-                columns.header.assign_option(Field::TotalQuantity, column),
-                "if one product contains these totals",
-            );
+            let option = columns.header.assign_option(Field::TotalQuantity, column);
+            question = question.answer(option, "if one product contains these totals");
         }
-        Some(
-            question.answer(
-                columns.header.ignore_option(column),
-                "if each quantity is correct for one unit of its assembly",
-            ),
-        )
+        let condition = "if each quantity is correct for one unit of its assembly";
+        Some(question.answer(columns.header.ignore_option(column), condition))
     }
 
     /// Asks if a total adds up the price column, which then may hold the price of each whole line.

@@ -87,10 +87,8 @@ impl PreparedBooks {
                     _ if account.restricted && index == leg.credit && !is_allowed() => Rejection::AssetNotAllowed,
                     _ => continue,
                 };
-                return Err(rejected(
-                    rejection,
-                    &format!("{}: line {line} uses {}", self.path.display(), account.name),
-                ));
+                let detail = format!("{}: line {line} uses {}", self.path.display(), account.name);
+                return Err(rejected(rejection, &detail));
             }
         }
         Ok(())

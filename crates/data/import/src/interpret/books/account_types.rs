@@ -12,12 +12,8 @@ pub struct TypeWords(Vec<(String, AccountType)>);
 
 impl TypeWords {
     pub fn new(defined: &[(String, AccountType)]) -> Self {
-        Self(
-            defined
-                .iter()
-                .map(|(word, kind)| (plain(word) + if word.ends_with('*') { "*" } else { "" }, *kind))
-                .collect(),
-        )
+        let pattern = |word: &str| plain(word) + if word.ends_with('*') { "*" } else { "" };
+        Self(defined.iter().map(|(word, kind)| (pattern(word), *kind)).collect())
     }
 
     /// Returns the type that the user gave to a name or its nearest parent, or that its first segment implies.

@@ -125,19 +125,14 @@ impl Chart {
                 name = format!("{name} ({code})");
             }
             if name != written {
-                skipped.add(
-                    row.line,
-                    "renamed, because the name is repeated, is a number, or has a space next to a colon",
-                );
+                let remark = "renamed, because the name is repeated, is a number, or has a space next to a colon";
+                skipped.add(row.line, remark);
             }
             let account = self.parse(sheet, row, &name)?;
             if let Some(first) = self.by_name.get(account.name.as_str()).map(|index| &self.accounts[*index]) {
                 if first.open != account.open {
-                    let reason = format!(
-                        "{} is defined differently on line {}: rename one",
-                        first.name,
-                        first.line.unwrap_or(0)
-                    );
+                    let line = first.line.unwrap_or(0);
+                    let reason = format!("{} is defined differently on line {line}: rename one", first.name);
                     return Err(sheet.invalid(row, Field::Account, or_skip_account(sheet, row, reason.into())));
                 }
                 skipped.add(row.line, "skipped as a repeated account");
@@ -180,11 +175,8 @@ impl Chart {
         let cells = entry_rows(journal).into_iter().flat_map(|row| ACCOUNT_FIELDS.map(|it| journal.cell(row, it)));
         let used: HashSet<&str> = cells.map(identifier).filter(|text| !text.is_empty()).collect();
         let has_unknown = used.iter().any(|it| !self.by_name.contains_key(*it) && !self.by_code.contains_key(*it));
-        if has_unknown
-            && ids.len() == listed.len()
-            && !ids.contains_key("")
-            && used.iter().all(|it| ids.contains_key(*it))
-        {
+        let are_unique = ids.len() == listed.len() && !ids.contains_key("");
+        if has_unknown && are_unique && used.iter().all(|it| ids.contains_key(*it)) {
             self.by_code = ids;
         }
     }

@@ -252,10 +252,8 @@ impl<'a> Reader<'a, '_> {
         let question = Question::new(format!(
             "the amount has no currency code, and the chart keeps {name} in {currency}: check --currency"
         ));
-        Err(self.sheet.invalid_line(
-            row.line,
-            question.answer("--account-columns currency=", "if the amounts are already converted"),
-        ))
+        let question = question.answer("--account-columns currency=", "if the amounts are already converted");
+        Err(self.sheet.invalid_line(row.line, question))
     }
 
     /// Records a row that repeats part of a complete entry after other entries, as it does where two exports overlap.
@@ -282,11 +280,8 @@ impl<'a> Reader<'a, '_> {
             let question = Question::new(reason);
             let is_open = self.options.reading.date_order.is_none() && !readings(&date.text, None).is_empty();
             let fits = |order| {
-                sheet
-                    .rows
-                    .iter()
-                    .filter(|row| !readings(&sheet.cell(row, Field::Date).text, Some(order)).is_empty())
-                    .count()
+                let dates = sheet.rows.iter().map(|row| &sheet.cell(row, Field::Date).text);
+                dates.filter(|date| !readings(date, Some(order)).is_empty()).count()
             };
             if !is_open {
                 return sheet.invalid(row, Field::Date, question);
@@ -336,12 +331,8 @@ impl<'a> Reader<'a, '_> {
             let amount = if field == Field::Credit || self.is_credit(row, amount)? { -amount } else { amount };
             if has_movements(self.sheet) {
                 postings.push(Posting { account: self.account(row, Field::DebitAccount)?, asset, amount, tolerance });
-                postings.push(Posting {
-                    account: self.account(row, Field::CreditAccount)?,
-                    asset,
-                    amount: -amount,
-                    tolerance,
-                });
+                let account = self.account(row, Field::CreditAccount)?;
+                postings.push(Posting { account, asset, amount: -amount, tolerance });
             } else {
                 postings.push(Posting { account: self.account(row, Field::Account)?, asset, amount, tolerance });
             }
@@ -425,11 +416,8 @@ impl<'a> Reader<'a, '_> {
             let name = enclosed('[', ']').unwrap_or(identifier(cell));
             // A bare `Code` is read as the reference, but can be the account's.
             let is_code = detail(Field::Code).is_empty() && self.chart.tells_apart(name, detail(Field::Reference));
-            self.chart.resolve_described(
-                name,
-                detail(if is_code { Field::Reference } else { Field::Code }),
-                detail(Field::Type),
-            )
+            let code = detail(if is_code { Field::Reference } else { Field::Code });
+            self.chart.resolve_described(name, code, detail(Field::Type))
         };
         account.map_err(|reason| self.sheet.invalid(row, field, reason))
     }

@@ -47,11 +47,8 @@ impl Transaction {
         let mut transaction = self.message(chart);
         transaction.metadata.push(api::MetadataEntry { key: LABEL_KEY.to_owned(), value: label.to_owned() });
         let body = Some(api::command::Body::Transaction(transaction));
-        api::Command {
-            id: self.identity.key(label, self.first_attempt.saturating_add(attempt)).into(),
-            linked: false,
-            body,
-        }
+        let id = self.identity.key(label, self.first_attempt.saturating_add(attempt)).into();
+        api::Command { id, linked: false, body }
     }
 
     fn message(&self, chart: &Chart) -> api::Transaction {
@@ -110,10 +107,8 @@ pub fn build(
             Ok(transaction) => transactions.extend(transaction),
             Err(reason) if reason.assumption.is_some() => return Err(sheet.invalid_line(entry.line, reason)),
             Err(reason) if numbers_rows && entry.postings.len() == 1 => {
-                return Err(sheet.invalid_line(
-                    entry.line,
-                    reason.answer("--columns id=", "if the id column only numbers the rows"),
-                ));
+                let question = reason.answer("--columns id=", "if the id column only numbers the rows");
+                return Err(sheet.invalid_line(entry.line, question));
             }
             Err(reason) => {
                 reasons.push(format!("line {}: {reason}", entry.line));
@@ -242,12 +237,9 @@ impl Builder<'_> {
             }
             (true, Some(name)) => {
                 let account = self.chart.resolve_conversion(name)?;
-                entry.postings.extend(imbalance.0.iter().map(|(&asset, sum)| Posting {
-                    account,
-                    asset,
-                    amount: -sum,
-                    tolerance: 0,
-                }));
+                for (&asset, sum) in &imbalance.0 {
+                    entry.postings.push(Posting { account, asset, amount: -sum, tolerance: 0 });
+                }
                 self.notes.add(entry.line, "balanced through the conversion account");
                 return Ok(());
             }

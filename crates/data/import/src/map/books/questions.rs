@@ -47,11 +47,8 @@ pub fn of_chart(
         let question = column_question(&name, values).at(sheet.path.display());
         let is_unique = values.distinct() == values.cells().count();
         if is_unique && used > 0 && values.cells().filter(|it| unlisted.contains(identifier(it))).count() * 2 >= used {
-            questions.push(
-                question
-                    .answer(assign("code"), "if it holds the codes that the journal uses")
-                    .answer(ignore, "if it does not"),
-            );
+            let question = question.answer(assign("code"), "if it holds the codes that the journal uses");
+            questions.push(question.answer(ignore, "if it does not"));
         } else if !sheet.columns.has(Field::Type)
             && values.most(|cell| is_type(&cell.text) && SIDE.read(&cell.text, settings).is_none())
         {
@@ -63,11 +60,8 @@ pub fn of_chart(
         {
             let question = question.answer(ignore, "if it holds no opening balances, or the journal has them too");
             let may_be_code = is_unique && !sheet.columns.has(Field::Code);
-            questions.push(if may_be_code {
-                question.answer(assign("code"), "if it holds account codes")
-            } else {
-                question
-            });
+            let code = may_be_code.then(|| assign("code"));
+            questions.push(code.into_iter().fold(question, |it, code| it.answer(code, "if it holds account codes")));
         }
     }
     questions
@@ -82,11 +76,8 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     let mut questions = Vec::new();
     for row in sheet.titles.iter().chain(sections) {
         let title = Title::new(row, format!("--skip-rows {}", row.line));
-        questions.extend(
-            title
-                .check_money(is_foreign)
-                .or_else(|| title.check_status().filter(|_| !sheet.columns.has(Field::Status))),
-        );
+        let of_money = title.check_money(is_foreign);
+        questions.extend(of_money.or_else(|| title.check_status().filter(|_| !sheet.columns.has(Field::Status))));
     }
     questions.extend(unread(sheet, &rows, settings).filter_map(|(name, it)| of_column(sheet, &name, it, options)));
     for (field, meanings) in [(Field::Status, &ENTRY_STATUS), (Field::Void, &VOID), (Field::Side, &SIDE)] {
@@ -241,12 +232,9 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             || currencies::of_label(&row.cell(values.column).text)
                 .is_some_and(|codes| sheet.contradicts(row, codes, options))
     };
+    let may_be_void = |cell: &Cell| VOID.read(&cell.text, settings) != Some(true);
     let offers: &[&str] = match () {
-        () if mentions(&heading, &UNPOSTED)
-            && values.cells().any(|cell| VOID.read(&cell.text, settings) != Some(true)) =>
-        {
-            &["void"]
-        }
+        () if mentions(&heading, &UNPOSTED) && values.cells().any(may_be_void) => &["void"],
         () if mentions(&heading, &UNPOSTED) => return None,
         () if has_sides && !is_signed() => &["side"],
         () if may_have_sides && !is_signed() => &["side", "status"],
