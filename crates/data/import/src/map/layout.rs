@@ -26,6 +26,10 @@ fn is_title(row: &Row) -> bool {
     cells.next().is_some_and(|(_, cell)| !is_number(cell)) && cells.next().is_none()
 }
 
+fn has_quantity(header: &Header) -> bool {
+    header.fields().any(|it| matches!(it.0, Field::Quantity | Field::Designators))
+}
+
 fn has_number(row: &Row) -> bool {
     row.cells.iter().any(|cell| cell.text.starts_with(|letter: char| letter.is_ascii_digit()))
 }
@@ -132,8 +136,10 @@ impl Sheet<'_> {
             let is_decided = self.skipped.contains(row.line) || self.kept.contains(row.line);
             let header = (could_be_header && !is_decided).then(|| self.header(&row));
             let is_mostly_known = |header: &Header| header.is_complete || header.known * 2 >= row.filled().count();
+            // With `--missing-quantity`, the second row of a header can be complete too.
+            let is_second = |it: &Header| block.rows.is_empty() && has_quantity(&block.header) && !has_quantity(it);
             match header.filter(|header| is_repeated || header.known > 1 && is_mostly_known(header)) {
-                Some(header) if header.is_complete => {
+                Some(header) if header.is_complete && !is_second(&header) => {
                     let title = block.rows.pop_if(|row| is_title(row));
                     let mut previous = std::mem::replace(&mut block, Block::new(header, Vec::from_iter(title)));
                     // A header without parts was a title, or the first row of a header with two rows.

@@ -2,7 +2,7 @@
 
 use super::answers::stock_error;
 use super::books::assert_contains;
-use super::error;
+use super::{error, read_with};
 use crate::base::Round;
 use crate::{ImportError, Options, Question};
 
@@ -38,4 +38,10 @@ fn a_large_file_gets_fewer_passes() {
         let mut round = Round::new(ImportError::Questions(vec![question]), file_bytes);
         assert_eq!(std::iter::from_fn(|| round.next_pass(&Options::default(), Options::set)).count(), expected);
     }
+}
+
+#[test]
+fn a_default_quantity_does_not_replace_the_header() {
+    let list = "Part,Qty,Link,Link\n,,Digi-Key,Mouser\nA,2,,\nB,,,";
+    assert_eq!(read_with(list, &[("missing-quantity", "1")]).0, "BOARD = 2 A + 1 B");
 }
