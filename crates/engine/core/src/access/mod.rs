@@ -27,6 +27,7 @@ use std::ops::RangeInclusive;
 pub(crate) use persist::Rows;
 use prefixes::Prefixes;
 use records::{Grant, Principal, Token, TokenSession};
+pub(crate) use roles::PRINCIPALS_MAX;
 
 use crate::event::Right;
 use crate::injected_bugs::{self, Bug};
@@ -202,6 +203,8 @@ impl Role {
 pub struct Access {
     /// The principals, in id order.
     pub(crate) principals: KeyedTable<PrincipalEntry>,
+    /// The principals that have the administrator role over everything, or through a group.
+    administrators: BTreeSet<Slot>,
     grants: Slab<Grant>,
     tokens: Slab<Token>,
     token_slots: BTreeMap<CommandId, Slot>,
@@ -215,8 +218,17 @@ pub struct Access {
 impl Access {
     pub(crate) fn new(seed: HashSeed) -> Self {
         let (grants, tokens, changed) = (Slab::default(), Slab::default(), BTreeSet::new());
-        let (token_slots, sessions, prefixes) = Default::default();
-        Self { principals: KeyedTable::new(seed), grants, tokens, token_slots, sessions, prefixes, changed }
+        let (token_slots, sessions, prefixes, administrators) = Default::default();
+        Self {
+            principals: KeyedTable::new(seed),
+            administrators,
+            grants,
+            tokens,
+            token_slots,
+            sessions,
+            prefixes,
+            changed,
+        }
     }
 
     /// Returns the principal with this id.

@@ -70,6 +70,7 @@ impl Ledger {
             }
             self.access.principals[grant.principal.0 - 1].roles.insert((grant.role, grant.over), *slot);
             self.access.update_prefixes(grant.principal.0 - 1, grant.over);
+            self.access.update_administrators(grant.principal.0 - 1);
         }
         self.access.grants = Slab::with_rows(grants.into_iter());
         let tokens = in_order(Table::Token, rows.tokens)?;

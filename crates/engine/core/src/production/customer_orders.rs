@@ -40,7 +40,7 @@ impl Ledger {
             changed,
             firming: None,
         };
-        let slot = self.production.plans.insert(plan);
+        let slot = self.add_plan(plan);
         self.production.plans.entries[slot].customer = Some(order.customer);
         for line in &order.lines {
             let plans = &mut self.production.plans;

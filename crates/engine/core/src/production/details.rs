@@ -73,6 +73,8 @@ impl Ledger {
     pub(super) fn put_details(&mut self, asset: AssetId, details: ItemDetails) {
         self.put_pieces(PieceKey::Details(asset), Some(&details));
         self.production.details.insert(asset, details);
+        let slot = self.known_item(asset).expect("only items have details");
+        self.production.search.get_mut().outdate(slot);
     }
 
     /// Finishes a `DescribeItem` command after its details have been stored: sets the item's standard cost, if the

@@ -17,7 +17,7 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{AssetId, Code, Day, Quantity, StockMoveKind};
+use crate::types::{AssetId, Code, Day, Quantity, StockMoveKind, WorkOrderId};
 
 /// A quantity of each item.
 type Parts = BTreeMap<AssetId, u64>;
@@ -176,8 +176,9 @@ impl Ledger {
     fn check_built_in(&self, product: Material, recovered: &[Material]) -> Result<(), Rejection> {
         let (asset, units) = (product.component, product.quantity.0);
         let recovered: Parts = recovered.iter().map(|part| (part.component, part.quantity.0)).collect();
-        let open = self.production.work_orders.entries.iter().filter(|(_, entry)| entry.order.product == asset);
-        let open = open.flat_map(|(slot, _)| self.contents_beyond_bom(slot));
+        let orders = &self.production.work_orders;
+        let open = orders.by_product.range((asset, WorkOrderId(0))..=(asset, WorkOrderId(u64::MAX)));
+        let open = open.flat_map(|(_, id)| self.contents_beyond_bom(orders.by_id[id]));
         let mut beyond = Parts::new();
         for (component, content) in self.production.origins.contents(asset).chain(open) {
             raise(&mut beyond, component, scaled(units, content.quantity, content.per));

@@ -48,6 +48,13 @@ impl Ledger {
         self.check_values()?;
         let summed = self.production.on_order == self.sum_on_order();
         ensure!(summed, WorkOrder, 0, "the on-order totals do not match the open orders");
+        ensure!(
+            self.production.groups == self.derive_groups(),
+            WorkOrder,
+            0,
+            "the groups do not match the open records"
+        );
+        ensure!(self.production.usage.includes(&self.derive_usage()), Plant, 0, "an item or account is not indexed");
         Ok(())
     }
 

@@ -98,6 +98,7 @@ impl Ledger {
             None if item.lot_tracked && !self.balances.track_lots(asset) => return Err(Rejection::AssetInUse),
             None => self.production.items.push(ItemEntry::new(item)),
         };
+        self.update_usage(|usage, ledger| usage.add_item(ledger, slot));
         self.touch(Table::Item, slot);
         self.header.planning_changed = self.next_sequence();
         self.emit(EventBody::ItemDefined(new.clone()), effects);
@@ -139,6 +140,7 @@ impl Ledger {
         let mut describe = update.describe.clone();
         if item != before {
             self.production.items[slot].item = item;
+            self.update_usage(|usage, ledger| usage.add_item(ledger, slot));
             self.touch(Table::Item, slot);
             self.header.planning_changed = self.next_sequence();
             self.emit(EventBody::ItemDefined(definition), effects);

@@ -26,6 +26,14 @@ impl IssueRank {
     }
 }
 
+/// The key of a lot that expires or is blocked: its account, its last day or `None` if it is blocked, and its slot.
+type ExpiryKey = (AccountId, Option<Day>, Slot);
+
+fn expiry_key(slot: Slot, lot: &Lot, terms: &LotTerms) -> Option<ExpiryKey> {
+    let last_day = if terms.is_blocked() { None } else { Some(terms.expires?) };
+    Some((lot.account, last_day, slot))
+}
+
 /// The totals of a balance that has lots.
 #[derive(Debug, Clone, Copy, Default)]
 struct Totals {
@@ -45,6 +53,8 @@ pub struct LotTable {
     by_number: BTreeMap<(Slot, Code), Slot>,
     /// The slots of the balance and of the lot.
     by_holder: BTreeMap<(AssetId, Code, AccountId), (Slot, Slot)>,
+    /// The slot of the balance.
+    by_expiry: BTreeMap<ExpiryKey, Slot>,
     totals: BTreeMap<Slot, Totals>,
 }
 
@@ -88,6 +98,14 @@ impl LotTable {
         self.by_holder.range(all).map(|(_, slots)| *slots)
     }
 
+    /// Returns an account's lots that are blocked or whose last day is on or before `day`, by balance and then by age.
+    pub fn unusable_after(&self, account: AccountId, day: Day) -> impl Iterator<Item = &Lot> {
+        let listed = self.by_expiry.range((account, None, 0)..=(account, Some(day), Slot::MAX));
+        let mut lots: Vec<_> = listed.map(|((.., slot), balance)| (*balance, &self.entries[*slot])).collect();
+        lots.sort_unstable_by_key(|(balance, lot)| (*balance, lot.since, lot.number));
+        lots.into_iter().map(|(_, lot)| lot)
+    }
+
     /// Returns the number of lots in a balance.
     pub fn count(&self, balance: Slot) -> u32 {
         self.totals.get(&balance).map_or(0, |totals| totals.count)
@@ -113,9 +131,11 @@ impl LotTable {
     /// Adds a stored lot to the indexes.
     pub fn index(&mut self, balance: Slot, slot: Slot) {
         let lot = self.entries[slot];
-        let rank = IssueRank::of(&lot, &self.terms.of(lot.asset, lot.number));
+        let terms = self.terms.of(lot.asset, lot.number);
+        let rank = IssueRank::of(&lot, &terms);
         self.by_age.insert((balance, lot.since, lot.number), slot);
         self.by_issue.insert((balance, rank), slot);
+        self.by_expiry.extend(expiry_key(slot, &lot, &terms).map(|key| (key, balance)));
         self.by_number.insert((balance, lot.number), slot);
         self.by_holder.insert((lot.asset, lot.number, lot.account), (balance, slot));
         let totals = self.totals.entry(balance).or_default();
@@ -129,10 +149,12 @@ impl LotTable {
     /// Removes a lot.
     pub fn remove(&mut self, balance: Slot, slot: Slot) -> Lot {
         let lot = self.entries.remove(slot);
-        let rank = IssueRank::of(&lot, &self.terms.of(lot.asset, lot.number));
+        let terms = self.terms.of(lot.asset, lot.number);
+        let rank = IssueRank::of(&lot, &terms);
         self.by_age.remove(&(balance, lot.since, lot.number));
         self.by_issue.remove(&(balance, rank)).expect("the issue order follows the terms");
         self.by_number.remove(&(balance, lot.number));
+        self.unindex_expiry(slot, &lot, &terms);
         self.by_holder.remove(&(lot.asset, lot.number, lot.account));
         let totals = self.totals_mut(balance);
         totals.count -= 1;
@@ -168,25 +190,35 @@ impl LotTable {
             let lot = self.entries[slot];
             self.by_issue.remove(&(balance, IssueRank::of(&lot, before))).expect("the issue order follows the terms");
             self.by_issue.insert((balance, IssueRank::of(&lot, after)), slot);
+            self.unindex_expiry(slot, &lot, before);
+            self.by_expiry.extend(expiry_key(slot, &lot, after).map(|key| (key, balance)));
             let blocked = |terms: &LotTerms| if terms.is_blocked() { lot.quantity.0 } else { 0 };
             let totals = self.totals_mut(balance);
             totals.blocked = totals.blocked - blocked(before) + blocked(after);
         }
     }
 
-    /// Returns whether a balance's issue order and totals agree with its lots.
+    /// Returns whether a balance's indexes and totals agree with its lots.
     pub fn is_consistent(&self, balance: Slot) -> bool {
         let (mut count, mut blocked) = (0, 0);
         for slot in self.of_balance(balance) {
             let lot = &self.entries[slot];
-            let rank = IssueRank::of(lot, &self.terms.of(lot.asset, lot.number));
-            if self.by_issue.get(&(balance, rank)) != Some(&slot) {
+            let terms = self.terms.of(lot.asset, lot.number);
+            let rank = IssueRank::of(lot, &terms);
+            let is_listed = expiry_key(slot, lot, &terms).is_none_or(|key| self.by_expiry.get(&key) == Some(&balance));
+            if !is_listed || self.by_issue.get(&(balance, rank)) != Some(&slot) {
                 return false;
             }
             count += 1;
             blocked += if rank.is_blocked { u128::from(lot.quantity.0) } else { 0 };
         }
         (count, blocked) == (self.count(balance), self.blocked(balance).into())
+    }
+
+    fn unindex_expiry(&mut self, slot: Slot, lot: &Lot, terms: &LotTerms) {
+        if let Some(key) = expiry_key(slot, lot, terms) {
+            self.by_expiry.remove(&key).expect("the expiry index follows the terms");
+        }
     }
 
     fn totals_mut(&mut self, balance: Slot) -> &mut Totals {

@@ -227,7 +227,7 @@ impl Ledger {
             let balance = self.balances.entries.slot((*location, asset));
             balance.is_some_and(|it| self.has(Rule::BlocksPropagate) || self.production.lots.find(it, number).is_some())
         };
-        self.production.locations.keys().copied().filter(is_affected).collect()
+        self.locations_holding(asset).filter(is_affected).collect()
     }
 
     /// Applies lot blocking to an account that has just become a location: for each asset that has a blocked lot,
@@ -298,13 +298,11 @@ impl Ledger {
     }
 
     /// Returns the lots in a plant's locations that are blocked or whose last day is on or before `by`, with their
-    /// terms. Takes time proportional to the number of lots in the plant.
+    /// terms.
     pub fn expiring_lots(&self, plant: PlantId, by: Day) -> impl Iterator<Item = (&Lot, LotTerms)> {
         let locations = self.plant(plant).into_iter().flat_map(|plant| &plant.locations);
-        let balances = locations.flat_map(|location| self.balances(*location));
-        let lots = balances.flat_map(|balance| self.lots(balance.account, balance.asset));
-        let existing = lots.map(|lot| (lot, self.lot_terms(lot.asset, lot.number)));
-        existing.filter(move |(_, terms)| terms.is_blocked() || terms.expires.is_some_and(|day| day <= by))
+        let lots = locations.flat_map(move |location| self.production.lots.unusable_after(*location, by));
+        lots.map(|lot| (lot, self.lot_terms(lot.asset, lot.number)))
     }
 
     /// Rejects spending blocked stock, too many lots, or credit that is suspended.

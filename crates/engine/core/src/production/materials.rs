@@ -189,10 +189,14 @@ impl Ledger {
         Ok(())
     }
 
-    /// Stores an order and updates the on-order totals.
+    /// Stores an order, and updates its groups and the on-order totals.
     pub(super) fn put_order(&mut self, slot: Slot, order: WorkOrder) {
         let production = &mut self.production;
         let before = std::mem::replace(&mut production.work_orders.entries[slot].order, order);
+        if before.state != order.state {
+            production.groups.remove(&before);
+            production.groups.insert(slot, &order);
+        }
         if before.left() != order.left() {
             production.on_order.forget_made(&before);
             production.on_order.expect_made(&order);

@@ -116,6 +116,8 @@ pub struct Origins {
     receivers: BTreeSet<Receiver>,
     sent_back: BTreeSet<SupplierLot>,
     undone: BTreeSet<OrderLot>,
+    /// The entries of `undone`, ordered by lot.
+    undone_by_lot: BTreeSet<(AssetId, Code, WorkOrderId)>,
     unconsumed: BTreeSet<OrderLot>,
     additions: BTreeMap<OrderItem, Quantity>,
     /// Ordered by lot, because blocking a lot again withdraws all its releases.
@@ -146,7 +148,10 @@ impl Origins {
 
     /// Returns whether a lot went back into any open order.
     pub fn is_undone(&self, asset: AssetId, number: Code) -> bool {
-        self.undone.iter().any(|lot| (lot.asset, lot.number) == (asset, number))
+        self.undone_by_lot
+            .range((asset, number, WorkOrderId(0))..=(asset, number, WorkOrderId(u64::MAX)))
+            .next()
+            .is_some()
     }
 
     /// Returns the manually issued lots that an order has not used up.
@@ -184,7 +189,10 @@ impl Origins {
         match key {
             OriginKey::Receiver(receiver) => set(&mut self.receivers, receiver, is_set),
             OriginKey::SentBack(lot) => set(&mut self.sent_back, lot, is_set),
-            OriginKey::Undone(lot) => set(&mut self.undone, lot, is_set),
+            OriginKey::Undone(lot) => {
+                set(&mut self.undone_by_lot, (lot.asset, lot.number, lot.work_order), is_set);
+                set(&mut self.undone, lot, is_set)
+            }
             OriginKey::Released(lot) => set(&mut self.released, (lot.asset, lot.number, lot.work_order), is_set),
             OriginKey::Unconsumed(lot) => set(&mut self.unconsumed, lot, is_set),
             OriginKey::Content(_) | OriginKey::Substitute(_) | OriginKey::Addition(_) => {

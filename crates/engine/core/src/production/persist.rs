@@ -153,6 +153,8 @@ impl Ledger {
         self.restore_plans(rows.plans, rows.plan_lines, rows.customer_orders)?;
         self.restore_purchases(rows.purchases, rows.purchase_terms)?;
         self.production.on_order = self.sum_on_order();
+        self.production.groups = self.derive_groups();
+        self.production.usage = self.derive_usage();
         Ok(())
     }
 

@@ -44,13 +44,6 @@ pub struct Plans {
 }
 
 impl Plans {
-    /// Adds a plan without lines.
-    pub fn insert(&mut self, plan: ProductionPlan) -> Slot {
-        let slot = self.entries.insert(PlanEntry { plan, lines: BTreeMap::new(), customer: None });
-        self.by_id.insert(plan.id, slot);
-        slot
-    }
-
     /// Returns whether a plant has any open demand for an asset.
     pub fn has_open_demand(&self, (asset, plant): (AssetId, PlantId)) -> bool {
         let first = (asset, plant, None, Day(i32::MIN), PlanId(0), PlanLineId(0));
@@ -95,6 +88,15 @@ impl Plans {
 }
 
 impl Ledger {
+    /// Adds a plan without lines.
+    pub(super) fn add_plan(&mut self, plan: ProductionPlan) -> Slot {
+        let plans = &mut self.production.plans;
+        let slot = plans.entries.insert(PlanEntry { plan, lines: BTreeMap::new(), customer: None });
+        plans.by_id.insert(plan.id, slot);
+        self.production.groups.insert(slot, &plan);
+        slot
+    }
+
     pub(crate) fn create_plan(&mut self, new: &CreatePlan, effects: &mut Effects) -> Result<(), Rejection> {
         self.known_plant(new.plant)?;
         let plan = ProductionPlan {
@@ -106,7 +108,7 @@ impl Ledger {
             changed: self.next_sequence(),
             firming: None,
         };
-        let slot = self.production.plans.insert(plan);
+        let slot = self.add_plan(plan);
         self.touch(Table::Plan, slot);
         self.emit(EventBody::PlanCreated(Box::new(PlanCreated { plan })), effects);
         Ok(())
@@ -200,6 +202,7 @@ impl Ledger {
         lines.into_iter().for_each(|line| self.production.plans.unindex_line(line));
         let entry = self.production.plans.entries.remove(slot);
         self.production.plans.by_id.remove(&close.plan);
+        self.production.groups.remove(&entry.plan);
         self.touch(Table::Plan, slot);
         if entry.customer.is_some() {
             self.touch(Table::CustomerOrder, slot);

@@ -86,6 +86,7 @@ impl Ledger {
             }
             None => self.add_plant(plant),
         };
+        self.update_usage(|usage, ledger| usage.add_plant(ledger, slot));
         self.touch(Table::Plant, slot);
         self.touch(Table::Calendar, slot);
         self.emit(EventBody::PlantDefined(new), effects);
@@ -154,8 +155,7 @@ impl Ledger {
     /// Returns the plant that a location belongs to.
     pub(crate) fn plant_of(&self, location: AccountId) -> Result<&Plant, Rejection> {
         self.known_account(location)?;
-        let slot = self.production.locations.get(&location).ok_or(Rejection::NotALocation)?;
-        Ok(&self.production.plants[*slot].plant)
+        self.plant_at(location).ok_or(Rejection::NotALocation)
     }
 }
 

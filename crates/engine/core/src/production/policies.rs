@@ -57,6 +57,9 @@ impl Ledger {
             Some(policy) => self.production.policies.insert(set.key, policy),
             None => self.production.policies.remove(&set.key),
         };
+        if let Some(policy) = &set.policy {
+            self.update_usage(|usage, ledger| usage.add_policy(ledger, set.key, policy));
+        }
         self.put_pieces(PieceKey::Policy(set.key), set.policy.as_ref());
         self.header.planning_changed = self.next_sequence();
         self.emit(EventBody::StockPolicySet(Box::new(*set)), effects);

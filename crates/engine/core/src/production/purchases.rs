@@ -60,6 +60,8 @@ impl Ledger {
         self.production.purchases.by_id.insert(purchase.id, slot);
         self.production.purchases.by_item.insert((purchase.item, purchase.id), slot);
         self.production.on_order.expect_bought(&purchase);
+        self.production.groups.insert(slot, &purchase);
+        self.update_usage(|usage, ledger| usage.add_use(ledger, purchase.plant, purchase.item));
         self.touch(Table::Purchase, slot);
         slot
     }
@@ -216,6 +218,7 @@ impl Ledger {
         let purchase = purchases.entries.remove(slot);
         let was_ordered = purchases.terms.remove(&slot).is_some();
         self.production.on_order.forget_bought(&purchase);
+        self.production.groups.remove(&purchase);
         purchases.by_id.remove(&purchase.id);
         purchases.by_item.remove(&(purchase.item, purchase.id));
         purchase.order.map(|order| purchases.by_order.remove(&(purchase.location, order)));

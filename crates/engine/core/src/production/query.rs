@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::RangeBounds;
 
 use super::boms::BomEntry;
+use super::groups::Group;
 use super::records::{
     Bom, Calendar, IssuedLot, Item, Lot, LotTerms, OperationProgress, OrderYield, PlanLine, Plant, ProductionPlan,
     Purchase, PurchaseTerms, Requirement, WorkOrder,
@@ -237,17 +238,7 @@ impl Ledger {
 
     fn entries_of(&self, plant: PlantId) -> impl Iterator<Item = &WorkOrderEntry> {
         let orders = &self.production.work_orders;
-        let entries = orders.by_id.values().map(|&slot| &orders.entries[slot]);
-        entries.filter(move |entry| entry.order.plant == plant)
-    }
-
-    /// Returns the open work orders of all plants within an id range, ordered by id.
-    pub fn work_orders_in(
-        &self,
-        ids: impl RangeBounds<WorkOrderId>,
-    ) -> impl DoubleEndedIterator<Item = WorkOrderView<'_>> {
-        let orders = &self.production.work_orders;
-        orders.by_id.range(ids).map(|(_, &slot)| self.work_order_view(&orders.entries[slot]))
+        self.production.groups.slots(Group::WorkOrders(plant), ..).map(|slot| &orders.entries[slot])
     }
 
     fn work_order_view<'a>(&'a self, entry: &'a WorkOrderEntry) -> WorkOrderView<'a> {
@@ -304,7 +295,7 @@ impl Ledger {
     pub fn is_stocked_elsewhere(&self, plant: PlantId, asset: AssetId) -> bool {
         let has_balance = |of: &Plant| of.locations.iter().any(|location| self.balance(*location, asset).is_some());
         let keeps = |of: &Plant| has_balance(of) || self.policies_for(of.id, asset).next().is_some();
-        !self.plant(plant).is_some_and(keeps) && self.plants().any(keeps)
+        !self.plant(plant).is_some_and(keeps) && self.is_stocked_anywhere(asset)
     }
 
     /// Returns whether a plant's available plus on-order quantity of an item is at or below its reorder point. Returns
@@ -360,15 +351,7 @@ impl Ledger {
 
     /// Returns a plant's open purchases, ordered by id.
     pub fn purchases(&self, plant: PlantId) -> impl DoubleEndedIterator<Item = &Purchase> {
-        let purchases = &self.production.purchases;
-        let all = purchases.by_id.values().map(|&slot| &purchases.entries[slot]);
-        all.filter(move |purchase| purchase.plant == plant)
-    }
-
-    /// Returns the open purchases of all plants within an id range, ordered by id.
-    pub fn purchases_in(&self, ids: impl RangeBounds<PurchaseId>) -> impl DoubleEndedIterator<Item = &Purchase> {
-        let purchases = &self.production.purchases;
-        purchases.by_id.range(ids).map(|(_, &slot)| &purchases.entries[slot])
+        self.purchases_in(plant, None, None, ..)
     }
 
     /// Returns the material shortages of a plant's released work orders, ordered by work order. Completed orders have

@@ -11,6 +11,7 @@
 mod depots;
 mod one_item;
 mod procurement;
+mod scope;
 mod stock;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +30,7 @@ use super::substitution::{self, ProposedSubstitute};
 use crate::command::{DemandLine, Substitute};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
+use crate::table::Slot;
 use crate::types::{
     AssetId, BomVersion, Day, PlanId, PlanLineId, PlanState, PlantId, PurchaseId, Quantity, Sequence, WorkOrderId,
     WorkOrderState,
@@ -270,21 +272,33 @@ impl Ledger {
     /// Returns an error if the parameters refer to something that does not exist, the demand requires a phantom that
     /// has no BOM, a work order's requirements cannot be determined, or an item's stock overflows.
     pub fn requirements_input(&self, mrp_query: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
+        self.input_for_items(mrp_query, &(0..self.production.items.len()).collect::<Vec<_>>())
+    }
+
+    /// Collects the input for the items in these slots.
+    fn input_for_items(
+        &self,
+        mrp_query: &RequirementsQuery,
+        slots: &[Slot],
+    ) -> Result<RequirementsInput, RequirementsError> {
         self.known_plant(mrp_query.plant)?;
-        let mut items = self.items_to_plan(mrp_query)?;
+        let mut items = self.items_to_plan(mrp_query, slots)?;
         let procurement =
             items.iter_mut().filter_map(|item| Some((item.id, self.adapt(mrp_query.plant, item)?))).collect();
         let kept = items.iter().filter(|item| item.safety_stock.0 > 0).map(|item| item.id);
         let stocked_elsewhere = kept.filter(|asset| self.is_stocked_elsewhere(mrp_query.plant, *asset)).collect();
-        let substituted = self.production.details.iter().filter(|(_, details)| !details.substitutes.is_empty());
-        let stock =
-            self.stock_to_plan(mrp_query.plant, mrp_query.planning_date, self.items().map(|item| item.asset))?;
+        let assets = || items.iter().map(|item| item.id);
+        let stock = self.stock_to_plan(mrp_query.plant, mrp_query.planning_date, assets())?;
+        let mut purchases: Vec<_> = assets().flat_map(|item| self.purchases_of_item(item)).collect();
+        purchases.sort_by_cached_key(|purchase| purchase.id);
         let mut input =
-            self.input_of_orders(mrp_query, stock, self.work_orders(mrp_query.plant), self.purchases_in(..))?;
+            self.input_of_orders(mrp_query, stock, self.work_orders(mrp_query.plant), purchases.into_iter())?;
+        let substitutes = assets().filter_map(|item| Some((item, self.item_details(item)?.substitutes.clone())));
+        input.substitutes = substitutes.filter(|(_, substitutes)| !substitutes.is_empty()).collect();
+        input.substitutes.sort_unstable_by_key(|(item, _)| *item);
         input.items = items;
         input.situation.stocked_elsewhere = stocked_elsewhere;
         input.procurement = procurement;
-        input.substitutes = substituted.map(|(item, details)| (*item, details.substitutes.clone())).collect();
         if mrp_query.scheduling.is_some() {
             input.workshop.capacities.extend(self.work_centres(mrp_query.plant).map(|(name, it)| (name, it.clone())));
         }
@@ -292,16 +306,29 @@ impl Ledger {
             let of_plant = self.plan(draft).is_some_and(|plan| plan.plant == mrp_query.plant);
             of_plant.then_some(()).ok_or(Rejection::UnknownPlan)?;
         }
-        let plans = self.plans().filter(|plan| plan.plant == mrp_query.plant);
-        for plan in plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == mrp_query.draft) {
-            self.plan_lines(plan.id).for_each(|row| input.add_plan_line(row));
-        }
+        self.plan_demand(mrp_query).for_each(|row| input.add_plan_line(row));
         for line in &mrp_query.what_if {
             input.add_demand(DemandSource::WhatIf(line.line), line.product, line.quantity, line.due);
         }
         self.merge_depot_demand(&mut input);
         self.check_phantoms(&input)?;
         Ok(input)
+    }
+
+    /// Returns the lines of the plant's firmed plans, and of the draft.
+    fn plan_demand(&self, mrp_query: &RequirementsQuery) -> impl Iterator<Item = &PlanLine> {
+        let plans = self.plans_of(mrp_query.plant, ..);
+        let included = plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == mrp_query.draft);
+        included.flat_map(|plan| self.plan_lines(plan.id))
+    }
+
+    /// Returns an item's open purchases in all plants.
+    fn purchases_of_item(&self, item: AssetId) -> impl Iterator<Item = &Purchase> {
+        let purchases = &self.production.purchases;
+        purchases
+            .by_item
+            .range((item, PurchaseId(0))..=(item, PurchaseId(u64::MAX)))
+            .map(|(_, slot)| &purchases.entries[*slot])
     }
 
     /// Starts an input with the demand and receipts of a plant's work orders, and of any plant's purchases.
@@ -376,7 +403,7 @@ impl Ledger {
         planned.expect("a stored calendar is valid")
     }
 
-    fn items_to_plan(&self, mrp_query: &RequirementsQuery) -> Result<Vec<mrp::Item>, Rejection> {
+    fn items_to_plan(&self, mrp_query: &RequirementsQuery, slots: &[Slot]) -> Result<Vec<mrp::Item>, Rejection> {
         let mut chosen = BTreeMap::new();
         for &(product, version) in &mrp_query.versions {
             let bom = self.production.boms.slot((product, version)).ok_or(Rejection::UnknownBom)?;
@@ -389,11 +416,11 @@ impl Ledger {
             };
             self.item_to_plan(entry, &boms)
         };
-        Ok(self.production.items.iter().map(planned).collect())
+        Ok(slots.iter().map(|slot| planned(&self.production.items[*slot])).collect())
     }
 
     /// Converts an item for planning, with these BOM versions.
-    pub(super) fn item_to_plan(&self, entry: &ItemEntry, boms: &[crate::table::Slot]) -> mrp::Item {
+    pub(super) fn item_to_plan(&self, entry: &ItemEntry, boms: &[Slot]) -> mrp::Item {
         let item = &entry.item;
         let is_made = !boms.is_empty() && self.is_planned_as_made(item);
         let source = if is_made {

@@ -259,6 +259,8 @@ impl Ledger {
         let entry = WorkOrderEntry::new(order, bom);
         let slot = self.production.work_orders.insert(entry);
         self.production.on_order.expect_made(&order);
+        self.production.groups.insert(slot, &order);
+        self.update_usage(|usage, ledger| usage.add_use(ledger, order.plant, order.product));
         self.touch(Table::WorkOrder, slot);
         self.emit(EventBody::WorkOrderCreated(Box::new(WorkOrderCreated { order })), effects);
     }
@@ -296,19 +298,18 @@ impl Ledger {
         if ends {
             self.release_materials(slot, effects);
         }
-        let order = &mut self.production.work_orders.entries[slot].order;
+        let mut order = self.production.work_orders.entries[slot].order;
         order.state = next;
         order.held = match set.change {
             WorkOrderChange::Hold => true,
             WorkOrderChange::Resume => false,
             _ => held,
         };
-        let (order, change) = (*order, set.change);
-        self.touch(Table::WorkOrder, slot);
+        self.put_order(slot, order);
         if ends {
             self.forget_work_order(slot);
         }
-        self.emit(EventBody::WorkOrderChanged(Box::new(WorkOrderChanged { order, change })), effects);
+        self.emit(EventBody::WorkOrderChanged(Box::new(WorkOrderChanged { order, change: set.change })), effects);
         Ok(())
     }
 
@@ -338,6 +339,7 @@ impl Ledger {
         let orders = &mut self.production.work_orders;
         let entry = orders.entries.remove(slot);
         self.production.on_order.forget_made(&entry.order);
+        self.production.groups.remove(&entry.order);
         orders.by_id.remove(&entry.order.id);
         orders.by_product.remove(&(entry.order.product, entry.order.id));
         orders.by_location.remove(&(entry.order.location, entry.order.id));

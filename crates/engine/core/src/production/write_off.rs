@@ -93,6 +93,9 @@ impl Ledger {
             let lost = ReservationLost { order, line, lost: Quantity(lost) };
             self.emit(EventBody::ReservationLost(Box::new(lost)), effects);
         }
+        if missing == 0 {
+            return;
+        }
         let owner = self.accounts.slot(location).expect("a location is an account");
         let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
         let mut orders: Vec<Slot> =

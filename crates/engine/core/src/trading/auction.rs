@@ -15,9 +15,7 @@ use crate::ledger::records::Order;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{
-    CancelReason, MarketId, OrderId, Phase, Price, Quantity, SelfTradePrevention, Sequence, Side, TimeInForce,
-};
+use crate::types::{CancelReason, MarketId, OrderId, Phase, Price, Quantity, SelfTradePrevention, Sequence, Side};
 
 /// The number of matches that recomputing the auction price counts as, towards a record's match limit. Recomputing is
 /// expensive, because it reads all crossing orders.
@@ -138,9 +136,9 @@ impl Ledger {
             matches += 1 + self.resolve_pair(market, &prices, sides, effects);
         }
         let for_auction = self.markets[market].for_auction.iter().map(|order| (*order, CancelReason::NotFilled));
-        let day_orders = plan.and_then(|plan| plan.day_orders).map(|entered_by| self.day_orders(id, entered_by));
+        let day_orders = plan.and_then(|plan| plan.day_orders).map(|entered_by| self.ended_day_orders(id, entered_by));
         let expired = day_orders.into_iter().flatten().map(|order| (order, CancelReason::Expired));
-        let ending: Vec<_> = for_auction.chain(expired).collect();
+        let ending: Vec<_> = for_auction.chain(expired).take(MATCHES_MAX as usize + 1).collect();
         for (order, reason) in ending {
             if matches >= MATCHES_MAX {
                 return;
@@ -178,12 +176,9 @@ impl Ledger {
 
     /// Returns the market's day orders that have reached their expiry time or were entered at or before the sequence
     /// `entered_by`, in id order.
-    fn day_orders(&self, market: MarketId, entered_by: Sequence) -> Vec<OrderId> {
-        let has_ended = |order: &Order| order.id.0 <= entered_by.0 || order.expires_at <= Some(self.time());
-        let ended = self.market_open_orders(market).filter(|it| it.time_in_force == TimeInForce::Day && has_ended(it));
-        let mut ids: Vec<OrderId> = ended.map(|order| order.id).collect();
-        ids.sort_unstable();
-        ids
+    fn ended_day_orders(&self, market: MarketId, entered_by: Sequence) -> impl Iterator<Item = OrderId> {
+        let has_ended = move |order: &&Order| order.id.0 <= entered_by.0 || order.expires_at <= Some(self.time());
+        self.day_orders(market).filter(has_ended).map(|order| order.id)
     }
 
     /// Trades, reduces or cancels the best buy order and the best sell order of a crossed book. `prices` is the range
@@ -276,6 +271,7 @@ mod tests {
     use super::*;
     use crate::command::{Body, MassCancel, NewOrder, PhaseChange, SetMarketPhase, SetMarketSchedule};
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, ISSUER, limit};
+    use crate::types::TimeInForce;
     use crate::types::{LogIndex, Stamp, Term, Timestamp};
 
     fn phase(phase: Phase) -> Body {

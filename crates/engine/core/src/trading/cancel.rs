@@ -38,9 +38,11 @@ impl Ledger {
         let MassCancel { account, market, side } = *cancel;
         let sides = side.as_ref().map_or(Side::ALL, std::slice::from_ref);
         let reason = CancelReason::MassCancel;
-        let count = match market {
-            Some(market) => self.cancel_each(&self.orders_in_market(owner, market, sides), reason, effects),
-            None => self.cancel_all(owner, |order| sides.contains(&order.side), reason, effects),
+        let count = if market.is_none() && side.is_none() {
+            self.cancel_all(owner, reason, effects)
+        } else {
+            let selected = self.select_orders(owner, market, sides, usize::MAX).expect("there is no limit");
+            self.cancel_each(&selected, reason, effects)
         };
         self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
         Ok(())
@@ -78,21 +80,15 @@ impl Ledger {
     pub(crate) fn cancel_on_timer_expiry(&mut self, account: AccountId, effects: &mut Effects) {
         let owner = self.accounts.slot(account).expect("accounts are never removed");
         self.set_cancel_all(owner, None);
-        let count = self.cancel_all(owner, |_| true, CancelReason::NotCalledAgain, effects);
+        let count = self.cancel_all(owner, CancelReason::NotCalledAgain, effects);
         let (market, side) = (None, None);
         self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
     }
 
-    /// Cancels an account's open orders that satisfy `is_selected`, in id order. Returns the number cancelled.
-    pub(crate) fn cancel_all(
-        &mut self,
-        owner: Slot,
-        is_selected: impl Fn(&Order) -> bool,
-        reason: CancelReason,
-        effects: &mut Effects,
-    ) -> u32 {
+    /// Cancels all of an account's open orders, in id order. Returns their number.
+    pub(crate) fn cancel_all(&mut self, owner: Slot, reason: CancelReason, effects: &mut Effects) -> u32 {
         let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
-        let selected: Vec<Slot> = open.filter(|&slot| is_selected(&self.orders.entries[slot].order)).collect();
+        let selected: Vec<Slot> = open.collect();
         self.cancel_each(&selected, reason, effects)
     }
 
@@ -165,6 +161,7 @@ impl Ledger {
         let slot = self.orders.insert(entry);
         self.touch_new(Table::Order, slot);
         self.accounts[entry.owner].orders.push_back(&mut self.orders.of_owner, slot);
+        self.orders.lists.push(slot, &entry.order);
         self.deadlines.extend(entry.deadline());
         if entry.order.fee_class != 0 {
             self.count_in_fee_class(&entry.order, 1);
@@ -224,6 +221,7 @@ impl Ledger {
         self.accounts[owner].orders.remove(&mut self.orders.of_owner, slot);
         self.touch(Table::Order, slot);
         let entry = self.orders.remove(slot);
+        self.orders.lists.remove(slot, &entry.order);
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
         }

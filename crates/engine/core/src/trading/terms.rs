@@ -223,7 +223,7 @@ impl Ledger {
         Ok(())
     }
 
-    /// Checks that the fee classes match the open orders, and that each market's listing matches its state.
+    /// Checks that the fee classes and order lists match the open orders, and that each market's listing matches its state.
     pub(crate) fn check_trading_terms(&self) -> Result<(), BrokenInvariant> {
         for (slot, entry) in (0..).zip(self.markets.iter()) {
             let id = entry.market.id;
@@ -240,6 +240,6 @@ impl Ledger {
             };
             ensure!(is_consistent, Market, slot, "the bulk cancellation is neither finished nor in progress");
         }
-        Ok(())
+        self.check_order_lists()
     }
 }

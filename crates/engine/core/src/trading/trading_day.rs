@@ -132,9 +132,7 @@ impl Ledger {
         let date_of = |end: Timestamp| Some(self.running_calendar(id)?.trading_date_at(Timestamp(end.0 - 1)).0);
         let date = date_of(close);
         let moves = |end: Timestamp| end != close && (!is_outside_hours || (date.is_some() && date_of(end) == date));
-        let orders = self.market_open_orders(id);
-        let moved =
-            orders.filter(|order| order.time_in_force == TimeInForce::Day && order.expires_at.is_some_and(moves));
+        let moved = self.day_orders(id).filter(|order| order.expires_at.is_some_and(moves));
         let slots: Vec<Slot> = moved.map(|order| self.orders.slot(order.id).expect("the order is open")).collect();
         for slot in slots {
             self.touch(Table::Order, slot);

@@ -48,6 +48,7 @@ pub(super) struct Products {
     only_lot: Option<Code>,
     /// The plants to search for work orders, starting with the location's plant.
     plants: Vec<PlantId>,
+    valued_since: Option<Sequence>,
     provenance: Provenance,
 }
 
@@ -58,15 +59,17 @@ impl Disassembly {
 
     pub(super) fn locate(self, ledger: &Ledger, by: PrincipalId) -> Result<Products, Failure> {
         let location = self.command.location;
-        let own_plant = ledger.plants().find(|plant| plant.locations.contains(&location)).map(|plant| plant.id);
+        let own_plant = ledger.plant_at(location).map(|plant| plant.id);
         let mut plants = Vec::new();
         match own_plant {
             Some(plant) if !has_role(ledger, by, Role::Planner, plant) => return Err(Failure::Denied),
             // The ledger rejects the command.
             Some(_) if repeats_item(self.command.recovered.iter()) => {}
-            Some(_) => {
-                plants.extend(ledger.plants().map(|plant| plant.id));
-                plants.sort_unstable_by_key(|plant| (Some(*plant) != own_plant, *plant));
+            Some(own) => {
+                let holding = ledger.plants_holding(self.command.product.component).map(|plant| plant.id);
+                plants.extend(holding.filter(|plant| *plant != own));
+                plants.sort_unstable();
+                plants.insert(0, own);
             }
             None if ledger.access_control_enabled()
                 && !ledger.plants().any(|it| has_role(ledger, by, Role::Planner, it.id)) =>
@@ -76,7 +79,15 @@ impl Disassembly {
             None => self.unavailable(Rejection::NotALocation, LOCATION, "is not a location of a plant")?,
         }
         let (lots, only_lot) = self.product_lots(ledger)?;
-        Ok(Products { disassembly: self, by, lots, only_lot, plants, provenance: Provenance::default() })
+        Ok(Products {
+            disassembly: self,
+            by,
+            lots,
+            only_lot,
+            plants,
+            valued_since: ledger.valued_since(),
+            provenance: Provenance::default(),
+        })
     }
 
     /// Returns the lots that the products are taken from, and the lot that holds them all, if there is one.
@@ -127,7 +138,13 @@ impl Products {
     pub fn with_history(mut self, reader: &HistoryReader, last: Sequence) -> Result<Self, ReadFault> {
         if !self.plants.is_empty() {
             let work_order = self.disassembly.options.work_order;
-            let search = Search { item: self.product().component, plants: &self.plants, work_order, last };
+            let search = Search {
+                item: self.product().component,
+                plants: &self.plants,
+                work_order,
+                valued_since: self.valued_since,
+                last,
+            };
             self.provenance = search.read(reader, self.lots.iter().map(|product| product.lot).collect())?;
         }
         Ok(self)

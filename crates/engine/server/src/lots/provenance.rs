@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::allocation::{Portion, draw_available};
 use super::batch::{Batch, DrawTotals};
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
-use crate::query::{OrderHistory, ProductFilter, is_exhausted};
+use crate::query::{OrderHistory, ProductFilter, is_exhausted, possible_makers};
 use counterfoil_core::command::{LotResolution, Material};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::production::records::WorkOrder;
@@ -28,6 +28,8 @@ pub struct Search<'a> {
     pub plants: &'a [PlantId],
     /// An order to read even if the search reaches a limit.
     pub work_order: Option<WorkOrderId>,
+    /// See [`Ledger::valued_since`].
+    pub valued_since: Option<Sequence>,
     pub last: Sequence,
 }
 
@@ -235,7 +237,7 @@ impl Search<'_> {
             self.visit_unrecorded(events, plant, Sequence(1), |record, units, parts| {
                 history.unrecorded.insert(record.sequence, (units, parts));
             })?;
-            for sequence in Scan::backward(events.reading(), HistoryKey::WorkOrdersOf(plant), Sequence(1)..=self.last) {
+            for sequence in possible_makers(events.reading(), (plant, self.item), self.valued_since, self.last) {
                 if history.is_at_limit(events) {
                     return Ok(history);
                 }

@@ -128,13 +128,14 @@ impl LotResolver {
     /// may belong to this one.
     async fn draws_from(&self, id: WorkOrderId, last: Sequence, with_guesses: bool) -> Result<DrawTotals, Failure> {
         let scope = move |ledger: &Ledger| {
-            let plants: Vec<_> = ledger.plants().map(|plant| plant.id).collect();
-            ledger.work_order(id).map(|view| (view.order.product, plants))
+            let product = ledger.work_order(id)?.order.product;
+            let plants: Vec<_> = ledger.plants_holding(product).map(|plant| plant.id).collect();
+            Some((product, plants, ledger.valued_since()))
         };
         let state = self.reads.inspect(Consistency::Stale, scope).await?;
-        let Some((item, plants)) = state.value else { return Ok(DrawTotals::default()) };
+        let Some((item, plants, valued_since)) = state.value else { return Ok(DrawTotals::default()) };
         let search = self.history.read_within(ARCHIVE_RESULT_TIMEOUT, move |reader| {
-            let search = Search { item, plants: &plants, work_order: Some(id), last };
+            let search = Search { item, plants: &plants, work_order: Some(id), valued_since, last };
             let mut provenance = search.read_for_order(reader, id)?;
             if with_guesses {
                 search.add_guesses(reader, id, &mut provenance)?;

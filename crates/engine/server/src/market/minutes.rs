@@ -18,6 +18,8 @@ use counterfoil_store::candles::{Candle, CandleLookup};
 use counterfoil_store::index::HistoryKey;
 
 const ENDED: Sequence = Sequence(u64::MAX);
+/// The number of events that each read of a period may search again for cancellations. Recording progress copies the period.
+const RECHECKED_EVENTS_MAX: u64 = 4_096;
 
 /// Appends a candle, or merges it into the last one if both have the same start time.
 pub fn append(candles: &mut Vec<Candle>, next: Candle) {
@@ -51,7 +53,7 @@ struct Period {
     minutes: Vec<Candle>,
     /// The last event scanned for trades, or `ENDED` once the period is complete.
     through: Sequence,
-    /// The market's last cancellation that was examined.
+    /// The market's cancellations up to this event have been examined.
     revised_through: Sequence,
     /// The cancelled trades by id, each with the candle of its correction, if any.
     revised: BTreeMap<Sequence, Option<Candle>>,
@@ -230,6 +232,9 @@ impl PeriodBuilder<'_> {
                 period.revised.insert(original, revision.correction.as_ref().map(Candle::of_correction));
                 period.rebuilt.insert(minute, RebuiltMinute { candle: None, through });
             }
+        }
+        if last.0.saturating_sub(self.period.revised_through.0) > RECHECKED_EVENTS_MAX {
+            Arc::make_mut(&mut self.period).revised_through = last;
         }
         Ok(())
     }

@@ -149,8 +149,8 @@ struct PreviousCloses(Lru<MarketId, PreviousClose>);
 struct PreviousClose {
     /// The last event of the previous day.
     through: Sequence,
-    /// The market's newest cancellation after `through` when the price was read.
-    cancellation: Option<Sequence>,
+    /// The price reflects the cancellations up to this event.
+    revised_through: Sequence,
     price: Option<Price>,
 }
 
@@ -170,17 +170,20 @@ impl PreviousCloses {
         last: Sequence,
     ) -> Result<Option<Price>, ReadFault> {
         let market = MarketId(live.statistics.market_id);
-        if reading.last_in(HistoryKey::TradesIn(market), through.plus(1)..=last)?.is_none() {
+        let price = if let Some(cached) =
+            self.0.get(market).filter(|it| it.through == through && it.revised_through <= last)
+            && reading.last_in(HistoryKey::CancellationsIn(market), cached.revised_through.plus(1)..=last)?.is_none()
+        {
+            cached.price
+        } else if reading.last_in(HistoryKey::TradesIn(market), through.plus(1)..=last)?.is_none() {
             // There has been no trade since then, so the last price in the state is the result. This avoids a search
             // for a trade that may be very old.
             return Ok(Some(Price(live.statistics.last_price)).filter(|price| price.0 > 0));
-        }
-        let cancellation = reading.last_in(HistoryKey::CancellationsIn(market), through.plus(1)..=last)?;
-        if let Some(cached) = self.0.get(market).filter(|it| (it.through, it.cancellation) == (through, cancellation)) {
-            return Ok(cached.price);
-        }
-        let price = last_price(reading, market, reading.first_since(live.created)..=through, last)?;
-        self.0.put(market, &Arc::new(PreviousClose { through, cancellation, price }), 1, |_| false);
+        } else {
+            last_price(reading, market, reading.first_since(live.created)..=through, last)?
+        };
+        let close = PreviousClose { through, revised_through: last, price };
+        self.0.put(market, &Arc::new(close), 1, |cached| cached.revised_through > last);
         Ok(price)
     }
 }

@@ -12,7 +12,7 @@ use crate::history::{EventReader, HistoryReader, ReadFault};
 use counterfoil_core::Ledger;
 use counterfoil_core::accounting::AssetTerms;
 use counterfoil_core::ledger::records::Balance;
-use counterfoil_core::types::{Sequence, Timestamp};
+use counterfoil_core::types::{AccountId, Sequence, Timestamp};
 use counterfoil_proto::convert::{Invalid, request, state};
 use counterfoil_proto::v1 as pb;
 
@@ -33,10 +33,8 @@ impl CurrentBalance {
     /// Copies a balance. `with_lots` adds what its past blocked quantity is derived from.
     pub(super) fn of(ledger: &Ledger, balance: &Balance, with_lots: bool) -> Self {
         let Balance { account, asset, .. } = *balance;
-        let is_blockable = || {
-            ledger.item(asset).is_some_and(|item| item.lot_tracked)
-                && ledger.plants().any(|plant| plant.locations.contains(&account))
-        };
+        let is_blockable =
+            || ledger.item(asset).is_some_and(|item| item.lot_tracked) && ledger.plant_at(account).is_some();
         let lots = || ledger.lots(account, asset).map(|lot| (lot.number, lot.quantity.0)).collect();
         Self {
             balance: *balance,
@@ -68,10 +66,10 @@ impl Queries {
         let is_past = requested.at_time != 0 || requested.at_sequence != 0;
         let find = move |ledger: &Ledger| {
             ledger.account(account)?;
-            let all: Vec<&Balance> = ledger.balances(account).collect();
+
             let (listed, token) = match page {
-                Some(page) => page.slice(all.into_iter()),
-                None => (all, String::new()),
+                Some(page) => page_of(ledger, account, &page),
+                None => (ledger.balances(account).collect(), String::new()),
             };
             let current = |balance| CurrentBalance::of(ledger, balance, is_past || pinned.is_some());
             Some((listed.into_iter().map(current).collect::<Vec<_>>(), token))
@@ -108,6 +106,13 @@ impl Queries {
         let position = pb::Position { sequence: at.0, ..state_read.position };
         Ok(pb::ListBalancesResponse { balances, next_page_token, position: Some(position) })
     }
+}
+
+fn page_of<'a>(ledger: &'a Ledger, account: AccountId, page: &PageQuery) -> (Vec<&'a Balance>, String) {
+    let (indexes, token) = page.slice(0..ledger.account_balance_count(account));
+    let first = indexes.iter().copied().min().unwrap_or(0);
+    let balances = ledger.balances_between(account, first..first + indexes.len());
+    (indexes.into_iter().map(|index| balances[index - first]).collect(), token)
 }
 
 /// Returns the balances as of a list's first page. Unlike [`balances_at`], keeps those that never had a posting.

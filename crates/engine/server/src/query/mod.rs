@@ -30,7 +30,9 @@ pub(crate) use accounting::ReportCache;
 pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
 pub use paging::{Cursor, PageQuery};
-pub(crate) use production::{Content, OrderHistory, ProductFilter, Source, components, is_exhausted, name_of};
+pub(crate) use production::{
+    Content, OrderHistory, ProductFilter, Source, components, is_exhausted, name_of, possible_makers,
+};
 pub(crate) use trail::PostingChain;
 
 use std::pin::pin;
@@ -93,9 +95,7 @@ impl Queries {
         else {
             return Err(denial);
         };
-        let find = move |ledger: &Ledger| {
-            ledger.plants().find(|plant| plant.locations.contains(&location)).map(|plant| plant.id)
-        };
+        let find = move |ledger: &Ledger| ledger.plant_at(location).map(|plant| plant.id);
         let plant = self.reads.inspect(request::consistency(consistency)?, find).await?.value;
         let plant = plant.filter(|plant| caller.reads_plant(*plant)).ok_or(denial)?;
         Ok(Permission::to_read(Over::Plant(plant)))

@@ -248,6 +248,34 @@ enum LiveResult {
     },
 }
 
+/// Returns the open orders to scan, or `None` if the list requires the index.
+fn live_candidates<'a>(
+    ledger: &'a Ledger,
+    wanted: OrderFilter,
+    viewer: &'a Viewer,
+    page: &PageQuery,
+) -> Option<Box<dyn Iterator<Item = &'a Order> + 'a>> {
+    if wanted.ended {
+        return None;
+    }
+    Some(match wanted.account {
+        Some(account) if wanted.market.is_some() || wanted.side.is_some() => {
+            let sides = wanted.side.as_ref().map_or(Side::ALL, std::slice::from_ref);
+            let orders = ledger.selected_orders(account, wanted.market, sides, SCAN_ORDERS_MAX)?.into_iter();
+            if page.descending { Box::new(orders.rev()) } else { Box::new(orders) }
+        }
+        // A later page would scan the orders before its cursor.
+        Some(account) if page.after.is_some() && ledger.order_count(account) > SCAN_ORDERS_MAX => return None,
+        Some(account) if page.descending => Box::new(ledger.orders_newest_first(account)),
+        Some(account) => Box::new(ledger.orders(account)),
+        None => {
+            let market = wanted.market.filter(|market| ledger.market_order_count(*market) <= SCAN_ORDERS_MAX)?;
+            // Omit other accounts' orders before the page is cut. Otherwise the page token would reveal their ids.
+            Box::new(ledger.market_open_orders(market).filter(|order| viewer.reads_account(order.account.0)))
+        }
+    })
+}
+
 /// Returns a page of open orders by id, if one short read of the state can produce it.
 fn open_orders(
     ledger: &Ledger,
@@ -256,32 +284,20 @@ fn open_orders(
     viewer: &Viewer,
     created: Creation,
 ) -> Result<LiveResult, ApiError> {
-    let count = match (wanted.account, wanted.market) {
-        (Some(account), _) => ledger.order_count(account),
-        (None, Some(market)) => ledger.market_order_count(market),
-        (None, None) => 0,
-    };
-    if wanted.ended || count > SCAN_ORDERS_MAX {
+    let Some(candidates) = live_candidates(ledger, wanted, viewer, page) else {
         let oldest = wanted.account.filter(|_| !wanted.ended).and_then(|account| ledger.orders(account).next());
         return Ok(LiveResult::NeedsIndex { created, oldest: Sequence(oldest.map_or(0, |order| order.id.0)) });
-    }
+    };
     let after = page.after_within(ledger.sequence())?;
     let is_after_cursor = |order: &&Order| match after {
         None => true,
         Some(after) if page.descending => order.id.0 < after.key,
         Some(after) => order.id.0 > after.key,
     };
-    let mut orders: Vec<&Order> = match (wanted.account, wanted.market) {
-        (Some(account), _) => {
-            ledger.orders(account).filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
-        }
-        (None, Some(market)) => {
-            // Omit other accounts' orders before the page is cut. Otherwise the page token would reveal their ids.
-            let visible = ledger.market_open_orders(market).filter(|order| viewer.reads_account(order.account.0));
-            visible.filter(|order| wanted.shows(order)).filter(is_after_cursor).collect()
-        }
-        (None, None) => Vec::new(),
-    };
+    // An account's orders are already in the page's order.
+    let limit = if wanted.account.is_some() { page.size + 1 } else { usize::MAX };
+    let mut orders: Vec<&Order> =
+        candidates.filter(|order| wanted.shows(order)).filter(is_after_cursor).take(limit).collect();
     let sort_key = |order: &&Order| if page.descending { u64::MAX - order.id.0 } else { order.id.0 };
     if orders.len() > page.size + 1 {
         orders.select_nth_unstable_by_key(page.size, sort_key);

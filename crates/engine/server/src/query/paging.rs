@@ -9,6 +9,7 @@ use std::ops::Bound;
 use crate::errors::ApiError;
 use crate::limits::{ITEM_PAGE_BYTES, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, SCAN_ITEMS_MAX, SCAN_ORDERS_MAX};
 use counterfoil_core::digest::hash64;
+use counterfoil_core::production::ItemCursor;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
@@ -156,19 +157,65 @@ impl PageQuery {
         shows: impl Fn(&T) -> bool,
     ) -> Result<(Vec<T>, String), ApiError> {
         let after = self.after_within(last)?.map_or(Bound::Unbounded, |after| Bound::Excluded(after.key));
-        let candidates: Vec<T> = from(after).take(SCAN_ORDERS_MAX).collect();
-        let end = candidates.last().filter(|_| candidates.len() == SCAN_ORDERS_MAX).map(&id);
-        let mut listed: Vec<T> = candidates.into_iter().filter(shows).take(self.size + 1).collect();
+        let (mut scanned, mut end) = (0, None);
+        let candidates = from(after).take(SCAN_ORDERS_MAX).inspect(|item| {
+            scanned += 1;
+            end = (scanned == SCAN_ORDERS_MAX).then(|| id(item));
+        });
+        let mut listed: Vec<T> = candidates.filter(shows).take(self.size + 1).collect();
         let token = self.cut(&mut listed, |item| Cursor::at(id(item)));
         let token = if token.is_empty() { end.map(|id| self.token(Cursor::at(id))).unwrap_or_default() } else { token };
         Ok((listed, token))
+    }
+
+    /// Returns the items after an id, in the page's direction. `within` returns those in an id range, in ascending order.
+    pub fn in_direction<'a, I: DoubleEndedIterator + 'a>(
+        &self,
+        after: Bound<u64>,
+        within: impl FnOnce((Bound<u64>, Bound<u64>)) -> I,
+    ) -> Box<dyn Iterator<Item = I::Item> + 'a> {
+        if self.descending {
+            Box::new(within((Bound::Unbounded, after)).rev())
+        } else {
+            Box::new(within((after, Bound::Unbounded)))
+        }
+    }
+
+    /// Returns where the page starts in the list of all items.
+    #[must_use]
+    pub fn item_cursor(&self) -> ItemCursor {
+        ItemCursor { after: self.after.map(|after| after.key), descending: self.descending }
+    }
+
+    /// Like [`Self::filtered_slice`], with the same tokens, but scans only the candidates from [`Self::item_cursor`] on.
+    /// Each comes with its index in the whole list.
+    pub fn filtered_candidates<T>(
+        &self,
+        candidates: impl Iterator<Item = (usize, T)>,
+        shows: impl Fn(&T) -> bool,
+    ) -> (Vec<(usize, T)>, String) {
+        let mut listed = Vec::new();
+        for (scanned, (index, item)) in candidates.enumerate() {
+            if scanned == SCAN_ITEMS_MAX {
+                return (listed, self.token_before(index));
+            }
+            if shows(&item) {
+                listed.push((index, item));
+            }
+            if listed.len() > self.size {
+                break;
+            }
+        }
+        let token = self.cut(&mut listed, |(index, _)| Cursor::at(*index as u64 + 1));
+        (listed, token)
     }
 
     /// Returns a page of a list sorted by cursor. Items may have been removed since the previous page.
     pub fn pick<T>(&self, all: impl Iterator<Item = (Cursor, T)>) -> (Vec<T>, String) {
         let is_after_cursor =
             |at: Cursor| self.after.is_none_or(|after| if self.descending { at < after } else { at > after });
-        let mut listed: Vec<_> = all.filter(|(at, _)| is_after_cursor(*at)).collect();
+        let wanted = if self.descending { usize::MAX } else { self.size + 1 };
+        let mut listed: Vec<_> = all.filter(|(at, _)| is_after_cursor(*at)).take(wanted).collect();
         if self.descending {
             listed.reverse();
         }

@@ -107,6 +107,18 @@ pub(in crate::query) struct NamedAccounts<'a> {
 }
 
 impl<'a> NamedAccounts<'a> {
+    /// Returns the candidates that are in the selection, in the requested order.
+    pub(in crate::query) fn among(&self, candidates: impl Iterator<Item = &'a Account>) -> Vec<&'a Account> {
+        let by_name: BTreeMap<_, _> =
+            candidates.filter_map(|it| Some((self.ledger.account_name(it.id)?, it))).collect();
+        let named = self
+            .bounds
+            .iter()
+            .flat_map(|(lower, upper)| by_name.range::<AccountName, _>((lower.as_ref(), upper.as_ref())));
+        let accounts = named.map(|(_, account)| *account);
+        if self.descending { accounts.rev().collect() } else { accounts.collect() }
+    }
+
     /// Returns the accounts in the requested order.
     pub(in crate::query) fn accounts(&self) -> Box<dyn Iterator<Item = &'a Account> + '_> {
         let ledger = self.ledger;

@@ -6,7 +6,7 @@ use super::{RequirementsError, RequirementsQuery};
 use crate::ledger::Ledger;
 use crate::production::promise::AvailableToPromise;
 use crate::table::Slot;
-use crate::types::{AssetId, Day, PlanId, PlanLineId, PlantId, PurchaseId, WorkOrderId};
+use crate::types::{AssetId, Day, PlanId, PlanLineId, PlantId, WorkOrderId};
 
 impl Ledger {
     /// Returns [`promised`](super::RequirementsInput::promised) for a plant's firmed plans, without reading other items.
@@ -24,8 +24,7 @@ impl Ledger {
         let ids = self.work_orders_with(plant, self.known_item(item)?);
         let orders = ids.into_iter().map(|id| self.work_order(id).expect("an indexed order is open"));
         let orders = orders.filter(|view| view.order.plant == plant);
-        let purchases = self.production.purchases.by_item.range((item, PurchaseId(0))..=(item, PurchaseId(u64::MAX)));
-        let purchases = purchases.map(|(_, slot)| &self.production.purchases.entries[*slot]);
+        let purchases = self.purchases_of_item(item);
         let stock = self.stock_to_plan(plant, today, std::iter::once(item))?;
         let mut input = self.input_of_orders(&RequirementsQuery::new(plant, today), stock, orders, purchases)?;
         let plans = &self.production.plans;

@@ -87,7 +87,7 @@ impl Ledger {
             let balances = plant.locations.iter().filter_map(|location| self.balance(*location, item));
             (StockKey { plant: plant.id, item }, balances.map(|balance| i128::from(balance.posted.0)).sum())
         };
-        for (key, quantity) in self.plants().map(in_plant).collect::<Vec<(StockKey, i128)>>() {
+        for (key, quantity) in self.plants_holding(item).map(in_plant).collect::<Vec<(StockKey, i128)>>() {
             self.open_stock(key, quantity);
         }
     }

@@ -191,12 +191,23 @@ impl AccountQuery {
         is_match.then_some(profile.described_at)
     }
 
+    /// Returns the matching accounts, if their type is indexed and the index is short enough to sort for each page.
+    fn few_of_type<'a>(&self, ledger: &'a Ledger) -> Option<impl Iterator<Item = &'a Account>> {
+        let is_short = self.kind?.is_closable() && ledger.closable_accounts(0).nth(SEARCH_ACCOUNTS_MAX).is_none();
+        let accounts = ledger.closable_accounts(0).map(|(_, account)| account);
+        is_short.then(|| accounts.filter(|account| self.matching_since(ledger, account.id).is_some()))
+    }
+
     /// Returns a page in name order. One read scans a bounded number of accounts, so the page may be short.
     fn in_name_order(&self, ledger: &Ledger) -> Result<(Vec<pb::AccountBalances>, String), Invalid> {
         let after = self.page.after.map(|after| AccountId(after.key));
         let selection =
             ReadableAccounts::of(ledger, &self.caller).named(self.prefix.as_ref(), after, self.page.descending)?;
-        let (mut named, mut scanned) = (selection.accounts(), None);
+        let mut named = match self.few_of_type(ledger) {
+            None => selection.accounts(),
+            Some(accounts) => Box::new(selection.among(accounts).into_iter()),
+        };
+        let mut scanned = None;
         let candidates = named.by_ref().take(SCAN_ITEMS_MAX).inspect(|account| scanned = Some(account.id));
         let matching = candidates.filter(|account| self.matching_since(ledger, account.id).is_some());
         let (accounts, token) =

@@ -1,6 +1,6 @@
 //! The pending transactions and transfers that an account pays or receives.
 
-use std::ops::Bound;
+use std::collections::BTreeMap;
 
 use super::names::name_accounts;
 use super::reports::unknown_value;
@@ -58,21 +58,20 @@ fn holds(
 ) -> Result<(Vec<pb::HeldLeg>, String), ApiError> {
     ledger.account(account).ok_or_else(|| no_account(account))?;
     let last = ledger.sequence();
-    let from = |after| -> Box<dyn Iterator<Item = &Pending>> {
-        let created = match after {
-            Bound::Excluded(after) if page.descending => Sequence(0)..=Sequence(u64::saturating_sub(after, 1)),
-            Bound::Excluded(after) => Sequence(after).plus(1)..=last,
-            _ => Sequence(0)..=last,
-        };
-        let pendings = ledger.pendings_involving(account, created);
-        if page.descending { Box::new(pendings.rev()) } else { Box::new(pendings) }
+    let created = match page.after_within(last)? {
+        Some(after) if page.descending => Sequence(0)..=Sequence(after.key.saturating_sub(1)),
+        Some(after) => Sequence(after.key).plus(1)..=last,
+        None => Sequence(0)..=last,
     };
-    let is_on_side = |pending: &&Pending| match side {
-        pb::EntrySide::Unspecified => true,
-        pb::EntrySide::Debit => pending.debit == account,
-        pb::EntrySide::Credit => pending.credit == account,
-    };
-    let (pendings, token) = page.scan_by_id(last, from, |pending| pending.sequence.0, is_on_side)?;
+    let mut nearest = BTreeMap::new();
+    for listed in [pb::EntrySide::Debit, pb::EntrySide::Credit] {
+        if side == listed || side == pb::EntrySide::Unspecified {
+            let mut all = ledger.pendings_involving(account, listed == pb::EntrySide::Credit, created.clone());
+            let in_order = std::iter::from_fn(|| if page.descending { all.next_back() } else { all.next() });
+            nearest.extend(in_order.take(page.size + 1).map(|pending| (Cursor::at(pending.sequence.0), pending)));
+        }
+    }
+    let (pendings, token) = page.pick(nearest.into_iter());
     Ok((pendings.into_iter().map(|pending| held_leg(ledger, pending)).collect(), token))
 }
 

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::trace::moves_after;
-use super::{known_item, known_plant};
+use super::{known_item, known_plant, possible_makers};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::{LIST_EVENTS_MAX, TRACE_MOVES_MAX};
@@ -47,19 +47,19 @@ impl Queries {
         let (plant, item) = (request::plant_id(req.plant_id)?, request::asset_id(req.product_id, "product_id")?);
         let lot = (!req.lot.is_empty()).then(|| request::lot_number(&req.lot, "lot")).transpose()?;
         let only = (req.work_order_id != 0).then_some(WorkOrderId(req.work_order_id));
-        let check = move |ledger: &Ledger| -> Result<(), ApiError> {
+        let check = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             known_item(ledger, item)?;
             if lot.is_some() && ledger.item(item).is_some_and(|item| !item.lot_tracked) {
                 return Err(Invalid::not_allowed("lot", "must be empty, because the product is not lot-tracked").into());
             }
-            Ok(())
+            Ok(ledger.valued_since())
         };
         let state_read = self.reads.inspect(consistency, check).await?;
-        state_read.value?;
+        let valued_since = state_read.value?;
         let (last, position) = (state_read.sequence, Some(state_read.position));
         let read = move |reading: &HistoryReader| {
-            find_orders(&mut EventReader::new(reading), ProductFilter { plant, item, lot }, only, last)
+            find_orders(&mut EventReader::new(reading), ProductFilter { plant, item, lot }, only, valued_since, last)
         };
         let (orders, truncated) = self.history.read(read).await?;
         // A version of a bill of materials is immutable, so any later state can supply it.
@@ -74,16 +74,21 @@ fn find_orders(
     events: &mut EventReader<'_>,
     products: ProductFilter,
     only: Option<WorkOrderId>,
+    valued_since: Option<Sequence>,
     last: Sequence,
 ) -> Result<(Vec<OrderHistory>, bool), ReadFault> {
     if let Some(id) = only {
         let history = OrderHistory::read(events, id, products, last)?;
         return Ok((history.into_iter().collect(), is_exhausted(events)));
     }
-    let of_lot = |lot: Code| HistoryKey::Lot(products.item, lot.into());
-    let key = products.lot.map_or(HistoryKey::WorkOrdersOf(products.plant), of_lot);
+    let candidates = match products.lot {
+        None => possible_makers(events.reading(), (products.plant, products.item), valued_since, last),
+        Some(lot) => {
+            Box::new(Scan::backward(events.reading(), HistoryKey::Lot(products.item, lot.into()), Sequence(1)..=last))
+        }
+    };
     let (mut found, mut visited, mut lots) = (Vec::new(), BTreeSet::new(), 0);
-    for sequence in Scan::backward(events.reading(), key, Sequence(1)..=last) {
+    for sequence in candidates {
         let sequence = sequence?;
         // A lot's history lists its movements, each of which follows the event that caused it.
         let cause = Sequence(sequence.0 - u64::from(products.lot.is_some()));

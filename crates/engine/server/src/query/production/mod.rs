@@ -4,6 +4,7 @@
 mod components;
 mod composition;
 mod costs;
+mod makers;
 mod mrp_request;
 mod plans;
 mod policies;
@@ -21,6 +22,7 @@ mod work_orders;
 
 pub use components::components;
 pub use composition::{Content, OrderHistory, ProductFilter, Source, is_exhausted};
+pub use makers::possible_makers;
 pub(super) use value::{ReplayCache, total_at};
 
 use crate::errors::ApiError;

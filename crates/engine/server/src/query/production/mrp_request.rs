@@ -38,7 +38,7 @@ pub struct MrpRequest {
 pub struct View {
     buckets: Buckets,
     /// The items to include, sorted. Empty means all items.
-    items: Vec<AssetId>,
+    pub(super) items: Vec<AssetId>,
     pegs_max: usize,
     parts: Vec<pb::RequirementsPart>,
 }

@@ -1,7 +1,5 @@
 //! Production plans and planned purchases.
 
-use std::ops::Bound;
-
 use super::known_plant;
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
@@ -10,7 +8,7 @@ use crate::query::Queries;
 use crate::query::paging::PageQuery;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::records::{ProductionPlan, Purchase};
-use counterfoil_core::types::{AssetId, PlanId, PurchaseId};
+use counterfoil_core::types::PlanId;
 use counterfoil_proto::convert::{FromWire, ToWire, planning, request};
 use counterfoil_proto::v1 as pb;
 
@@ -40,18 +38,14 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "plans", &[u64::from(req.plant_id)])?;
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             plant.map_or(Ok(()), |plant| known_plant(ledger, plant).map(drop))?;
-            let from = |after: Bound<u64>| -> Box<dyn Iterator<Item = &ProductionPlan>> {
-                let after = after.map(PlanId);
-                if page.descending {
-                    Box::new(ledger.plans_in((Bound::Unbounded, after)).rev())
-                } else {
-                    Box::new(ledger.plans_in((after, Bound::Unbounded)))
+            let from = |after| match plant {
+                Some(plant) => page.in_direction(after, |ids| ledger.plans_of(plant, ids)),
+                None => {
+                    page.in_direction(after, |(first, last)| ledger.plans_in((first.map(PlanId), last.map(PlanId))))
                 }
             };
             let viewer = Viewer::of(&caller)?;
-            let shows = |plan: &&ProductionPlan| {
-                plant.is_none_or(|plant| plant == plan.plant) && viewer.reads_plant(plan.plant.0)
-            };
+            let shows = |plan: &&ProductionPlan| viewer.reads_plant(plan.plant.0);
             let (plans, token) = page.scan_by_id(ledger.sequence(), from, |plan| plan.id.0, shows)?;
             Ok((
                 plans.into_iter().map(|plan| planning::production_plan(plan, ledger.customer_of(plan.id))).collect(),
@@ -82,24 +76,14 @@ impl Queries {
     ) -> Result<pb::ListPurchasesResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = request::plant_id(req.plant_id)?;
-        let (plan, item) = (PlanId(req.plan_id), AssetId(req.item_id));
+        let plan = (req.plan_id != 0).then_some(PlanId(req.plan_id));
+        let item = request::asset_id_or_all(req.item_id);
         let filters = [u64::from(req.plant_id), req.plan_id, u64::from(req.item_id)];
         let page = PageQuery::of(req.page.as_ref(), "purchases", &filters)?;
-        let shows = move |purchase: &&Purchase| {
-            purchase.plant == plant
-                && (plan == PlanId(0) || purchase.plan == plan)
-                && (item == AssetId(0) || purchase.item == item)
-        };
+        let shows = move |purchase: &&Purchase| plan.is_none_or(|plan| plan == purchase.plan);
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
-            let from = |after: Bound<u64>| -> Box<dyn Iterator<Item = &Purchase>> {
-                let after = after.map(PurchaseId);
-                if page.descending {
-                    Box::new(ledger.purchases_in((Bound::Unbounded, after)).rev())
-                } else {
-                    Box::new(ledger.purchases_in((after, Bound::Unbounded)))
-                }
-            };
+            let from = |after| page.in_direction(after, |ids| ledger.purchases_in(plant, item, plan, ids));
             let (purchases, token) = page.scan_by_id(ledger.sequence(), from, |purchase| purchase.id.0, shows)?;
             Ok((purchases.into_iter().map(|purchase| to_wire(ledger, purchase)).collect(), token))
         };

@@ -3,7 +3,6 @@
 //! A large recall takes several requests. Its trace waits in the report cache between them. The trace is deterministic,
 //! so a node that does not have it repeats it, and then continues at the token's position.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use super::trace::{FoundLot, Trace, plant_ids};
@@ -31,9 +30,6 @@ struct RecallKey((AssetId, Code), Sequence);
 /// The start of a page: the index of a lot or of untracked goods, and the first account that is listed for the lot.
 type PageStart = (usize, AccountId);
 
-/// The purpose (stock, production, scrap or adjustment) and the plant of each plant account, by account id.
-type AccountRoles = BTreeMap<u64, (pb::LotPlace, u32)>;
-
 impl Queries {
     /// Traces the lot forward, and nets the units of each lot that each account received and passed on.
     pub(in crate::query) async fn get_recall(
@@ -43,16 +39,15 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let asset = request::asset_id(req.asset_id, "asset_id")?;
         let number = request::lot_number(&req.lot, "lot")?;
-        let find =
-            move |ledger: &Ledger| known_item(ledger, asset).map(|()| (account_roles(ledger), plant_ids(ledger)));
+        let find = move |ledger: &Ledger| known_item(ledger, asset).map(|()| plant_ids(ledger));
         let state_read = self.reads.inspect(consistency, find).await?;
-        let (account_roles, plants) = state_read.value?;
+        let plants = state_read.value?;
         let last = state_read.sequence;
         let read = move |reading: &HistoryReader| {
             let mut trace = Trace::new((asset, number), plants, last, pb::TraceDirection::Forward);
             trace.advance(reading, |it| it.lots.len() > TRACE_MOVES_MAX)?;
             check_found(&trace, (asset, number))?;
-            let (entries, next) = page_of(&trace, &account_roles, PageStart::default(), TRACE_MOVES_MAX);
+            let (entries, next) = page_of(&trace, PageStart::default(), TRACE_MOVES_MAX);
             Ok((entries, next.is_some() || !trace.is_complete(), trace.orders))
         };
         let (entries, truncated, orders) = self.history.read(read).await?;
@@ -79,10 +74,9 @@ impl Queries {
         if page.descending {
             return Err(Invalid::not_allowed("page.descending", "is not supported by a recall").into());
         }
-        let find =
-            move |ledger: &Ledger| known_item(ledger, lot.0).map(|()| (account_roles(ledger), plant_ids(ledger)));
+        let find = move |ledger: &Ledger| known_item(ledger, lot.0).map(|()| plant_ids(ledger));
         let state_read = self.inspect_pinned(&page, consistency, find).await?;
-        let (account_roles, plants) = state_read.value?;
+        let plants = state_read.value?;
         let pinned = state_read.sequence;
         let key = RecallKey(lot, pinned);
         let new = || Arc::new(Mutex::new(Trace::new(lot, plants, pinned, pb::TraceDirection::Forward)));
@@ -95,7 +89,7 @@ impl Queries {
             let mut trace = machine::lock(&trace);
             trace.advance(reading, |_| false)?;
             check_found(&trace, lot)?;
-            let found = trace.is_complete().then(|| page_of(&trace, &account_roles, start, page.size));
+            let found = trace.is_complete().then(|| page_of(&trace, start, page.size));
             Ok((found.unwrap_or((Vec::new(), Some(start))), cached_bytes(&trace)))
         };
         let ((entries, next), bytes) = self.history.read(read).await?;
@@ -151,23 +145,19 @@ impl Queries {
     }
 }
 
-/// Returns the purpose of each plant account. An account that several plants use is assigned to the first plant.
-fn account_roles(ledger: &Ledger) -> AccountRoles {
-    let mut account_roles = AccountRoles::new();
-    for plant in ledger.plants() {
-        let locations = plant.locations.iter().map(|location| (*location, pb::LotPlace::Stock));
-        // One issuer may be the production, scrap and adjustment account at once. It is then reported as production,
-        // because most units pass through it for that purpose.
-        let issuers = [
-            (plant.production, pb::LotPlace::Production),
-            (plant.scrap, pb::LotPlace::Scrap),
-            (plant.adjustment, pb::LotPlace::Adjustment),
-        ];
-        for (AccountId(account), place) in locations.chain(issuers) {
-            account_roles.entry(account).or_insert((place, plant.id.0));
-        }
+/// Returns an account's purpose and plant. An account that several plants use is assigned to the first plant.
+fn purpose_of(ledger: &Ledger, account: AccountId) -> (pb::LotPlace, u32) {
+    if let Some(plant) = ledger.plant_at(account) {
+        return (pb::LotPlace::Stock, plant.id.0);
     }
-    account_roles
+    // One issuer may be the production, scrap and adjustment account at once. It is then reported as production,
+    // because most units pass through it for that purpose.
+    match ledger.plant_with_issuer(account) {
+        Some(plant) if plant.production == account => (pb::LotPlace::Production, plant.id.0),
+        Some(plant) if plant.scrap == account => (pb::LotPlace::Scrap, plant.id.0),
+        Some(plant) => (pb::LotPlace::Adjustment, plant.id.0),
+        None => (pb::LotPlace::Receiver, 0),
+    }
 }
 
 fn check_found(trace: &Trace, (asset, number): (AssetId, Code)) -> Result<(), ReadFault> {
@@ -183,12 +173,7 @@ fn cached_bytes(trace: &Trace) -> usize {
 }
 
 /// Returns up to `size` entries, which have at most [`TRACE_MOVES_MAX`] whereabouts, and the start of the next page.
-fn page_of(
-    trace: &Trace,
-    roles: &AccountRoles,
-    start: PageStart,
-    size: usize,
-) -> (Vec<pb::RecallEntry>, Option<PageStart>) {
+fn page_of(trace: &Trace, start: PageStart, size: usize) -> (Vec<pb::RecallEntry>, Option<PageStart>) {
     let (first, mut account) = start;
     let mut entries = Vec::new();
     let mut room = TRACE_MOVES_MAX;
@@ -196,7 +181,7 @@ fn page_of(
         if entries.len() == size || room == 0 {
             return (entries, Some((index, AccountId(0))));
         }
-        let mut holders = whereabouts(lot, std::mem::take(&mut account), roles);
+        let mut holders = whereabouts(lot, std::mem::take(&mut account));
         let recalled = pb::RecalledLot {
             terms: Some(pb::LotTerms { asset_id: lot.asset.0, lot: lot.number.to_string(), ..Default::default() }),
             depth: lot.depth,
@@ -219,16 +204,20 @@ fn page_of(
 }
 
 /// Returns the accounts from `first` on that hold units of a lot, meaning that they received more than they passed on.
-fn whereabouts(lot: &FoundLot, first: AccountId, roles: &AccountRoles) -> impl Iterator<Item = pb::LotWhereabouts> {
+fn whereabouts(lot: &FoundLot, first: AccountId) -> impl Iterator<Item = pb::LotWhereabouts> {
     lot.holders.range(first..).filter(|(_, held)| held.quantity > 0).map(|(&AccountId(account_id), held)| {
-        let (place, plant_id) = roles.get(&account_id).copied().unwrap_or((pb::LotPlace::Receiver, 0));
         let quantity = held.quantity.unsigned_abs();
-        pb::LotWhereabouts { account_id, place: place.into(), plant_id, quantity, last_time: held.last_received }
+        pb::LotWhereabouts { account_id, quantity, last_time: held.last_received, ..Default::default() }
     })
 }
 
-/// Adds a lot's current status, and its units in the work orders that still have units to make.
+/// Adds a lot's current status, its holders' purposes, and its units in the work orders that still have units to make.
 fn add_state(ledger: &Ledger, entry: &mut pb::RecallEntry) {
+    for holder in entry.lot.iter_mut().flat_map(|lot| &mut lot.whereabouts) {
+        let (purpose, plant) = purpose_of(ledger, AccountId(holder.account_id));
+        holder.place = purpose.into();
+        holder.plant_id = plant;
+    }
     let Some(terms) = entry.lot.as_mut().and_then(|lot| lot.terms.as_mut()) else { return };
     let asset = AssetId(terms.asset_id);
     let number = Code::new(&terms.lot).expect("a traced lot has a valid number");

@@ -87,15 +87,15 @@ impl Queries {
         let list = move |ledger: &Ledger| {
             let matches =
                 |text: &str| if partial { search_key(text).contains(&wanted) } else { search_key(text) == wanted };
-            let shows = |(_, item): &(usize, &Item)| {
-                ledger.asset(item.asset).is_some_and(|asset| matches(asset.code.as_str()))
-                    || ledger.item_details(item.asset).is_some_and(|details| {
-                        let codes = details.suppliers.iter().map(|supplier| supplier.code.as_str());
-                        [details.part_number.as_str(), details.name.as_str()].into_iter().chain(codes).any(matches)
-                    })
+            let shows = |item: &&Item| ledger.item_texts(item.asset).any(matches);
+            let candidates =
+                if partial { None } else { ledger.items_with_text(&wanted, search_key, page.item_cursor()) };
+            let found = match candidates {
+                Some(candidates) => page.filtered_candidates(candidates, shows),
+                None => page.filtered_slice(ledger.items().enumerate(), |(_, item)| shows(item)),
             };
             let convert = |item: &Item| production_state::item(item, ledger.item_details(item.asset));
-            within_bytes(&page, page.filtered_slice(ledger.items().enumerate(), shows), convert)
+            within_bytes(&page, found, convert)
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (items, next_page_token) = state_read.value;

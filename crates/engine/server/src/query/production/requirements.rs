@@ -74,7 +74,8 @@ fn requirements_input(
     let of_draft = mrp_request.draft().map(plant_of).transpose()?;
     let plant = mrp_request.plant.or(of_draft).unwrap_or(PlantId(0));
     known_plant(ledger, plant)?;
-    Ok((plant, ledger.requirements_input(&mrp_request.mrp_query(plant)).map_err(|error| api_error(ledger, &error))?))
+    let input = ledger.plant_requirements_input(&mrp_request.mrp_query(plant), &mrp_request.view.items);
+    Ok((plant, input.map_err(|error| api_error(ledger, &error))?))
 }
 
 fn api_error(ledger: &Ledger, error: &RequirementsError) -> ApiError {

@@ -89,7 +89,7 @@ fn add_plans(
     response: &mut pb::GetProductionStateResponse,
 ) {
     let mut room = STATE_ITEMS_MAX;
-    for plan in ledger.plans().filter(|plan| plan.plant == id).take(STATE_ITEMS_MAX + 1) {
+    for plan in ledger.plans_of(id, ..).take(STATE_ITEMS_MAX + 1) {
         push(&mut response.plans, &mut response.plans_truncated, || {
             let lines: Vec<_> = ledger.plan_lines(plan.id).take(room).map(|it| it.to_wire()).collect();
             room -= lines.len();

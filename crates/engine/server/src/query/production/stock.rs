@@ -37,9 +37,10 @@ impl Queries {
                 let level = ledger.item(asset).map(|item| levels.of(item)).transpose()?;
                 return Ok((level.into_iter().collect(), String::new()));
             }
-            let (items, token) = page.slice(ledger.items());
-            let levels = items.into_iter().map(|item| levels.of(item)).collect::<Result<Vec<_>, _>>()?;
-            Ok((levels.into_iter().filter(is_any).collect(), token))
+            let candidates =
+                ledger.items_used_by(plant, page.item_cursor()).map(|(index, item)| (index, levels.of(item)));
+            let (listed, token) = page.filtered_candidates(candidates, |level| level.as_ref().map_or(true, is_any));
+            Ok((listed.into_iter().map(|(_, level)| level).collect::<Result<Vec<_>, _>>()?, token))
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (stock, next_page_token) = state_read.value?;
@@ -58,8 +59,9 @@ impl Queries {
             let levels = Levels { ledger, plant, locations };
             // The cursor is a position in the list of all items, which is stable. The set of items to reorder can
             // change between pages.
-            let (items, token) = page.filtered_slice(ledger.items(), |item| ledger.is_to_reorder(plant, item));
-            let level = |item: &Item| {
+            let candidates = ledger.items_replenished_in(plant, page.item_cursor());
+            let (items, token) = page.filtered_candidates(candidates, |item| ledger.is_to_reorder(plant, item));
+            let level = |(_, item): (usize, &Item)| {
                 let to_replenish = ledger.to_replenish(PolicyKey { plant, item: item.asset, location: None }).0;
                 levels.of(item).map(|level| pb::StockLevel { to_replenish, ..level })
             };

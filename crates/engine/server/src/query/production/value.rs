@@ -129,7 +129,8 @@ impl ItemPage {
             plant.locations.iter().any(|&at| ledger.balance(at, item.asset).is_some())
                 || ledger.value_totals(id, item.asset, ValueStage::InProgress).next().is_some()
         };
-        let (items, next_page_token) = page.filtered_slice(ledger.items().enumerate(), |(_, item)| is_listed(item));
+        let (items, next_page_token) =
+            page.filtered_candidates(ledger.items_used_by(id, page.item_cursor()), |item| is_listed(item));
         let (indexes, items): (Vec<_>, Vec<_>) = items.into_iter().unzip();
         let listed = |(index, stocked): (usize, StockedItem)| {
             let item = stocked.item.asset;

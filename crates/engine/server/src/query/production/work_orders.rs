@@ -1,7 +1,5 @@
 //! Work order queries. Open work orders come from the state, and ended ones are rebuilt from their events.
 
-use std::ops::Bound;
-
 use super::value::{ActualCost, actual_cost};
 use super::{known_plant, too_large};
 use crate::errors::ApiError;
@@ -88,7 +86,12 @@ impl Queries {
         };
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
-            if ended { Ok(None) } else { page_of(ledger, &page, shows).map(Some) }
+            if ended {
+                return Ok(None);
+            }
+            let from = |after| page.in_direction(after, |ids| ledger.work_orders_in(plant, product, state, ids));
+            let (orders, token) = page.scan_by_id(ledger.sequence(), from, |order| order.id.0, |order| shows(order))?;
+            Ok(Some((orders.into_iter().map(|it| it.to_wire()).collect(), token)))
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let last = state_read.sequence;
@@ -131,24 +134,6 @@ fn past_page(
         let (_, body, _) = events.event(newest.unwrap_or(id))?;
         Ok(body.work_order().filter(|order| shows(order)).map(|it| it.to_wire()))
     })
-}
-
-/// Returns a page of open work orders.
-fn page_of(
-    ledger: &Ledger,
-    page: &PageQuery,
-    shows: impl Fn(&WorkOrder) -> bool,
-) -> Result<(Vec<pb::WorkOrder>, String), ApiError> {
-    let from = |after: Bound<u64>| -> Box<dyn Iterator<Item = WorkOrder>> {
-        let after = after.map(WorkOrderId);
-        if page.descending {
-            Box::new(ledger.work_orders_in((Bound::Unbounded, after)).rev().map(|view| *view.order))
-        } else {
-            Box::new(ledger.work_orders_in((after, Bound::Unbounded)).map(|view| *view.order))
-        }
-    };
-    let (orders, token) = page.scan_by_id(ledger.sequence(), from, |order| order.id.0, shows)?;
-    Ok((orders.iter().map(|it| it.to_wire()).collect(), token))
 }
 
 /// Converts a work order with its lines, yields and operations to a protobuf message.

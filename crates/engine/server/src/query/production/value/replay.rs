@@ -89,18 +89,13 @@ impl ReplayCache {
 impl StockedItem {
     /// Copies from the state what the valuation of a plant's items requires.
     pub fn collect(ledger: &Ledger, plant: &Plant, items: &[&Item]) -> Vec<Self> {
-        let mut markets: BTreeMap<_, Vec<_>> = BTreeMap::new();
-        for market in ledger.markets() {
-            markets.entry((market.base, market.quote)).or_default().push(market.id);
-        }
-        let everywhere = Arc::new(ledger.plants().flat_map(|plant| &plant.locations).copied().collect());
         let stocked = |item: &&Item| Self {
             plant: plant.id,
             item: **item,
             standard: UnitCost::standard(item, ledger.asset(item.asset).map_or(0, |asset| asset.scale)),
             balances: plant.locations.iter().filter_map(|&at| ledger.balance(at, item.asset)).copied().collect(),
-            markets: markets.remove(&(item.asset, item.currency)).unwrap_or_default(),
-            everywhere: Arc::clone(&everywhere),
+            markets: ledger.markets_of(item.asset).filter(|it| it.quote == item.currency).map(|it| it.id).collect(),
+            everywhere: ledger.all_locations(),
         };
         items.iter().map(stocked).collect()
     }

@@ -247,3 +247,49 @@ async fn an_actual_cost_is_unknown_beyond_the_event_limit() {
         assert!(events <= events_max + 10, "{events} events were read");
     }
 }
+
+#[tokio::test]
+async fn possible_makers_omit_only_older_valued_orders_without_completions() {
+    const NUT: u32 = 3;
+    let mut shop = Shop::new(1, 2);
+    let kind = pb::AssetKind::Product.into();
+    shop.send(Body::CreateAsset(pb::CreateAsset { asset_id: NUT, code: "NUT".to_owned(), scale: 0, kind }));
+    let source = pb::Source::Make.into();
+    shop.send(Body::DefineItem(pb::DefineItem { asset_id: NUT, source, currency_asset_id: USD, ..Default::default() }));
+    let lines = vec![pb::BomLine { component_id: BOLT, quantity: 1, ..Default::default() }];
+    shop.send(Body::DefineBom(pb::DefineBom { product_id: NUT, version: 1, output: 1, lines, ..Default::default() }));
+    shop.send(Body::ReceiveStock(pb::ReceiveStock {
+        location_id: SHELF,
+        asset_id: BOLT,
+        quantity: 9,
+        from_account_id: OUTSIDE,
+        lot: String::new(),
+    }));
+    let create = Body::CreateWorkOrder(pb::CreateWorkOrder {
+        plant_id: PLANT,
+        product_id: NUT,
+        quantity: 1,
+        location_id: SHELF,
+        output_id: SHELF,
+        start_day: 20_000,
+        due_day: 20_000,
+        backflush: true,
+        ..Default::default()
+    });
+    let unvalued = shop.send(create.clone());
+    shop.raise(LEVEL_NEWEST);
+    let ids: Vec<u64> = (0..40).map(|_| shop.send(create.clone())).collect();
+    for work_order_id in [ids[7], ids[8], ids[0], unvalued] {
+        shop.send(Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: false }));
+        shop.send(Body::CompleteWorkOrder(pb::CompleteWorkOrder { work_order_id, good: 1, ..Default::default() }));
+    }
+    let since = shop.engine.ledger().valued_since();
+    let last = shop.engine.ledger().sequence();
+    let read = move |reading: &HistoryReader| {
+        let makers = crate::query::possible_makers(reading, (PlantId(PLANT), AssetId(NUT)), since, last);
+        makers.map(|id| id.map(|id| id.0)).collect::<Result<Vec<_>, _>>()
+    };
+    let found =
+        History::new(shop.engine.readers(), 1, FaultCell::default()).read(read).await.expect("the read succeeds");
+    assert_eq!(found, ids[7..].iter().rev().copied().chain([ids[0], unvalued]).collect::<Vec<_>>());
+}

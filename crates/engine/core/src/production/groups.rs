@@ -1,0 +1,163 @@
+//! The open work orders, purchases and plans, indexed by the fields on which lists filter. The indexes are not stored.
+
+use std::collections::BTreeMap;
+use std::ops::{Bound, RangeBounds};
+
+use super::records::{ProductionPlan, Purchase, WorkOrder};
+use crate::ledger::Ledger;
+use crate::table::Slot;
+use crate::types::{AssetId, PlanId, PlantId, WorkOrderState};
+
+/// The open records that have some fields in common.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Group {
+    WorkOrders(PlantId),
+    WorkOrdersInState(PlantId, u8),
+    WorkOrdersFor(PlantId, AssetId),
+    Purchases(PlantId),
+    PurchasesOfPlan(PlantId, PlanId),
+    PurchasesOfItem(PlantId, AssetId),
+    Plans(PlantId),
+}
+
+/// A record that belongs to groups.
+pub trait Grouped {
+    /// Returns each of the record's groups, with the record's id.
+    fn keys(&self) -> impl IntoIterator<Item = (Group, u64)>;
+}
+
+impl Grouped for WorkOrder {
+    fn keys(&self) -> impl IntoIterator<Item = (Group, u64)> {
+        let Self { plant, state, product, id, .. } = *self;
+        [
+            Group::WorkOrders(plant),
+            Group::WorkOrdersInState(plant, state.number()),
+            Group::WorkOrdersFor(plant, product),
+        ]
+        .map(|group| (group, id.0))
+    }
+}
+
+impl Grouped for Purchase {
+    fn keys(&self) -> impl IntoIterator<Item = (Group, u64)> {
+        let Self { plant, plan, item, id, .. } = *self;
+        [Group::Purchases(plant), Group::PurchasesOfPlan(plant, plan), Group::PurchasesOfItem(plant, item)]
+            .map(|group| (group, id.0))
+    }
+}
+
+impl Grouped for ProductionPlan {
+    fn keys(&self) -> impl IntoIterator<Item = (Group, u64)> {
+        [(Group::Plans(self.plant), self.id.0)]
+    }
+}
+
+/// The slot of each record, by group and id.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Groups(BTreeMap<(Group, u64), Slot>);
+
+impl Groups {
+    pub fn insert(&mut self, slot: Slot, record: &impl Grouped) {
+        self.0.extend(record.keys().into_iter().map(|key| (key, slot)));
+    }
+
+    pub fn remove(&mut self, record: &impl Grouped) {
+        for key in record.keys() {
+            self.0.remove(&key).expect("every open record is indexed");
+        }
+    }
+
+    /// Returns the slots of a group's records within an id range, ordered by id.
+    pub fn slots(&self, group: Group, ids: impl RangeBounds<u64>) -> impl DoubleEndedIterator<Item = Slot> {
+        let within = |bound: Bound<&u64>, limit| match bound {
+            Bound::Unbounded => Bound::Included((group, limit)),
+            bound => bound.map(|id| (group, *id)),
+        };
+        self.0.range((within(ids.start_bound(), 0), within(ids.end_bound(), u64::MAX))).map(|(_, slot)| *slot)
+    }
+}
+
+impl Ledger {
+    /// Returns a plant's open work orders within an id range, ordered by id: those for `product` if it is given, or else
+    /// those in `state` if it is given.
+    pub fn work_orders_in(
+        &self,
+        plant: PlantId,
+        product: Option<AssetId>,
+        state: Option<WorkOrderState>,
+        ids: impl RangeBounds<u64>,
+    ) -> impl DoubleEndedIterator<Item = &WorkOrder> {
+        let group = match (product, state) {
+            (Some(product), _) => Group::WorkOrdersFor(plant, product),
+            (None, Some(state)) => Group::WorkOrdersInState(plant, state.number()),
+            (None, None) => Group::WorkOrders(plant),
+        };
+        self.production.groups.slots(group, ids).map(|slot| &self.production.work_orders.entries[slot].order)
+    }
+
+    /// Returns a plant's open purchases within an id range, ordered by id: those of `item` if it is given, or else those
+    /// of `plan` if it is given.
+    pub fn purchases_in(
+        &self,
+        plant: PlantId,
+        item: Option<AssetId>,
+        plan: Option<PlanId>,
+        ids: impl RangeBounds<u64>,
+    ) -> impl DoubleEndedIterator<Item = &Purchase> {
+        let group = match (item, plan) {
+            (Some(item), _) => Group::PurchasesOfItem(plant, item),
+            (None, Some(plan)) => Group::PurchasesOfPlan(plant, plan),
+            (None, None) => Group::Purchases(plant),
+        };
+        self.production.groups.slots(group, ids).map(|slot| &self.production.purchases.entries[slot])
+    }
+
+    /// Returns a plant's open plans within an id range, ordered by id.
+    pub fn plans_of(
+        &self,
+        plant: PlantId,
+        ids: impl RangeBounds<u64>,
+    ) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
+        self.production.groups.slots(Group::Plans(plant), ids).map(|slot| &self.production.plans.entries[slot].plan)
+    }
+
+    /// Builds the groups from the records.
+    pub(super) fn derive_groups(&self) -> Groups {
+        let mut groups = Groups::default();
+        self.production.work_orders.entries.iter().for_each(|(slot, entry)| groups.insert(slot, &entry.order));
+        self.production.purchases.entries.iter().for_each(|(slot, purchase)| groups.insert(slot, purchase));
+        self.production.plans.entries.iter().for_each(|(slot, entry)| groups.insert(slot, &entry.plan));
+        groups
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{Body, SetWorkOrder};
+    use crate::shop::{CART, PLANT, Shop, WHEEL, cart};
+    use crate::types::WorkOrderChange;
+
+    #[test]
+    fn work_order_groups_follow_changes_of_state_and_a_restore() {
+        let mut shop = Shop::stocked();
+        let planned = shop.create(cart(1));
+        let [started, cancelled] = [(); 2].map(|()| shop.release(cart(1)));
+        for (work_order, change) in [(started, WorkOrderChange::Start), (cancelled, WorkOrderChange::Cancel)] {
+            shop.accept(Body::SetWorkOrder(SetWorkOrder { work_order, change }));
+        }
+        for _ in 0..2 {
+            let ids = |product, state, first: u64| -> Vec<_> {
+                shop.ledger.work_orders_in(PLANT, product, state, first..).map(|order| order.id).collect()
+            };
+            assert_eq!(ids(None, None, 0), [planned, started]);
+            assert_eq!(ids(Some(CART), None, planned.0 + 1), [started]);
+            assert_eq!(ids(Some(WHEEL), None, 0), []);
+            assert_eq!(ids(None, Some(WorkOrderState::InProgress), 0), [started]);
+            assert_eq!(ids(None, Some(WorkOrderState::Released), 0), []);
+            shop.restore();
+        }
+        shop.ledger.production.groups = Groups::default();
+        assert!(shop.ledger.check_invariants().is_err());
+    }
+}
