@@ -185,6 +185,13 @@ task_request-cost() {
   benches/request-cost --binary "$binary"
 }
 
+## Checks that no command or query gets slower with ten times the unrelated state.
+task_scaling() {
+  install_python grpcio-tools
+  build_release
+  "$venv/bin/python" benches/scaling --binary "$binary"
+}
+
 ## Installs the wheel, and a Debian package of the release binary.
 task_installs-packages() {
   require_docker
