@@ -325,3 +325,12 @@ async fn a_later_option_replaces_the_column_of_a_field() {
     firm.import("--columns part=Name --columns part=Thing --items", "Name,Thing\nSand,Lime\n");
     assert_eq!(firm.table("production item list", "item"), ["Lime"]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_bill_starts_on_the_date_in_its_file() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    firm.write("list.csv", "Parent,Part,Qty,Valid from\nA,B,1,2020-03-04\n");
+    let import = "production import --plant WORKS --bom list.csv --dry-run";
+    assert!(firm.ctl(import).contains("from 2020-03-04"));
+    assert!(firm.ctl(&format!("{import} --from 2019-01-01")).contains("from 2019-01-01"));
+}

@@ -78,7 +78,7 @@ impl PreparedBooks {
         let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
         let mut files = Files::open(options, notes)?;
         if let Some(sheet) = files.journal.as_ref().filter(|_| options.accounts.is_none()) {
-            files.chart.stored_codes = existing::stored_codes(client, sheet, options).await?;
+            files.chart.use_stored_codes(existing::stored_codes(client, sheet, options).await?);
         }
         files.questions.extend(existing::match_renamed(client, &mut files.chart, options).await?);
         let transactions = files.transactions(options, &assets, today(), notes);

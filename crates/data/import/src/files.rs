@@ -332,9 +332,55 @@ fn describe(title: &str, columns: &Columns) -> TableReport {
         (columns.has(Field::Level), "each quantity is per unit of the assembly above it"),
         (columns.has(Field::LeadTime), "lead times are in working days, five to a week"),
         (columns.has_local_settings, "planning parameters that differ between locations are ignored"),
+        (
+            columns.kind == Kind::Bill && columns.has(Field::ValidFrom),
+            "each bill of materials starts on the latest start date of its lines, unless you specify --from",
+        ),
     ];
-    let remarks = assumptions.into_iter().filter(|(applies, _)| *applies).map(|(_, text)| text.to_owned()).collect();
+    let remarks = assumptions
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, text)| text.to_owned())
+        .chain(limited_effects(columns))
+        .collect();
     TableReport { title: format!("{title}: {kind}{program}"), columns: columns.report(), remarks }
+}
+
+/// Returns remarks on the columns that are read, but whose values the ledger does not store.
+fn limited_effects(columns: &Columns) -> impl Iterator<Item = String> {
+    use Field::*;
+    let is_priced = columns.has_any(&[Price, LineTotal]);
+    let effects: [(&str, &[(Field, bool)]); 3] = [
+        (
+            "only used to select rows",
+            &[(ValidTo, true), (ValidFrom, columns.kind != Kind::Bill), (Structure, true), (AlternateFor, true)],
+        ),
+        (
+            "only used to tell parts apart",
+            &[
+                (Variant, true),
+                (Maker, true),
+                (MakerNumber, columns.has(Number)),
+                (SupplierNumber, !columns.has(Supplier)),
+            ],
+        ),
+        (
+            "without effect in this table",
+            &[
+                (Discount, !columns.has(Price)),
+                (PricePer, !is_priced),
+                (Currency, !is_priced),
+                (LeadUnit, !columns.has(LeadTime)),
+                (Preferred, !columns.has(Supplier)),
+            ],
+        ),
+    ];
+    let remarks = effects.map(|(effect, fields)| {
+        let affected = fields.iter().filter(|it| it.1).flat_map(|it| columns.columns(it.0));
+        let names = report::list(affected.map(|column| format!("{:?}", columns.header.name(column))));
+        (!names.is_empty()).then(|| format!("{effect}: {names}"))
+    });
+    remarks.into_iter().flatten()
 }
 
 /// Reads the rows of a file's tables into one list of each kind.

@@ -114,7 +114,7 @@ pub struct Import {
     /// Enable lot tracking for new items
     #[arg(long)]
     lot_tracked: bool,
-    /// First day (YYYY-MM-DD) on which new bills of materials are in effect
+    /// First day (YYYY-MM-DD) on which new bills of materials are in effect; a valid-from column replaces the default
     #[arg(long, value_parser = dates::parse, value_name = "DATE", default_value = "1970-01-01")]
     from: i32,
     /// Label for this stock count. The same stock files are applied only once per label; use a new label to apply them

@@ -52,6 +52,7 @@ pub async fn plan(
     let mut currencies = Currencies { known: &known, parts: &parts, new: Vec::new() };
     let items = items(options, &catalogue, &mut currencies)?;
     notes.extend(rounded(&items, &known));
+    notes.extend(unsupported(&items, &known));
     let mut changes = Vec::new();
     for item in &items {
         changes.extend(item.change(options, &known, &suppliers).map_err(|reason| item.invalid(&reason))?);
@@ -162,14 +163,15 @@ fn items<'a>(
 
 /// Returns the product's name and a new version for each bill of materials that differs from the files.
 fn boms(
-    from_day: i32,
+    specified_day: i32,
     catalogue: &Catalogue,
     parts: &Parts,
     known: &LedgerState,
     counts: &mut Counts,
 ) -> Result<Vec<(String, api::DefineBom)>, ImportError> {
     let mut boms = Vec::new();
-    for key in catalogue.boms.keys() {
+    for (key, listed) in &catalogue.boms {
+        let from_day = listed.first_day.filter(|_| specified_day == 0).unwrap_or(specified_day);
         let (name, product_id) = (&catalogue.parts[key].name, parts.ids[key]);
         let before = known.boms_of(product_id);
         let in_effect = before.iter().filter(|bom| bom.from_day <= from_day).max_by_key(|bom| bom.from_day);
@@ -190,6 +192,19 @@ fn boms(
         boms.push((name.clone(), api::DefineBom { product_id, version, from_day, ..wanted }));
     }
     Ok(boms)
+}
+
+/// Returns notes on the texts that the cluster's feature level cannot store.
+fn unsupported(items: &[Item<'_>], known: &LedgerState) -> Vec<String> {
+    let has_numbers = items.iter().any(|item| !item.part.own_number.is_empty());
+    let losses = [
+        (!known.supports_details && !items.is_empty(), "item names, descriptions and units", 2),
+        (!known.supports_updates && has_numbers, "part numbers", 3),
+    ];
+    let note = |(_, texts, level)| {
+        format!("{texts} are not stored below feature level {level}: import again after `cluster upgrade`")
+    };
+    losses.into_iter().filter(|it| it.0).map(note).collect()
 }
 
 /// Returns a note if any standard costs have more decimal places than the ledger stores.

@@ -77,6 +77,10 @@ impl Suppliers {
                 list(skipped.iter())
             ));
         }
+        let mut offers = catalogue.parts.values().flat_map(|part| &part.offers);
+        if offers.any(|offer| offer.lead_days.is_some() && !suppliers.assigned.contains_key(&offer.supplier)) {
+            notes.push("their lead times are ignored too; --columns supplier= stores them with the items".to_owned());
+        }
         Ok(suppliers)
     }
 

@@ -11,7 +11,7 @@ use crate::base::error::ImportError;
 use crate::base::question::{Question, split_option};
 
 /// The maximum number of further passes over the files.
-const PASSES_MAX: usize = 32;
+const PASSES_MAX: usize = 64;
 /// Branches start until this many passes have run, or longer while the passes have read less than [`BRANCH_BYTES`].
 const BRANCH_PASSES: usize = 3;
 const BRANCH_BYTES: usize = 1 << 20;

@@ -84,7 +84,15 @@ fn arrange_by_assembly(
 fn usage(entry: &Entry<'_>) -> Option<Usage> {
     let fact = entry.fact.as_ref().filter(|_| entry.group.is_some())?;
     let (part, unit) = (fact.part.clone(), fact.unit.clone());
-    Some(Usage { line: fact.line, part, quantity: entry.quantity?, unit, optional: entry.optional, loss: entry.loss })
+    Some(Usage {
+        line: fact.line,
+        part,
+        quantity: entry.quantity?,
+        unit,
+        optional: entry.optional,
+        loss: entry.loss,
+        first_day: fact.first_day,
+    })
 }
 
 /// The bills of materials of one file.

@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::Question;
+use crate::interpret::conflicts::{Terms, superseded};
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
@@ -48,6 +49,8 @@ pub struct Recipe {
     pub lines: Vec<Line>,
     /// The component of each row, and its line as `--skip-rows` takes it.
     pub rows: Vec<(PartKey, String)>,
+    /// The first day on which all lines apply, if the files date any.
+    pub first_day: Option<i32>,
 }
 
 /// The merged contents of all files.
@@ -66,6 +69,7 @@ pub struct Catalogue {
     names: BTreeMap<String, Vec<PartKey>>,
     /// The parts that exports list, by asset code.
     codes: BTreeMap<String, PartKey>,
+    terms: Terms,
 }
 
 /// Returns the key for `naming` without matching it against other parts.
@@ -121,7 +125,10 @@ impl Catalogue {
                     self.boms.insert(key, new);
                 }
                 // An assembly shared by several products is repeated in each product's file.
-                Some(known) if known.output == new.output && known.lines == new.lines => known.rows.extend(new.rows),
+                Some(known) if known.output == new.output && known.lines == new.lines => {
+                    known.rows.extend(new.rows);
+                    known.first_day = known.first_day.max(new.first_day);
+                }
                 Some(known) => {
                     let there: BTreeSet<&PartKey> = known.lines.iter().map(|line| &line.component).collect();
                     let is_there = |line: &Line| there.contains(&line.component);
@@ -130,6 +137,7 @@ impl Catalogue {
                             "has a conflicting bill of materials for {name}: import each product separately, with its own --product"
                         )));
                     }
+                    known.first_day = known.first_day.max(new.first_day);
                     known.lines.extend(new.lines);
                     known.rows.extend(new.rows);
                 }
@@ -140,10 +148,12 @@ impl Catalogue {
 
     /// Builds a bill of materials, summing rows for the same part.
     fn recipe(&mut self, output: Decimal, needs: Vec<Usage>, scope: &str) -> Result<Recipe, Question> {
+        self.conflicts.extend(superseded(&needs));
+        let first_day = needs.iter().filter_map(|usage| usage.first_day).max();
         let mut rows = Vec::new();
         let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
         let mut places: BTreeMap<(PartKey, bool), usize> = BTreeMap::new();
-        for Usage { line, part, mut quantity, unit, optional, mut loss } in needs {
+        for Usage { line, part, mut quantity, unit, optional, mut loss, .. } in needs {
             let component = match self.parts.contains_key(&own_key(&part)) {
                 true => own_key(&part),
                 // A component is missing under its own key only if it is an assembly from a list that has an assembly
@@ -176,7 +186,7 @@ impl Catalogue {
                 }
             }
         }
-        Ok(Recipe { output, lines, rows })
+        Ok(Recipe { output, lines, rows, first_day })
     }
 
     /// Adds a list of stock, suppliers or items. A row can refer to a part by any identifier that an earlier list uses
@@ -305,7 +315,8 @@ impl Catalogue {
     /// Records what a row says about a part.
     fn learn(&mut self, key: &PartKey, fact: &PartRow, list: &List, file: usize) -> Result<(), Question> {
         let Some(part) = self.parts.get_mut(key) else { return Ok(()) };
-        match part.learn(fact, list.kind, file).map_err(|reason| Question::of_part(fact.line, &part.name, reason)) {
+        let result = self.terms.add(key, fact, list.kind).and_then(|()| part.learn(fact, list.kind, file));
+        match result.map_err(|reason| Question::of_part(fact.line, &part.name, reason)) {
             // The rows of an export cannot be skipped.
             Err(question) if fact.export.is_some() => return Err(question),
             Err(question) => self.conflicts.push((fact.line, question)),

@@ -57,7 +57,7 @@ impl<'a> Reader<'a> {
     pub fn new(columns: &'a Columns, sheet: &'a Sheet<'a>, rows: &[Row], currency: &'a str) -> Self {
         let listed = |row: &Row| {
             let text = columns.text(row, Field::Currency);
-            let text = sheet.settings.meaning(text).unwrap_or(text);
+            let text = sheet.settings.meaning(text).or_else(|| currencies::of_name(text)).unwrap_or(text);
             (!text.is_empty()).then(|| (row.line, currencies::of_price(text).unwrap_or(text).to_owned()))
         };
         // If a row inherits its assembly from the rows above, read the currency from skipped rows too. A skipped row
@@ -68,8 +68,10 @@ impl<'a> Reader<'a> {
         let cells = rows().flat_map(|row| NUMERIC.iter().map(|field| columns.cell(row, *field)));
         let texts = cells.filter(|cell| cell.kind == table::Kind::Text).map(|cell| split_price(&cell.text).0);
         let style = Style::of(sheet.settings.decimal, sheet.separator, texts);
-        let expiries = rows().map(|row| (row.line, columns.text(row, Field::Expiry)));
-        let dates = DateStyle::of(sheet.settings.date_order, today() + EXPIRY_DAYS_AHEAD, expiries);
+        let (dated, ahead) =
+            if columns.kind == Kind::Bill { (Field::ValidFrom, 0) } else { (Field::Expiry, EXPIRY_DAYS_AHEAD) };
+        let days = rows().map(|row| (row.line, columns.text(row, dated)));
+        let dates = DateStyle::of(sheet.settings.date_order, today() + ahead, days);
         let amounts = columns.header.names.iter().filter(|name| words::mentions(name, &MONEY));
         let other_currencies = amounts.filter_map(|name| currencies::in_heading(name)).collect();
         let cells = rows().filter(|_| columns.has(Field::AlternateFor)).flat_map(|row| columns.used(row));
@@ -445,8 +447,25 @@ impl<'a> Reader<'a> {
         {
             return Ok((28..=31).rev().find_map(|day| dates::parse(&format!("{year}-{month:02}-{day}")).ok()));
         }
+        self.day(Field::Expiry, &text).map(Some)
+    }
+
+    fn day(&self, field: Field, text: &str) -> Result<i32, Invalid> {
         let style = self.dates.as_ref().map_err(|(line, reason)| format!("on line {line}, {reason}"));
-        style.and_then(|style| style.read(&text)).map(Some).map_err(|reason| (Field::Expiry, reason))
+        style.and_then(|style| style.read(text)).map_err(|reason| (field, reason))
+    }
+
+    /// Returns the first day on which a line of a bill of materials applies.
+    fn first_day(&self, row: &Row, remarks: &mut LineRemarks) -> Result<Option<i32>, Invalid> {
+        let text = self.columns.text(row, Field::ValidFrom);
+        if text.is_empty() || self.columns.kind != Kind::Bill {
+            return Ok(None);
+        }
+        if readings(text, self.sheet.settings.date_order).is_empty() {
+            remarks.add(row.line, "the start date is unreadable, and is ignored");
+            return Ok(None);
+        }
+        self.day(Field::ValidFrom, text).map(Some)
     }
 
     fn is_blocked(&self, row: &Row) -> Result<bool, Invalid> {
@@ -522,6 +541,7 @@ impl<'a> Reader<'a> {
             location: if has_location_column { text(Field::Location) } else { columns.name(Field::Quantity) },
             lot: text(Field::Lot),
             expiry: self.expiry(row)?,
+            first_day: self.first_day(row, remarks)?,
             is_blocked: columns.kind == Kind::Stock && self.is_blocked(row)?,
             is_preferred: self.flag(row, Field::Preferred)?,
             supplier: text(Field::Supplier),
@@ -536,6 +556,9 @@ impl<'a> Reader<'a> {
             ..PartRow::default()
         };
         self.price(row, value, &mut fact, remarks)?;
+        if fact.supplier.is_empty() && order_minimum.or(order_multiple).or(fact.price_from).is_some() {
+            remarks.add(row.line, "order quantities are not stored, because the row names no supplier");
+        }
         for (field, cell) in
             columns.used(row).filter(|(field, cell)| NUMERIC.contains(field) && cell.kind == table::Kind::Text)
         {

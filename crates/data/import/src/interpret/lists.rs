@@ -29,6 +29,8 @@ pub struct Usage {
     pub optional: bool,
     /// The losses; `None` if the file has no columns for them.
     pub loss: Option<Loss>,
+    /// The first day on which the line applies, in days since 1970-01-01.
+    pub first_day: Option<i32>,
 }
 
 /// A product's bill of materials in one file.
@@ -70,6 +72,8 @@ pub struct PartRow {
     pub lot: String,
     /// The last day of use, in days since 1970-01-01.
     pub expiry: Option<i32>,
+    /// The first day on which a line of a bill of materials applies.
+    pub first_day: Option<i32>,
     pub is_blocked: bool,
     pub supplier: String,
     pub is_preferred: bool,

@@ -18,6 +18,7 @@ pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Ca
     for (name, list) in &mut lists {
         let bills = std::mem::take(&mut list.bills);
         catalogue.add_bills(bills, &list.scope).map_err(|it| ImportError::in_file(name.as_str(), it))?;
+        check_conflicts(&catalogue, name, list)?;
     }
     catalogue.name_the_rest(product);
     let mut others: Vec<_> = lists.iter().enumerate().filter(|(_, (_, list))| list.kind != Kind::Bill).collect();
@@ -30,5 +31,7 @@ pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Ca
 }
 
 fn check_conflicts(catalogue: &Catalogue, file: &str, list: &List) -> Result<(), ImportError> {
-    unless_open(Ok(()), row_questions(&catalogue.conflicts, &list.scope).into_iter().map(|it| it.at(file)).collect())
+    let mut conflicts = catalogue.conflicts.clone();
+    conflicts.sort_by_key(|(line, _)| *line);
+    unless_open(Ok(()), row_questions(&conflicts, &list.scope).into_iter().map(|it| it.at(file)).collect())
 }

@@ -5,6 +5,7 @@ pub mod bills;
 pub mod books;
 pub mod catalogue;
 pub mod cells;
+mod conflicts;
 pub mod conversion;
 pub mod duplicates;
 pub mod exports;

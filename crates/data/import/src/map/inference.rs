@@ -55,7 +55,10 @@ pub fn local_settings(header: &Header, rows: &[&Row], fields: &[(Field, usize)])
             *first.entry(keys.map(|it| &row.cell(it).text)).or_insert(value) != value
         })
     };
-    let settings = fields.iter().filter(|it| matches!(it.0, Field::Minimum | Field::SafetyStock));
+    // A supplier's lead time is stored with that supplier.
+    let is_own_lead_time = |field| field == Field::LeadTime && column_of(fields, Field::Supplier).is_none();
+    let settings =
+        fields.iter().filter(|it| matches!(it.0, Field::Minimum | Field::SafetyStock) || is_own_lead_time(it.0));
     let columns = settings.filter(|it| !header.chosen.contains(it)).map(|it| it.1);
     columns.filter(|it| differs_within([part, part], *it) && !differs_within([part, location], *it)).collect()
 }

@@ -5,12 +5,17 @@ use std::collections::BTreeSet;
 use crate::base::{Question, argument};
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
-use crate::map::headings::{Field, IDENTITY, Kind, hints};
+use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::shape::{IF_SUGGESTED, has_harmless_noun, is_harmless_heading};
-use crate::map::{flows, products, side_by_side};
+use crate::map::{advice, flows, products, side_by_side};
 use crate::notation::mentions;
-use crate::notation::vocabulary::{BALANCES, COMPONENTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS};
+use crate::notation::vocabulary::{
+    BALANCES, BILL_IDS, COMPONENTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS,
+};
 use crate::read::{Cell, Row};
+
+/// The number of other columns that are tried for a missing field, to find the questions that each would raise.
+pub const ALTERNATIVES_MAX: usize = 4;
 
 /// Returns the error for a table without a part column or a quantity column. It suggests columns by their values.
 pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field) -> bool) -> Question {
@@ -24,7 +29,8 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         .find(|(field, _)| has(*field) && (IDENTITY.contains(field) || *field == Field::Quantity))
         .map_or(0, |(_, column)| column);
     let table = tables.iter().find(|table| table.contains(&anchor)).or(tables.last()).cloned().unwrap_or_default();
-    let all = || table.clone().map(|column| Values { rows, column });
+    let is_bill_id = |column: usize| kind == Kind::Bill && BILL_IDS.contains(&key(&header.name(column)));
+    let all = || table.clone().filter(|it| !is_bill_id(*it)).map(|column| Values { rows, column });
     let is_free =
         |it: &Values<'_>| header.candidates.iter().all(|known| known.column != it.column || !has(known.field));
     let is_harmless = |it: &Values<'_>| {
@@ -34,6 +40,8 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             || has_harmless_noun(&name)
     };
     let mut pairs = Vec::new();
+    // Each alternative replaces the pair with its index.
+    let mut alternatives = Vec::new();
     if !IDENTITY.iter().any(|field| has(*field)) {
         let is_name =
             |it: &Values<'_>| it.most(|cell| cell.text.contains(char::is_alphabetic) && !cell.text.contains("://"));
@@ -43,6 +51,11 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let best = all().filter(|it| is_free(it) || is_component(it)).filter(is_name).rev().max_by_key(rank);
         let is_quantity = |it: &Values<'_>| header.fields().any(|known| known == (Field::Quantity, it.column));
         let best = best.or_else(|| all().filter(|it| !is_quantity(it)).rev().max_by_key(distinct));
+        let names = all().filter(|it| is_free(it) && !it.is_empty() && !it.are_dates() && !is_harmless(it));
+        let names = names
+            .filter(|it| (is_name(it) || it.column == table.start) && best.is_none_or(|best| best.column != it.column));
+        alternatives
+            .extend(names.take(ALTERNATIVES_MAX).map(|it| (0, format!("part={}", header.reference(it.column)))));
         pairs.push(format!("part={}", best.map_or("HEADING".to_owned(), |it| header.reference(it.column))));
     }
     let mut others = Vec::new();
@@ -52,7 +65,13 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             |it: &Values<'_>| hints(&header.name(it.column), kind).contains(&Field::Quantity) && !it.is_empty();
         let is_numeric =
             |it: &Values<'_>| it.most(|cell| evidence::is_number(&Cell::text(cell.text.trim_matches(['x', 'X']))));
-        let numeric = || all().filter(is_free).filter(|it| is_numeric(it) && !it.are_consecutive() && !is_harmless(it));
+        let has_no_currency = |it: &Values<'_>| advice::currency(&header.name(it.column), *it).is_none();
+        let numeric = || {
+            all()
+                .filter(is_free)
+                .filter(has_no_currency)
+                .filter(|it| is_numeric(it) && !it.are_consecutive() && !is_harmless(it))
+        };
         let is_balance = |it: &Values<'_>| {
             let name = header.name(it.column);
             kind == Kind::Stock && mentions(&name, &BALANCES) && !mentions(&name, &LIMITS)
@@ -63,6 +82,12 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             return flows::error(&evidence, ", or name its column with --columns quantity=HEADING");
         }
         let quantity = named.or_else(|| numeric().find(|it| it.are_counts())).or_else(|| numeric().next());
+        let is_other = |it: &Values<'_>| {
+            is_free(it) && is_numeric(it) && !is_harmless(it) && quantity.is_none_or(|best| best.column != it.column)
+        };
+        for it in all().filter(is_other).filter(has_no_currency).take(ALTERNATIVES_MAX) {
+            alternatives.push((pairs.len(), format!("quantity={}", header.reference(it.column))));
+        }
         let stocks: Vec<String> =
             numeric().map(|it| header.name(it.column)).filter(|it| !mentions(it, &LIMITS)).collect();
         if kind == Kind::Stock && header.line > 0 && stocks.len() > 1 {
@@ -80,6 +105,16 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             (None, _) => pairs.push("quantity=HEADING".to_owned()),
         }
     }
+    if let Some(first) = pairs.first().filter(|it| !has(Field::Number) && !it.ends_with("=HEADING")) {
+        let is_code = |it: &Values<'_>| {
+            it.cells().any(Cell::has_digit)
+                && it.most(|cell| cell.text.contains(char::is_alphabetic) && !cell.text.contains("://"))
+        };
+        let codes =
+            all().filter(|it| is_free(it) && is_code(it) && !is_harmless(it)).map(|it| header.reference(it.column));
+        let codes = codes.filter(|it| *first != format!("part={it}") && !mentions(it, &REMARKS));
+        alternatives.extend(codes.take(ALTERNATIVES_MAX).map(|it| (0, format!("{first},number={it}"))));
+    }
     let needs = match (IDENTITY.iter().any(|field| has(*field)), pairs.len()) {
         (true, _) => "quantity column",
         (false, 1) => "part column",
@@ -91,7 +126,7 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let other = tables.iter().find(|other| **other != table).map(|other| {
         format!(". Columns #{} to #{} may be another table, which is then ignored", other.start + 1, other.end)
     });
-    let other = other.unwrap_or_default();
+    let other = other.unwrap_or_default() + &advice::of_layout(&header.names, rows);
     let text = format!("has no recognized {needs} in {place}");
     let question = if option.contains("=HEADING") {
         let known = pairs.iter().filter(|it| !it.ends_with("=HEADING")).map(|it| format!("--columns {it}"));
@@ -99,6 +134,31 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     } else {
         Question::new(text + &other).answer(format!("--columns {option}"), IF_SUGGESTED)
     };
-    let question = question.or_assuming(others.first().map(|it| it.0.clone()));
+    let layouts = alternatives.into_iter().map(|(index, pair)| {
+        let mut pairs = pairs.clone();
+        pairs[index] = pair;
+        pairs.retain(|it| !it.ends_with("=HEADING"));
+        format!("--columns {}", argument(&pairs.join(",")))
+    });
+    let is_unstructured = kind == Kind::Bill && !IDENTITY.iter().chain(PARENTS).any(|field| has(*field));
+    let free: Vec<_> =
+        all().filter(|it| is_unstructured && is_free(it) && !it.is_empty() && !is_harmless(it)).collect();
+    let nested = with_assemblies(header, &free, has(Field::Quantity));
+    let question = question.or_assuming(nested).or_assuming(layouts).or_assuming(others.first().map(|it| it.0.clone()));
     others.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition))
+}
+
+/// Returns the layouts in which adjacent unknown columns hold an assembly and its part, followed by the quantity.
+fn with_assemblies(header: &Header, free: &[Values<'_>], has_quantity: bool) -> Vec<String> {
+    let layout = |pair: &[Values<'_>]| {
+        let [assembly, part] = [pair[0], pair[1]].map(|it| header.reference(it.column));
+        let mut pairs = format!("assembly={assembly},part={part}");
+        if !has_quantity {
+            let quantity = free.iter().find(|it| it.column > pair[1].column && it.most(evidence::is_number))?;
+            pairs += &format!(",quantity={}", header.reference(quantity.column));
+        }
+        Some(format!("--columns {}", argument(&pairs)))
+    };
+    let groups_rows = |pair: &&[Values<'_>]| pair[0].distinct() < pair[0].rows.len();
+    free.windows(2).filter(groups_rows).filter_map(layout).take(ALTERNATIVES_MAX).collect()
 }

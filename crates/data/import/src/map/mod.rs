@@ -1,5 +1,6 @@
 //! Stage 2: finds the tables, and accounts for each of their columns.
 
+pub mod advice;
 pub mod books;
 pub mod columns;
 pub mod evidence;

@@ -39,7 +39,8 @@ pub struct Options {
     pub lead_days: u32,
     /// Whether new items are lot-tracked.
     pub lot_tracked: bool,
-    /// The first day on which new bills of materials are in effect, in days since 1970-01-01.
+    /// The first day on which new bills of materials are in effect, in days since 1970-01-01. If it is 0, the start
+    /// dates in the files apply.
     pub from_day: i32,
     /// A label that is part of the idempotency keys of stock counts. To count the same files again, use a different
     /// label.

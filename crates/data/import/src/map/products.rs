@@ -63,6 +63,14 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
         && (!is_sku || product < component.0 && is_numbered(&components))
         && is_comparable
         && (is_explicit || is_distinct || groups_rows && (are_both_numbered || is_shared) && product < component.0);
+    // Nothing else names a product or a part, and one product number has several components.
+    let is_only_pair = !(has_product || is_sap || is_sku)
+        && is_numbered(&products)
+        && groups_rows
+        && product < component.0
+        && !values(product).determine(component.0)
+        && (0..header.names.len()).all(|column| [product, component.0].contains(&column) || !is_part(column));
+    let is_certain = is_certain || is_only_pair;
     if count == 1 && has_product && !is_part(product) || !is_certain && !groups_rows {
         return Ok(Vec::new());
     }

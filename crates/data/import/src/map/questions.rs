@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Question, list};
+use crate::map::advice::{currency, decimal_advice};
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::flows;
@@ -306,10 +307,19 @@ impl<'a> Audit<'a> {
                     list(unit_questions("", values.lines(), self.settings).into_iter().filter_map(|it| it.assumption));
                 if unknown.is_empty() { unknown } else { format!("; confirm each new unit with {unknown}") }
             }
-            _ => of_scale(&self.header.name(values.column), self.settings)
-                .and_then(|it| it.assumption)
-                .map(|option| format!("; give their factor, as in {option}"))
-                .unwrap_or_default(),
+            _ => {
+                let name = self.header.name(values.column);
+                let factor = of_scale(&name, self.settings).and_then(|it| it.assumption);
+                let mut advice =
+                    factor.map(|option| format!("; give their factor, as in {option}")).unwrap_or_default();
+                if matches!(field, Field::Price | Field::LineTotal)
+                    && let Some(codes) = currency(&name, values)
+                    && !currencies::includes(codes, self.currency)
+                {
+                    advice += &format!("; also specify --currency {}", codes.replace(' ', " or "));
+                }
+                advice + if field.is_figure() { decimal_advice(values, self.settings) } else { "" }
+            }
         }
     }
 
@@ -416,7 +426,9 @@ impl<'a> Audit<'a> {
             let is_tried = text(&OFFERS["parts"]["tried"]).split(' ').any(|it| it == field.name());
             let is_unlikely = self.columns.has(field)
                 || field == Field::ParentName && !self.values(column).is_complete()
-                || IDENTITY.contains(&field) && shape != Shape::Codes && shape != Shape::Text
+                || IDENTITY.contains(&field)
+                    && !matches!(shape, Shape::Codes | Shape::Text)
+                    && self.values(column).distinct() * 2 <= self.rows.len()
                 || field == Field::LineTotal && self.columns.has(Field::Price);
             let is_likely = suggested.contains(&field) && field != Field::Status || is_tried && !is_unlikely;
             question = question.answer(&option, condition).or_assuming(is_likely.then_some(option));

@@ -2,7 +2,7 @@
 
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{WORDS, groups, text};
+use crate::notation::vocabulary::{WORDS, folded, groups, text};
 
 /// The currency codes that are recognized in headings, in ascending order.
 static CODES: LazyLock<Vec<&str>> = LazyLock::new(|| {
@@ -66,4 +66,11 @@ pub fn of_label(text: &str) -> Option<&'static str> {
     let is_alone = label.chars().count() <= "USD".len() && !label.contains(char::is_numeric)
         || label.trim_end_matches('s') == "Euro";
     is_alone.then(|| in_heading(label)).flatten()
+}
+
+/// Returns the code for a name such as `Canadian Dollars`.
+pub fn of_name(text: &str) -> Option<&'static str> {
+    let name = folded(text);
+    let mut currencies = groups(&WORDS["currency_names"]).filter_map(|it| it.split_once(' '));
+    currencies.find(|it| it.1.split(' ').any(|known| known == name.trim_end_matches('s'))).map(|it| it.0)
 }

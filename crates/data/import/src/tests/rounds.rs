@@ -45,3 +45,27 @@ fn a_default_quantity_does_not_replace_the_header() {
     let list = "Part,Qty,Link,Link\n,,Digi-Key,Mouser\nA,2,,\nB,,,";
     assert_eq!(read_with(list, &[("missing-quantity", "1")]).0, "BOARD = 2 A + 1 B");
 }
+
+#[test]
+fn an_unknown_layout_lists_the_questions_of_other_layouts() {
+    let list = "Zork,Blip (Rs),Frob,Quux\nNut,150,7,5\nBolt,50,3,\nPin,20,9,12";
+    assert_contains(&stock_error(list, &[]), &["part=Zork,quantity=Frob", "as in --currency INR", "Quux: is empty"]);
+    let list = "Zork,Blip,Frob\n71,85,2\n71,93,6\n85,85,1";
+    assert_contains(&error(list, &[]), &["assembly=Zork,part=Blip,quantity=Frob", "--skip-rows 4"]);
+}
+
+#[test]
+fn two_columns_of_accounts_are_offered_in_both_orders() {
+    let journal = "Date,Zork,Blip,Amount\n2024-01-01,1100,9000,2.50\n2024-01-02,3100,1100,1.50";
+    let error = super::books::read_with("", journal, super::books::options()).expect_err("an unknown layout");
+    assert_contains(&error, &["debit-account=Zork,credit-account=Blip", "debit-account=Blip,credit-account=Zork"]);
+}
+
+#[test]
+fn all_conflicts_of_lots_and_suppliers_are_named() {
+    let lots = repeated("Part,Qty,Lot,Expiry", "A@,1,L,2040-01-01\nA@,2,L,2041-01-01");
+    assert_contains(&stock_error(&lots, &[]), &["--columns lot=", ",99,101"]);
+    let prices = repeated("Part,Supplier,Price", "A@,North,1\nA@,North,2");
+    let options = Options { suppliers: vec![super::file("prices", prices.as_bytes())], ..Options::default() };
+    assert_contains(&super::import(&options).0.expect_err("conflicts"), &["a second price", ",99,101"]);
+}

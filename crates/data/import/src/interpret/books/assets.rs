@@ -7,7 +7,7 @@ use counterfoil_proto::convert::command::command;
 
 use crate::base::{ImportError, Question, ids};
 use crate::map::books::BooksOptions;
-use crate::notation::SIGNS;
+use crate::notation::{SIGNS, currencies};
 
 /// The code and the scale of a currency that the user has yet to specify, while further questions are collected.
 pub const UNKNOWN: &str = "(unknown)";
@@ -100,7 +100,8 @@ impl Assets {
             codes.split(' ').find(|code| code == codes || code.eq_ignore_ascii_case(likely))
         };
         let own_code = || self.id_of(text).map(|_| text);
-        let code = self.symbols.get(text).map(String::as_str).or_else(own_code).or_else(common).unwrap_or(text);
+        let code = self.symbols.get(text).map(String::as_str).or_else(own_code).or_else(common);
+        let code = code.or_else(|| currencies::of_name(text)).unwrap_or(text);
         self.id_of(code).map(|id| self.get(id)).ok_or_else(|| {
             if code.bytes().all(|byte| byte.is_ascii_alphanumeric()) {
                 let text = format!(

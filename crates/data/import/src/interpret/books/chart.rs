@@ -74,6 +74,12 @@ impl Chart {
         self.accounts[index].name.as_str()
     }
 
+    /// Uses the ledger's codes in place of an accounts file. If they show no chart either, a new code opens an account.
+    pub fn use_stored_codes(&mut self, names: HashMap<String, String>) {
+        self.adds_codes |= names.iter().all(|(code, name)| *name == account_name(code));
+        self.stored_codes = names;
+    }
+
     pub fn is_type(&self, text: &str) -> bool {
         self.types.of_value(text).is_some()
     }

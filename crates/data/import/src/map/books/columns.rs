@@ -3,12 +3,13 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Question, argument, listed};
-use crate::map::books::headings::{AMOUNT_FIELDS, Field, Layout};
+use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout};
 use crate::map::evidence::{Values, amount, is_number};
-use crate::map::header;
+use crate::map::missing::ALTERNATIVES_MAX;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{IF_SUGGESTED, Shape};
 use crate::map::values::SIDE;
+use crate::map::{advice, header};
 use crate::notation::vocabulary::{BOOKS, KIND_HEADINGS, SIDE_HEADINGS, set, text};
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, looks_like_date, mentions, plain};
@@ -16,6 +17,8 @@ use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
 const HEADER_ROWS_MAX: usize = 50;
+/// The number of rows from which a layout is inferred.
+const SAMPLE_ROWS: usize = 1_000;
 /// The length of an ISO 4217 currency code.
 const CURRENCY_CODE_LEN: usize = 3;
 
@@ -78,12 +81,7 @@ impl Columns {
                 headings(),
                 layout.requirement
             ));
-            let mut suggestions: Vec<_> =
-                layout.shapes.iter().filter_map(|shape| best.suggest(table, layout, shape)).collect();
-            suggestions.sort_by_key(|pairs| !pairs.iter().any(|pair| pair.starts_with("debit")));
-            let options =
-                suggestions.iter().map(|pairs| format!("{} {}", layout.columns_option, argument(&pairs.join(","))));
-            return Err(options.fold(question, |question, option| question.answer(option, IF_SUGGESTED)));
+            return Err(best.with_suggestions(question, table, layout));
         }
         if let Some((_, heading)) = mapping.iter().find(|it| it.0 == Field::Side && !it.1.is_empty() && !best.has(it.0))
         {
@@ -102,6 +100,57 @@ impl Columns {
             }));
         }
         Ok(best)
+    }
+
+    /// Adds the likely layouts to the question about missing columns, and the other layouts whose questions to list.
+    fn with_suggestions(&self, mut question: Question, table: &Table, layout: &Layout) -> Question {
+        let headings = table.rows[self.header].texts();
+        let rows: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(SAMPLE_ROWS).collect();
+        let is_journal = layout.name == JOURNAL.name;
+        let columns = (0..headings.len()).filter(|column| is_journal && self.fields.iter().all(|it| it.1 != *column));
+        let mut accounts: Vec<_> = columns.map(|column| Values { rows: &rows, column }).collect();
+        accounts.retain(|it| may_hold_accounts(*it));
+        accounts.truncate(ALTERNATIVES_MAX * 2);
+        // Returns the suggestions that complete some assumed columns.
+        let complete = |assumed: &[(Field, usize)]| -> Vec<Vec<String>> {
+            let columns = Self { header: self.header, fields: [&self.fields, assumed].concat() };
+            let pairs: Vec<String> = assumed
+                .iter()
+                .filter_map(|(field, column)| {
+                    let (_, name) = layout.fields().find(|it| it.0 == *field)?;
+                    Some(format!("{name}={}", header::reference(&headings, *column)))
+                })
+                .collect();
+            let shapes = layout.shapes.iter().filter(|shape| assumed.iter().all(|it| shape.contains(&it.0)));
+            shapes.filter_map(|shape| Some([pairs.clone(), columns.suggest(table, layout, shape)?].concat())).collect()
+        };
+        let option = |pairs: &Vec<String>| format!("{} {}", layout.columns_option, argument(&pairs.join(",")));
+        let mut suggestions = complete(&[]);
+        suggestions.sort_by_key(|pairs| !pairs.iter().any(|pair| pair.starts_with("debit")));
+        let has_accounts = self.has(Field::Account) || suggestions.iter().flatten().any(|it| it.contains("-account="));
+        // The values do not show which of two columns of accounts is debited, so both orders are offered.
+        for [debit, credit] in overlapping(&accounts)
+            .filter(|_| !has_accounts)
+            .into_iter()
+            .flat_map(|[one, other]| [[one, other], [other, one]])
+        {
+            for pairs in complete(&[(Field::DebitAccount, debit), (Field::CreditAccount, credit)]) {
+                question =
+                    question.answer(option(&pairs), format!("if {:?} is the account that is debited", headings[debit]));
+            }
+        }
+        question = suggestions.iter().fold(question, |question, pairs| question.answer(option(pairs), IF_SUGGESTED));
+        if is_journal {
+            question.text += &advice::of_layout(&headings, &rows);
+            question.text += ". Amounts without a currency require --currency CODE, a new currency requires \
+                              --new-asset CODE=DECIMALS, and new accounts require --accounts or --type NAME=TYPE";
+        }
+        let others = accounts
+            .iter()
+            .filter(|_| !has_accounts)
+            .filter_map(|it| complete(&[(Field::Account, it.column)]).into_iter().next());
+        let alternatives: Vec<String> = question.answers.iter().skip(2).map(|it| it.option.clone()).collect();
+        question.or_assuming(alternatives).or_assuming(others.take(ALTERNATIVES_MAX).map(|pairs| option(&pairs)))
     }
 
     /// Returns an assignment for each missing field of `shape`, if headings or values suggest columns for all of them.
@@ -289,6 +338,25 @@ fn fits(field: Field, values: Values<'_>) -> bool {
         }
         _ => false,
     }
+}
+
+/// Returns whether nearly every row has a name or a whole number in a column.
+fn may_hold_accounts(values: Values<'_>) -> bool {
+    is_possible(Field::Account, values)
+        && !values.are_dates()
+        && !are_sides(values)
+        && values.distinct() > 1
+        && values.all(|cell| cell.text.contains(char::is_alphabetic) || cell.text.parse::<u64>().is_ok())
+}
+
+/// Returns the two columns that share the most values in different rows, as debited and credited accounts do.
+fn overlapping(columns: &[Values<'_>]) -> Option<[usize; 2]> {
+    let pairs =
+        columns.iter().enumerate().flat_map(|(index, one)| columns[index + 1..].iter().map(move |other| (one, other)));
+    let shared = pairs.filter(|(one, other)| !one.equal(other.column)).map(|(one, other)| {
+        (one.distinct_texts().intersection(&other.distinct_texts()).count(), [one.column, other.column])
+    });
+    shared.max().filter(|it| it.0 > 0).map(|it| it.1)
 }
 
 pub fn has_positions(mapping: &Mapping) -> bool {

@@ -1,0 +1,74 @@
+//! Finds all rows that contradict another row about a lot, a supplier's terms or a dated line.
+
+use std::collections::BTreeMap;
+
+use counterfoil_client::dates;
+
+use crate::base::Question;
+use crate::interpret::lists::{PartRow, Usage};
+use crate::map::Kind;
+use crate::notation::Decimal;
+
+/// The first value of each term of a lot or a supplier, by the part's key and the term's description.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Terms(BTreeMap<(&'static str, String, String), String>);
+
+impl Terms {
+    /// Records a row's terms. Fails if an earlier row of the same part has other ones.
+    pub fn add(&mut self, part: &(&'static str, String), row: &PartRow, kind: Kind) -> Result<(), Question> {
+        for (field, term, value) in terms(row, kind) {
+            let Some(value) = value.filter(|it| !it.is_empty()) else { continue };
+            let key = (part.0, part.1.clone(), term.clone());
+            let first = self.0.entry(key).or_insert_with(|| value.clone());
+            if *first != value {
+                let question = Question::new(format!("{term} {value}, but {first} in an earlier row"));
+                return Err(
+                    question.answer(format!("--columns {field}="), format!("to import all rows without their {field}"))
+                );
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns a row's terms. Each has the field that can be left out to resolve a conflict, a description and a value.
+fn terms(row: &PartRow, kind: Kind) -> Vec<(&'static str, String, Option<String>)> {
+    if !row.lot.is_empty() {
+        return vec![("lot", format!("has lot {} with the expiry date", row.lot), row.expiry.map(dates::format))];
+    }
+    if kind != Kind::Supplier || row.supplier.is_empty() || row.export.is_some() {
+        return Vec::new();
+    }
+    let term = |name: &str| format!("from {} has {name}", row.supplier);
+    let unit = if row.unit.is_empty() { String::new() } else { format!(" (in {})", row.unit) };
+    let from = row.price_from.or(row.order_minimum).unwrap_or_default();
+    // A price per pack can only be compared once the item's units are known.
+    let price = row.price.filter(|it| !it.is_zero() && row.price_per.is_none() && row.price_unit.is_empty());
+    vec![
+        ("supplier-number", term("the number"), Some(row.supplier_number.clone())),
+        ("lead-time", term("the lead time"), row.lead_days.as_ref().map(u32::to_string)),
+        (
+            "order-multiple",
+            term(&format!("the order multiple{unit}")),
+            row.order_multiple.as_ref().map(Decimal::to_string),
+        ),
+        (
+            "price",
+            term(&format!("a second price for orders from {from}{unit}:")),
+            price.as_ref().map(Decimal::to_string),
+        ),
+    ]
+}
+
+/// Returns the lines of one assembly whose component has another line with a later start date.
+pub fn superseded(needs: &[Usage]) -> Vec<(usize, Question)> {
+    let mut latest = BTreeMap::new();
+    for usage in needs.iter().filter(|usage| usage.first_day.is_some()) {
+        let day = latest.entry(&usage.part).or_insert(usage.first_day);
+        *day = usage.first_day.max(*day);
+    }
+    let question = Question::new("may be replaced by its row with a later start date")
+        .answer("--columns valid-from=", "if the quantities of both rows add up");
+    let older = needs.iter().filter(|usage| latest.get(&usage.part).is_some_and(|day| *day > usage.first_day));
+    older.map(|usage| (usage.line, Question::of_part(usage.line, &usage.part.name, question.clone()))).collect()
+}
