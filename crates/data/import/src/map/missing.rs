@@ -86,7 +86,10 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             is_free(it) && is_numeric(it) && !is_harmless(it) && quantity.is_none_or(|best| best.column != it.column)
         };
         for it in all().filter(is_other).filter(has_no_currency).take(ALTERNATIVES_MAX) {
-            alternatives.push((pairs.len(), format!("quantity={}", header.reference(it.column))));
+            let column = header.reference(it.column);
+            if !pairs.contains(&format!("part={column}")) {
+                alternatives.push((pairs.len(), format!("quantity={column}")));
+            }
         }
         let stocks: Vec<String> =
             numeric().map(|it| header.name(it.column)).filter(|it| !mentions(it, &LIMITS)).collect();
@@ -159,6 +162,5 @@ fn with_assemblies(header: &Header, free: &[Values<'_>], has_quantity: bool) -> 
         }
         Some(format!("--columns {}", argument(&pairs)))
     };
-    let groups_rows = |pair: &&[Values<'_>]| pair[0].distinct() < pair[0].rows.len();
-    free.windows(2).filter(groups_rows).filter_map(layout).take(ALTERNATIVES_MAX).collect()
+    free.windows(2).filter_map(layout).take(ALTERNATIVES_MAX).collect()
 }

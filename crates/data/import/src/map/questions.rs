@@ -428,6 +428,7 @@ impl<'a> Audit<'a> {
                 || field == Field::ParentName && !self.values(column).is_complete()
                 || IDENTITY.contains(&field)
                     && !matches!(shape, Shape::Codes | Shape::Text)
+                    && (field, shape) != (Field::Name, Shape::Labels)
                     && self.values(column).distinct() * 2 <= self.rows.len()
                 || field == Field::LineTotal && self.columns.has(Field::Price);
             let is_likely = suggested.contains(&field) && field != Field::Status || is_tried && !is_unlikely;
