@@ -7,6 +7,7 @@ use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
 use crate::figures::Figure;
 use crate::history::{HistoryView, Original};
 use crate::ledger::{Ledger, UndoTrail};
+use crate::production::Journal;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
@@ -216,6 +217,10 @@ impl Ledger {
         // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
         if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
             read?;
+        }
+        let journal = Journal::new(history, effects);
+        for (LegChanged { debit, credit, asset, .. }, trail) in legs.iter().map(|leg| leg.latest).zip(&trails) {
+            self.check_cost_of_reversal([credit, debit], asset, trail.costs(), &journal)?;
         }
         Ok((trails, latest))
     }

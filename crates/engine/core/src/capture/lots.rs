@@ -4,6 +4,7 @@ use super::postings::Movements;
 use crate::event::{Effects, LotMove, RecordView, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::{Ledger, UndoTrail};
+use crate::production::Journal;
 use crate::production::lots::LotPortion;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -39,7 +40,7 @@ impl Ledger {
         Some(lots)
     }
 
-    /// Rejects reducing a trade to the quantity `kept` if its goods have been returned.
+    /// Rejects reducing a trade to the quantity `kept` if its goods have been returned, or if their cost is unknown.
     pub(super) fn check_goods_not_returned(
         &self,
         trade: &SettledTrade,
@@ -54,6 +55,7 @@ impl Ledger {
         self.check_not_returned(trade.original)?;
         let item = self.market(market).expect("markets are never removed").base;
         let undone = (quantity.0 - kept.0).into();
+        self.check_cost_of_trade(trade, undone, &Journal::new(history, effects))?;
         let checked = self.check_still_delivered(&[trade.original], None, [buyer, seller], item, undone);
         let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery());
         if checked.is_err() && matches!(was_valued(), Ok(Some(true))) { checked } else { Ok(()) }

@@ -9,6 +9,7 @@ use crate::event::{
 };
 use crate::figures::Figure;
 use crate::history::{HistoryView, Original};
+use crate::production::Journal;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
@@ -106,6 +107,12 @@ impl Ledger {
         }
         let trail = self.trail_of_transfer(reverse, found, history, effects)?;
         self.check_no_earlier_return((back.debit, back.asset), &trail.lots, history, effects)?;
+        self.check_cost_of_reversal(
+            [back.debit, back.credit],
+            back.asset,
+            trail.costs(),
+            &Journal::new(history, effects),
+        )?;
         self.apply_transfer(id, back, Some(&trail), effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);

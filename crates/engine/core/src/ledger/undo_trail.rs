@@ -50,6 +50,11 @@ impl UndoTrail {
         self.missing.is_empty()
     }
 
+    /// Returns the units' costs, unless a record is missing.
+    pub fn costs(&self) -> Option<&[RecordedCost]> {
+        self.is_complete().then_some(&self.costs)
+    }
+
     /// Adds the event that moved the units `moved`. `is_own` selects their lots among the event's. Returns whether the
     /// undo takes any of these units.
     pub fn add(

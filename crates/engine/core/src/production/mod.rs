@@ -18,6 +18,7 @@ mod deviations;
 mod disassembly;
 mod expired_lots;
 mod firming;
+mod groups;
 mod invariants;
 mod issued;
 mod items;
@@ -43,17 +44,20 @@ mod replan;
 mod requirements;
 mod resolution;
 mod returns;
+mod search;
 mod staging;
 mod stock;
 mod substitution;
 mod supplier_prices;
 mod units;
+mod usage;
 mod valuation;
 mod value;
 mod work_centres;
 mod work_orders;
 mod write_off;
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use crate::command::{Capacity, PolicyKey, ResolvedCommand, StockPolicy, WorkCentreKey};
@@ -62,6 +66,7 @@ use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
 
 use boms::BomEntry;
+use groups::Groups;
 use items::ItemEntry;
 use lot_table::LotTable;
 use lots::LotTransit;
@@ -71,6 +76,8 @@ use plans::Plans;
 use plants::PlantEntry;
 use purchases::Purchases;
 use records::{Deviation, ItemDetails};
+use search::SearchIndex;
+use usage::Usage;
 use valuation::Values;
 use work_orders::WorkOrders;
 
@@ -88,7 +95,8 @@ pub use requirements::{
 };
 pub use substitution::ProposedSubstitute;
 pub use units::UnitError;
-pub(crate) use valuation::{RecordedCost, ValueHistory};
+pub use usage::ItemCursor;
+pub(crate) use valuation::{Journal, RecordedCost, ValueHistory};
 pub use valuation::{TotalKey, ValueKey};
 pub use value::{MovingAverage, StockValue, UnitCost};
 
@@ -110,6 +118,9 @@ pub(crate) struct Production {
     plans: Plans,
     pub(crate) purchases: Purchases,
     on_order: OnOrder,
+    groups: Groups,
+    usage: Usage,
+    search: RefCell<SearchIndex>,
     /// The resolved command of the proposal that is being applied. It is not stored.
     pub(crate) resolved: Option<Box<ResolvedCommand>>,
     // These are stored as pieces (`ledger/pieces.rs`).
@@ -138,6 +149,9 @@ impl Production {
             plans: Plans::default(),
             purchases: Purchases::default(),
             on_order: OnOrder::default(),
+            groups: Groups::default(),
+            usage: Usage::default(),
+            search: RefCell::default(),
             resolved: None,
             details: BTreeMap::new(),
             policies: BTreeMap::new(),

@@ -35,8 +35,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage};
 
-use late_cost::Journal;
-pub(crate) use late_cost::ValueHistory;
+pub(crate) use late_cost::{Journal, ValueHistory};
 use layers::LayersMax;
 pub(crate) use recorded::RecordedCost;
 use state::StockKey;
@@ -131,8 +130,7 @@ impl Ledger {
             let changes = self.production.values.take_changes();
             self.emit_value_changes(&changes, effects);
         }
-        // Late prices that offset each other change no total, so no event lists their shares.
-        self.production.values.repriced_items.clear();
+        debug_assert!(self.production.values.repriced_items.is_empty(), "an event lists the shares of each late price");
         debug_assert!(self.production.values.matched.is_empty(), "a return changes the stock");
         // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
         // totals, so their proposal stores those once.

@@ -76,6 +76,8 @@ impl Ledger {
         self.production.values.add_shares(&shares.values, sign);
         let now = self.sequence();
         self.production.values.record_shares(&shares.values.traced, sign, now);
+        // Names the stock for the event that lists the shares, in case they change no total.
+        self.production.values.note(costs[0].key, ValueStage::Stock, costs[0].cause, Valuation::default());
         for order in &shares.orders {
             let state = self.work_order_head(order.id).map(|open| open.state);
             self.production.values.add_shares_of_order(order, state, &shares.values, sign);

@@ -1,15 +1,18 @@
 //! The cost of an undone movement whose [layer](super::layers) has been merged.
 //!
 //! It is the cost in the movement's record, plus its shares of the late prices since then. The record of each late price
-//! lists these shares and points to the item's previous one, so the state keeps only one sequence for each item.
+//! lists these shares and points to the item's previous one, so the state keeps only one sequence for each item. An undo is rejected
+//! if these records cannot all be read.
 
 use super::late_cost::Journal;
 use super::layers::{Layer, LayerKind, Layers, Reference};
 use super::movements::Movement;
 use super::state::{DeliveryKey, StockKey, Values};
-use crate::event::{LateShare, Posting, RecordView, RepricedItem, Valuation};
+use crate::event::{LateShare, Posting, RecordView, RepricedItem, SettledTrade, Valuation};
 use crate::ledger::Ledger;
-use crate::types::{AssetId, PlantId, Sequence, StockCause};
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::types::{AccountId, AssetId, PlantId, Sequence, StockCause};
 
 /// A transfer or a trade, with its share of a late cost.
 #[derive(Debug, Clone, Copy)]
@@ -25,6 +28,33 @@ pub struct RecordedCost {
     plant: PlantId,
     has_left: bool,
     goods: Valuation,
+}
+
+/// The layers from which an undo takes its cost.
+#[derive(Debug, Clone, Copy)]
+struct UndoneLayers {
+    stock: StockKey,
+    kind: LayerKind,
+}
+
+impl UndoneLayers {
+    /// Returns `None` if goods that go back between these stocks change no value.
+    fn between([from, to]: [Option<StockKey>; 2]) -> Option<Self> {
+        let kind = match (from, to) {
+            (_, None) => LayerKind::Unpriced,
+            (None, _) => LayerKind::Delivered,
+            _ => LayerKind::Moved,
+        };
+        to.or(from).filter(|_| from != to).map(|stock| Self { stock, kind })
+    }
+
+    fn are_receipts(self) -> bool {
+        self.kind == LayerKind::Unpriced
+    }
+
+    fn select(self, costs: &[RecordedCost]) -> impl Iterator<Item = &RecordedCost> {
+        costs.iter().filter(move |it| it.plant == self.stock.plant && it.has_left != self.are_receipts())
+    }
 }
 
 impl RecordView<'_> {
@@ -119,27 +149,80 @@ impl Ledger {
         }
     }
 
+    /// Rejects a reversal whose exact cost cannot be read. `costs` is `None` if the original's records are missing.
+    pub(crate) fn check_cost_of_reversal(
+        &self,
+        accounts: [AccountId; 2],
+        item: AssetId,
+        costs: Option<&[RecordedCost]>,
+        journal: &Journal<'_>,
+    ) -> Result<(), Rejection> {
+        self.check_cost(accounts[0], accounts.map(|account| self.stock_key(account, item)), costs, journal)
+    }
+
+    /// Like [`Self::check_cost_of_reversal`], for `units` of a trade.
+    pub(crate) fn check_cost_of_trade(
+        &self,
+        trade: &SettledTrade,
+        units: i128,
+        journal: &Journal<'_>,
+    ) -> Result<(), Rejection> {
+        let market = self.market(trade.terms.market).expect("markets are never removed");
+        let buying = self.stock_key(trade.terms.buyer, market.base);
+        let selling = self.stock_key(trade.terms.seller, market.base);
+        if buying == selling {
+            return Ok(());
+        }
+        let is_priced = self.item(market.base).is_some_and(|item| item.currency == market.quote);
+        let record = journal.record(trade.original);
+        let costs: Option<Vec<_>> = record.map(|it| it.view().costs_of(trade.original, market.base, units).collect());
+        self.check_cost(trade.terms.buyer, [None, selling], costs.as_deref(), journal)?;
+        self.check_cost(trade.terms.buyer, [buying.filter(|_| !is_priced), None], costs.as_deref(), journal)
+    }
+
+    fn check_cost(
+        &self,
+        sender: AccountId,
+        stocks: [Option<StockKey>; 2],
+        costs: Option<&[RecordedCost]>,
+        journal: &Journal<'_>,
+    ) -> Result<(), Rejection> {
+        let Some(undone) = UndoneLayers::between(stocks).filter(|_| self.has(Rule::ValueInBooks)) else {
+            return Ok(());
+        };
+        let item = undone.stock.item;
+        let values = &self.production.values;
+        let list = match undone.are_receipts() {
+            true => values.receipts.get(&undone.stock),
+            false => values.deliveries.get(&DeliveryKey { item, account: sender }),
+        };
+        let is_merged = |event| list.is_some_and(|list| list.merged_into(undone.kind, event).is_some());
+        let repriced_at = values.repriced.get(&item).copied().unwrap_or_default();
+        let is_known = |cost: &RecordedCost| {
+            !is_merged(cost.event) || cost.with_late_prices(item, repriced_at, Some(journal)).is_some()
+        };
+        let are_known = costs.map_or_else(|| !is_merged(Sequence(0)), |costs| undone.select(costs).all(is_known));
+        if are_known { Ok(()) } else { Err(Rejection::HistoryArchived) }
+    }
+
     /// Restores the layers that an undo takes. `costs` are newest first.
     pub(super) fn unmerge_undone(
         &mut self,
         undo: Movement,
-        [from, to]: [Option<StockKey>; 2],
+        stocks: [Option<StockKey>; 2],
         costs: &[RecordedCost],
         journal: Option<&Journal<'_>>,
     ) {
         let Some(original) = undo.undoes else { return };
-        let Some(key) = to.or(from).filter(|_| from != to) else { return };
-        let kind = match (from, to) {
-            (_, None) => LayerKind::Unpriced,
-            (None, _) => LayerKind::Delivered,
-            _ => LayerKind::Moved,
-        };
+        let Some(undone @ UndoneLayers { stock, kind }) = UndoneLayers::between(stocks) else { return };
+        // The command's check has read the same records, so its late costs must not use up their allowance.
+        let journal = journal.map(Journal::with_full_allowance);
         let values = &mut self.production.values;
         let repriced_at = values.repriced.get(&undo.item).copied().unwrap_or_default();
         let unmerge = |list: &mut Layers| {
-            for cost in costs.iter().filter(|it| (it.plant, it.has_left) == (key.plant, to.is_some())) {
+            for cost in undone.select(costs) {
                 let reference = Reference { event: cost.event, ..original };
-                list.unmerge(kind, reference, || cost.with_late_prices(undo.item, repriced_at, journal));
+                list.unmerge(kind, reference, || cost.with_late_prices(undo.item, repriced_at, journal.as_ref()));
             }
             let traced = values.traced.iter().rev().map(|it| &it.layer);
             for layer in traced.filter(|it| it.kind == kind && original.matches(it.reference)) {
@@ -148,9 +231,9 @@ impl Ledger {
                 });
             }
         };
-        match to {
-            None => values.receipts.update(key, unmerge),
-            Some(_) => values.deliveries.update(DeliveryKey { item: undo.item, account: undo.from }, unmerge),
+        match undone.are_receipts() {
+            true => values.receipts.update(stock, unmerge),
+            false => values.deliveries.update(DeliveryKey { item: undo.item, account: undo.from }, unmerge),
         }
     }
 }

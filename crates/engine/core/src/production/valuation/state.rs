@@ -206,14 +206,23 @@ impl Values {
 
     /// Adds the changes of the current record to the running totals, and returns those that are not zero, by plant.
     pub(super) fn take_changes(&mut self) -> Vec<ValueChange> {
-        let changes = std::mem::take(&mut self.changes).into_iter();
+        let all = std::mem::take(&mut self.changes);
+        let first = all.keys().next().copied();
+        let mut changes: Vec<_> = all.into_iter().filter(|(_, change)| *change != Valuation::default()).collect();
+        // A late price may enter and leave a stock under one cause. An event must list its shares, so it shows both steps.
+        if changes.is_empty()
+            && let Some((key, repriced)) = first.zip(self.repriced_items.first())
+        {
+            let share = repriced.shares[0].goods.value;
+            changes.extend([share, -share].map(|value| (key, Valuation::of_value(value))));
+        }
         let add = |((key, work_order), change): ((TotalKey, _), _)| {
             let TotalKey { stock: StockKey { plant, item }, stage, cause } = key;
             let total = self.totals.edit(key);
             *total += change;
             ValueChange { plant, item, stage, cause, work_order, change, total: *total }
         };
-        changes.filter(|(_, change)| *change != Valuation::default()).map(add).collect()
+        changes.into_iter().map(add).collect()
     }
 
     pub(super) fn totals_of(

@@ -47,6 +47,10 @@ impl<'a> Journal<'a> {
         Self { history, effects, records_read: Cell::new(0), read_ahead: RefCell::default() }
     }
 
+    pub fn with_full_allowance(&self) -> Self {
+        Self::new(self.history, self.effects)
+    }
+
     pub(super) fn next_event(&self, topic: ValueTopic, after: Sequence) -> Option<Sequence> {
         let mut read_ahead = self.read_ahead.borrow_mut();
         let (start, events) = read_ahead.entry(topic).or_default();
