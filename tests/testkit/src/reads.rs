@@ -169,7 +169,8 @@ pub fn check_accounting(ledger: &Ledger, fold: &Fold) {
     for &id in fold.accounts.keys() {
         assert_eq!(ledger.profile(id).map(|profile| &profile.description), accounting.descriptions.get(&id));
         names.extend(accounting.name(id).map(|name| (name, id)));
-        let listed = ledger.pendings_involving(id, Sequence(0)..=Sequence(u64::MAX)).filter(|it| it.is_leg());
+        let on_side = |credits| ledger.pendings_involving(id, credits, Sequence(0)..=Sequence(u64::MAX));
+        let listed = [false, true].into_iter().flat_map(on_side).filter(|it| it.is_leg());
         let folded = accounting.pending_legs().filter(|leg| [leg.debit, leg.credit].contains(&id));
         let folded: BTreeSet<_> = folded.map(|leg| (leg.transaction, leg.leg)).collect();
         assert_eq!(listed.map(|leg| (leg.id, leg.leg)).collect::<BTreeSet<_>>(), folded, "account {id}");

@@ -217,7 +217,7 @@ impl Session {
                     }
                 }
                 // `reads` compares the positions with the balances.
-                Table::Position => {}
+                Table::Position | Table::MarketPosition => {}
                 Table::TradingLimits => {
                     if let Some(row) = self.bench.row::<SetTradingLimits>(*key) {
                         assert_eq!(self.fold.limits[&(row.account, row.asset)], row.limits);

@@ -167,6 +167,15 @@ pub trait Encode {
     /// Appends the encoded value to `out`, without its [`optional`] fields.
     fn encode<O: Output>(&self, out: &mut O);
 
+    /// Appends the elements of a list.
+    #[inline]
+    fn encode_all<O: Output>(items: &[Self], out: &mut O)
+    where
+        Self: Sized,
+    {
+        items.iter().for_each(|item| item.encode(out));
+    }
+
     /// Returns whether any optional field is set.
     #[inline]
     fn has_optional(&self) -> bool {
@@ -198,6 +207,19 @@ pub trait Decode: Sized {
     /// # Errors
     /// Returns an error if the input does not start with a valid encoding.
     fn decode<I: Input>(input: &mut I) -> Result<Self, DecodeError>;
+
+    /// Decodes the elements of a list.
+    ///
+    /// # Errors
+    /// Same as [`Self::decode`].
+    #[inline]
+    fn decode_all<I: Input>(count: usize, input: &mut I) -> Result<Vec<Self>, DecodeError> {
+        let mut items = Vec::with_capacity(count.min(input.room_for(Self::BYTES_MIN)));
+        for _ in 0..count {
+            items.push(Self::decode(input)?);
+        }
+        Ok(items)
+    }
 
     /// Decodes this type's optional fields. `next` holds the number of the next field in the input, and is updated
     /// after each decoded field.
@@ -291,6 +313,11 @@ impl Encode for u8 {
     fn encode<O: Output>(&self, out: &mut O) {
         out.put(&[*self]);
     }
+
+    #[inline]
+    fn encode_all<O: Output>(items: &[Self], out: &mut O) {
+        out.put(items);
+    }
 }
 
 impl Decode for u8 {
@@ -299,6 +326,11 @@ impl Decode for u8 {
     #[inline]
     fn decode<I: Input>(input: &mut I) -> Result<Self, DecodeError> {
         Ok(input.take(1, "u8")?[0])
+    }
+
+    #[inline]
+    fn decode_all<I: Input>(count: usize, input: &mut I) -> Result<Vec<Self>, DecodeError> {
+        input.take(count, "u8").map(<[Self]>::to_vec)
     }
 }
 
@@ -362,9 +394,7 @@ impl<T: Encode> Encode for Vec<T> {
     fn encode<O: Output>(&self, out: &mut O) {
         let count = u32::try_from(self.len()).expect("the service limits keep list lengths far below 2^32");
         count.encode(out);
-        for item in self {
-            item.encode(out);
-        }
+        T::encode_all(self, out);
     }
 }
 
@@ -374,11 +404,7 @@ impl<T: Decode> Decode for Vec<T> {
     fn decode<I: Input>(input: &mut I) -> Result<Self, DecodeError> {
         const { assert!(T::OPTIONAL_FIELDS == 0, "list elements need a tag to flag their optional fields") };
         let count = u32::decode(input)? as usize;
-        let mut items = Self::with_capacity(count.min(input.room_for(T::BYTES_MIN)));
-        for _ in 0..count {
-            items.push(T::decode(input)?);
-        }
-        Ok(items)
+        T::decode_all(count, input)
     }
 }
 

@@ -7,8 +7,10 @@
 pub(crate) const SECRETS: [u64; 4] =
     [0xa076_1d64_78bd_642f, 0xe703_7ed1_a0b4_28db, 0x8ebc_6af0_9c88_c6e3, 0x5899_65cc_7537_4cc3];
 
+/// Mixes two words by a folded multiply.
 #[inline]
-pub(crate) fn fold(a: u64, b: u64) -> u64 {
+#[must_use]
+pub fn fold(a: u64, b: u64) -> u64 {
     let product = u128::from(a) * u128::from(b);
     (product as u64) ^ ((product >> 64) as u64)
 }
@@ -21,6 +23,7 @@ fn mix(state: u64, block: [u8; 16]) -> u64 {
 
 /// Returns `rest`, the tail of `bytes`, padded with zeros to 16 bytes. If `bytes` has at least 16 bytes, this reads the
 /// last 16 and shifts them, because a variable-length copy would cost more than hashing a whole key.
+#[inline]
 fn padded(bytes: &[u8], rest: &[u8]) -> [u8; 16] {
     if let Some(last) = bytes.last_chunk() {
         return (u128::from_le_bytes(*last) >> (8 * (16 - rest.len()))).to_le_bytes();
@@ -58,6 +61,7 @@ fn hash_seeded<const N: usize>(seeds: [u64; N], bytes: &[u8]) -> [u64; N] {
 
 /// Returns a 64-bit hash of `bytes`.
 #[must_use]
+#[inline]
 pub fn hash64(bytes: &[u8]) -> u64 {
     let [hash] = hash_seeded([0], bytes);
     hash

@@ -19,7 +19,7 @@ pub mod gateway;
 pub mod history;
 pub mod injected_bugs;
 pub mod ledger;
-pub(crate) mod prefetch;
+pub mod prefetch;
 pub mod production;
 pub mod rejection;
 pub mod reply;

@@ -76,6 +76,8 @@ numbered! {
         Piece = 29,
         /// Positions, in the order in which their balances first changed after their assets got a price.
         Position = 30,
+        /// Positions by market, in the order of their first trades.
+        MarketPosition = 31,
     }
 }
 
@@ -124,6 +126,7 @@ impl Table {
             Self::CustomerOrder => 32,
             Self::Piece => 128,
             Self::Position => 192,
+            Self::MarketPosition => 102,
         }
     }
 }

@@ -29,6 +29,7 @@ pub type Hash = u32;
 pub struct HashSeed(pub u64, pub u64);
 
 impl HashSeed {
+    #[inline]
     fn words(self, low: u64, high: u64) -> u32 {
         let product = fold(low ^ SECRETS[0] ^ self.0, high ^ SECRETS[1] ^ self.1);
         // Mix a second time. The hash's low bits select the bucket, but the low bits of a product depend only on the
@@ -36,6 +37,7 @@ impl HashSeed {
         fold(product ^ SECRETS[2], SECRETS[3]) as u32
     }
 
+    #[inline]
     fn fold_id(self, id: CommandId) -> u64 {
         fold(id.0 as u64 ^ SECRETS[2] ^ self.1, (id.0 >> 64) as u64 ^ SECRETS[3] ^ self.0)
     }
@@ -48,36 +50,42 @@ pub trait Key: Copy + PartialEq {
 }
 
 impl Key for AccountId {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0, 0)
     }
 }
 
 impl Key for AssetId {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(u64::from(self.0), 0)
     }
 }
 
 impl Key for MarketId {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(u64::from(self.0), 0)
     }
 }
 
 impl Key for Price {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0, 0)
     }
 }
 
 impl Key for PlantId {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(u64::from(self.0), 0)
     }
 }
 
 impl Key for PrincipalName {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         let words = self.bytes().as_chunks().0.iter().map(|word| u64::from_le_bytes(*word));
         let mixed = words.fold(seed.0, |mixed, word| fold(mixed ^ word ^ SECRETS[2], SECRETS[3] ^ seed.1));
@@ -86,17 +94,26 @@ impl Key for PrincipalName {
 }
 
 impl Key for &AccountName {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
-        let bytes = self.as_str().as_bytes();
-        let (words, rest) = bytes.as_chunks();
-        let last = rest.iter().fold(0, |word, byte| word << u8::BITS | u64::from(*byte));
-        let words = words.iter().map(|word| u64::from_le_bytes(*word)).chain([last]);
+        self.as_str().as_bytes().hash(seed)
+    }
+}
+
+impl Key for &[u8] {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        let (words, rest) = self.as_chunks();
+        let short = || rest.iter().fold(0, |word, byte| word << u8::BITS | u64::from(*byte));
+        let last = self.last_chunk().map_or_else(short, |word| u64::from_le_bytes(*word));
+        let words = words.iter().map(|word| u64::from_le_bytes(*word));
         let mixed = words.fold(seed.0, |mixed, word| fold(mixed ^ word ^ SECRETS[2], SECRETS[3] ^ seed.1));
-        seed.words(mixed, bytes.len() as u64)
+        seed.words(mixed.wrapping_add(self.len() as u64), last)
     }
 }
 
 impl Key for Code {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         let [first, second, third] = self.words();
         seed.words(fold(first ^ SECRETS[2] ^ seed.1, second ^ SECRETS[3] ^ seed.0), third)
@@ -104,36 +121,49 @@ impl Key for Code {
 }
 
 impl Key for (AssetId, BomVersion) {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(u64::from(self.0.0), u64::from(self.1.0))
     }
 }
 
 impl Key for OrderId {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0, 0)
     }
 }
 
 impl Key for CommandId {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0 as u64, (self.0 >> 64) as u64)
     }
 }
 
 impl Key for (AccountId, AssetId) {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.0.0, u64::from(self.1.0))
+    }
+}
+
+impl Key for (AccountId, MarketId) {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0.0, u64::from(self.1.0))
     }
 }
 
 impl Key for (AccountId, CommandId) {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0.0, seed.fold_id(self.1))
     }
 }
 
 impl Key for CommandKey {
+    #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.account.0, seed.fold_id(self.id).wrapping_add(u64::from(self.scope.number())))
     }
@@ -235,6 +265,7 @@ impl Index {
         })
     }
 
+    #[inline]
     fn insert_hashed(&mut self, hash: u32, slot: Slot) {
         // Grow at a load factor of 2/3. A miss then probes five entries on average, within one cache line.
         if self.growth.is_some() || (self.len + 1) * 3 > self.entries.len() * 2 {
@@ -293,6 +324,7 @@ fn probe(entries: &[Entry], hash: u32, is: impl Fn(Slot) -> bool) -> Option<(usi
     None
 }
 
+#[inline]
 fn put(entries: &mut [Entry], entry: Entry) {
     let mask = entries.len() - 1;
     let mut bucket = entry.hash as usize & mask;

@@ -180,12 +180,11 @@ impl RecentCandles {
     /// Adds the trades of the next applied effects, whose records must already be in the journal.
     pub(crate) fn note(&self, effects: &Effects) {
         let mut cache = None;
-        for record in effects.records() {
-            for (sequence, body, _) in record.events() {
-                if let EventBody::Trade(trade) = body {
-                    let candle = Candle::of(record.stamp.time, sequence, trade);
-                    cache.get_or_insert_with(|| self.cache()).note(trade.market, candle);
-                }
+        for (sequence, body) in effects.bodies() {
+            if let EventBody::Trade(trade) = body {
+                // All records of a proposal have the same time.
+                let candle = Candle::of(effects.record(0).stamp.time, sequence, trade);
+                cache.get_or_insert_with(|| self.cache()).note(trade.market, candle);
             }
         }
     }

@@ -6,7 +6,8 @@
 use crate::tracker::Tracker;
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader};
 use counterfoil_core::digest::RecordDigest;
-use counterfoil_core::{Ledger, RecordKey, StateDigest, Table};
+use counterfoil_core::ledger::{RecordSource, Visitor};
+use counterfoil_core::{Ledger, RecordKey, RestoreError, StateDigest, Table};
 
 /// The maximum size of an encoded page in bytes. sled (the state database) would store a larger value in a separate
 /// blob file, and sled never fsyncs those files.
@@ -20,6 +21,10 @@ const PAGE_HEADER_BYTES: usize = 12;
 
 /// The offset of the checksum, which covers the preceding header bytes and all slots.
 const CHECKSUM_AT: usize = 8;
+
+/// The number of pages in one allocation of an [`Image`]. Allocators return a block of this size to the operating system as soon
+/// as it is freed, so a restore does not keep the pages' memory beside the ledger's.
+const CHUNK_PAGES: usize = if cfg!(test) { 3 } else { 8_192 };
 
 /// The key of a page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -155,12 +160,16 @@ impl Page {
     /// Returns the page's non-empty records with their keys.
     pub fn records(&self) -> impl Iterator<Item = (RecordKey, &[u8])> {
         let PageKey { table, page } = self.key;
-        let first = page as usize * slots_per_page(table);
-        let records = self.slots.chunks_exact(table.record_len()).enumerate();
-        records
-            .filter(|(_, record)| record[0] != 0)
-            .map(move |(nth, record)| (RecordKey { table, slot: (first + nth) as u32 }, record))
+        records_in(table, page as usize, &self.slots)
     }
+}
+
+/// Returns the non-empty records in the slots of consecutive pages.
+fn records_in(table: Table, first_page: usize, slots: &[u8]) -> impl Iterator<Item = (RecordKey, &[u8])> {
+    let records = (first_page * slots_per_page(table)..).zip(slots.chunks_exact(table.record_len()));
+    records
+        .filter(|(_, record)| record[0] != 0)
+        .map(move |(slot, record)| (RecordKey { table, slot: slot as u32 }, record))
 }
 
 fn checksum(header: &[u8], slots: &[u8]) -> u32 {
@@ -217,7 +226,8 @@ impl PageSums {
 /// A complete state, loaded into memory as pages.
 #[derive(Debug, Default)]
 pub struct Image {
-    pages: PerTable<Vec<Page>>,
+    /// The slots of each table, in chunks of [`CHUNK_PAGES`].
+    chunks: PerTable<Vec<Vec<u8>>>,
     tracker: Tracker,
 }
 
@@ -227,9 +237,14 @@ impl Image {
     ///
     /// # Errors
     /// Returns [`PageError::OutOfOrder`] if it is not the next page of its table.
-    pub fn load(&mut self, page: Page) -> Result<(), PageError> {
-        self.tracker.load(&page)?;
-        self.pages[table_index(page.key.table)].push(page);
+    pub fn load(&mut self, page: &Page) -> Result<(), PageError> {
+        self.tracker.load(page)?;
+        let chunks = &mut self.chunks[table_index(page.key.table)];
+        let chunk = page.key.page as usize / CHUNK_PAGES;
+        if chunk == chunks.len() {
+            chunks.push(Vec::with_capacity(chunks.first().map_or(0, Vec::len)));
+        }
+        chunks[chunk].extend_from_slice(&page.slots);
         Ok(())
     }
 
@@ -239,26 +254,51 @@ impl Image {
         self.tracker.sums()
     }
 
-    /// Returns all pages, ordered by table.
-    pub fn pages(&self) -> impl Iterator<Item = &Page> {
-        self.pages.iter().flatten()
+    /// Returns the number of pages.
+    #[must_use]
+    pub fn page_count(&self) -> usize {
+        self.tracker.page_count()
+    }
+
+    /// Returns each page's key and slots, ordered by table.
+    fn slots(&self) -> impl Iterator<Item = (PageKey, &[u8])> {
+        Table::ALL.iter().zip(&self.chunks).flat_map(|(&table, chunks)| {
+            let pages = chunks.iter().flat_map(move |chunk| chunk.chunks_exact(page_len(table) - PAGE_HEADER_BYTES));
+            (0..).map(move |page| PageKey { table, page }).zip(pages)
+        })
+    }
+
+    /// Returns copies of all pages, ordered by table.
+    pub fn pages(&self) -> impl Iterator<Item = Page> {
+        self.slots().map(|(key, slots)| Page {
+            key,
+            occupied: records_in(key.table, 0, slots).count() as u16,
+            slots: slots.to_vec(),
+        })
     }
 
     /// Returns all non-empty records, ordered by table.
     pub fn records(&self) -> impl Iterator<Item = (RecordKey, &[u8])> {
-        self.pages().flat_map(Page::records)
-    }
-
-    /// Converts the image into its pages, ordered by table.
-    #[must_use]
-    pub fn into_pages(self) -> Vec<Page> {
-        self.pages.into_iter().flatten().collect()
+        self.slots().flat_map(|(key, slots)| records_in(key.table, key.page as usize, slots))
     }
 
     /// Converts the image into the change tracker for the ledger that was restored from it.
     #[must_use]
     pub fn into_tracker(self) -> Tracker {
         self.tracker
+    }
+}
+
+impl RecordSource for Image {
+    fn count(&self, table: Table) -> usize {
+        self.chunks[table_index(table)].iter().map(|chunk| chunk.len() / table.record_len()).sum()
+    }
+
+    fn drain(&mut self, table: Table, visit: &mut Visitor<'_>) -> Result<(), RestoreError> {
+        for (index, chunk) in std::mem::take(&mut self.chunks[table_index(table)]).into_iter().enumerate() {
+            records_in(table, index * CHUNK_PAGES, &chunk).try_for_each(|(key, bytes)| visit(key, bytes))?;
+        }
+        Ok(())
     }
 }
 
@@ -304,11 +344,11 @@ mod tests {
                 bytes[bit / 8] ^= 1 << (bit % 8);
             }
             assert!(Page::decode(&bytes[..bytes.len() - 1]).is_err());
-            image.load(page.clone()).expect("the next page");
-            assert!(image.load(page).is_err(), "a duplicate page must be rejected");
+            image.load(&page.clone()).expect("the next page");
+            assert!(image.load(&page).is_err(), "a duplicate page must be rejected");
         }
         let mut sums = PageSums::default();
-        image.pages().for_each(|page| sums.add(page).expect("the next page"));
+        image.pages().for_each(|page| sums.add(&page).expect("the next page"));
         assert!(sums.add(&synthetic_page(Table::Account, 2, 7)).is_err(), "a gap must be rejected");
         assert_eq!((sums.page_count(), sums.sums()), (3, image.sums()));
         assert_eq!(sums.sums().1, image.records().count() as u64);

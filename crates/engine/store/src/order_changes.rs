@@ -50,17 +50,15 @@ impl RecentOrderChanges {
     /// Adds the changes in the next applied effects.
     pub(crate) fn note(&self, effects: &Effects) {
         let mut cache = None;
-        for record in effects.records() {
-            for (sequence, body, _) in record.events() {
-                let account = match body {
-                    EventBody::OrderCancelled(it) => it.account,
-                    EventBody::OrderReplaced(it) => it.account,
-                    EventBody::OrderReduced(it) => it.account,
-                    EventBody::OrderTriggered(it) => it.account,
-                    _ => continue,
-                };
-                add(cache.get_or_insert_with(|| self.cache()).by_account.entry(account).or_default(), sequence);
-            }
+        for (sequence, body) in effects.bodies() {
+            let account = match body {
+                EventBody::OrderCancelled(it) => it.account,
+                EventBody::OrderReplaced(it) => it.account,
+                EventBody::OrderReduced(it) => it.account,
+                EventBody::OrderTriggered(it) => it.account,
+                _ => continue,
+            };
+            add(cache.get_or_insert_with(|| self.cache()).by_account.entry(account).or_default(), sequence);
         }
     }
 

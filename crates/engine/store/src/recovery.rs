@@ -103,8 +103,8 @@ pub(crate) fn recover(dirs: &DataDirs, options: &EngineOptions) -> Result<Recove
     let (mut base, mut journal) = choose(dirs, options, &snapshots)?;
     // If indexing finds a corrupt journal block, the next iteration starts from a state before that block.
     loop {
-        let Base { ledger, image, checkpoint, stored } = base;
-        let ledger = ledger.map_or_else(|| restore(&image, &dirs.snapshots), Ok)?;
+        let Base { ledger, mut image, checkpoint, stored } = base;
+        let ledger = ledger.map_or_else(|| restore(&mut image, &dirs.snapshots), Ok)?;
         if ledger.sequence() != checkpoint.sequence {
             let reason = format!(
                 "the ledger is at sequence {}, but its checkpoint is at sequence {}",
@@ -265,8 +265,8 @@ fn within_log(position: Option<Position>, purged: Option<Position>) -> bool {
 
 fn from_state(dirs: &DataDirs, options: &EngineOptions) -> Result<Option<Base>, StoreError> {
     let opened = StateStore::open(&options.disk, &dirs.state).and_then(|opened| {
-        let Some(opened) = opened else { return Ok(None) };
-        let ledger = restore(&opened.image, &dirs.state)?;
+        let Some(mut opened) = opened else { return Ok(None) };
+        let ledger = restore(&mut opened.image, &dirs.state)?;
         let state::OpenedState { store, image, checkpoint, runs } = opened;
         Ok(Some(Base { ledger: Some(ledger), image, checkpoint, stored: Some((store, runs)) }))
     });
@@ -304,7 +304,7 @@ fn open_journal(dirs: &DataDirs, options: &EngineOptions, candidate: &mut Base) 
         // The base file is missing or corrupt. Unless the journal starts at its first segment, it has been pruned up to
         // one of the ledger's volumes.
         stored @ (Ok(_) | Err(StoreError::Corrupt { .. })) => {
-            let ledger = candidate.ledger.take().map_or_else(|| restore(&candidate.image, &dirs.snapshots), Ok)?;
+            let ledger = candidate.ledger.take().map_or_else(|| restore(&mut candidate.image, &dirs.snapshots), Ok)?;
             let volumes = candidate.ledger.insert(ledger).volumes();
             let hidden = &volumes[..volumes.partition_point(|volume| volume.last <= horizons.records)];
             disk.create_dir(&dirs.journal)?;

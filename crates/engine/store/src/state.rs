@@ -9,6 +9,7 @@
 //! A rewritten database replaces the previous one (see [`directory`]).
 
 mod directory;
+mod value;
 
 use std::ops::Deref;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -142,7 +143,7 @@ impl StateStore {
         }
         let mut image = Image::default();
         for page in self.pages() {
-            image.load(page?).map_err(|error| self.broken(&error.to_string()))?;
+            image.load(&page?).map_err(|error| self.broken(&error.to_string()))?;
         }
         let meta = decode_meta(&meta_bytes).map_err(corruption_error)?;
         let Meta { checkpoint, runs, .. } = meta;
@@ -160,7 +161,7 @@ impl StateStore {
     }
 
     fn decode_page(&self, key: &[u8], value: &[u8]) -> Result<Page, StoreError> {
-        let page = Page::decode(value).map_err(|error| self.broken(&format!("page {key:02x?}: {error}")))?;
+        let page = value::decode(value).map_err(|error| self.broken(&format!("page {key:02x?}: {error}")))?;
         if page_key(page.key)[..] != *key {
             return Err(self.broken(&format!("key {key:02x?} contains the wrong page, {:?}", page.key)));
         }
@@ -229,12 +230,9 @@ impl StateStore {
 
     fn write_pages(&self, pages: &[Page], meta: Option<&Meta>) -> Result<(), StoreError> {
         let mut batch = sled::Batch::default();
-        let mut bytes = Vec::with_capacity(PAGE_BYTES_MAX);
+        let mut encoder = value::ValueEncoder::new();
         for page in pages {
-            bytes.clear();
-            page.encode(&mut bytes);
-            assert!(bytes.len() <= PAGE_BYTES_MAX, "a page must fit in an inline sled value");
-            batch.insert(&page_key(page.key), bytes.as_slice());
+            batch.insert(&page_key(page.key), encoder.encode(page));
         }
         if let Some(meta) = meta {
             // If the previous meta record was longer, its trailing parts remain in the database. They are harmless,
@@ -438,7 +436,7 @@ mod tests {
 
     fn image_of(pages: &[Page]) -> Image {
         let mut image = Image::default();
-        pages.iter().for_each(|page| image.load(page.clone()).expect("the next page"));
+        pages.iter().for_each(|page| image.load(&page.clone()).expect("the next page"));
         image
     }
 
@@ -475,7 +473,7 @@ mod tests {
         let opened = reopen(dir.path()).expect("intact").expect("exists");
         assert_eq!(opened.checkpoint, checkpoint);
         assert_eq!(opened.runs.len(), 1);
-        assert!(opened.image.pages().eq(&pages));
+        assert!(opened.image.pages().eq(pages.iter().cloned()));
         assert!(sled_sync::calls() > 0);
     }
 

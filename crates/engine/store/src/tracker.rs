@@ -226,7 +226,7 @@ mod tests {
         let (mut image, mut sums) = (Image::default(), PageSums::default());
         for page in stored.into_values() {
             sums.add(&page).expect("no gap");
-            image.load(page).expect("no gap");
+            image.load(&page).expect("no gap");
         }
         assert_eq!((image.sums(), sums.sums()), (tracker.sums(), tracker.sums()));
         assert_eq!(image.records().count() as u64, tracker.sums().1);

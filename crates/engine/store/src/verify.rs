@@ -304,7 +304,7 @@ fn check_snapshots(
     let files = report.take(directory, snapshot::list(dry, directory)).unwrap_or_default();
     let mut newest = None;
     for (position, path) in files {
-        let Some(contents) = report.take(&path, snapshot::file::read(dry, &path)) else { continue };
+        let Some(mut contents) = report.take(&path, snapshot::file::read(dry, &path)) else { continue };
         let snapshot::file::Header { cluster, checkpoint, .. } = contents.header;
         if identity.is_some_and(|identity| identity.cluster != cluster) {
             report.add(&path, format!("the snapshot belongs to cluster {:032x}", cluster.0));
@@ -312,7 +312,7 @@ fn check_snapshots(
         if checkpoint.position != Some(position) {
             report.add(&path, "the file name does not match the snapshot's log position");
         }
-        if let Some(ledger) = report.take(&path, restore(&contents.image, &path)) {
+        if let Some(ledger) = report.take(&path, restore(&mut contents.image, &path)) {
             check_ledger(report, &path, &ledger, &checkpoint);
             newest.get_or_insert_with(|| checkpoint.clone());
         }
@@ -372,9 +372,9 @@ fn check_state(report: &mut VerifyReport, disk: &Disk, directory: &Path) -> Opti
     let opened = state::copy_current(disk, directory, copy)
         .and_then(|there| if there { StateStore::open(disk, copy) } else { Ok(None) });
     let found = opened.map(|opened| {
-        opened.map(|state::OpenedState { store, image, checkpoint, runs }| {
+        opened.map(|state::OpenedState { store, mut image, checkpoint, runs }| {
             drop(store);
-            (restore(&image, directory), checkpoint, runs)
+            (restore(&mut image, directory), checkpoint, runs)
         })
     });
     let found = found.map_err(|error| match error {

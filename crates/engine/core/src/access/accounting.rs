@@ -36,11 +36,17 @@ impl Ledger {
                 let name = set.description.name.as_ref().filter(|name| self.account_name(set.account) != Some(name))?;
                 self.missing_by_name(caller, Role::Operator, name)
             }),
-            Body::Transaction(new) => new.legs.iter().find_map(|leg| match (&leg.debit, self.resolve(&leg.debit)) {
-                (AccountRef::Id(id), _) => missing(Role::Trader, Over::Account(*id)),
-                (AccountRef::Name(_), Ok(id)) => self.missing_as_payer(caller, id, id),
-                (AccountRef::Name(name), Err(_)) => self.missing_by_name(caller, Role::Trader, name),
-            }),
+            Body::Transaction(new) => {
+                missing(Role::Trader, Over::Everything)?;
+                new.legs.iter().find_map(|leg| match &leg.debit {
+                    AccountRef::Id(id) => missing(Role::Trader, Over::Account(*id)),
+                    // Only a role over a single account requires looking up the name.
+                    AccountRef::Name(name) => {
+                        let by_name = self.missing_by_name(caller, Role::Trader, name)?;
+                        self.resolve(&leg.debit).map_or(Some(by_name), |id| self.missing_as_payer(caller, id, id))
+                    }
+                })
+            }
             Body::PostTransaction(PostTransaction { transaction, .. })
             | Body::VoidTransaction(VoidTransaction { transaction }) => {
                 self.missing_for_hold(caller, *transaction, history, effects, |debit, credit| {

@@ -111,7 +111,7 @@ impl Ledger {
     /// Returns whether a new type lets an account go below zero in more assets.
     fn allows_more_debits(&self, account: AccountId, new: Option<AccountType>) -> bool {
         self.accounts.find(account).is_some_and(|entry| match new {
-            Some(AccountType::Asset) => entry.profile.as_ref().is_none_or(|it| it.description.kind != new),
+            Some(AccountType::Asset) => entry.profile().is_none_or(|it| it.description.kind != new),
             Some(AccountType::Expense) => !entry.is_debit_normal,
             _ => false,
         })

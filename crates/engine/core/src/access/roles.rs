@@ -1,10 +1,10 @@
 //! Applies the commands that manage roles and suspensions.
 
-use super::PrincipalEntry;
 use super::records::{Grant, Principal};
+use super::{Access, PrincipalEntry};
 use crate::command::{SetAccess, SetRole, SuspendPrincipal};
 use crate::event::{AccessSet, Effects, EventBody, PrincipalSuspended, Right, RoleSet};
-use crate::ledger::Ledger;
+use crate::ledger::{BrokenInvariant, Ledger, ensure};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -13,11 +13,29 @@ use crate::types::{CancelReason, Over, PrincipalId, PrincipalName, Role};
 /// The maximum number of roles per principal. The same limit applies to tokens.
 pub(super) const ROLES_MAX: usize = 1 << 12;
 /// The maximum number of principals.
-const PRINCIPALS_MAX: u32 = 1 << 20;
+pub const PRINCIPALS_MAX: u32 = 1 << 20;
 
 /// The administrator permission. While access control is enabled, at least one principal that is not suspended must
 /// have this permission.
 const ADMIN_PERMISSION: Right = Right { role: Role::Administrator, over: Over::Everything };
+
+impl PrincipalEntry {
+    fn has_administrator_grant(&self) -> bool {
+        self.roles.contains_key(&(Role::Administrator, Over::Everything))
+            || self.groups(Role::Administrator).next().is_some()
+    }
+}
+
+impl Access {
+    /// Updates the index of administrators after a change to a principal's roles.
+    pub(super) fn update_administrators(&mut self, slot: Slot) {
+        if self.principals[slot].has_administrator_grant() {
+            self.administrators.insert(slot);
+        } else {
+            self.administrators.remove(&slot);
+        }
+    }
+}
 
 impl Ledger {
     pub(crate) fn set_role(&mut self, set: &SetRole, effects: &mut Effects) -> Result<(), Rejection> {
@@ -95,6 +113,7 @@ impl Ledger {
         };
         self.touch(Table::Grant, at);
         self.access.update_prefixes(slot, grant.over);
+        self.access.update_administrators(slot);
         self.access.changed.insert(grant.principal);
     }
 
@@ -104,7 +123,20 @@ impl Ledger {
     }
 
     fn has_administrator(&self) -> bool {
-        self.access.principals.iter().any(|entry| entry.may(ADMIN_PERMISSION, self))
+        self.access.administrators.iter().any(|slot| self.access.principals[*slot].may(ADMIN_PERMISSION, self))
+    }
+
+    pub(crate) fn check_administrators(&self) -> Result<(), BrokenInvariant> {
+        for (slot, entry) in (0..).zip(self.access.principals.iter()) {
+            let is_indexed = self.access.administrators.contains(&slot);
+            ensure!(
+                is_indexed == entry.has_administrator_grant(),
+                Principal,
+                slot,
+                "disagrees with the index of administrators"
+            );
+        }
+        Ok(())
     }
 
     pub(super) fn require_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
@@ -125,15 +157,12 @@ impl Ledger {
         let principal = self.access.principals[slot].principal.id;
         self.touch(Table::Principal, slot);
         self.access.changed.insert(principal);
-        let mut open = Vec::new();
+        let (mut open, mut left) = (Vec::new(), 0);
         if suspend.suspended {
-            let all = self.orders.entries.iter();
-            open.extend(all.filter(|(_, entry)| entry.order.entered_by == principal).map(|(slot, _)| slot));
-            // Sort by id, because slots may differ between replicas.
-            open.sort_unstable_by_key(|&slot| self.orders.entries[slot].order.id);
+            let (count, slots) = self.orders.lists.entered_by(principal);
+            open.extend(slots.take(SuspendPrincipal::ORDERS_MAX));
+            left = count - open.len() as u32;
         }
-        let left = open.len().saturating_sub(SuspendPrincipal::ORDERS_MAX) as u32;
-        open.truncate(SuspendPrincipal::ORDERS_MAX);
         for &slot in &open {
             self.cancel_resting(slot, CancelReason::PrincipalSuspended, effects);
         }

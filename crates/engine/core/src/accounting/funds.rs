@@ -75,7 +75,7 @@ impl Ledger {
     pub(super) fn type_allows_debit(&self, owner: Slot, asset: Slot) -> bool {
         let entry = &self.accounts[owner];
         let is_item = || self.item(self.assets[asset].id).is_some();
-        let is_custody = || entry.profile.as_ref().is_some_and(|it| it.description.kind == Some(AccountType::Asset));
+        let is_custody = || entry.profile().is_some_and(|it| it.description.kind == Some(AccountType::Asset));
         entry.is_debit_normal
             && match self.assets[asset].kind {
                 AssetKind::Currency => !self.balances.tracks_lots(asset),

@@ -17,7 +17,7 @@ mod transactions;
 
 pub(crate) use early_refunds::EarlyRefunds;
 pub use funds::AssetTerms;
-pub(crate) use names::Names;
 pub use names::Profile;
+pub(crate) use names::{Names, ProfileEntry};
 pub(crate) use tenants::LocalAccounts;
 pub use totals::{LegTotals, TransactionTotals};

@@ -2,7 +2,7 @@
 //!
 //! A name is permanent. Clients can therefore cache names, and a role over a name prefix never loses an account.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use crate::codec::record;
@@ -10,12 +10,13 @@ use crate::command::{AccountDescription, AccountRef, DescribeAccount};
 use crate::event::{AccountDescribed, Effects, EventBody};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
+use crate::ledger::persist::restore_error;
 use crate::ledger::records::Account;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
+use crate::state::{RestoreError, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::types::{AccountId, AccountName, Sequence};
+use crate::types::{AccountId, AccountName, AccountType, Sequence};
 
 record! {
     /// An account's description, as stored.
@@ -29,6 +30,17 @@ record! {
     }
 }
 
+/// A profile in memory.
+#[derive(Debug)]
+pub struct ProfileEntry {
+    pub profile: Profile,
+    /// The slot of its first [piece](crate::ledger::pieces).
+    pub first_piece: Slot,
+}
+
+/// The number of names whose index buckets are prefetched together.
+const BATCH_NAMES: usize = 32;
+
 /// The indexes from names to account slots.
 #[derive(Debug)]
 pub(crate) struct Names {
@@ -36,13 +48,15 @@ pub(crate) struct Names {
     pub hashed: Index,
     /// For lookups by prefix.
     sorted: BTreeMap<AccountName, Slot>,
+    /// The revenue, expense and equity accounts. Customers' accounts, which are most, have other types.
+    closable: BTreeSet<Slot>,
     /// The number of accounts when a period was last closed, unless that was below feature level 4.
     pub accounts_at_close: Option<u32>,
 }
 
 impl Names {
     pub fn new(seed: HashSeed) -> Self {
-        Self { hashed: Index::new(seed), sorted: BTreeMap::new(), accounts_at_close: None }
+        Self { hashed: Index::new(seed), sorted: BTreeMap::new(), closable: BTreeSet::new(), accounts_at_close: None }
     }
 }
 
@@ -50,7 +64,7 @@ impl Ledger {
     pub(crate) fn describe_account(&mut self, set: &DescribeAccount, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         let entry = &self.accounts[slot];
-        let current = entry.profile.as_ref().map(|profile| &profile.description);
+        let current = entry.profile().map(|profile| &profile.description);
         let description = self.changed_description(current, entry.account.issuer, &set.description)?;
         let grouping = current.map_or((&None, None), |current| (&current.name, current.kind));
         if grouping != (&description.name, description.kind) {
@@ -81,9 +95,7 @@ impl Ledger {
             }
             _ => {}
         }
-        if !is_issuer && changes.is_debit_normal() && !self.has(Rule::SeparateIssuers) {
-            return Err(Rejection::NotAnIssuer);
-        }
+        self.check_type(is_issuer, changes)?;
         Ok(AccountDescription {
             name: current.name.as_ref().or(changes.name.as_ref()).cloned(),
             kind: changes.kind.or(current.kind),
@@ -91,27 +103,66 @@ impl Ledger {
         })
     }
 
+    fn check_type(&self, is_issuer: bool, description: &AccountDescription) -> Result<(), Rejection> {
+        let is_allowed = is_issuer || !description.is_debit_normal() || self.has(Rule::SeparateIssuers);
+        if is_allowed { Ok(()) } else { Err(Rejection::NotAnIssuer) }
+    }
+
     /// Stores a description that [`Self::changed_description`] returned.
     pub(crate) fn set_description(&mut self, slot: Slot, description: AccountDescription, effects: &mut Effects) {
         let (account, described_at) = (self.accounts[slot].account.id, self.next_sequence());
-        let mut named_at = self.accounts[slot].profile.as_ref().map_or(Sequence(0), |profile| profile.named_at);
+        let mut named_at = self.accounts[slot].profile().map_or(Sequence(0), |profile| profile.named_at);
         if let Some(name) = description.name.as_ref().filter(|_| named_at == Sequence(0)) {
             named_at = described_at;
             self.index_name(name, slot);
         }
         let profile = Profile { description: description.clone(), named_at, described_at };
-        self.put_pieces(PieceKey::Profile(account), Some(&profile));
-        self.accounts[slot].set_profile(profile);
+        self.put_profile(slot, profile);
         self.emit(EventBody::AccountDescribed(Box::new(AccountDescribed { account, description })), effects);
     }
 
-    pub(crate) fn restore_profile(&mut self, account: AccountId, profile: Profile) -> Result<(), Rejection> {
-        let slot = self.known_account(account)?;
-        self.changed_description(None, self.accounts[slot].account.issuer, &profile.description)?;
-        if let Some(name) = &profile.description.name {
-            self.index_name(name, slot);
+    pub(crate) fn set_profile(&mut self, slot: Slot, profile: Profile, first_piece: Slot) {
+        let entry = &mut self.accounts[slot];
+        if profile.description.kind.is_some_and(AccountType::is_closable) {
+            self.names.closable.insert(slot);
+        } else {
+            self.names.closable.remove(&slot);
         }
-        self.accounts[slot].set_profile(profile);
+        entry.is_debit_normal = profile.description.is_debit_normal();
+        entry.profile = Some(Box::new(ProfileEntry { profile, first_piece }));
+    }
+
+    /// Returns the account's slot. Call [`Self::index_restored_names`] after the last profile.
+    pub(crate) fn restore_profile(
+        &mut self,
+        account: AccountId,
+        profile: Profile,
+        first_piece: Slot,
+    ) -> Result<Slot, Rejection> {
+        let slot = self.known_account(account)?;
+        if self.accounts[slot].profile.is_some() {
+            return Err(Rejection::AccountAlreadyNamed);
+        }
+        self.check_type(self.accounts[slot].account.issuer, &profile.description)?;
+        self.set_profile(slot, profile, first_piece);
+        Ok(slot)
+    }
+
+    /// Builds both indexes in bulk, which is faster than inserting each name and fills the tree's nodes.
+    pub(crate) fn index_restored_names(&mut self) -> Result<(), RestoreError> {
+        let named: Vec<_> =
+            (0..self.accounts.len()).filter_map(|slot| Some((self.name_in(slot)?.clone(), slot))).collect();
+        self.names.hashed = Index::with_capacity(self.accounts.seed(), named.len());
+        for batch in named.chunks(BATCH_NAMES) {
+            batch.iter().for_each(|(name, _)| _ = self.names.hashed.prefetch(name));
+            for (name, slot) in batch {
+                if self.slot_by_name(name).is_some() {
+                    return Err(restore_error(Table::Account, *slot, Rejection::AccountNameTaken.code()));
+                }
+                self.names.hashed.insert(name, *slot);
+            }
+        }
+        self.names.sorted = named.into_iter().collect();
         Ok(())
     }
 
@@ -127,7 +178,7 @@ impl Ledger {
 
     /// Returns the name of the account in this slot, if there is one.
     pub(crate) fn name_in(&self, slot: Slot) -> Option<&AccountName> {
-        self.accounts.get(slot)?.profile.as_ref()?.description.name.as_ref()
+        self.accounts.get(slot)?.profile()?.description.name.as_ref()
     }
 
     /// Returns the number of the account that a leg refers to. A number is returned whether or not the account exists.
@@ -159,13 +210,18 @@ impl Ledger {
     /// Returns an account's description, if it ever had one set.
     #[must_use]
     pub fn profile(&self, id: AccountId) -> Option<&Profile> {
-        self.accounts.find(id)?.profile.as_deref()
+        self.accounts.find(id)?.profile()
     }
 
     /// Returns an account's name, if it has one.
     #[must_use]
     pub fn account_name(&self, id: AccountId) -> Option<&AccountName> {
         self.profile(id)?.description.name.as_ref()
+    }
+
+    /// Returns the revenue, expense and equity accounts with their slots, from a slot on.
+    pub fn closable_accounts(&self, from: Slot) -> impl Iterator<Item = (Slot, &Account)> {
+        self.names.closable.range(from..).map(|slot| (*slot, &self.accounts[*slot].account))
     }
 
     /// Returns the accounts whose names are in a range, in name order.

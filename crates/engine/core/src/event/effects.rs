@@ -111,13 +111,22 @@ impl Effects {
     }
 
     /// Returns the sequence of the first event of the record at this index.
+    #[inline]
     pub(crate) fn sequence_of(&self, record: u32) -> Sequence {
         self.starts[record as usize].sequence
     }
 
     /// Returns all records, in order.
+    #[inline]
     pub fn records(&self) -> impl Iterator<Item = RecordView<'_>> {
         (0..self.starts.len()).map(|index| self.record(index))
+    }
+
+    /// Returns the sequence and the body of every event. This is faster than visiting each record.
+    #[inline]
+    pub fn bodies(&self) -> impl Iterator<Item = (Sequence, &EventBody)> {
+        let first = self.starts.first().map_or(0, |start| start.sequence.0);
+        (first..).map(Sequence).zip(self.events.iter().map(|event| &event.body))
     }
 
     /// Returns whether the postings sum to zero, as double entry requires. Each amount is multiplied by a weight that
@@ -164,6 +173,7 @@ impl Effects {
     }
 
     /// Starts a record and returns its index. Events pushed from now on belong to it.
+    #[inline]
     pub(crate) fn begin_record(&mut self, sequence: Sequence, stamp: Stamp, origin: Option<Origin>) -> u32 {
         self.starts.push(RecordStart {
             sequence,
@@ -193,11 +203,13 @@ impl Effects {
     }
 
     /// Adds a posting to the event that is pushed next.
+    #[inline]
     pub(crate) fn push_posting(&mut self, posting: Posting) {
         self.postings.push(posting);
     }
 
     /// Adds an event, with the postings pushed since the previous event.
+    #[inline]
     pub(crate) fn push_event(&mut self, body: EventBody) {
         self.events.push(Event { body, postings_end: self.postings.len() as u32 });
     }

@@ -162,6 +162,7 @@ impl Record {
 impl<'a> RecordView<'a> {
     /// Returns the number of events.
     #[must_use]
+    #[inline]
     pub fn event_count(&self) -> u64 {
         self.events.len() as u64
     }
@@ -174,6 +175,7 @@ impl<'a> RecordView<'a> {
     }
 
     /// Returns each event with its sequence and postings.
+    #[inline]
     pub fn events(self) -> impl Iterator<Item = (Sequence, &'a EventBody, &'a [Posting])> {
         let mut start = 0;
         self.events.iter().zip(self.sequence.0..).map(move |(event, sequence)| {
@@ -185,6 +187,7 @@ impl<'a> RecordView<'a> {
     }
 
     /// Returns the body of each event.
+    #[inline]
     pub fn bodies(self) -> impl DoubleEndedIterator<Item = &'a EventBody> {
         self.events.iter().map(|event| &event.body)
     }
@@ -227,6 +230,7 @@ impl<'a> RecordView<'a> {
 
     /// Returns all postings, in order.
     #[must_use]
+    #[inline]
     pub fn postings(&self) -> &'a [Posting] {
         self.postings
     }
@@ -299,6 +303,7 @@ impl RecordHead {
 
     /// Returns the sequence of the record's last event.
     #[must_use]
+    #[inline]
     pub fn last_sequence(&self) -> Sequence {
         Sequence(self.sequence.0 + u64::from(self.event_count) - 1)
     }

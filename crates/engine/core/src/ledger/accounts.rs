@@ -5,7 +5,7 @@ use super::balances::ACCOUNT_BALANCES;
 use super::pendings::ACCOUNT_PENDINGS;
 use super::records::{Account, Asset, Balance};
 use super::slots::{Keyed, List};
-use crate::accounting::Profile;
+use crate::accounting::{Profile, ProfileEntry};
 use crate::capture::BalanceKey;
 use crate::command::{Body, CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
 use crate::event::{Effects, EventBody, Outcome, RecordView};
@@ -29,7 +29,7 @@ pub struct AccountEntry {
     /// The pending transfers and legs that debit the account, oldest first.
     pub pendings: List<ACCOUNT_PENDINGS>,
     /// The account's name, type and metadata, if any was ever set.
-    pub profile: Option<Box<Profile>>,
+    pub profile: Option<Box<ProfileEntry>>,
     /// Whether the type is asset or expense. It is a copy, so that a payment does not load the profile.
     pub is_debit_normal: bool,
 }
@@ -47,10 +47,10 @@ impl AccountEntry {
         }
     }
 
-    /// Replaces the profile.
-    pub fn set_profile(&mut self, profile: Profile) {
-        self.is_debit_normal = profile.description.is_debit_normal();
-        self.profile = Some(Box::new(profile));
+    /// Returns the account's name, type and metadata, if any was ever set.
+    #[inline]
+    pub fn profile(&self) -> Option<&Profile> {
+        self.profile.as_ref().map(|entry| &entry.profile)
     }
 
     /// Returns whether a balance with these terms may be any amount below zero. See `accounting/funds.rs`.
@@ -171,7 +171,7 @@ impl Ledger {
         match set.state {
             AccountState::Active => {}
             AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen => {
-                self.cancel_all(slot, |_| true, CancelReason::AccountFrozen, effects);
+                self.cancel_all(slot, CancelReason::AccountFrozen, effects);
             }
             AccountState::Closed => {
                 let mut balances = self.accounts[slot].balances.iter(&self.balances.of_account);
@@ -182,8 +182,7 @@ impl Ledger {
                 if !balances.all(empty) {
                     return Err(Rejection::AccountNotEmpty);
                 }
-                let mut holds = self.pendings.involving(set.account, Sequence(0)..=self.sequence());
-                if self.has(Rule::WholeTransactions) && holds.next().is_some() {
+                if self.has(Rule::WholeTransactions) && self.pendings.involves(set.account) {
                     return Err(Rejection::AccountHasHolds);
                 }
             }
@@ -317,6 +316,7 @@ impl Ledger {
         self.accounts[owner].balances.push_back(&mut self.balances.of_account, slot);
         self.touch_new(Table::Balance, slot);
         self.undo.balance_added(owner);
+        self.index_location_balance(key.0, key.1);
         slot
     }
 }

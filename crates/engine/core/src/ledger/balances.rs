@@ -97,6 +97,11 @@ impl Balances {
         }
     }
 
+    /// See [`KeyedTable::reserve`].
+    pub(super) fn reserve(&mut self, records: usize) {
+        self.entries.0.reserve(records);
+    }
+
     /// Adds the per-asset entries for a new asset.
     pub fn add_asset(&mut self) {
         self.debts.push(0);

@@ -31,7 +31,7 @@ fn bit_position(slot: Slot) -> (usize, u64) {
 
 impl Frozen {
     /// The tables whose records can be frozen.
-    pub const TABLES: [Table; 8] = [
+    pub const TABLES: [Table; 9] = [
         Table::Account,
         Table::Balance,
         Table::Order,
@@ -40,6 +40,7 @@ impl Frozen {
         Table::Lot,
         Table::Piece,
         Table::Position,
+        Table::MarketPosition,
     ];
 
     /// Returns whether the record must be copied before it changes.

@@ -73,6 +73,7 @@ impl Ledger {
         self.check_market_controls()?;
         self.check_positions()?;
         self.check_archive()?;
+        self.check_administrators()?;
         let is_past = self.header.closed_through.is_none_or(|day| day < Day::of(self.header.time));
         ensure!(is_past, Header, HEADER_SLOT, "the last closed day has not ended yet");
         self.check_deadlines()
@@ -200,14 +201,20 @@ impl Ledger {
             let balance = &entry.balance;
             let reserved = balance.reserved;
             ensure!(i128::from(reserved.0) == held, Balance, slot, "{reserved} is reserved, but holds total {held}");
-            let is_unlimited = self
-                .accounts
-                .find(balance.account)
-                .is_some_and(|owner| owner.account.issuer || owner.is_unlimited(entry.may_issue, balance.credit_limit));
+            let is_unlimited = || {
+                self.accounts.find(balance.account).is_some_and(|owner| {
+                    owner.account.issuer || owner.is_unlimited(entry.may_issue, balance.credit_limit)
+                })
+            };
             let available = i128::from(balance.posted.0) - i128::from(reserved.0);
             let in_credit = available >= -i128::from(balance.credit_limit.0)
                 || self.lowest_overdraft(balance.account, balance.asset).is_some_and(|it| available >= it.0.into());
-            ensure!(is_unlimited || in_credit, Balance, slot, "available balance {available} exceeds the credit limit");
+            ensure!(
+                in_credit || is_unlimited(),
+                Balance,
+                slot,
+                "available balance {available} exceeds the credit limit"
+            );
             ensure!(balance.last_posting <= self.header.sequence, Balance, slot, "last posting is in the future");
             let any = balance.last_posting > Sequence(0);
             ensure!((balance.postings > 0) == any, Balance, slot, "last posting and posting count disagree");
@@ -249,8 +256,16 @@ impl Ledger {
         let state = entry.account.state;
         let may_trade = state == AccountState::Active;
         ensure!(may_trade || entry.orders.len() == 0, Account, slot, "account {id} is {state:?} but has open orders");
-        let is_empty = self.balances(id).all(|balance| (balance.posted, balance.reserved) == (Amount(0), Amount(0)));
-        ensure!(state != AccountState::Closed || is_empty, Account, slot, "closed account {id} has a nonzero balance");
+        let is_empty = || self.balances(id).all(|balance| (balance.posted, balance.reserved) == (Amount(0), Amount(0)));
+        ensure!(
+            state != AccountState::Closed || is_empty(),
+            Account,
+            slot,
+            "closed account {id} has a nonzero balance"
+        );
+        if entry.orders.head().is_none() && entry.pendings.head().is_none() {
+            return Ok(());
+        }
         let own_orders = self.orders(id).all(|order| order.account == id);
         ensure!(own_orders && self.orders(id).is_sorted_by_key(|order| order.id), Account, slot, "invalid order list");
         let own_pendings = self.pendings(id).all(|pending| pending.debit == id);

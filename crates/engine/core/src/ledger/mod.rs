@@ -17,6 +17,7 @@ pub(crate) mod persist;
 pub(crate) mod pieces;
 mod prefetch;
 mod query;
+mod record_source;
 pub mod records;
 mod rewind;
 pub(crate) mod slots;
@@ -52,7 +53,9 @@ use crate::rejection::Rejection;
 use crate::rules::LEVEL_FIRST;
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::trading::{Limits, MarketEntry, Orders, PeakSearches, Positions, ReachedStop, Schedule, TradingTerms};
+use crate::trading::{
+    Limits, MarketEntry, MarketPositions, Orders, PeakSearches, Positions, ReachedStop, Schedule, TradingTerms,
+};
 use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 
 pub(crate) use chain::PartFailure;
@@ -60,6 +63,7 @@ pub(crate) use deadlines::{Deadline, Due};
 pub use invariants::BrokenInvariant;
 pub(crate) use invariants::{broken, ensure};
 pub use query::Hold;
+pub use record_source::{RecordSource, Visitor};
 pub(crate) use undo_trail::{UndoTrail, UndoneEvent};
 
 /// The whole live state, in memory.
@@ -105,6 +109,7 @@ pub struct Ledger {
     pub(crate) limits: Limits,
     pub(crate) terms: TradingTerms,
     pub(crate) positions: Positions,
+    pub(crate) market_positions: MarketPositions,
     pub(crate) capture: Capture,
     pub(crate) gateway_sessions: GatewaySessions,
     archive: ArchiveState,
@@ -151,7 +156,7 @@ impl Ledger {
             fees_paid: BTreeSet::new(),
             orders: Orders::with_rows(std::iter::empty(), seed),
             pendings: Pendings::with_rows(std::iter::empty(), seed),
-            pieces: Pieces::default(),
+            pieces: Pieces::new(seed),
             production: Production::new(seed),
             access: Access::new(seed),
             caller: PrincipalId(0),
@@ -168,6 +173,7 @@ impl Ledger {
             limits: Limits::default(),
             terms: TradingTerms::default(),
             positions: Positions::new(seed),
+            market_positions: MarketPositions::new(seed),
             capture: Capture::default(),
             gateway_sessions: GatewaySessions::default(),
             archive: ArchiveState::default(),
@@ -270,6 +276,7 @@ impl Ledger {
             index += chain.len();
         }
         self.store_values();
+        self.add_queued_fills();
         history.applied(effects);
     }
 
@@ -403,6 +410,7 @@ impl Ledger {
     }
 
     /// Returns the sequence of the next event.
+    #[inline]
     pub(crate) fn next_sequence(&self) -> Sequence {
         self.header.sequence.plus(1)
     }
@@ -417,6 +425,7 @@ impl Ledger {
         }
     }
 
+    #[inline]
     pub(crate) fn begin_record(&self, stamp: Stamp, origin: Option<Origin>, effects: &mut Effects) -> u32 {
         effects.begin_record(self.next_sequence(), stamp, origin)
     }
@@ -434,6 +443,7 @@ impl Ledger {
     }
 }
 
+#[inline]
 fn origin_of(command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
     Origin { key: command.key(), fingerprint, by }
 }

@@ -46,8 +46,8 @@ pub struct Pendings {
     transfers: Index,
     /// The legs of each transaction, in order.
     transactions: BTreeMap<CommandId, Vec<Slot>>,
-    /// Each entry under both of its accounts, in order of creation.
-    by_account: BTreeMap<(AccountId, Sequence), Slot>,
+    /// Each entry under both of its accounts, by whether it credits the account and then in order of creation.
+    by_account: BTreeMap<(AccountId, bool, Sequence), Slot>,
     /// The total that is held for each credit account, unless it is zero.
     incoming: BTreeMap<(AccountId, AssetId), i128>,
 }
@@ -78,13 +78,20 @@ impl Pendings {
         self.transactions.get(&id).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns the slots of the entries that debit or credit an account, oldest first.
+    /// Returns whether any entry debits or credits an account.
+    pub fn involves(&self, account: AccountId) -> bool {
+        self.by_account.range((account, false, Sequence(0))..=(account, true, Sequence(u64::MAX))).next().is_some()
+    }
+
+    /// Returns the slots of the entries that credit an account, or of those that debit it, oldest first.
     pub fn involving(
         &self,
         account: AccountId,
+        credits: bool,
         created: RangeInclusive<Sequence>,
     ) -> impl DoubleEndedIterator<Item = Slot> {
-        let keys = (!created.is_empty()).then(|| (account, *created.start())..=(account, *created.end()));
+        let keys =
+            (!created.is_empty()).then(|| (account, credits, *created.start())..=(account, credits, *created.end()));
         keys.into_iter().flat_map(|keys| self.by_account.range(keys)).map(|(_, slot)| *slot)
     }
 
@@ -132,8 +139,8 @@ impl Pendings {
     }
 }
 
-fn account_keys(pending: &Pending) -> [(AccountId, Sequence); 2] {
-    [pending.debit, pending.credit].map(|account| (account, pending.sequence))
+fn account_keys(pending: &Pending) -> [(AccountId, bool, Sequence); 2] {
+    [(pending.debit, false, pending.sequence), (pending.credit, true, pending.sequence)]
 }
 
 impl Ledger {

@@ -5,19 +5,22 @@
 
 use super::accounts::AccountEntry;
 use super::pendings::{PendingEntry, Pendings};
-use super::pieces::Piece;
+use super::record_source::{RecordSource, SortedRecords, for_each_batch};
 use super::records::{Account, Asset, Balance, Header, Market, Order, Pending, ScheduledPhase, Stop};
 use super::{Deadline, Due, HEADER_SLOT, Ledger};
 use crate::codec::{Decode, Encode, Reader, optional};
 use crate::command::{Pricing, SetTradingLimits};
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::{HashSeed, Slot};
-use crate::trading::{Limits, OrderEntry, Orders, Position, Schedule};
+use crate::trading::{Limits, MarketPosition, OrderEntry, Orders, Position, Schedule};
 use crate::types::Quantity;
 use crate::{access, production};
 
 /// The format version of all records.
-const RECORD_VERSION: u8 = 1;
+pub(super) const RECORD_VERSION: u8 = 1;
+
+/// The tables that have records for every account. They are restored as they are read.
+const STREAMED: [Table; 3] = [Table::Account, Table::Balance, Table::Piece];
 
 impl Ledger {
     /// Appends the encoding of one record, which is [`Table::record_len`](crate::Table::record_len) bytes long. An
@@ -37,7 +40,8 @@ impl Ledger {
             Table::TradingLimits => put(self.limits.entries.get(slot), out),
             Table::Pending => put(self.pendings.entries.get(slot).map(|entry| &entry.pending), out),
             Table::Position => put(self.positions.entries.get(slot), out),
-            Table::Piece => put(self.pieces.entries.get(slot), out),
+            Table::MarketPosition => put(self.market_positions.entries.get(slot), out),
+            Table::Piece => self.encode_piece(slot, out),
             Table::Principal | Table::Grant | Table::Token => self.encode_access(key, out),
             _ => self.encode_production(key, out),
         }
@@ -65,9 +69,10 @@ impl Ledger {
             .chain(limits.map(in_table(Table::TradingLimits)))
             .chain(pendings.map(in_table(Table::Pending)))
             .chain(self.production_records())
-            .chain(self.pieces.entries.iter().map(|(slot, _)| slot).map(in_table(Table::Piece)))
+            .chain(self.pieces.slots().map(in_table(Table::Piece)))
             .chain(self.access_records())
             .chain((0..self.positions.entries.len()).map(in_table(Table::Position)))
+            .chain((0..self.market_positions.entries.len()).map(in_table(Table::MarketPosition)))
     }
 
     /// Rebuilds the state from its records, which may be in any order. Empty slots may be omitted. The header is
@@ -80,25 +85,38 @@ impl Ledger {
         records: impl Iterator<Item = (RecordKey, &'a [u8])>,
         seed: HashSeed,
     ) -> Result<Self, RestoreError> {
+        Self::restore_from(&mut SortedRecords::new(records.collect()), seed)
+    }
+
+    /// Like [`Self::restore`], with little more memory than the ledger itself uses.
+    ///
+    /// # Errors
+    /// Same as [`Self::restore`].
+    pub fn restore_from(source: &mut dyn RecordSource, seed: HashSeed) -> Result<Self, RestoreError> {
         let mut rows = Rows::default();
-        for (key, bytes) in records {
-            rows.read(key, bytes)?;
+        for table in Table::ALL.iter().filter(|table| !STREAMED.contains(table)) {
+            source.drain(*table, &mut |key, bytes| rows.read(key, bytes))?;
         }
         let mut ledger = Self::with_seed(seed);
         ledger.restore_header(rows.headers)?;
         ledger.restore_assets(rows.assets)?;
-        ledger.restore_accounts(rows.accounts)?;
+        ledger.accounts.reserve(source.count(Table::Account));
+        for_each_batch(source, Table::Account, |rows| ledger.restore_accounts(rows))?;
         ledger.restore_items(&mut rows.production)?;
-        ledger.restore_balances(rows.balances)?;
+        ledger.balances.reserve(source.count(Table::Balance));
+        for_each_batch(source, Table::Balance, |rows| ledger.restore_balances(rows))?;
         ledger.restore_markets(rows.markets)?;
         ledger.restore_schedule(rows.phases)?;
         ledger.restore_limits(rows.limits)?;
         ledger.restore_orders(rows.orders, seed)?;
         ledger.restore_stops(rows.stops)?;
         ledger.restore_pendings(rows.pendings, seed)?;
-        ledger.restore_pieces(rows.pieces)?;
+        ledger.restore_pieces(source)?;
         for (_, position) in dense(Table::Position, rows.positions)? {
             ledger.positions.entries.push(position);
+        }
+        for (_, position) in dense(Table::MarketPosition, rows.market_positions)? {
+            ledger.market_positions.entries.push(position);
         }
         while ledger.defer_expiry() {}
         ledger.restore_production(rows.production)?;
@@ -126,7 +144,9 @@ impl Ledger {
     }
 
     fn restore_accounts(&mut self, rows: Vec<(Slot, Account)>) -> Result<(), RestoreError> {
-        for (slot, account) in dense(Table::Account, rows)? {
+        rows.iter().for_each(|(_, account)| _ = self.accounts.prefetch(account.id));
+        for (slot, account) in rows {
+            check_no_gap(Table::Account, self.accounts.len(), slot)?;
             if self.accounts.slot(account.id).is_some() {
                 return Err(restore_error(Table::Account, slot, "duplicate account id"));
             }
@@ -138,7 +158,12 @@ impl Ledger {
     }
 
     fn restore_balances(&mut self, rows: Vec<(Slot, Balance)>) -> Result<(), RestoreError> {
-        for (slot, balance) in dense(Table::Balance, rows)? {
+        for (_, balance) in &rows {
+            self.accounts.prefetch(balance.account);
+            self.balances.entries.prefetch((balance.account, balance.asset));
+        }
+        for (slot, balance) in rows {
+            check_no_gap(Table::Balance, self.balances.entries.len(), slot)?;
             let owner = self.accounts.slot(balance.account);
             let (Some(owner), Some(asset)) = (owner, self.assets.slot(balance.asset)) else {
                 return Err(restore_error(Table::Balance, slot, "unknown account or asset"));
@@ -204,6 +229,7 @@ impl Ledger {
         entries.sort_unstable_by_key(|(_, entry)| entry.order.id);
         for (slot, entry) in &entries {
             self.accounts[entry.owner].orders.push_back(&mut self.orders.of_owner, *slot);
+            self.orders.lists.push(*slot, &entry.order);
             self.deadlines.extend(entry.deadline());
         }
         entries.sort_unstable_by_key(|(_, entry)| entry.order.priority);
@@ -288,20 +314,18 @@ pub fn restore_error(table: Table, slot: Slot, reason: impl Into<String>) -> Res
     RestoreError { key: RecordKey { table, slot }, reason: reason.into() }
 }
 
-/// The decoded records, grouped by table.
+/// The decoded records of the tables that are not [`STREAMED`].
 #[derive(Default)]
 struct Rows {
     headers: Vec<(Slot, Header)>,
     assets: Vec<(Slot, Asset)>,
-    accounts: Vec<(Slot, Account)>,
-    balances: Vec<(Slot, Balance)>,
     markets: Vec<(Slot, Market)>,
     orders: Vec<(Slot, Order)>,
     stops: Vec<(Slot, Stop)>,
     phases: Vec<(Slot, ScheduledPhase)>,
     limits: Vec<(Slot, SetTradingLimits)>,
     pendings: Vec<(Slot, Pending)>,
-    pieces: Vec<(Slot, Piece)>,
+    market_positions: Vec<(Slot, MarketPosition)>,
     positions: Vec<(Slot, Position)>,
     production: production::Rows,
     access: access::Rows,
@@ -312,8 +336,6 @@ impl Rows {
         match key.table {
             Table::Header => read_into(&mut self.headers, key, bytes),
             Table::Asset => read_into(&mut self.assets, key, bytes),
-            Table::Account => read_into(&mut self.accounts, key, bytes),
-            Table::Balance => read_into(&mut self.balances, key, bytes),
             Table::Market => read_into(&mut self.markets, key, bytes),
             Table::Order => read_into(&mut self.orders, key, bytes),
             Table::Stop => read_into(&mut self.stops, key, bytes),
@@ -321,7 +343,7 @@ impl Rows {
             Table::TradingLimits => read_into(&mut self.limits, key, bytes),
             Table::Pending => read_into(&mut self.pendings, key, bytes),
             Table::Position => read_into(&mut self.positions, key, bytes),
-            Table::Piece => read_into(&mut self.pieces, key, bytes),
+            Table::MarketPosition => read_into(&mut self.market_positions, key, bytes),
             Table::Principal | Table::Grant | Table::Token => self.access.read(key, bytes),
             _ => self.production.read(key, bytes),
         }
@@ -333,8 +355,8 @@ pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[
     if bytes.len() != table.record_len() {
         return Err(restore_error(table, slot, format!("invalid record length: {} bytes", bytes.len())));
     }
-    let is_zero = |bytes: &[u8]| bytes.iter().all(|&byte| byte == 0);
-    if is_zero(bytes) {
+    let is_zero = |bytes: &[u8]| bytes.iter().fold(0, |bits, byte| bits | byte) == 0;
+    if bytes[0] == 0 && is_zero(bytes) {
         return Ok(());
     }
     let (version, rest) = (bytes[0], &bytes[1..]);
@@ -365,10 +387,12 @@ pub fn in_order<T>(table: Table, mut rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, 
 /// Sorts the rows by slot, and fails on a duplicate or a gap.
 pub fn dense<T>(table: Table, rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
     let rows = in_order(table, rows)?;
-    match (0..).zip(&rows).find(|(expected, (slot, _))| expected != slot) {
-        Some((expected, _)) => Err(restore_error(table, expected, "record is missing")),
-        None => Ok(rows),
-    }
+    (0..).zip(&rows).try_for_each(|(expected, (slot, _))| check_no_gap(table, expected, *slot))?;
+    Ok(rows)
+}
+
+fn check_no_gap(table: Table, expected: Slot, slot: Slot) -> Result<(), RestoreError> {
+    if slot == expected { Ok(()) } else { Err(restore_error(table, expected, "record is missing")) }
 }
 
 #[cfg(test)]

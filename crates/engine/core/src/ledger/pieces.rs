@@ -3,20 +3,22 @@
 //! An item's details take from a few bytes to 10,000 bytes. Records sized for the maximum would make the state of a
 //! large catalogue 100 times larger. The encoded value is therefore split into pieces. Each piece is one record, which
 //! also holds the key of the whole value.
-
-use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
+//!
+//! Pieces stay in memory, so that they can be written at any time. Every named account has a profile, which usually fits in
+//! one piece. That first piece is encoded from the account when it is written.
 
 use super::Ledger;
-use super::persist::{in_order, restore_error};
+use super::persist::{RECORD_VERSION, restore_error};
+use super::record_source::{RecordSource, for_each_batch};
 use super::slots::Slab;
 use super::volumes::RetentionKey;
+use crate::accounting::Profile;
 use crate::capture::{BalanceKey, CaptureKey};
 use crate::codec::{Decode, Encode, optional, record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
 use crate::production::{BlockKey, OriginKey, ValueKey};
 use crate::state::{RestoreError, Table};
-use crate::table::Slot;
+use crate::table::{HashSeed, Index, Slot};
 use crate::trading::{ControlKey, TermsKey};
 use crate::types::{AccountId, AssetId, CommandId, PrefixId, PurchaseId, Sequence, WorkOrderId};
 
@@ -32,6 +34,12 @@ record! {
         pub index: u32,
         /// The piece's part of the encoded value.
         pub bytes: Vec<u8>,
+    }
+}
+
+impl Piece {
+    fn starts_profile(&self) -> bool {
+        matches!(self.of, PieceKey::Profile(_)) && self.index == 0
     }
 }
 
@@ -91,84 +99,186 @@ tagged! {
     }
 }
 
+/// A piece in memory.
+#[derive(Debug)]
+enum StoredPiece {
+    /// An encoded [`Piece`].
+    Encoded(Box<[u8]>),
+    /// The first piece of the profile of the account in this slot.
+    ProfileOf(Slot),
+}
+
 /// All stored pieces.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Pieces {
-    /// The stored records.
-    pub entries: Slab<Piece>,
-    /// The slot of each piece, by its value's key and its index.
-    slots: BTreeMap<(PieceKey, u32), Slot>,
-    /// A reusable buffer for encoding a value.
-    buffer: Vec<u8>,
+    entries: Slab<StoredPiece>,
+    /// The encoded pieces, by the encoding of their value's key and their index.
+    by_key: Index,
+    /// Reusable buffers for a value and for one of its pieces.
+    buffers: [Vec<u8>; 2],
+}
+
+impl Pieces {
+    pub fn new(seed: HashSeed) -> Self {
+        Self { entries: Slab::default(), by_key: Index::new(seed), buffers: Default::default() }
+    }
+
+    /// Returns the occupied slots.
+    pub fn slots(&self) -> impl Iterator<Item = Slot> {
+        self.entries.iter().map(|(slot, _)| slot)
+    }
+
+    fn encoded(&self, slot: Slot) -> &[u8] {
+        match &self.entries[slot] {
+            StoredPiece::Encoded(bytes) => bytes,
+            StoredPiece::ProfileOf(_) => unreachable!("the index has only encoded pieces"),
+        }
+    }
+
+    fn find(&self, key: &[u8]) -> Option<Slot> {
+        self.by_key.find(key, |slot| self.encoded(slot).starts_with(key))
+    }
+
+    fn restore(&mut self, slot: Slot, piece: &Piece) {
+        let mut key = Vec::new();
+        encode_key(piece.of, piece.index, &mut key);
+        self.by_key.insert(&key[..], slot);
+        self.entries.restore(slot, StoredPiece::Encoded(piece.to_bytes().into()));
+    }
+}
+
+/// Appends the first two fields of a [`Piece`].
+fn encode_key(of: PieceKey, index: u32, out: &mut Vec<u8>) {
+    of.encode(out);
+    index.encode(out);
+}
+
+fn read<V: Decode>(bytes: &[u8]) -> Result<V, String> {
+    V::from_bytes(bytes).map_err(|error| error.to_string())
 }
 
 impl Ledger {
     /// Stores a value, replacing the previous one. `None` deletes it.
     pub(crate) fn put_pieces(&mut self, of: PieceKey, value: Option<&impl Encode>) {
-        let mut encoded = std::mem::take(&mut self.pieces.buffer);
-        encoded.clear();
-        if let Some(value) = value {
-            optional::put_last(value, &mut encoded);
-        }
-        let mut count = 0;
-        for bytes in encoded.chunks(PIECE_BYTES) {
-            self.put_piece(of, count, bytes);
-            count += 1;
-        }
-        for index in count.. {
-            let Some(slot) = self.pieces.slots.remove(&(of, index)) else { break };
-            self.touch(Table::Piece, slot);
-            self.pieces.entries.remove(slot);
-        }
-        self.pieces.buffer = encoded;
+        self.put_pieces_from(0, of, &|out| value.into_iter().for_each(|value| optional::put_last(value, out)));
     }
 
-    /// Stores one piece. An existing piece is overwritten in place, because stock values change with every movement.
-    fn put_piece(&mut self, of: PieceKey, index: u32, bytes: &[u8]) {
-        match self.pieces.slots.entry((of, index)) {
-            Entry::Occupied(entry) => {
-                let slot = *entry.get();
-                if self.pieces.entries[slot].bytes != bytes {
+    /// Replaces an account's profile.
+    pub(crate) fn put_profile(&mut self, account: Slot, profile: Profile) {
+        let first_piece = self.accounts[account].profile.as_ref().map(|entry| entry.first_piece);
+        let first_piece = first_piece.inspect(|slot| self.touch(Table::Piece, *slot));
+        let first_piece = first_piece.unwrap_or_else(|| self.add_piece(StoredPiece::ProfileOf(account)));
+        self.put_pieces_from(1, PieceKey::Profile(self.accounts[account].account.id), &|out| profile.encode(out));
+        self.set_profile(account, profile, first_piece);
+    }
+
+    fn put_pieces_from(&mut self, first: u32, of: PieceKey, encode: &dyn Fn(&mut Vec<u8>)) {
+        let [mut value, mut piece] = std::mem::take(&mut self.pieces.buffers);
+        value.clear();
+        encode(&mut value);
+        let mut chunks = value.chunks(PIECE_BYTES).skip(first as usize);
+        for index in first.. {
+            piece.clear();
+            encode_key(of, index, &mut piece);
+            match (self.pieces.find(&piece), chunks.next()) {
+                (slot, Some(bytes)) => self.put_piece(slot, &mut piece, bytes),
+                (Some(slot), None) => {
                     self.touch(Table::Piece, slot);
-                    bytes.clone_into(&mut self.pieces.entries[slot].bytes);
+                    self.pieces.by_key.remove(&piece[..], slot);
+                    self.pieces.entries.remove(slot);
                 }
+                (None, None) => break,
             }
-            Entry::Vacant(entry) => {
-                let slot = *entry.insert(self.pieces.entries.insert(Piece { of, index, bytes: bytes.to_vec() }));
-                self.touch_new(Table::Piece, slot);
+        }
+        self.pieces.buffers = [value, piece];
+    }
+
+    /// Stores one piece. `piece` has its encoded key, and `slot` its previous version.
+    fn put_piece(&mut self, slot: Option<Slot>, piece: &mut Vec<u8>, bytes: &[u8]) {
+        let key_len = piece.len();
+        (bytes.len() as u32).encode(piece);
+        piece.extend_from_slice(bytes);
+        match slot {
+            Some(slot) if self.pieces.encoded(slot) == &piece[..] => {}
+            Some(slot) => {
+                self.touch(Table::Piece, slot);
+                self.pieces.entries[slot] = StoredPiece::Encoded(piece[..].into());
+            }
+            None => {
+                let slot = self.add_piece(StoredPiece::Encoded(piece[..].into()));
+                self.pieces.by_key.insert(&piece[..key_len], slot);
+            }
+        }
+    }
+
+    fn add_piece(&mut self, piece: StoredPiece) -> Slot {
+        let slot = self.pieces.entries.insert(piece);
+        self.touch_new(Table::Piece, slot);
+        slot
+    }
+
+    /// Appends the record of a piece, unless the slot is empty.
+    pub(super) fn encode_piece(&self, slot: Slot, out: &mut Vec<u8>) {
+        let Some(piece) = self.pieces.entries.get(slot) else { return };
+        out.push(RECORD_VERSION);
+        match piece {
+            StoredPiece::Encoded(bytes) => out.extend_from_slice(bytes),
+            StoredPiece::ProfileOf(account) => {
+                let entry = &self.accounts[*account];
+                let mut bytes = Vec::with_capacity(PIECE_BYTES);
+                entry.profile().expect("a profile is never removed").encode(&mut bytes);
+                bytes.truncate(PIECE_BYTES);
+                Piece { of: PieceKey::Profile(entry.account.id), index: 0, bytes }.encode(out);
             }
         }
     }
 
     /// Reassembles the values from their pieces. The accounts, markets and orders must have been restored.
-    pub(super) fn restore_pieces(&mut self, rows: Vec<(Slot, Piece)>) -> Result<(), RestoreError> {
-        let rows = in_order(Table::Piece, rows)?;
-        let mut by_key: Vec<&(Slot, Piece)> = rows.iter().collect();
-        by_key.sort_by_key(|(_, piece)| (piece.of, piece.index));
-        for pieces in by_key.chunk_by(|one, next| one.1.of == next.1.of) {
-            let (first, of) = (pieces[0].0, pieces[0].1.of);
+    pub(super) fn restore_pieces(&mut self, source: &mut dyn RecordSource) -> Result<(), RestoreError> {
+        let mut deferred = Vec::new();
+        for_each_batch(source, Table::Piece, |rows: Vec<(Slot, Piece)>| {
+            for (_, piece) in &rows {
+                if let PieceKey::Profile(account) = piece.of {
+                    self.accounts.prefetch(account);
+                }
+            }
+            for (slot, piece) in rows {
+                if piece.starts_profile() && piece.bytes.len() < PIECE_BYTES {
+                    self.restore_value(piece.of, slot, &piece.bytes)
+                        .map_err(|it| restore_error(Table::Piece, slot, it))?;
+                } else {
+                    deferred.push((slot, piece));
+                }
+            }
+            Ok(())
+        })?;
+        deferred.sort_unstable_by_key(|(_, piece)| (piece.of, piece.index));
+        for pieces in deferred.chunk_by(|one, next| one.1.of == next.1.of) {
+            let (first, Piece { of, .. }) = pieces[0];
             if !(0..).zip(pieces).all(|(index, (_, piece))| piece.index == index) {
                 return Err(restore_error(Table::Piece, first, "a piece of the same value is missing or duplicated"));
             }
             let bytes: Vec<u8> = pieces.iter().flat_map(|(_, piece)| &piece.bytes).copied().collect();
-            self.restore_value(of, &bytes).map_err(|reason| restore_error(Table::Piece, first, reason))?;
+            self.restore_value(of, first, &bytes).map_err(|reason| restore_error(Table::Piece, first, reason))?;
         }
-        self.pieces.slots = by_key.iter().map(|(slot, piece)| ((piece.of, piece.index), *slot)).collect();
-        self.pieces.entries = Slab::with_rows(rows.into_iter());
-        Ok(())
+        for (slot, piece) in deferred.into_iter().filter(|(_, piece)| !piece.starts_profile()) {
+            self.pieces.restore(slot, &piece);
+        }
+        self.pieces.entries.find_free_slots();
+        self.index_restored_names()
     }
 
-    fn restore_value(&mut self, of: PieceKey, bytes: &[u8]) -> Result<(), String> {
-        fn read<V: Decode>(bytes: &[u8]) -> Result<V, String> {
-            V::from_bytes(bytes).map_err(|error| error.to_string())
-        }
+    fn restore_value(&mut self, of: PieceKey, first_piece: Slot, bytes: &[u8]) -> Result<(), String> {
         let production = &mut self.production;
         match of {
             PieceKey::Details(asset) => _ = production.details.insert(asset, read(bytes)?),
             PieceKey::Policy(key) => _ = production.policies.insert(key, read(bytes)?),
             PieceKey::Capacity(key) => _ = production.capacities.insert(key, read(bytes)?),
             PieceKey::Deviations(order) => _ = production.deviations.insert(order, read(bytes)?),
-            PieceKey::Profile(account) => self.restore_profile(account, read(bytes)?).map_err(|it| it.code())?,
+            PieceKey::Profile(account) => {
+                let account = self.restore_profile(account, read(bytes)?, first_piece).map_err(|it| it.code())?;
+                self.pieces.entries.restore(first_piece, StoredPiece::ProfileOf(account));
+            }
             PieceKey::Prefix(id) => self.access.restore_prefix(id, read(bytes)?)?,
             PieceKey::Control(key) => self.restore_control_piece(key, bytes)?,
             PieceKey::Terms(key) => self.restore_terms_piece(key, bytes)?,

@@ -107,10 +107,16 @@ impl Ledger {
         // A linked chain runs as a unit, so `current` can jump past commands that never entered the pipeline. Skip
         // those commands.
         self.pipeline.next = if current == 0 { 0 } else { self.pipeline.next.max(current) };
-        let is_large = self.balances.entries.len() > BALANCES_MIN;
-        while is_large && self.pipeline.next <= current + STAGES * STAGE_DISTANCE {
+        let is_large = self.is_large();
+        while self.pipeline.next <= current + STAGES * STAGE_DISTANCE {
             let next = self.pipeline.next;
             self.pipeline.next += 1;
+            if let Some(command) = commands.get(next) {
+                history.prefetch(&command.key());
+            }
+            if !is_large {
+                continue;
+            }
             let at_stage = |steps: usize| {
                 let index = next.checked_sub(steps * STAGE_DISTANCE)?;
                 Some((index % RING_SIZE, commands.get(index)?))
@@ -120,7 +126,6 @@ impl Ledger {
                     Body::Transaction(new) => self.prefetch_leg_indexes(index, &new.legs),
                     _ => self.pipeline.hashes[index] = self.prefetch_indexes(command),
                 }
-                history.prefetch(&command.key());
             }
             if let Some((index, command)) = at_stage(1) {
                 match &command.body {
@@ -213,6 +218,31 @@ impl Ledger {
             }
         }
         hints.balances
+    }
+
+    /// Prefetches the records that a trade changes, so that their cache misses overlap. No earlier stage knows the maker.
+    #[inline]
+    pub(crate) fn prefetch_settlement(&self, market: Slot, accounts: [AccountId; 2]) {
+        let market = &self.markets[market].market;
+        let balances = &self.balances.entries;
+        if !self.is_large() {
+            return;
+        }
+        let positions = &self.positions.entries;
+        let hashes = accounts.map(|account| {
+            let base = (account, market.base);
+            [balances.prefetch(base), balances.prefetch((account, market.quote)), positions.prefetch(base)]
+        });
+        for [base, quote, position] in hashes {
+            balances.guess(base);
+            balances.guess(quote);
+            positions.guess(position);
+        }
+    }
+
+    #[inline]
+    fn is_large(&self) -> bool {
+        self.balances.entries.len() > BALANCES_MIN
     }
 
     fn prefetch_mark(&self, balance: Slot) {

@@ -106,6 +106,26 @@ impl Ledger {
         slots.map(|slot| &self.balances.entries[slot].balance)
     }
 
+    /// Returns an account's balances within a range of indexes of [`Self::balances`], walking from the nearer end.
+    #[must_use]
+    pub fn balances_between(&self, account: AccountId, indexes: std::ops::Range<usize>) -> Vec<&Balance> {
+        let list = self.accounts.find(account).map(|owner| owner.balances).unwrap_or_default();
+        let following = (list.len() as usize).saturating_sub(indexes.end);
+        if indexes.start <= following {
+            return self.balances(account).take(indexes.end).skip(indexes.start).collect();
+        }
+        let slots = list.iter_back(&self.balances.of_account).take((list.len() as usize).saturating_sub(indexes.start));
+        let mut balances: Vec<_> = slots.skip(following).map(|slot| &self.balances.entries[slot].balance).collect();
+        balances.reverse();
+        balances
+    }
+
+    /// Returns the number of an account's balances.
+    #[must_use]
+    pub fn account_balance_count(&self, account: AccountId) -> usize {
+        self.accounts.find(account).map_or(0, |owner| owner.balances.len() as usize)
+    }
+
     /// Returns the number of balances, which is the upper bound of the ranges for [`Self::balances_in`].
     #[must_use]
     pub fn balance_count(&self) -> u32 {
@@ -199,14 +219,15 @@ impl Ledger {
         self.pendings.slot(id).map(|slot| &self.pendings.entries[slot].pending)
     }
 
-    /// Returns the pending transfers and legs that debit or credit an account and were created within a range of
-    /// sequences, oldest first.
+    /// Returns the pending transfers and legs that credit an account, or those that debit it, and were created within
+    /// a range of sequences, oldest first.
     pub fn pendings_involving(
         &self,
         account: AccountId,
+        credits: bool,
         created: RangeInclusive<Sequence>,
     ) -> impl DoubleEndedIterator<Item = &Pending> {
-        self.pendings.involving(account, created).map(|slot| &self.pendings.entries[slot].pending)
+        self.pendings.involving(account, credits, created).map(|slot| &self.pendings.entries[slot].pending)
     }
 
     /// Returns the legs of the pending transaction with this id, in order. Returns nothing if there is none.

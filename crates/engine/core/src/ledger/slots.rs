@@ -43,6 +43,12 @@ impl<T: Keyed> KeyedTable<T> {
         Self { rows: Vec::new(), index: Index::new(seed) }
     }
 
+    /// Sizes the index of an empty table for this many records.
+    pub fn reserve(&mut self, records: usize) {
+        assert!(self.rows.is_empty(), "only an empty index is replaced");
+        self.index = Index::with_capacity(self.seed(), records);
+    }
+
     /// Returns the hash seed.
     pub fn seed(&self) -> HashSeed {
         self.index.seed()
@@ -150,15 +156,22 @@ impl<T> Slab<T> {
     /// Creates a slab with these records in these slots. The slots must be distinct.
     pub fn with_rows(rows: impl Iterator<Item = (Slot, T)>) -> Self {
         let mut slab = Self::default();
-        for (slot, row) in rows {
-            let row_index = slot as usize;
-            while row_index >= slab.rows.len() {
-                push(&mut slab.rows, None);
-            }
-            slab.rows[row_index] = Some(row);
-        }
-        slab.free = (0..slab.rows.len() as Slot).rev().filter(|&slot| slab.get(slot).is_none()).collect();
+        rows.for_each(|(slot, row)| slab.restore(slot, row));
+        slab.find_free_slots();
         slab
+    }
+
+    /// Puts a stored record in its slot. Call [`Self::find_free_slots`] after the last one.
+    pub fn restore(&mut self, slot: Slot, row: T) {
+        while slot as usize >= self.rows.len() {
+            push(&mut self.rows, None);
+        }
+        self.rows[slot as usize] = Some(row);
+    }
+
+    /// Lists the gaps between the restored records.
+    pub fn find_free_slots(&mut self) {
+        self.free = (0..self.places()).rev().filter(|&slot| self.get(slot).is_none()).collect();
     }
 
     /// Returns the record in this slot.

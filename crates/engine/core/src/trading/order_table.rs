@@ -10,9 +10,10 @@ use std::ops::{Deref, Index, IndexMut};
 
 use super::orders::OrderEntry;
 use crate::ledger::Ledger;
+use crate::ledger::records::Order;
 use crate::ledger::slots::Slab;
 use crate::table::Slot;
-use crate::types::{AssetId, MarketId, Side};
+use crate::types::{AccountId, AssetId, MarketId, Side};
 
 /// An account with fewer orders is scanned. Debug builds summarise nearly all accounts, so that tests cover both ways.
 const SUMMARY_ORDERS_MIN: u32 = if cfg!(debug_assertions) { 2 } else { 32 };
@@ -37,7 +38,7 @@ struct OrderFacts {
 #[derive(Debug, Default)]
 struct Summary {
     orders: BTreeMap<Slot, OrderFacts>,
-    by_market: BTreeSet<(MarketId, Side, Slot)>,
+    by_market: BTreeSet<(Side, MarketId, Slot)>,
     receives: BTreeMap<(AssetId, Side), i128>,
     /// The slots that may have changed since the last use.
     outdated: Vec<Slot>,
@@ -46,12 +47,12 @@ struct Summary {
 impl Summary {
     fn replace(&mut self, slot: Slot, new: Option<OrderFacts>) {
         if let Some(old) = self.orders.remove(&slot) {
-            self.by_market.remove(&(old.market, old.side, slot));
+            self.by_market.remove(&(old.side, old.market, slot));
             *self.receives.entry((old.received_asset, old.side)).or_default() -= old.receives;
         }
         if let Some(new) = new {
             self.orders.insert(slot, new);
-            self.by_market.insert((new.market, new.side, slot));
+            self.by_market.insert((new.side, new.market, slot));
             *self.receives.entry((new.received_asset, new.side)).or_default() += new.receives;
         }
     }
@@ -123,17 +124,42 @@ impl IndexMut<Slot> for OrderTable {
 }
 
 impl Ledger {
-    /// Returns the slots of an account's open orders on these sides of a market, in id order.
-    pub(super) fn orders_in_market(&self, owner: Slot, market: MarketId, sides: &[Side]) -> Vec<Slot> {
+    /// Returns an account's open orders on these sides of one market or of all, in id order. Returns `None` if there are
+    /// more than `limit`.
+    #[must_use]
+    pub fn selected_orders(
+        &self,
+        account: AccountId,
+        market: Option<MarketId>,
+        sides: &[Side],
+        limit: usize,
+    ) -> Option<Vec<&Order>> {
+        let slots = self.select_orders(self.accounts.slot(account)?, market, sides, limit)?;
+        Some(slots.into_iter().map(|slot| &self.orders.entries[slot].order).collect())
+    }
+
+    /// Like [`Self::selected_orders`], with slots.
+    pub(super) fn select_orders(
+        &self,
+        owner: Slot,
+        market: Option<MarketId>,
+        sides: &[Side],
+        limit: usize,
+    ) -> Option<Vec<Slot>> {
         let order = |slot: &Slot| &self.orders.entries[*slot].order;
+        let (first, last) = market.map_or((MarketId(0), MarketId(u32::MAX)), |market| (market, market));
         let summarised = self.read_summary(owner, |summary| {
-            let of_side = |&side| summary.by_market.range((market, side, 0)..=(market, side, Slot::MAX));
-            let mut slots: Vec<Slot> = sides.iter().flat_map(of_side).map(|(.., slot)| *slot).collect();
-            slots.sort_by_key(|slot| order(slot).id);
-            slots
+            let of_side = |&side| summary.by_market.range((side, first, 0)..=(side, last, Slot::MAX));
+            sides.iter().flat_map(of_side).map(|(.., slot)| *slot).take(limit.saturating_add(1)).collect()
         });
-        let is_selected = |slot: &Slot| order(slot).market == market && sides.contains(&order(slot).side);
-        summarised.unwrap_or_else(|| self.order_slots(owner).filter(is_selected).collect())
+        let is_selected =
+            |slot: &Slot| (first..=last).contains(&order(slot).market) && sides.contains(&order(slot).side);
+        let mut slots: Vec<Slot> = summarised.unwrap_or_else(|| self.order_slots(owner).filter(is_selected).collect());
+        if slots.len() > limit {
+            return None;
+        }
+        slots.sort_by_cached_key(|slot| order(slot).id);
+        Some(slots)
     }
 
     /// Returns how much of an asset an account's open orders on these sides would receive at their own prices.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::order_lists::OrderLists;
 use super::order_table::OrderTable;
 use crate::command::Pricing;
 use crate::ledger::records::{Order, Stop};
@@ -82,6 +83,8 @@ pub struct Orders {
     pub of_owner: Links<ACCOUNT_ORDERS>,
     /// The links of the per-price queues.
     pub of_level: Links<LEVEL_QUEUE>,
+    /// The lists by principal, and of day orders.
+    pub lists: OrderLists,
     /// The stop conditions of the orders that have one.
     pub stops: BTreeMap<Slot, Stop>,
     by_id: Index,
@@ -94,7 +97,15 @@ impl Orders {
         let (by_id, by_client_id) = (Index::new(seed), Index::new(seed));
         let entries = OrderTable::new(Slab::with_rows(rows));
         let (of_owner, of_level) = (Links::default(), Links::default());
-        let mut orders = Self { entries, of_owner, of_level, stops: BTreeMap::new(), by_id, by_client_id };
+        let mut orders = Self {
+            entries,
+            of_owner,
+            of_level,
+            lists: OrderLists::default(),
+            stops: BTreeMap::new(),
+            by_id,
+            by_client_id,
+        };
         for (slot, entry) in orders.entries.iter() {
             orders.by_id.insert(entry.order.id, slot);
             orders.by_client_id.insert((entry.order.account, entry.order.client_order_id), slot);
@@ -144,6 +155,7 @@ impl Orders {
         self.entries.prefetch(slot);
         self.of_owner.prefetch(slot);
         self.of_level.prefetch(slot);
+        self.lists.prefetch(slot);
     }
 
     /// Prefetches the other data that changes when the order in this slot is removed.

@@ -302,6 +302,12 @@ impl Ledger {
         }
     }
 
+    /// Returns the markets that have this base asset, oldest first.
+    pub fn markets_of(&self, base: AssetId) -> impl Iterator<Item = &crate::ledger::records::Market> {
+        let traded = self.assets.slot(base).and_then(|slot| self.positions.assets.get(slot as usize));
+        traded.into_iter().flat_map(|it| &it.markets).map(|slot| &self.markets[*slot].market)
+    }
+
     fn note_marks(&mut self, markets: impl IntoIterator<Item = Slot>) {
         for market in markets {
             if let Some(price) = self.markets[market].mark() {
@@ -374,6 +380,7 @@ impl Ledger {
     /// Applies a reported trade that is about to be posted. Returns whether it counts as a trade, and not as a transfer.
     pub(crate) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
         let at = self.next_sequence();
+        self.queue_reported_fills(terms);
         self.note_price(market, terms.price);
         if self.has(Rule::Positions) {
             let reported = &mut self.markets[market].reported;
@@ -395,6 +402,7 @@ impl Ledger {
         old: &SettledTrade,
         new: Option<&TradeTerms>,
     ) -> bool {
+        self.revise_market_positions(old, new);
         let (original, at) = (old.original, self.next_sequence());
         let reported = &mut self.markets[market].reported;
         if let Some(index) = reported.iter().position(|report| report.original == original) {
@@ -474,6 +482,11 @@ impl Ledger {
         self.touch_new(Table::Position, slot);
         self.undo.position_changed(slot, None);
         slot
+    }
+
+    pub(super) fn markets_of_base(&self, asset: AssetId) -> impl Iterator<Item = MarketId> {
+        let traded = self.assets.slot(asset).and_then(|slot| self.positions.assets.get(slot as usize));
+        traded.into_iter().flat_map(|traded| &traded.markets).map(|slot| self.markets[*slot].market.id)
     }
 
     fn whole_unit(&self, asset: Slot) -> u64 {
@@ -556,6 +569,12 @@ impl Ledger {
             ensure!(balance.is_some(), Position, slot, "has no balance");
             let key = (position.account, position.asset);
             ensure!(self.positions.entries.slot(key) == Some(slot), Position, slot, "duplicate position");
+        }
+        for (slot, position) in (0..).zip(self.market_positions.entries.iter()) {
+            let balance = self.market(position.market).and_then(|market| self.balance(position.account, market.base));
+            ensure!(balance.is_some(), MarketPosition, slot, "has no balance");
+            let indexed = self.market_positions.entries.slot((position.account, position.market));
+            ensure!(indexed == Some(slot), MarketPosition, slot, "duplicate position");
         }
         Ok(())
     }

@@ -39,6 +39,7 @@ impl Ledger {
         price: Price,
         effects: &mut Effects,
     ) -> u32 {
+        self.prefetch_settlement(market, [taker.order.account, self.orders.entries[maker_slot].order.account]);
         self.touch(Table::Order, maker_slot);
         self.touch(Table::Market, market);
         let may_pay_back = self.markets[market].fractions || self.markets[market].has_unit_fees([&taker.order; 2]);
@@ -66,6 +67,7 @@ impl Ledger {
         };
         self.settle(market, [&buyer, &seller], price, quantity, notional, effects);
         let lots = self.production.transit.moved_count();
+        self.queue_book_fills(&trade);
         self.emit(EventBody::Trade(trade), effects);
         let was_receipt = self.production.purchases.has_links()
             && self.receive_bought(bought_by, self.markets[market].market.base, quantity, effects);

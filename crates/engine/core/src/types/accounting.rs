@@ -28,8 +28,35 @@ impl AccountName {
     /// segment is empty or starts or ends with white space.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
-        // Validate in a single pass, because this is a hot path: each leg of a transaction can have two names. The
-        // start of the text counts as a separator.
+        (Self::is_plain(text.as_bytes()) || Self::is_valid(text)).then(|| Self(text.into()))
+    }
+
+    /// Recognizes most valid names eight bytes at a time, because every node decodes two names for each leg. These names
+    /// are ASCII without spaces, and too short to have too many segments.
+    #[inline]
+    fn is_plain(text: &[u8]) -> bool {
+        const ONES: u64 = u64::from_le_bytes([1; 8]);
+        const SEPARATOR: u8 = AccountName::SEPARATOR as u8;
+        // Sets the high bit of some byte if a byte is not graphic, or if two separators are adjacent.
+        let faults_in = |bytes: &[u8; 8]| {
+            let word = u64::from_le_bytes(*bytes);
+            let others = word ^ (ONES * u64::from(SEPARATOR));
+            let pairs = others | others >> 8 | 1 << 56;
+            word | word.wrapping_add(ONES) | word.wrapping_sub(ONES * u64::from(b'!')) | pairs.wrapping_sub(ONES)
+        };
+        let Some(last) = text.last_chunk().filter(|_| text.len() <= 2 * Self::SEGMENTS_MAX) else { return false };
+        let mut faults = faults_in(last);
+        let mut rest = text;
+        while let Some(word) = rest.first_chunk() {
+            faults |= faults_in(word);
+            // Words overlap, so that each pair of bytes is in one of them.
+            rest = &rest[7..];
+        }
+        faults & ONES << 7 == 0 && text[0] != SEPARATOR && last[7] != SEPARATOR
+    }
+
+    fn is_valid(text: &str) -> bool {
+        // The start of the text counts as a separator.
         let (mut previous, mut segments) = (Self::SEPARATOR, 1);
         let is_edge = |letter: char| letter != Self::SEPARATOR && !letter.is_whitespace();
         let mut fits = |letter: char| {
@@ -42,7 +69,7 @@ impl AccountName {
             }
         };
         let is_valid = text.len() <= Self::LEN_MAX && text.chars().all(&mut fits);
-        (is_valid && is_edge(previous) && segments <= Self::SEGMENTS_MAX).then(|| Self(text.into()))
+        is_valid && is_edge(previous) && segments <= Self::SEGMENTS_MAX
     }
 
     /// Returns the text.
@@ -67,8 +94,11 @@ impl Ord for AccountName {
     fn cmp(&self, other: &Self) -> Ordering {
         // The separator sorts before every other character.
         let rank = |byte: u8| if byte == Self::SEPARATOR as u8 { 0 } else { byte };
-        match self.0.bytes().zip(other.0.bytes()).find(|(mine, theirs)| mine != theirs) {
-            Some((mine, theirs)) => rank(mine).cmp(&rank(theirs)),
+        let [mine, theirs] = [self.0.as_bytes(), other.0.as_bytes()];
+        let words = mine.as_chunks::<8>().0.iter().zip(theirs.as_chunks().0);
+        let shared = 8 * words.take_while(|(mine, theirs)| mine == theirs).count();
+        match mine[shared..].iter().zip(&theirs[shared..]).find(|(mine, theirs)| mine != theirs) {
+            Some((mine, theirs)) => rank(*mine).cmp(&rank(*theirs)),
             None => self.0.len().cmp(&other.0.len()),
         }
     }
@@ -159,6 +189,12 @@ impl AccountType {
     pub const fn is_debit_normal(self) -> bool {
         matches!(self, Self::Asset | Self::Expense)
     }
+
+    /// Returns whether a closing entry may post to such an account.
+    #[must_use]
+    pub const fn is_closable(self) -> bool {
+        matches!(self, Self::Revenue | Self::Expense | Self::Equity)
+    }
 }
 
 record! {
@@ -174,7 +210,7 @@ record! {
 /// Application-defined entries with distinct keys. They are sorted by key, so a retry is identical even if the client
 /// lists them in another order.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Metadata(Vec<MetadataEntry>);
+pub struct Metadata(Box<[MetadataEntry]>);
 
 impl Metadata {
     /// The maximum number of entries.
@@ -192,7 +228,7 @@ impl Metadata {
         let is_valid = entries.len() <= Self::ENTRIES_MAX
             && entries.is_sorted_by(|one, next| one.key < next.key)
             && entries.first().is_none_or(|first| !first.key.as_str().is_empty());
-        is_valid.then_some(Self(entries))
+        is_valid.then(|| Self(entries.into()))
     }
 
     /// Returns the entries, in key order.
@@ -213,7 +249,8 @@ impl Metadata {
 
 impl Encode for Metadata {
     fn encode<O: Output>(&self, out: &mut O) {
-        self.0.encode(out);
+        (self.0.len() as u32).encode(out);
+        MetadataEntry::encode_all(&self.0, out);
     }
 }
 
@@ -228,6 +265,18 @@ impl Decode for Metadata {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_name_is_plain_exactly_if_it_is_valid_and_graphic() {
+        let parts = (0..=0xa1_u8).map(|code| char::from(code).to_string()).chain(["::".to_owned(), ":a:".to_owned()]);
+        for part in parts {
+            for (before, after) in (7..24).flat_map(|len| (0..=len).map(move |at| (at, len - at))) {
+                let text = format!("{}{part}{}", "a".repeat(before), "z".repeat(after));
+                let expected = AccountName::is_valid(&text) && text.bytes().all(|byte| byte.is_ascii_graphic());
+                assert_eq!(AccountName::is_plain(text.as_bytes()), expected, "{text:?}");
+            }
+        }
+    }
 
     fn name(text: &str) -> AccountName {
         AccountName::new(text).expect("valid name")

@@ -22,7 +22,9 @@ impl<const MAX: usize> Line<MAX> {
     /// Creates a line. Returns `None` if the text is too long or has control characters.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
-        let legal = text.len() <= Self::LEN_MAX && !text.chars().any(char::is_control);
+        // Without an early exit, the compiler checks many bytes at once.
+        let is_plain = || text.bytes().fold(true, |is_plain, byte| is_plain & (b' '..=b'~').contains(&byte));
+        let legal = text.len() <= Self::LEN_MAX && (is_plain() || !text.chars().any(char::is_control));
         legal.then(|| Self(text.into()))
     }
 

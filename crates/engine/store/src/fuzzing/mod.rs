@@ -104,8 +104,8 @@ pub fn snapshot(bytes: &[u8]) {
     both(bytes, checksums::chunked, |bytes| {
         let path = directory().join("one");
         let disk = disk_with(&path, bytes).disk();
-        if let Ok(contents) = snapshot::file::read(&disk, &path) {
-            let _ = restore(&contents.image, &path);
+        if let Ok(mut contents) = snapshot::file::read(&disk, &path) {
+            let _ = restore(&mut contents.image, &path);
         }
     });
 }
@@ -126,11 +126,11 @@ pub fn state_pages(bytes: &[u8]) {
         let mut image = Image::default();
         for page in split_pages(bytes) {
             let Ok(page) = Page::decode(page) else { return };
-            if image.load(page).is_err() {
+            if image.load(&page).is_err() {
                 return;
             }
         }
-        let _ = restore(&image, directory());
+        let _ = restore(&mut image, directory());
     });
 }
 
@@ -260,8 +260,8 @@ mod tests {
             (disk_with(&path, &seeds[0]).disk(), path)
         };
         let (disk, path) = file("one", seeds::snapshots());
-        let contents = snapshot::file::read(&disk, &path).expect("a snapshot");
-        restore(&contents.image, &path).expect("a ledger");
+        let mut contents = snapshot::file::read(&disk, &path).expect("a snapshot");
+        restore(&mut contents.image, &path).expect("a ledger");
         let run = seeds::RUN;
         let (disk, _) = file(&run.file_name(), seeds::index_runs());
         Run::open(&disk, directory(), run).and_then(|run| run.verify()).expect("a run");

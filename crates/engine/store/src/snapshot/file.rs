@@ -81,8 +81,8 @@ pub fn read(disk: &Disk, path: &Path) -> Result<Contents, StoreError> {
     let mut image = Image::default();
     let source = OnDisk::new(disk.open(path, Access::Read)?)?;
     let mut pages = Pages::open(&source)?;
-    while pages.next(|page| image.load(page))?.is_some() {}
-    pages.check(image.pages().count(), image.sums())?;
+    while pages.next(|page| image.load(&page))?.is_some() {}
+    pages.check(image.page_count(), image.sums())?;
     let Pages { header, chunks } = pages;
     Ok(Contents { header, image, bytes: chunks.len() })
 }
@@ -260,13 +260,13 @@ mod tests {
         assert_eq!((contents.header.cluster, &contents.header.checkpoint), (ClusterId(9), &checkpoint));
         assert_eq!(contents.bytes, bytes);
         assert_eq!(check(&Disk::real(), &path).expect("intact"), (contents.header.clone(), bytes));
-        assert!(contents.image.pages().eq(&pages));
+        assert!(contents.image.pages().eq(pages.iter().cloned()));
         let other = dir.path().join("other.snapshot");
         let header = copy_for_cluster(&Disk::real(), &path, &other, ClusterId(10)).expect("intact");
         assert_eq!(header, contents.header);
         let written = read(&Disk::real(), &other).expect("intact");
         assert_eq!((written.header.cluster, &written.header.checkpoint), (ClusterId(10), &checkpoint));
-        assert!(written.image.pages().eq(&pages));
+        assert!(written.image.pages().eq(pages.iter().cloned()));
 
         let good = std::fs::read(&path).expect("readable");
         for nth in 0..150 {

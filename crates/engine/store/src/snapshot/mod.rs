@@ -278,8 +278,7 @@ pub fn rename_cluster(disk: &Disk, directory: &Path, cluster: ClusterId) -> Resu
             Err(error) => return Err(error),
         };
         let unfinished = path.with_extension(UNFINISHED);
-        let pages = contents.image.into_pages();
-        let pages = (pages.len(), pages.into_iter().map(Ok));
+        let pages = (contents.image.page_count(), contents.image.pages().map(Ok));
         file::write(disk, &unfinished, cluster, &contents.header.checkpoint, pages)?.0.sync()?;
         file::check(disk, &unfinished)?;
         disk.rename(&unfinished, &path)?;

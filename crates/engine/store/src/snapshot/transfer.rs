@@ -176,7 +176,7 @@ impl Inbox {
             )));
         }
         self.file.sync()?;
-        let contents = file::read(&self.disk, self.file.path())?;
+        let mut contents = file::read(&self.disk, self.file.path())?;
         let checkpoint = contents.header.checkpoint;
         if contents.header.cluster != self.cluster {
             return Err(malformed(format!("the snapshot belongs to cluster {:032x}", contents.header.cluster.0)));
@@ -189,7 +189,7 @@ impl Inbox {
         if self.records.is_some_and(|(_, last)| last != checkpoint.sequence) {
             return Err(malformed("the journal records do not end at the snapshot's sequence".to_owned()));
         }
-        let ledger = restore(&contents.image, self.file.path())?;
+        let ledger = restore(&mut contents.image, self.file.path())?;
         if ledger.horizons() != checkpoint.horizons {
             return Err(malformed(
                 "the snapshot and its header disagree on which events are archived or which command ids have expired"
@@ -232,15 +232,15 @@ fn shipped(encoded: &[u8]) -> impl Iterator<Item = Result<Record, DecodeError>> 
     })
 }
 
-/// Builds a ledger from a verified image.
-pub(crate) fn restore(image: &Image, from: &Path) -> Result<Ledger, StoreError> {
+/// Builds a ledger from a verified image, and frees the image's pages on the way.
+pub(crate) fn restore(image: &mut Image, from: &Path) -> Result<Ledger, StoreError> {
     let seed = random_u128();
     let seed = HashSeed(seed as u64, (seed >> 64) as u64);
     if image.records().next().is_none() {
         return Ok(Ledger::with_seed(seed));
     }
     StoreError::check_level(stored_level(image.records()))?;
-    Ledger::restore(image.records(), seed).map_err(|error| StoreError::corrupt(from, 0, error.to_string()))
+    Ledger::restore_from(image, seed).map_err(|error| StoreError::corrupt(from, 0, error.to_string()))
 }
 
 fn malformed(reason: String) -> StoreError {

@@ -34,9 +34,10 @@ impl Ledger {
         step: impl Fn(&Self, &Leg, &AccountRef, SideHints) -> SideHints,
     ) {
         for (number, leg) in legs.iter().take(LEGS_MAX).enumerate() {
-            let [debit, credit] = self.pipeline.legs[index][number];
-            self.pipeline.legs[index][number] =
-                [step(self, leg, &leg.debit, debit), step(self, leg, &leg.credit, credit)];
+            for (side, account) in [&leg.debit, &leg.credit].into_iter().enumerate() {
+                self.pipeline.legs[index][number][side] =
+                    step(self, leg, account, self.pipeline.legs[index][number][side]);
+            }
         }
     }
 
@@ -71,7 +72,7 @@ impl Ledger {
     pub(super) fn prefetch_leg_profiles(&mut self, index: usize, legs: &[Leg]) {
         self.update_legs(index, legs, |ledger, leg, _, hints| {
             let Some(entry) = hints.account.and_then(|slot| ledger.accounts.get(slot)) else { return hints };
-            if let Some(profile) = &entry.profile {
+            if let Some(profile) = entry.profile() {
                 prefetch(&profile.description.name);
             }
             SideHints { hash: ledger.balances.entries.prefetch((entry.account.id, leg.asset)), ..hints }

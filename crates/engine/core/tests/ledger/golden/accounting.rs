@@ -250,7 +250,11 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
 
 /// Writes the pending legs that an account pays or receives, oldest first.
 pub fn holds(ledger: &Ledger, account: &str, names: &Names, out: &mut String) {
-    let mut legs = ledger.pendings_involving(names.account(account), Sequence(0)..=Sequence(u64::MAX)).peekable();
+    let on_side =
+        |credits| ledger.pendings_involving(names.account(account), credits, Sequence(0)..=Sequence(u64::MAX));
+    let mut legs: Vec<_> = [false, true].into_iter().flat_map(on_side).collect();
+    legs.sort_by_key(|leg| leg.sequence);
+    let mut legs = legs.into_iter().peekable();
     if legs.peek().is_none() {
         let _ = writeln!(out, "  none");
     }

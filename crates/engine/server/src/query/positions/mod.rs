@@ -1,17 +1,18 @@
 //! An account's positions by asset, which the state holds, and by market, now or at a past time.
 //!
-//! Positions by market are a fold over the account's trades, in which a cancelled trade is skipped and a correction replaces its
+//! The state also holds the current positions by market, unless they have revised trades or trades from before feature level 4.
+//! The others are a fold over the account's trades, in which a cancelled trade is skipped and a correction replaces its
 //! original. The fold leaves checkpoints in a cache. A query continues from the latest checkpoint that is valid for it,
 //! so after a cancellation it rereads only the trades since the last checkpoint before the cancelled trade.
 
-mod average_cost;
 #[cfg(test)]
 mod tests;
+mod valuation;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use self::average_cost::{Position, capped};
+use self::valuation::{capped, valued};
 use super::Queries;
 use super::trades::creation;
 use crate::errors::ApiError;
@@ -22,7 +23,7 @@ use crate::market::revisions::{Revisions, last_price};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::rules::POSITIONS_SINCE;
-use counterfoil_core::trading::AssetPosition;
+use counterfoil_core::trading::{AssetPosition, TradeTotals};
 use counterfoil_core::types::{AccountId, MarketId, Price, Sequence, Timestamp};
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::convert::request::{self, Consistency};
@@ -37,7 +38,7 @@ const EVENTS_WITHOUT_PERMIT_MAX: usize = 20_000;
 /// An account's positions after a prefix of its trade history.
 #[derive(Debug, Clone, Default)]
 struct Checkpoint {
-    positions: BTreeMap<MarketId, Position>,
+    positions: BTreeMap<MarketId, TradeTotals>,
     /// The length of the prefix.
     events: u64,
     /// The last event of the prefix, or a later one that precedes the account's next trade.
@@ -62,7 +63,7 @@ impl Default for PositionCache {
 }
 
 /// A position and, for a past time, its market's last price.
-type MarkedPosition = (MarketId, Position, Option<Price>);
+type MarkedPosition = (MarketId, TradeTotals, Option<Price>);
 
 /// A query for an account's positions.
 #[derive(Debug, Clone, Copy)]
@@ -128,7 +129,7 @@ impl PositionCache {
         }
         self.save(account, &state);
         let wanted = state.positions.iter().filter(|(id, _)| market.is_none_or(|market| market == **id));
-        let wanted = wanted.filter(|(_, position)| **position != Position::default());
+        let wanted = wanted.filter(|(_, position)| **position != TradeTotals::default());
         let past_price = |id| if is_past { last_price(reading, id, Sequence(1)..=last, last) } else { Ok(None) };
         let marked = wanted.map(|(id, position)| Ok((*id, *position, past_price(*id)?)));
         marked.collect::<Result<_, _>>().map(Some)
@@ -173,21 +174,33 @@ impl Queries {
             }
             return self.positions_by_asset(account, market, consistency).await;
         }
-        let exists = self.reads.inspect(consistency, move |ledger| creation(ledger, Some(account), market)).await?;
         let at_time = Some(Timestamp(req.at_time)).filter(|time| time.0 != 0);
-        let marked =
-            self.fold_trades(account, market, exists.value?, at_time, (exists.sequence, exists.sequence)).await?;
+        let inspect = move |ledger: &Ledger| {
+            let stored = if at_time.is_none() { ledger.trade_totals(account, market) } else { None };
+            creation(ledger, Some(account), market).map(|created| (created, stored, ledger.positions_upgraded_at()))
+        };
+        let state_read = self.reads.inspect(consistency, inspect).await?;
+        let (created, stored, upgraded_at) = state_read.value?;
+        let now = state_read.sequence;
+        let has_earlier_trades = match upgraded_at.filter(|_| stored.is_some()) {
+            Some(last) => !self.fold_trades(account, market, created, None, (last, now)).await?.is_empty(),
+            None => false,
+        };
+        let marked = match stored.filter(|_| !has_earlier_trades) {
+            Some(stored) => stored.into_iter().map(|(market, totals)| (market, totals, None)).collect(),
+            None => self.fold_trades(account, market, created, at_time, (now, now)).await?,
+        };
         // Assets and markets are never removed, and their scales never change.
         let value = move |ledger: &Ledger| {
             let valued = |&(id, position, past_price): &MarkedPosition| {
                 let price = if at_time.is_none() { ledger.mark_price(id) } else { past_price };
-                let valued = position.valued(id, price, ledger.notional_divisor(id)?);
+                let valued = valued(&position, id, price, ledger.notional_divisor(id)?);
                 Some(pb::MarketPosition { asset_id: ledger.market(id)?.base.0, ..valued })
             };
             marked.iter().filter_map(valued).collect()
         };
         let positions = self.reads.inspect(Consistency::Stale, value).await?.value;
-        Ok(pb::ListPositionsResponse { positions, position: Some(exists.position) })
+        Ok(pb::ListPositionsResponse { positions, position: Some(state_read.position) })
     }
 
     /// Reads the positions from the state. Only the trades from before feature level 4 come from the history.
@@ -210,7 +223,7 @@ impl Queries {
         let mut earlier = BTreeMap::new();
         if let Some(last) = upgraded_at {
             let folded = self.fold_trades(account, None, created, None, (last, state_read.sequence)).await?;
-            earlier.extend(folded.into_iter().map(|(market, position, _)| (market, position.totals())));
+            earlier.extend(folded.into_iter().map(|(market, position, _)| (market, position.into())));
         }
         let list = move |ledger: &Ledger| {
             let asset = market.and_then(|id| ledger.market(id)).map(|market| market.base);

@@ -23,7 +23,7 @@ async fn query(
     Some(
         marked
             .iter()
-            .map(|(id, position, price)| position.valued(*id, *price, 10_u64.pow(MARKETS[id.0 as usize - 1].1.into())))
+            .map(|(id, position, price)| valued(position, *id, *price, 10_u64.pow(MARKETS[id.0 as usize - 1].1.into())))
             .collect(),
     )
 }
@@ -87,6 +87,35 @@ async fn positions_match_the_trades_and_the_balances_now_and_in_the_past() {
 }
 
 #[tokio::test]
+async fn stored_positions_equal_the_fold_and_recover_from_revisions() {
+    let mut recoveries = 0;
+    for seed in 1..=3 {
+        let mut venue = Venue::new(seed);
+        let mut revised = std::collections::BTreeSet::new();
+        for _ in 0..300 {
+            venue.step();
+            let account = *venue.random.pick(&TRADERS);
+            let market = Some(venue.random.pick(&MARKETS).0).filter(|_| venue.random.chance(80));
+            let Some(stored) = venue.store.ledger().trade_totals(account, market) else {
+                revised.insert((account, market));
+                continue;
+            };
+            recoveries += u32::from(revised.remove(&(account, market)));
+            let last = venue.last();
+            let query = PositionQuery { account, market, first: Sequence(1), is_past: false, last, revised: last };
+            let folded =
+                venue.read(move |reading| cache(0).positions(reading, query, usize::MAX)).await.expect("no read limit");
+            assert_eq!(
+                stored,
+                folded.into_iter().map(|(id, totals, _)| (id, totals)).collect::<Vec<_>>(),
+                "seed {seed}"
+            );
+        }
+    }
+    assert!(recoveries >= 5, "{recoveries} recoveries");
+}
+
+#[tokio::test]
 async fn a_repeated_query_and_a_recent_cancellation_do_not_reread_the_history() {
     let (mut venue, cache, account) = (Venue::new(1), cache(10_000), TRADERS[0]);
     (0..300).for_each(|_| venue.step());
@@ -118,7 +147,7 @@ async fn archived_trades_are_read_once() {
 
 /// Returns the position after trades, each given by its signed quantity, price and notional.
 fn position_after(trades: &[(i64, u64, i64)], mark: u64, base_scale: u8) -> pb::MarketPosition {
-    let (mut position, market) = (Position::default(), MarketId(1));
+    let (mut position, market) = (TradeTotals::default(), MarketId(1));
     for &(quantity, price, notional) in trades {
         let (buyer, seller) = if quantity > 0 { (TRADERS[0], TRADERS[1]) } else { (TRADERS[1], TRADERS[0]) };
         let (price, quantity, notional) = (Price(price), Quantity(quantity.unsigned_abs()), Amount(notional));
@@ -126,7 +155,7 @@ fn position_after(trades: &[(i64, u64, i64)], mark: u64, base_scale: u8) -> pb::
         position
             .apply(TRADERS[0], &TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis: None });
     }
-    position.valued(market, Some(Price(mark)), 10_u64.pow(base_scale.into()))
+    valued(&position, market, Some(Price(mark)), 10_u64.pow(base_scale.into()))
 }
 
 #[test]
