@@ -167,6 +167,34 @@ fn assert_reports_of_a_period(books: &Books) {
 }
 
 #[test]
+fn an_income_statement_omits_an_unmarked_closing_entry() {
+    let books = Books::open();
+    for account in ["fees --type revenue", "rent --type expense", "owner --type equity"] {
+        books.text(&format!("account open {account}"));
+    }
+    let post = |legs: &str, date: &str| books.text(&format!("transaction create --leg {legs} --date {date}"));
+    let assert_income = |period: &str, income: &str| {
+        assert_shows(
+            &books.text(&format!("report income-statement {period}")),
+            &[&format!("(net income) SEK {income}")],
+        );
+    };
+    post("vault fees 100 SEK", "2023-03-01");
+    // The owner pays the rent, and later takes over a part of it.
+    post("rent owner 30 SEK", "2023-04-01");
+    post("owner rent 5 SEK", "2023-05-01");
+    post("vault fees 7 SEK", "2024-01-05");
+    post("fees owner 100 SEK --leg owner rent 25 SEK --key close", "2023-12-31");
+    assert_income("--from 2023-01-01 --through 2023-12-31", "75.00");
+    books.text("transaction reverse close --key reopen --date 2024-01-10");
+    assert_income("--from 2024-01-01", "7.00");
+    books.text("transfer create --debit fees --credit owner --asset SEK --amount 107");
+    assert_income("--from 2023-01-01", "82.00");
+    post("owner rent 25 SEK --metadata entry=ordinary", "2024-02-01");
+    assert_income("--from 2023-01-01", "107.00");
+}
+
+#[test]
 fn names_and_text_keys_work_for_transfers_orders_and_stock() {
     let books = Books::open();
     let create = "transfer create --debit club:ann --credit takings --asset SEK --amount 5 --pending";

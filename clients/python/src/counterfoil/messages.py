@@ -529,7 +529,8 @@ class Rejection(OpenEnum):
     UNKNOWN_DELIVERY = 165
     # The command refers to archived history. An archived trade cannot be cancelled or corrected. For a reversal, the
     # request may have needed too much archived data: retry with a new id, in a request with fewer reversals. For a
-    # disassembly, an undone completion or a return to a supplier, the history of the lots is lost.
+    # disassembly, an undone completion or a return to a supplier, the history of the lots is lost. An undo of stock
+    # also gets it if the original cost can no longer be read: receive or issue the goods instead.
     HISTORY_ARCHIVED = 170
     # The market has no calendar in the edit's time zone. If the market has a fixed schedule, the edit must specify the
     # zone.

@@ -6197,7 +6197,7 @@ export interface GetTrialBalanceRequestInput {
   /** Includes only the entries from this day on, so that each row is the net change in a period. */
   fromDate?: string;
   /** Includes only revenue and expense accounts. The net income in each asset is its total credit minus its total debit.
-   * An entry among revenue, expense and equity accounts does not count if it was created with the metadata `entry=closing-entry`. */
+   * Closing entries do not count: those that empty such accounts into equity, or that have the metadata `entry=closing-entry`. */
   incomeStatement?: boolean;
   /** Adds the value of stock, if the caller may read everything. Its rows have no account number, and are named after
    * the plant's id and a ValueAccount, such as "stock:1:inventory". */

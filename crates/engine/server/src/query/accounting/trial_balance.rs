@@ -32,7 +32,7 @@ use counterfoil_proto::convert::accounting::{date_text, name_prefix};
 use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
 use rows::{Layout, Report, Row};
-use scope::{Scope, Selection, StateCopy};
+use scope::{Scope, Selection, StateCopy, Types};
 use stock_value::ValueTotals;
 
 /// The maximum number of accounts for which backdated and postdated records are looked up per account. With more
@@ -82,8 +82,8 @@ impl Queries {
             }
             requested => self.history.read(move |reading| reading.end_of_transaction(requested)).await?,
         };
-        let selection =
-            Selection { asset: request::asset_id_or_all(req.asset_id), pinned, is_income: req.income_statement };
+        let types = if req.income_statement { Types::Income } else { Types::All };
+        let selection = Selection { asset: request::asset_id_or_all(req.asset_id), pinned, types };
         let key = ReportKey { scope: scope?, selection, last, period, is_effective, layout, has_stock_value };
         let report = self.report(&key).await?;
         let response = page_of(&report, &page, pinned, closed_through)?;
@@ -103,7 +103,11 @@ impl Queries {
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let StateCopy { balances, labels } = StateCopy::read(&self.reads, &key.scope, key.selection).await?;
         let values = if key.has_stock_value { ValueTotals::read(&self.reads).await? } else { ValueTotals::default() };
-        let closed = if key.selection.is_income { self.closing_totals(key).await? } else { closing::Totals::new() };
+        let closed = if key.selection.types == Types::Income {
+            closing::totals(self, key, &balances).await?
+        } else {
+            closing::Totals::new()
+        };
         let key = key.clone();
         let calculate = move |reading: &HistoryReader| {
             let mut amounts = amounts(reading, &balances, &key)?;
@@ -119,12 +123,6 @@ impl Queries {
             Ok(Arc::new(Report::of(rows.collect(), key.layout)?))
         };
         self.history.calculate(Some(permit), calculate).await
-    }
-
-    async fn closing_totals(&self, key: &ReportKey) -> Result<closing::Totals, ApiError> {
-        let ReportKey { last, period, is_effective, .. } = *key;
-        let read = move |reading: &HistoryReader| closing::marked_entries(reading, last, period, is_effective);
-        closing::totals(&self.reads, self.history.calculate(None, read).await?).await
     }
 }
 
@@ -271,7 +269,7 @@ mod tests {
             let layout = Layout { grouping: pb::Grouping::Account, depth: 1, include_zero: false };
             let key = ReportKey {
                 scope,
-                selection: Selection { asset: None, pinned: last, is_income: false },
+                selection: Selection { asset: None, pinned: last, types: Types::All },
                 last,
                 period: Period { from, through },
                 is_effective,

@@ -1,17 +1,21 @@
 //! Closing entries, which an income statement omits.
 //!
-//! They are marked by metadata when they are created. Their accounts alone do not identify them, because an expense that an
-//! owner pays also credits equity. Anyone can set metadata, so they must also stay among revenue, expense and equity accounts.
+//! A closing entry stays among revenue, expense and equity accounts. That alone does not identify it, because an expense
+//! that an owner pays also credits equity. It must also [empty its accounts](emptying), or be marked by metadata.
+
+mod emptying;
 
 use std::collections::{BTreeSet, HashMap};
 
+use super::ReportKey;
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, ReadFault, Scan};
-use crate::query::accounting::period::Period;
+use crate::query::Queries;
 use crate::query::accounting::reports::for_each_record;
 use crate::reads::Reads;
 use counterfoil_core::command::Scope;
 use counterfoil_core::event::EventBody;
+use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AccountType, AssetId, Day, Sequence};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::request::Consistency;
@@ -25,30 +29,34 @@ const ACCOUNTS_PER_READ: usize = 4_096;
 
 pub(super) type Totals = HashMap<(AccountId, AssetId), i128>;
 
-/// A marked entry, with its captures and reversals.
+/// A possible closing entry, with its captures and reversals.
 #[derive(Debug, Default)]
-pub(super) struct MarkedEntry {
+struct Entry {
     accounts: BTreeSet<AccountId>,
     /// The amounts that fall in the report's period.
     totals: Totals,
 }
 
-/// Returns the marked entries up to event `last`. A reversal may fall in a later period than its entry, so all are read.
-pub(super) fn marked_entries(
-    reading: &HistoryReader,
-    last: Sequence,
-    period: Period,
-    is_effective: bool,
-) -> Result<Vec<MarkedEntry>, ReadFault> {
-    let mut created = Vec::new();
+/// Returns what closing entries have posted in a report's period. `balances` are the report's.
+pub(super) async fn totals(queries: &Queries, key: &ReportKey, balances: &[Balance]) -> Result<Totals, ApiError> {
+    let unmarked = emptying::find(queries, key, balances).await?;
+    let key = key.clone();
+    let entries = queries.history.calculate(None, move |reading| read_entries(reading, unmarked, &key)).await?;
+    sum_closable(&queries.reads, entries).await
+}
+
+/// Reads the entries that start at the events `created`, and the marked ones. A reversal may fall in a later period than
+/// its entry, so all marked entries are read.
+fn read_entries(reading: &HistoryReader, mut created: Vec<Sequence>, key: &ReportKey) -> Result<Vec<Entry>, ReadFault> {
+    let ReportKey { last, period, is_effective, .. } = *key;
     let marked = HistoryKey::CommandMetadata(METADATA_VALUE.into());
     for_each_record(reading, Scan::forward(reading, marked, Sequence(1)..=last), |record| {
-        created.extend((is_marked(record) && starts_entry(record)).then_some(record.sequence));
+        created.extend((mark_of(record) == Some(METADATA_VALUE) && starts_entry(record)).then_some(record.sequence));
         Ok(())
     })?;
     let mut entries = Vec::new();
     for first in created {
-        let mut entry = MarkedEntry::default();
+        let mut entry = Entry::default();
         for record in records_of_entry(reading, first, last)? {
             let day = if is_effective { record.view().effective_date() } else { Day::of(record.stamp.time) };
             entry.accounts.extend(record.postings.iter().map(|posting| posting.account));
@@ -66,15 +74,11 @@ pub(super) fn marked_entries(
     Ok(entries)
 }
 
-/// Returns what the closing entries among the marked ones have posted to each balance.
-pub(super) async fn totals(reads: &Reads, mut entries: Vec<MarkedEntry>) -> Result<Totals, ApiError> {
+/// Sums the entries that stay among revenue, expense and equity accounts. Anyone can set metadata.
+async fn sum_closable(reads: &Reads, mut entries: Vec<Entry>) -> Result<Totals, ApiError> {
     let accounts: BTreeSet<AccountId> = entries.iter().flat_map(|entry| &entry.accounts).copied().collect();
-    let accounts = Vec::from_iter(accounts);
-    let mut closable = BTreeSet::new();
-    for chunk in accounts.chunks(ACCOUNTS_PER_READ).map(<[_]>::to_vec) {
-        let select = move |ledger: &Ledger| chunk.into_iter().filter(|id| is_closable(ledger, *id)).collect::<Vec<_>>();
-        closable.extend(reads.inspect(Consistency::Stale, select).await?.value);
-    }
+    let closable = look_up(reads, accounts, |ledger, id| closable_type(ledger, id).map(|_| id)).await?;
+    let closable = BTreeSet::from_iter(closable);
     entries.retain(|entry| entry.accounts.is_subset(&closable));
     let mut totals = Totals::new();
     for (balance, amount) in entries.into_iter().flat_map(|entry| entry.totals) {
@@ -83,18 +87,34 @@ pub(super) async fn totals(reads: &Reads, mut entries: Vec<MarkedEntry>) -> Resu
     Ok(totals)
 }
 
-fn is_closable(ledger: &Ledger, account: AccountId) -> bool {
-    let kind = ledger.profile(account).and_then(|profile| profile.description.kind);
-    matches!(kind, Some(AccountType::Revenue | AccountType::Expense | AccountType::Equity))
+/// Looks up each key in the state, in short reads.
+async fn look_up<K: Copy + Send + 'static, T: Send + 'static>(
+    reads: &Reads,
+    keys: BTreeSet<K>,
+    find: fn(&Ledger, K) -> Option<T>,
+) -> Result<Vec<T>, ApiError> {
+    let chunks: Vec<Vec<K>> = Vec::from_iter(keys).chunks(ACCOUNTS_PER_READ).map(<[K]>::to_vec).collect();
+    let mut found = Vec::new();
+    for chunk in chunks {
+        let select = move |ledger: &Ledger| chunk.into_iter().filter_map(|key| find(ledger, key)).collect::<Vec<_>>();
+        found.extend(reads.inspect(Consistency::Stale, select).await?.value);
+    }
+    Ok(found)
+}
+
+fn closable_type(ledger: &Ledger, account: AccountId) -> Option<AccountType> {
+    let kind = ledger.profile(account)?.description.kind;
+    kind.filter(|kind| kind.is_closable())
+}
+
+fn record_at(reading: &HistoryReader, event: Sequence) -> Result<Record, ReadFault> {
+    Ok(reading.records(event, 1, usize::MAX)?.pop().ok_or(ApiError::Faulty)?)
 }
 
 /// Returns the record that starts at an event, and those of the commands that capture, reverse or restore its entry.
 fn records_of_entry(reading: &HistoryReader, first: Sequence, last: Sequence) -> Result<Vec<Record>, ReadFault> {
-    let read = |event| -> Result<Record, ReadFault> {
-        Ok(reading.records(event, 1, usize::MAX)?.pop().ok_or(ApiError::Faulty)?)
-    };
     let mut records = Vec::new();
-    let mut queue = vec![read(first)?];
+    let mut queue = vec![record_at(reading, first)?];
     while let Some(earlier) = queue.pop() {
         let id = earlier.origin.ok_or(ApiError::Faulty)?.key.id;
         let histories = [
@@ -104,7 +124,7 @@ fn records_of_entry(reading: &HistoryReader, first: Sequence, last: Sequence) ->
             HistoryKey::ReversalsOf,
         ];
         for event in histories.into_iter().flat_map(|key| Scan::forward(reading, key(id), earlier.sequence..=last)) {
-            let record = read(event?)?;
+            let record = record_at(reading, event?)?;
             let is_own = record.origin.is_some_and(|origin| origin.key.scope == Scope::Transfer)
                 && record.view().reversed_transactions().next().is_none_or(|reversed| reversed == id)
                 && record.sequence > earlier.sequence
@@ -125,11 +145,7 @@ fn starts_entry(record: &Record) -> bool {
     is_new && !record.view().bodies().any(|it| matches!(it, EventBody::LegReversed(_) | EventBody::TransferReversed(_)))
 }
 
-fn is_marked(record: &Record) -> bool {
-    let Some(annotations) = record.view().annotations() else { return false };
-    annotations
-        .metadata
-        .entries()
-        .iter()
-        .any(|it| it.key.as_str() == METADATA_KEY && it.value.as_str() == METADATA_VALUE)
+fn mark_of(record: &Record) -> Option<&str> {
+    let mut entries = record.view().annotations()?.metadata.entries().iter();
+    entries.find(|it| it.key.as_str() == METADATA_KEY).map(|it| it.value.as_str())
 }

@@ -83,14 +83,26 @@ pub struct StateCopy {
 pub struct Selection {
     pub asset: Option<AssetId>,
     pub pinned: Sequence,
-    /// Whether only revenue and expense accounts are included.
-    pub is_income: bool,
+    pub types: Types,
+}
+
+/// A selection of account types.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Types {
+    All,
+    /// Revenue and expense.
+    Income,
+    Equity,
 }
 
 impl Selection {
     /// Returns whether accounts of this type are included.
     pub fn has_type(self, kind: Option<AccountType>) -> bool {
-        !self.is_income || matches!(kind, Some(AccountType::Revenue | AccountType::Expense))
+        match self.types {
+            Types::All => true,
+            Types::Income => matches!(kind, Some(AccountType::Revenue | AccountType::Expense)),
+            Types::Equity => kind == Some(AccountType::Equity),
+        }
     }
 }
 
@@ -99,6 +111,9 @@ impl StateCopy {
     pub async fn read(reads: &Reads, scope: &Scope, selection: Selection) -> Result<Self, ApiError> {
         let mut copy = Self::default();
         match scope {
+            Scope::Everything if selection.types != Types::All => {
+                copy.extend(reads, 0, move |chunk, ledger, from| chunk.add_closable(ledger, from, selection)).await?;
+            }
             Scope::Everything => {
                 // The name index yields the named accounts in report order, which makes the later sort cheap.
                 copy.extend(reads, Bound::Unbounded, move |chunk, ledger, from| {
@@ -163,6 +178,16 @@ impl StateCopy {
             if name_at(ledger, account.id, selection.pinned).is_some() {
                 self.add_account(ledger, account.id, selection);
             }
+        }
+        None
+    }
+
+    fn add_closable(&mut self, ledger: &Ledger, from: u32, selection: Selection) -> Option<u32> {
+        for (visited, (slot, account)) in ledger.closable_accounts(from).enumerate() {
+            if visited + self.balances.len() >= CHUNK_ITEMS {
+                return Some(slot);
+            }
+            self.add_account(ledger, account.id, selection);
         }
         None
     }
