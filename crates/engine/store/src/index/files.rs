@@ -11,6 +11,7 @@ use super::merge::Merge;
 use super::parts::Shared;
 use super::policy::Policy;
 use super::run_writer::RunWriter;
+use super::summary::{Summary, SummaryBuilder};
 use super::{IndexWriter, Memtable, RunName, Runs, lock};
 use crate::{Disk, StoreError};
 
@@ -21,6 +22,7 @@ pub struct IndexFiles {
     directory: PathBuf,
     shared: Arc<Shared>,
     merge: Option<Merge>,
+    summary: Option<SummaryBuilder>,
     /// Whether the last merge wrote a key run. Merges of full runs and of key runs take turns, so that neither starves.
     wrote_key_run: bool,
 }
@@ -30,7 +32,14 @@ impl IndexFiles {
     #[must_use]
     pub fn new(disk: &Disk, directory: &Path, writer: &IndexWriter) -> Self {
         let shared = Arc::clone(&writer.shared);
-        Self { disk: disk.clone(), directory: directory.to_owned(), shared, merge: None, wrote_key_run: false }
+        Self {
+            disk: disk.clone(),
+            directory: directory.to_owned(),
+            shared,
+            merge: None,
+            summary: None,
+            wrote_key_run: false,
+        }
     }
 
     /// Writes a frozen (read-only) memtable as a run, and replaces the memtable with that run in the index. Memtables
@@ -43,6 +52,7 @@ impl IndexFiles {
         let mut writer = RunWriter::create(&self.disk, &self.directory, name)?;
         table.for_each_sorted(|entry| writer.push(entry))?;
         let run = Arc::new(writer.finish()?);
+        self.summaries().iter().flatten().for_each(|summary| summary.add(table.command_keys()));
         let (mut retired, mut parts) = (lock(&self.shared.retired), self.shared.write());
         if parts.frozen.first().is_some_and(|oldest| std::ptr::eq(oldest.as_ref(), table)) {
             let runs = parts.runs.iter().cloned().chain([run]).collect();
@@ -63,6 +73,9 @@ impl IndexFiles {
     /// Returns an error if I/O fails or a run is corrupt.
     pub fn merge_step(&mut self, entries_max: usize) -> Result<bool, StoreError> {
         if self.merge.is_none() {
+            if self.summary_step(entries_max)? {
+                return Ok(true);
+            }
             self.merge = self.begin_merge()?;
         }
         self.delete_retired()?;
@@ -77,6 +90,36 @@ impl IndexFiles {
         Ok(true)
     }
 
+    /// Returns the summary in use, and the one that is being built.
+    fn summaries(&self) -> [Option<Arc<Summary>>; 2] {
+        let parts = self.shared.read();
+        [parts.summary.clone(), parts.next_summary.clone()]
+    }
+
+    /// Builds a part of a new summary, if one is due. Returns whether it did.
+    fn summary_step(&mut self, commands_max: usize) -> Result<bool, StoreError> {
+        if self.summary.is_none() {
+            self.summary = self.begin_summary();
+        }
+        let Some(builder) = &mut self.summary else { return Ok(false) };
+        if !builder.step(commands_max)? {
+            self.summary = None;
+            // If all runs were replaced in the meantime, there is no next summary.
+            let mut parts = self.shared.write();
+            parts.summary = parts.next_summary.take();
+        }
+        Ok(true)
+    }
+
+    fn begin_summary(&self) -> Option<SummaryBuilder> {
+        let (_, runs) = Some(self.policy()).filter(|(policy, _)| !policy.has_summary)?;
+        let bytes = Summary::bytes_for(&runs, self.shared.table_entries, self.shared.summary_bytes_max)?;
+        let summary = Arc::new(Summary::new(bytes));
+        let mut parts = self.shared.write();
+        parts.next_summary = Some(Arc::clone(&summary));
+        Some(SummaryBuilder::new(summary, parts.runs.to_vec()))
+    }
+
     /// Returns whether merging lags, so that it should not be throttled.
     #[must_use]
     pub fn is_behind(&self) -> bool {
@@ -86,7 +129,11 @@ impl IndexFiles {
 
     fn policy(&self) -> (Policy, Runs) {
         let parts = self.shared.read();
-        (Policy { horizons: parts.horizons, run_bytes_max: self.shared.run_bytes_max }, Arc::clone(&parts.runs))
+        let has_summary = parts.summary.as_ref().is_some_and(|summary| !summary.is_full());
+        (
+            Policy { has_summary, horizons: parts.horizons, run_bytes_max: self.shared.run_bytes_max },
+            Arc::clone(&parts.runs),
+        )
     }
 
     fn begin_merge(&self) -> Result<Option<Merge>, StoreError> {

@@ -356,9 +356,7 @@ impl IdSpans {
 
     /// Extends the ranges to include an encoded command key.
     pub fn add_bytes(&mut self, command_key: &[u8]) {
-        let (scope, rest) = command_key.split_at(1);
-        let id = rest.first_chunk().map(|id| CommandId(u128::from_be_bytes(*id)));
-        if let (Some(scope), Some(id)) = (Scope::from_number(scope[0]), id) {
+        if let Some(CommandKey { scope, id, .. }) = decode_command_key(command_key) {
             self.add(scope, id);
         }
     }
@@ -515,6 +513,16 @@ impl Entry {
 pub fn command_key_of(entry: &[u8]) -> Option<&[u8]> {
     let is_command = entry.len() == ENTRY_BYTES_MAX && entry[0] < HISTORY_KINDS;
     is_command.then(|| &entry[..KEY_BYTES_MAX])
+}
+
+/// Decodes the result of [`command_key_of`]. Returns `None` for an unknown scope.
+#[inline]
+#[must_use]
+pub fn decode_command_key(key: &[u8]) -> Option<CommandKey> {
+    let (scope, rest) = key.split_first()?;
+    let id = CommandId(u128::from_be_bytes(*rest.first_chunk()?));
+    let account = AccountId(u64::from_be_bytes(*rest.last_chunk()?));
+    Some(CommandKey { scope: Scope::from_number(*scope)?, account, id })
 }
 
 /// Returns the entry's key if the entry belongs to a history whose key is in a run's filter.

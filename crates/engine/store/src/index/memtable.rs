@@ -148,6 +148,7 @@ impl Memtable {
     }
 
     /// Adds a used command.
+    #[inline]
     pub fn note_command(&mut self, key: CommandKey, used: HistoryEntry) {
         let row = Slot::try_from(self.commands.len()).expect("a memtable is frozen long before this overflows");
         // Copy field by field. Copying the whole key would also read its padding with a load wider than the writes that
@@ -160,6 +161,7 @@ impl Memtable {
 
     /// Returns the newest use of a key at or before `until`.
     #[must_use]
+    #[inline]
     pub fn find(&self, key: &CommandKey, until: Sequence) -> Option<HistoryEntry> {
         if !self.ids.span(key) {
             return None;
@@ -177,6 +179,7 @@ impl Memtable {
     }
 
     /// Prefetches the hash index slot for this key.
+    #[inline]
     pub fn prefetch(&self, key: &CommandKey) {
         self.row_index.prefetch(*key);
     }
@@ -196,21 +199,18 @@ impl Memtable {
     /// # Errors
     /// Returns the first error from `take`.
     pub fn for_each_sorted<E>(&self, mut take: impl FnMut(&Entry) -> Result<(), E>) -> Result<(), E> {
-        let command = |row: &Slot| &self.commands[*row as usize];
-        let mut row_index: Vec<Slot> = (0..self.commands.len() as Slot).collect();
-        // Ids that increase over time are nearly sorted, which this sort algorithm exploits. It is also stable, so
-        // the uses of one key stay in sequence order.
-        row_index.sort_by_key(|row| {
-            let CommandKey { scope, id, account } = command(row).key;
-            (scope, id, account)
-        });
-        for Command { key, used } in row_index.iter().map(command) {
-            take(&Entry::used(key, *used))?;
+        let command_prefix = |it: &Command| u128::from(it.key.scope.number()) << 88 | it.key.id.0 >> 40;
+        for Command { key, used } in sorted(&self.commands, command_prefix, |it| (it.key.id, it.key.account)) {
+            take(&Entry::used(&key, used))?;
         }
-        for event in sorted(&self.events) {
+        for event in sorted(&self.events, |event| event.history.prefix(), |event| event.history) {
             take(&event.history.entry(self.first.plus(event.offset.into())))?;
         }
         Ok(())
+    }
+
+    pub(super) fn command_keys(&self) -> impl Iterator<Item = &CommandKey> {
+        self.commands.iter().map(|command| &command.key)
     }
 
     /// Returns the number of used commands.
@@ -220,18 +220,22 @@ impl Memtable {
     }
 }
 
-/// Sorts events by history, preserving the order within each history. First sorts one integer per event (a prefix of
-/// the history key, then the row number), which takes less than half the time of sorting the full keys. The prefix
-/// separates most histories. Events with equal prefixes are then sorted by the full key.
-fn sorted(events: &[Event]) -> Vec<Event> {
-    let numbered = events.iter().zip(0_u128..);
-    let mut ranks: Vec<u128> = numbered.map(|(event, row)| event.history.prefix() << Slot::BITS | row).collect();
-    ranks.sort_unstable();
-    // Another thread wrote the events, so expect cache misses. Copy the events in a loop that does nothing else, so
+/// Sorts rows by a 96-bit prefix of their keys and then by `key`, preserving the order of equal keys. First sorts one integer
+/// per row (the prefix, then the row number), which takes less than half the time of sorting the full keys.
+fn sorted<T: Copy, K: Ord>(rows: &[T], prefix: impl Fn(&T) -> u128, key: impl Fn(&T) -> K) -> Vec<T> {
+    let mut ranks: Vec<u128> = rows.iter().zip(0_u128..).map(|(it, row)| prefix(it) << Slot::BITS | row).collect();
+    // Ids that increase over time are nearly sorted, which only the stable sort exploits.
+    let descents = ranks.windows(2).filter(|pair| pair[0] > pair[1]).count();
+    if descents * descents < ranks.len() {
+        ranks.sort();
+    } else {
+        ranks.sort_unstable();
+    }
+    // Another thread wrote the rows, so expect cache misses. Copy the rows in a loop that does nothing else, so
     // that the CPU can overlap the misses.
-    let mut sorted: Vec<Event> = ranks.into_iter().map(|rank| events[rank as Slot as usize]).collect();
-    for alike in sorted.chunk_by_mut(|one, next| one.history.prefix() == next.history.prefix()) {
-        alike.sort_by_key(|event| event.history);
+    let mut sorted: Vec<T> = ranks.into_iter().map(|rank| rows[rank as Slot as usize]).collect();
+    for alike in sorted.chunk_by_mut(|one, next| prefix(one) == prefix(next)) {
+        alike.sort_by_key(&key);
     }
     sorted
 }

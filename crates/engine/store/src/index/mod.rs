@@ -41,6 +41,7 @@ mod run;
 mod run_file;
 mod run_writer;
 mod scan;
+mod summary;
 #[cfg(test)]
 mod tests;
 mod writer;

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGua
 use super::filter_cache::FilterCache;
 use super::key::{HashedKey, HistoryKey, IdSpans};
 use super::run_file::OPEN_RUNS_MAX;
+use super::summary::Summary;
 use super::{Memtable, Run, RunName, Runs, lock};
 use crate::StoreError;
 use crate::archive::Archive;
@@ -23,6 +24,8 @@ pub struct Shared {
     pub filters: Arc<FilterCache>,
     pub archive: Archive,
     pub run_bytes_max: u64,
+    pub summary_bytes_max: usize,
+    pub table_entries: usize,
 }
 
 /// The runs that are no longer live, and whose files have not been deleted yet.
@@ -41,6 +44,10 @@ pub struct Parts {
     pub frozen: Vec<Arc<Memtable>>,
     /// Runs, oldest first.
     pub runs: Runs,
+    /// The summary of all runs.
+    pub summary: Option<Arc<Summary>>,
+    /// The summary that is being built.
+    pub next_summary: Option<Arc<Summary>>,
     /// For each run, the id ranges of that run and all older runs combined.
     ids_upto: Vec<IdSpans>,
     /// The last event of the newest key run, or zero.
@@ -58,13 +65,22 @@ impl Shared {
             active: Memtable::new(after),
             frozen: Vec::new(),
             runs: Arc::default(),
+            summary: None,
+            next_summary: None,
             ids_upto: Vec::new(),
             key_runs_end: Sequence(0),
             horizons: Horizons::default(),
             filters: Arc::clone(&filters),
         };
-        let (archive, run_bytes_max) = (options.archive.clone(), options.index_run_bytes_max);
-        Self { parts: RwLock::new(parts), retired: Mutex::default(), filters, archive, run_bytes_max }
+        Self {
+            parts: RwLock::new(parts),
+            retired: Mutex::default(),
+            filters,
+            archive: options.archive.clone(),
+            run_bytes_max: options.index_run_bytes_max,
+            summary_bytes_max: options.filter_cache_bytes / 2,
+            table_entries: options.index_table_entries,
+        }
     }
 
     pub fn read(&self) -> RwLockReadGuard<'_, Parts> {
@@ -137,11 +153,32 @@ impl Parts {
         self.active.find(key, until).or_else(in_frozen)
     }
 
+    #[inline]
+    pub fn runs_may_have(&self, key: &CommandKey) -> bool {
+        self.runs_span(key) && self.summary.as_ref().is_none_or(|summary| summary.may_contain(key))
+    }
+
+    #[inline]
+    fn runs_span(&self, key: &CommandKey) -> bool {
+        self.ids_upto.last().is_some_and(|ids| ids.span(key))
+    }
+
+    /// Prefetches what [`Self::find`] reads for a new key.
+    #[inline]
+    pub fn prefetch(&self, key: &CommandKey) {
+        self.active.prefetch(key);
+        if let Some(summary) = self.summary.as_ref().filter(|_| self.runs_span(key)) {
+            summary.prefetch(key);
+            self.frozen.iter().for_each(|table| table.prefetch(key));
+        }
+    }
+
     /// Returns the newest use of a key.
+    #[inline]
     pub fn find(&self, key: &CommandKey) -> Result<Option<HistoryEntry>, StoreError> {
         let until = Sequence(u64::MAX);
         match self.find_in_memory(key, until) {
-            None if !self.ids_upto.last().is_some_and(|ids| ids.span(key)) => Ok(None),
+            None if !self.runs_may_have(key) => Ok(None),
             // Ids that increase only roughly can be within the range of the newest runs. Skip all the older runs.
             None => find_in_runs(&self.runs[self.ids_upto.partition_point(|ids| !ids.span(key))..], key, until),
             found => Ok(found),

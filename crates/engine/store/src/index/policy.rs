@@ -1,7 +1,7 @@
 //! Selects the next merge.
 //!
 //! **Levels.** Full runs of one level are merged into one run of the next level. If their id ranges overlap, the lookup
-//! of a new id must probe each run, so the level is merged after a few runs. If ids increase over time, that lookup
+//! of a new id must probe each run, so the level is merged after a few runs. If ids increase over time, or with a summary, that lookup
 //! probes no run, so the level is merged only after many runs. Key runs have no levels, and are grouped by size instead.
 //!
 //! **The size limit.** Consecutive runs are packed into *batches*, oldest first, each of which fits in one run of the
@@ -45,6 +45,8 @@ const EXPIRED_DIVISOR: u64 = 2;
 pub struct Policy {
     pub horizons: Horizons,
     pub run_bytes_max: u64,
+    /// Whether a [summary](super::summary) spares most lookups from probing the runs.
+    pub has_summary: bool,
 }
 
 /// A merge that is due.
@@ -57,7 +59,7 @@ pub struct MergePlan<'a> {
 impl Policy {
     /// Returns the next merge of full runs.
     pub fn full_run_merge<'a>(&self, runs: &'a [Arc<Run>]) -> Option<MergePlan<'a>> {
-        let inputs = self.due(self.recent(runs), |batch| crowded_level(batch, 1))?;
+        let inputs = self.due(self.recent(runs), |batch| self.crowded_level(batch, 1))?;
         let level = inputs.iter().map(|run| run.name().level).max()?;
         Some(MergePlan { inputs, output: RunName::merged(inputs[0].name().first, inputs.last()?.name().last, level) })
     }
@@ -81,7 +83,14 @@ impl Policy {
     /// Returns whether a level has at least [`LAG_FACTOR`] times the number of runs that triggers a merge. Runs that
     /// cannot be merged do not count.
     pub fn is_behind(&self, runs: &[Arc<Run>]) -> bool {
-        self.batches(self.recent(runs)).any(|batch| crowded_level(batch, LAG_FACTOR).is_some())
+        self.batches(self.recent(runs)).any(|batch| self.crowded_level(batch, LAG_FACTOR).is_some())
+    }
+
+    /// Returns the runs of the first level that is due for a merge, with both merge thresholds multiplied by `times`.
+    fn crowded_level<'a>(&self, runs: &'a [Arc<Run>], times: usize) -> Option<&'a [Arc<Run>]> {
+        let probed_max = if self.has_summary { MERGE_RUNS } else { PROBED_RUNS_MAX };
+        let mut levels = runs.chunk_by(|a, b| a.name().level == b.name().level);
+        levels.find(|level| is_crowded(level, times * MERGE_RUNS, times * probed_max))
     }
 
     /// Returns the full runs that start after the archive horizon.
@@ -128,12 +137,6 @@ impl Policy {
 fn is_crowded(runs: &[Arc<Run>], runs_max: usize, probed_max: usize) -> bool {
     let probed = runs.last().map(|newest| runs.iter().filter(|run| run.ids().overlap(newest.ids())).count());
     runs.len() >= runs_max || probed >= Some(probed_max)
-}
-
-/// Returns the runs of the first level that is due for a merge, with both merge thresholds multiplied by `times`.
-fn crowded_level(runs: &[Arc<Run>], times: usize) -> Option<&[Arc<Run>]> {
-    let mut levels = runs.chunk_by(|a, b| a.name().level == b.name().level);
-    levels.find(|level| is_crowded(level, times * MERGE_RUNS, times * PROBED_RUNS_MAX))
 }
 
 /// Returns the newest key runs if they are due for a merge. They start with the oldest run that is no larger than all

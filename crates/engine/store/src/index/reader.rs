@@ -56,8 +56,9 @@ impl IndexReader {
     fn find_local(&self, key: &CommandKey, until: Sequence) -> Result<(Option<HistoryEntry>, Sequence), StoreError> {
         let parts = self.shared.read();
         let (found, runs, first) = (parts.find_in_memory(key, until), Arc::clone(&parts.runs), parts.first());
+        let is_decided = found.is_some() || !parts.runs_may_have(key);
         drop(parts);
-        Ok((if found.is_some() { found } else { find_in_runs(&runs, key, until)? }, first))
+        Ok((if is_decided { found } else { find_in_runs(&runs, key, until)? }, first))
     }
 
     /// Returns up to `limit` events of a history in the given direction, starting at `from` inclusive.

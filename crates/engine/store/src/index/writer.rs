@@ -19,7 +19,6 @@ use counterfoil_core::{History, HistoryEntry};
 #[derive(Debug)]
 pub struct IndexWriter {
     pub(super) shared: Arc<Shared>,
-    table_entries: usize,
 }
 
 impl IndexWriter {
@@ -29,7 +28,7 @@ impl IndexWriter {
     pub fn open(runs: Vec<Run>, after: Sequence, options: &EngineOptions) -> Self {
         let shared = Shared::new(runs.last().map_or(after, |run| run.name().last), options);
         shared.write().set_runs(runs.into_iter().map(Arc::new).collect());
-        Self { shared: Arc::new(shared), table_entries: options.index_table_entries }
+        Self { shared: Arc::new(shared) }
     }
 
     /// Like [`Self::open`], for an index without an archive and with the default limits. A memtable is frozen at
@@ -66,6 +65,8 @@ impl IndexWriter {
         retired.incoming.clear();
         retired.runs.extend(parts.runs.iter().cloned());
         parts.frozen.clear();
+        parts.summary = None;
+        parts.next_summary = None;
         parts.active = Memtable::new(moved.last().map_or(after, |run| run.name().last));
         parts.set_runs(moved.into_iter().map(Arc::new).collect());
         Ok(())
@@ -98,7 +99,7 @@ impl IndexWriter {
     /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands. The caller
     /// must then pass the proposal's effects to [`IndexGuard::note`]. Readers block until the guard is dropped.
     pub fn index_guard(&mut self) -> IndexGuard<'_> {
-        IndexGuard { parts: self.shared.write(), table_entries: self.table_entries, fault: OnceCell::new() }
+        IndexGuard { parts: self.shared.write(), table_entries: self.shared.table_entries, fault: OnceCell::new() }
     }
 
     /// Adds the entries for one record. If this fills the memtable, returns the memtable for
@@ -106,7 +107,7 @@ impl IndexWriter {
     pub fn note_record(&mut self, record: RecordView<'_>) -> Option<Arc<Memtable>> {
         let mut parts = self.shared.write();
         parts.active.note(std::iter::once(record));
-        parts.freeze_at(self.table_entries)
+        parts.freeze_at(self.shared.table_entries)
     }
 
     /// Freezes the memtable unless it is empty, and returns it for
@@ -117,7 +118,7 @@ impl IndexWriter {
 
     /// Like [`Self::freeze`], if a restart would read much of the journal to rebuild the memtable.
     pub fn freeze_if_large(&mut self) -> Option<Arc<Memtable>> {
-        self.shared.write().freeze_at(self.table_entries.max(super::MEMTABLE_ENTRIES) / 16)
+        self.shared.write().freeze_at(self.shared.table_entries.max(super::MEMTABLE_ENTRIES) / 16)
     }
 }
 
@@ -188,7 +189,7 @@ impl History for IndexGuard<'_> {
     }
 
     fn prefetch(&self, key: &CommandKey) {
-        self.parts.active.prefetch(key);
+        self.parts.prefetch(key);
     }
 
     fn remember(&mut self, key: CommandKey, used: HistoryEntry) {

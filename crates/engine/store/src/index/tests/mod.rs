@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::*;
 use crate::Disk;
+use crate::options::EngineOptions;
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::command::{Scope, Transfer, TransferMode};
 use counterfoil_core::event::Effects;
@@ -117,10 +118,11 @@ fn entries_are_found_in_memory_in_runs_and_after_merges() {
 }
 
 #[test]
-fn runs_with_overlapping_ids_are_merged_early() {
-    let levels = |id: fn(u64) -> u128, tables: u64| {
+fn runs_with_overlapping_ids_are_merged_early_unless_they_have_a_summary() {
+    let levels = |id: fn(u64) -> u128, tables: u64, filter_cache_bytes| {
         let dir = tempfile::tempdir().expect("temp dir");
-        let mut writer = IndexWriter::new(Vec::new(), 300);
+        let options = EngineOptions { index_table_entries: 300, filter_cache_bytes, ..EngineOptions::default() };
+        let mut writer = IndexWriter::open(Vec::new(), Sequence(0), &options);
         let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
         for number in 1..=tables * 100 {
             let mut record = record(number);
@@ -132,10 +134,39 @@ fn runs_with_overlapping_ids_are_merged_early() {
     let rising = |number| u128::from(number);
     // Each run's id range overlaps that of the previous run.
     let anyhow = |number| u128::from(number % 100) << 64 | u128::from(number);
-    assert_eq!(levels(anyhow, 7), [0; 7]);
-    assert_eq!(levels(anyhow, 8), [1]);
-    assert_eq!(levels(rising, 31), [0; 31]);
-    assert_eq!(levels(rising, 32), [1]);
+    assert_eq!(levels(anyhow, 7, 0), [0; 7]);
+    assert_eq!(levels(anyhow, 8, 0), [1]);
+    assert_eq!(levels(anyhow, 31, 1 << 20), [0; 31]);
+    assert_eq!(levels(anyhow, 32, 1 << 20), [1]);
+    assert_eq!(levels(rising, 31, 0), [0; 31]);
+    assert_eq!(levels(rising, 32, 0), [1]);
+}
+
+#[test]
+fn every_id_is_found_while_summaries_are_built_and_replaced() {
+    let dir = tempfile::tempdir().expect("temp dir");
+    let mut writer = IndexWriter::new(Vec::new(), 9);
+    let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
+    let key_of = |number| run::tests::command(number).0;
+    let mut summaries = Vec::new();
+    for number in 1..=1_200 {
+        let mut record = record(number);
+        record.origin.as_mut().expect("the record has a command").key = key_of(number);
+        if let Some(full) = writer.note_record(record.view()) {
+            files.write_table(&full).expect("written");
+        }
+        files.merge_step(50).expect("merged");
+        let parts = writer.shared.read();
+        summaries.extend(parts.summary.clone());
+        let written = parts.runs.last().map_or(0, |run| run.name().last.0);
+        assert!((1..=written).all(|old| parts.runs_may_have(&key_of(old))), "after {number}");
+    }
+    summaries.dedup_by_key(|summary| Arc::as_ptr(summary));
+    assert_eq!(summaries.len(), 2);
+    let other = tempfile::tempdir().expect("temp dir");
+    let run = Arc::into_inner(run::tests::write(other.path(), 1_300).0).expect("the only reference");
+    writer.replace_runs(&Disk::real(), dir.path(), vec![run], Sequence(0)).expect("moved");
+    assert!((1_201..=1_300).all(|number| writer.index_guard().find(&key_of(number)).is_some()));
 }
 
 #[test]
