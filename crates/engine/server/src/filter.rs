@@ -1,13 +1,13 @@
 //! Record filters for `Watch` streams.
 
 use crate::limits::FILTER_IDS_MAX;
-use counterfoil_core::event::{EventBody, Origin, Posting, Record};
+use counterfoil_core::event::{EventBody, Origin, Posting, Record, RecordView};
 use counterfoil_core::types::{AccountId, AssetId, MarketId};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 
 /// Something that a record concerns.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Subject {
     /// Every record has this subject.
     Any,
@@ -18,8 +18,8 @@ pub enum Subject {
 
 impl Subject {
     /// Calls `note` at least once with each subject of a record.
-    pub fn for_each_of(record: &Record, note: impl FnMut(Self)) {
-        Self::for_each(record.origin, record.postings.iter(), record.events.iter().map(|event| &event.body), note);
+    pub fn for_each_of(record: RecordView<'_>, note: impl FnMut(Self)) {
+        Self::for_each(record.origin, record.postings().iter(), record.bodies(), note);
     }
 
     fn for_each<'a, 'b>(

@@ -18,6 +18,7 @@ use crate::archive::Archive;
 use crate::candles::RecentCandles;
 use crate::checkpoint::Checkpoint;
 use crate::digests::{Digests, HashWork, Schedule};
+use crate::effects_tap::AppliedEffects;
 use crate::history::StoredHistory;
 use crate::image::PAGE_BYTES_MAX;
 use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter, Run};
@@ -78,6 +79,8 @@ pub struct Readers {
     pub candles: RecentCandles,
     /// Where orders have recently changed.
     pub order_changes: RecentOrderChanges,
+    /// The effects of the newest proposals.
+    pub effects: AppliedEffects,
     /// The forks of the history.
     pub timelines: Timelines,
 }
@@ -187,6 +190,7 @@ impl Engine {
                 index: index.reader(),
                 candles: RecentCandles::new(ledger.sequence()),
                 order_changes: RecentOrderChanges::new(ledger.sequence()),
+                effects: AppliedEffects::default(),
                 timelines: Timelines::default(),
             },
             pruner: Pruner::new(&journal, index.reader(), &snapshots, &persister.state.last),
@@ -263,6 +267,7 @@ impl Engine {
         if self.effects.len() >= EFFECTS_POOL_SIZE {
             self.effects.pop_front();
         }
+        self.readers.effects.offer(&effects);
         self.effects.push_back(Arc::clone(&effects));
         Ok(effects)
     }

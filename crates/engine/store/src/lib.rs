@@ -18,6 +18,7 @@ pub mod checkpoint;
 mod chunked;
 pub mod digests;
 mod dry_run;
+pub mod effects_tap;
 pub mod engine;
 pub mod error;
 pub mod fencing;

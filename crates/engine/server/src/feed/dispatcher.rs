@@ -1,8 +1,10 @@
-//! Decodes each new record once, and wakes only the streams that it concerns.
+//! Wakes only the streams that a new record concerns, and copies the record once for all of them.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::cell::LazyCell;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex};
 
+use foldhash::fast::RandomState;
 use tokio::sync::{Notify, watch};
 use tokio_util::task::AbortOnDropHandle;
 
@@ -10,8 +12,10 @@ use super::journal::JournalTail;
 use crate::filter::Subject;
 use crate::limits::PROGRESS_INTERVAL;
 use counterfoil_core::Record;
+use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::{self as machine, Instant};
+use counterfoil_store::effects_tap::EffectsTap;
 
 /// A subscription ends if this many events of earlier steps are still in its inbox when another arrives.
 pub(super) const UNREAD_EVENTS_MAX: usize = 1 << 12;
@@ -28,7 +32,7 @@ pub struct Dispatcher {
 #[derive(Debug, Default)]
 struct Routes {
     inboxes: BTreeMap<u64, Inbox>,
-    by_subject: BTreeMap<Subject, BTreeSet<u64>>,
+    by_subject: HashMap<Subject, BTreeSet<u64>, RandomState>,
     last_id: u64,
     newest: Option<Arc<Record>>,
 }
@@ -59,15 +63,22 @@ impl Inbox {
 }
 
 impl Routes {
-    fn dispatch(&mut self, records: &[Arc<Record>]) {
-        for record in records {
+    /// Routes the records of the step that starts at event `step`, and returns the event that follows them.
+    fn dispatch<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>>, step: Sequence) -> Sequence {
+        let mut records = records.filter(|record| record.last_sequence() >= step).peekable();
+        loop {
+            let record = records.next().expect("a step has a record");
+            let copy = LazyCell::new(|| Arc::new(record.to_record()));
             Subject::for_each_of(record, |subject| {
                 for id in self.by_subject.get(&subject).into_iter().flatten() {
-                    self.inboxes.get_mut(id).expect("a route has an inbox").push(record, records[0].sequence);
+                    self.inboxes.get_mut(id).expect("a route has an inbox").push(&copy, step);
                 }
             });
+            if records.peek().is_none() {
+                self.newest = Some(Arc::clone(&copy));
+                return record.last_sequence().plus(1);
+            }
         }
-        self.newest = records.last().cloned();
     }
 
     fn inbox(&mut self, id: u64) -> &mut Inbox {
@@ -76,15 +87,21 @@ impl Routes {
 }
 
 impl Dispatcher {
-    pub fn start(mut journal: JournalTail) -> Self {
+    pub fn start(mut journal: JournalTail, tap: EffectsTap) -> Self {
         let routes = Arc::<Mutex<Routes>>::default();
         let shared = Arc::clone(&routes);
         let (dispatched, position) = watch::channel(journal.next);
         let task = tokio::spawn(async move {
             // After an error, each stream reads the journal and reports its own.
-            while let Ok(records) = journal.next().await {
+            while let Ok(published) = journal.wait().await {
+                let step = journal.next;
+                let applied = tap.take(step..=published);
+                let read = if applied.is_empty() { journal.next().await } else { Ok(Vec::new()) };
+                let Ok(read) = read else { break };
+                let records =
+                    applied.iter().flat_map(|effects| effects.records()).chain(read.iter().map(|it| it.view()));
                 let mut routes = machine::lock(&shared);
-                routes.dispatch(&records);
+                journal.next = routes.dispatch(records, step);
                 dispatched.send_replace(journal.next);
             }
         });

@@ -60,8 +60,7 @@ impl JournalTail {
     pub async fn next(&mut self) -> Result<Vec<Arc<Record>>, ApiError> {
         loop {
             let from = self.next;
-            let published = self.published.wait_for(|published| published.sequence >= from);
-            let to = published.await.map_err(|_| ApiError::ShuttingDown)?.sequence;
+            let to = self.wait().await?;
             let (bytes, is_near) = (self.step_bytes, to.0 - from.0 < INLINE_EVENTS_MAX);
             let shortcut = self.shortcut.clone().filter(|_| to.0 - from.0 >= SHORTCUT_EVENTS_MIN);
             let read = move |reading: &HistoryReader| {
@@ -83,6 +82,12 @@ impl JournalTail {
                 return Ok(records.into_iter().map(Arc::new).collect());
             }
         }
+    }
+
+    /// Waits until the next event is published, and returns the last published one.
+    pub async fn wait(&mut self) -> Result<Sequence, ApiError> {
+        let published = self.published.wait_for(|published| published.sequence >= self.next);
+        Ok(published.await.map_err(|_| ApiError::ShuttingDown)?.sequence)
     }
 
     /// Returns the event that follows the last published one.

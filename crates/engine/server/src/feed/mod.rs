@@ -1,7 +1,7 @@
 //! The records of a stream, in order and without gaps.
 //!
 //! A stream that is behind reads the [`journal`] itself. One that has caught up subscribes to the [`dispatcher`], which
-//! decodes each record once for all streams. A stream that does not keep up loses its subscription and returns to the
+//! reads each record once for all streams. A stream that does not keep up loses its subscription and returns to the
 //! journal, so it delays no other.
 
 mod dispatcher;
@@ -55,7 +55,7 @@ impl Feeds {
     fn subscribe(&self, subjects: &[Subject], end: Sequence) -> Subscription {
         let mut shared = machine::lock(&self.dispatcher);
         let running = shared.upgrade().filter(|dispatcher| dispatcher.is_running());
-        let dispatcher = running.unwrap_or_else(|| Arc::new(Dispatcher::start(self.tail(end))));
+        let dispatcher = running.unwrap_or_else(|| Arc::new(Dispatcher::start(self.tail(end), self.history.tap())));
         *shared = Arc::downgrade(&dispatcher);
         dispatcher.subscribe(subjects)
     }

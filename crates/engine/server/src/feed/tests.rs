@@ -86,3 +86,17 @@ async fn a_feed_gets_each_matching_record_once_at_any_pace() {
         assert!(records.iter().filter(passes).eq(all.iter().filter(passes)), "{filter:?}");
     }
 }
+
+#[tokio::test]
+async fn a_dispatcher_that_falls_behind_continues_from_the_journal() {
+    let mut node = Node::new();
+    let mut feed = node.subscribed(vec![Subject::Any]);
+    let first = feed.position();
+    let mut all = Vec::new();
+    for steps in [3, 120, 3] {
+        node.trade(steps);
+        all.extend(node.drain(&mut feed).await);
+    }
+    let journal = node.venue.read(move |reading| reading.records(first, usize::MAX, usize::MAX)).await;
+    assert!(all.iter().map(Arc::as_ref).eq(&journal));
+}

@@ -37,6 +37,7 @@ use counterfoil_core::types::Sequence;
 use counterfoil_machine::{self as machine, Erased};
 use counterfoil_replication::{AppliedPosition, FaultCell};
 use counterfoil_store::StoreError;
+use counterfoil_store::effects_tap::EffectsTap;
 use counterfoil_store::engine::Readers;
 
 /// Read access to this node's history. Cheap to clone.
@@ -93,6 +94,12 @@ impl History {
     #[must_use]
     pub fn read_unwritten(&self, from: Sequence, to: Sequence, bytes_max: usize) -> Option<Vec<Record>> {
         self.readers.journal.read_unwritten(from, to, bytes_max)
+    }
+
+    /// Starts to receive the effects of new proposals.
+    #[must_use]
+    pub fn tap(&self) -> EffectsTap {
+        self.readers.effects.tap()
     }
 
     /// Runs `inspect` on the blocking pool. Dropping the future cancels the read at its next step.
