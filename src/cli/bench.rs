@@ -63,6 +63,12 @@ pub struct Args {
     /// Send each command in its own unary gRPC call, instead of in batches on a stream
     #[arg(long, conflicts_with = "batch")]
     unary: bool,
+    /// With --unary, combine each client's concurrent calls on one stream
+    #[arg(long, requires = "unary")]
+    combine: bool,
+    /// Keep this many event streams open, with filters that match nothing
+    #[arg(long, value_name = "COUNT", default_value_t = 0)]
+    idle_subscribers: u32,
     /// Send the `orders` workload to this FIX gateway, without TLS. The clients log on with TargetCompID COUNTERFOIL
     /// and SenderCompID BENCH1, BENCH2 and so on
     #[arg(long, value_name = "HOST:PORT", conflicts_with_all = ["batch", "unary", "spawn", "websocket"])]
@@ -153,6 +159,8 @@ async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
         in_flight: args.in_flight,
         batch: args.batch,
         unary: args.unary,
+        combine: args.combine,
+        idle_subscribers: args.idle_subscribers,
         gateway: args.fix.clone().map(Gateway::Fix).or_else(|| args.websocket.clone().map(Gateway::WebSocket)),
         read_from: args.read_from.into(),
         rate: args.rate,

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use counterfoil::client::{Client, ClientError, ClientOptions};
 use counterfoil::proto::v1 as pb;
 use futures::StreamExt;
 use pb::command::Body;
@@ -157,4 +158,32 @@ async fn other_requests_do_not_disturb_the_renewal_of_a_timer() {
     assert_eq!(node.queries().list_orders(query).await.expect("a list").into_inner().orders.len(), 1);
     drop(session);
     cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn combined_calls_get_their_own_results_and_errors() {
+    let cluster = TestCluster::start_with(1, |_| {}).await;
+    super::node::set_up(&cluster.nodes[cluster.leader().await]).await;
+    let combiner = Client::new(&[&cluster.only().endpoint], ClientOptions::default()).expect("a client").combiner();
+    let mut commands: Vec<_> = (0..50).map(|_| transfer_one()).collect();
+    commands[20].body = None;
+    let results = futures::future::join_all(commands.iter().map(|command| combiner.execute(command.clone()))).await;
+    for (command, result) in commands.iter().zip(results) {
+        match command.body {
+            Some(_) => assert_eq!(result.expect("a result").id, command.id),
+            None => assert!(matches!(result, Err(ClientError::Refused(_))), "{result:?}"),
+        }
+    }
+}
+
+#[tokio::test]
+async fn a_combiner_tries_again_after_its_session_has_failed() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    let options = ClientOptions { deadline: Duration::from_millis(200), attempt: Duration::from_millis(100) };
+    let combiner =
+        Client::new(&[silent.local_addr().expect("bound").to_string()], options).expect("a client").combiner();
+    for _ in 0..2 {
+        let result = combiner.execute(transfer_one()).await;
+        assert!(matches!(result, Err(ClientError::Deadline { .. })), "{result:?}");
+    }
 }

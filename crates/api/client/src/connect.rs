@@ -3,7 +3,7 @@
 use std::future::{Future, pending, poll_fn};
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -89,6 +89,7 @@ pub(crate) struct Nodes {
     pub(crate) failover: FailoverDetector,
     /// The highest feature level that the cluster has reported.
     pub(crate) level: AtomicU32,
+    pub(crate) level_prefetch: Once,
 }
 
 impl std::fmt::Debug for Nodes {
@@ -119,6 +120,7 @@ impl Nodes {
             dial,
             failover: FailoverDetector::default(),
             level: AtomicU32::new(LEVEL_FIRST),
+            level_prefetch: Once::new(),
         }
     }
 

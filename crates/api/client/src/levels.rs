@@ -17,10 +17,16 @@ use crate::calls::Client;
 use crate::connect::MESSAGE_BYTES_MAX;
 use crate::error::ClientError;
 
+/// From this size on, checking each request costs more than fetching the level once.
+const LARGE_REQUEST_BYTES: usize = 2_048;
+
 impl Client {
     /// Checks commands against the cluster's level, because any node may execute them. The level only rises, so it is
     /// fetched only if the cached level is too low.
     pub(crate) async fn check_level(&self, rpc: Rpc, request: &[u8]) -> Result<(), ClientError> {
+        if request.len() >= LARGE_REQUEST_BYTES && self.cached_level() < LEVEL_NEWEST {
+            self.prefetch_level();
+        }
         if check(rpc, request, self.cached_level()).is_ok() || check(rpc, request, self.fetch_level().await?).is_ok() {
             return Ok(());
         }
@@ -58,6 +64,14 @@ impl Client {
             Err(ClientError::Refused(refusal)) if refusal.code == Code::InvalidArgument => Ok(()),
             other => other.map(drop),
         }
+    }
+
+    /// Fetches the level once, in the background. Requests to a cluster at the newest level need no check.
+    fn prefetch_level(&self) {
+        self.nodes.level_prefetch.call_once(|| {
+            let client = self.clone();
+            tokio::spawn(async move { client.fetch_level().await });
+        });
     }
 
     fn cached_level(&self) -> u32 {

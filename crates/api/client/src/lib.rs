@@ -2,7 +2,8 @@
 //!
 //! Every command takes effect exactly once, so retries are safe. If a response is lost or a node fails, the client
 //! sends the same command with the same id to another node and receives the original result. [`Client`] makes unary
-//! calls, [`Session`] pipelines commands, [`Watch`] streams events and [`Feed`] streams market data. Errors are retried
+//! calls, [`Session`] pipelines commands, [`Combiner`] shares a session among tasks,
+//! [`Watch`] streams events and [`Feed`] streams market data. Errors are retried
 //! if [`Refusal::is_retryable`] returns true.
 //!
 //! Request structs have the fields of feature level 3 by default, so that struct literals keep compiling. The Cargo
@@ -64,6 +65,7 @@ pub mod backups;
 pub mod bom;
 pub mod calendar;
 mod calls;
+mod combiner;
 mod connect;
 pub mod dates;
 pub mod display;
@@ -97,6 +99,7 @@ pub mod units;
 mod watch;
 
 pub use calls::Client;
+pub use combiner::Combiner;
 pub use connect::{ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS};
 pub use counterfoil_proto::rpc::{ApiRequest, PagedRequest, UnaryRequest};
 pub use counterfoil_proto::time_zones;

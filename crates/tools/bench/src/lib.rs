@@ -10,6 +10,7 @@ mod drive;
 mod ids;
 mod planner;
 mod spawn;
+mod subscribers;
 mod transactions;
 mod transport;
 mod workload;
@@ -30,6 +31,7 @@ pub use cost::NodeUsage;
 use drive::{Measurements, Pace, Plan};
 pub use planner::PlannerReport;
 use spawn::TempCluster;
+use subscribers::IdleSubscribers;
 pub use transport::Gateway;
 use transport::{FixSession, GATEWAY_TIMEOUT, WebSocketSession, session_error};
 use workload::Fixture;
@@ -91,6 +93,10 @@ pub struct Options {
     pub batch: u32,
     /// Whether each command is sent in its own call instead of a session.
     pub unary: bool,
+    /// Whether each client's single calls share one stream.
+    pub combine: bool,
+    /// The number of `Watch` streams whose filters match nothing.
+    pub idle_subscribers: u32,
     /// The gateway that receives the orders workload; `None` for gRPC.
     #[serde(skip)]
     pub gateway: Option<Gateway>,
@@ -345,6 +351,7 @@ async fn run_phases(
         true => readers(client, options, &*connect).await?,
         false => writers(client, options.clients, &fresh).await?,
     };
+    let subscribers = IdleSubscribers::open(options.idle_subscribers, &fresh).await?;
     progress(Phase::Running);
     let costs = || pids.iter().map(|(id, pid)| NodeUsage::of(*id, *pid));
     let before: Vec<NodeUsage> = costs().collect();
@@ -369,6 +376,7 @@ async fn run_phases(
     };
     let measured = RefCell::new(Measurements::new()?);
     let ((), requirements) = futures::try_join!(load(options, &fixture, &clients, plan, paces, &measured), planned)?;
+    subscribers.close()?;
     let nodes = costs().zip(&before).map(|(after, before)| after.since(before)).collect();
     let mut total = measured.into_inner();
     let mut unsent = 0;
@@ -412,8 +420,9 @@ async fn load(
             .map(|(client, pace)| drive::session(client.session(limits), plan, pace, fixture.traffic(), measured));
         return futures::future::try_join_all(sessions).await.map(drop);
     }
+    let clients = clients.map(|(client, pace)| (client, options.combine.then(|| client.combiner()), pace));
     let callers = clients.flat_map(|caller| (0..options.in_flight).map(move |_| caller.clone()));
-    let calls = callers.map(|(client, pace)| {
+    let calls = callers.map(|(client, combiner, pace)| {
         let mut traffic = fixture.traffic();
         drive::calls(plan, pace, measured, async move || {
             // Reads are linearizable by default.
@@ -421,7 +430,10 @@ async fn load(
                 Workload::Reads => client.list_balances(traffic.balances()).await.map(|_| ResultCounts::default()),
                 Workload::Postings => client.list_postings(traffic.postings()).await.map(|_| ResultCounts::default()),
                 _ => {
-                    let result = client.execute(traffic.command()).await?;
+                    let result = match &combiner {
+                        Some(combiner) => combiner.execute(traffic.command()).await?,
+                        None => client.execute(traffic.command()).await?,
+                    };
                     Ok(traffic.learn(&[result]))
                 }
             }
