@@ -30,10 +30,18 @@ impl Client {
         if check(rpc, request, self.cached_level()).is_ok() || check(rpc, request, self.fetch_level().await?).is_ok() {
             return Ok(());
         }
+        check(rpc, request, self.settled_feature_level().await?).map_err(|status| ClientError::Refused(status.into()))
+    }
+
+    /// Returns the feature level, once a new cluster has chosen it and the responding node has applied that choice.
+    ///
+    /// # Errors
+    /// Returns an error if no leader responds before the deadline.
+    pub async fn settled_feature_level(&self) -> Result<u32, ClientError> {
         self.wait_for_leader().await?;
         // The status is the node's local view. A linearizable read makes the node apply a recent upgrade.
         self.next_sequence().await?;
-        check(rpc, request, self.fetch_level().await?).map_err(|status| ClientError::Refused(status.into()))
+        self.fetch_level().await
     }
 
     /// Returns whether the cluster has reached a feature level. Once it has, the call sends no request.

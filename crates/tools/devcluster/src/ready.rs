@@ -39,6 +39,14 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
     if layout.secure {
         grant_all_roles(&client).await?;
     }
+    // A new cluster has a leader shortly before it has chosen its feature level.
+    for endpoint in endpoints {
+        let node = layout.client(&[endpoint], options)?;
+        let status = node.get_status(api::GetStatusRequest {}).await?;
+        if status.feature_level < status.feature_level_known {
+            node.settled_feature_level().await?;
+        }
+    }
     let leader = client.get_status(api::GetStatusRequest {}).await?.leader_id;
     Ok((client, leader))
 }
