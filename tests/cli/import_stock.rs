@@ -308,6 +308,7 @@ async fn a_price_has_one_column_and_can_give_a_new_item_its_unit() {
     firm.import("--items", "Part,Price per kg\nSand,2.50\n");
     assert_eq!(firm.table("production item list", "item,unit"), ["Sand,kg"]);
     firm.stops("--stock", "Part,Qty,Price per kg\nLime,4,2.50\n", "--value 'per kg=unit'");
+    firm.stops("--stock", "Part,Qty,Price per kg\nLime,4,2.50\nPail,1,3\n", "priced per kg: Lime, Pail.");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

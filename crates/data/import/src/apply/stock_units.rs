@@ -9,8 +9,8 @@ use counterfoil_core::types::UnitName;
 
 use crate::apply::identity::{Parts, new_scale};
 use crate::apply::known::LedgerState;
-use crate::base::{ImportError, Question};
-use crate::interpret::conversion::Converter;
+use crate::base::{ImportError, Question, list, unless_open};
+use crate::interpret::conversion::{Converter, is_convertible};
 use crate::map::value_option;
 
 use crate::interpret::{Catalogue, Part, PartKey};
@@ -74,6 +74,7 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
         part.convert(to).map_err(|reason| invalid(&part.name, reason))?;
         part.unit = to.units.stock.to_string();
     }
+    let mut bases: BTreeMap<String, PriceBasis> = BTreeMap::new();
     for (key, part) in &mut catalogue.parts {
         let stored = known.details(parts.ids[key]).and_then(|details| details.units.as_ref());
         let mut units = stored.map(to_core).transpose()?.unwrap_or_default();
@@ -84,32 +85,57 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
         if units.stock.as_str().is_empty() {
             units.stock = UnitName::cut(&part.unit);
         }
-        convert_prices(part, &units, parts.scales[key])
-            .map_err(|question| ImportError::Questions(vec![question.at(&part.name)]))?;
+        convert_prices(part, &units, parts.scales[key], &mut bases);
     }
-    Ok(())
+    unless_open(Ok(()), bases.iter().filter_map(|(unit, basis)| basis.question(unit)).collect())
+}
+
+/// The parts that are priced per one unit. An answer about that unit applies to all of them.
+#[derive(Default)]
+struct PriceBasis {
+    parts: Vec<String>,
+    /// The first part whose price cannot be converted, with that price.
+    example: Option<String>,
+    /// Whether any of the parts has no unit, and is not counted in pieces either.
+    has_unitless_part: bool,
+}
+
+impl PriceBasis {
+    fn question(&self, unit: &str) -> Option<Question> {
+        let example = self.example.as_ref()?;
+        let basis = format!("per {unit}");
+        let size = value_option(&basis, "100");
+        let mut question = Question::new(format!(
+            "{example}, but the size of a {unit} is unknown. An answer applies to every part that is priced {basis}: \
+             {}. If the size is 100 for all of them, specify {size}. If they differ, give each row its unit in the \
+             file or, for an existing item, run `production item describe` with --conversion {unit}=100",
+            list(&self.parts)
+        ));
+        if self.has_unitless_part {
+            let condition = format!("only if all these parts are counted in {unit}, which becomes their unit");
+            question = question.answer(value_option(&basis, "unit"), condition);
+        }
+        Some(question.answer("--columns price=", "to import all parts without prices"))
+    }
 }
 
 /// Converts each price that names a unit, such as 21.00 per reel, to a price for a quantity in the stock unit.
-fn convert_prices(part: &mut Part, units: &Units, scale: u32) -> Result<(), Question> {
-    let has_no_unit = units.stock.as_str().is_empty() && !part.is_pieces;
+fn convert_prices(part: &mut Part, units: &Units, scale: u32, bases: &mut BTreeMap<String, PriceBasis>) {
+    let has_unit = !units.stock.as_str().is_empty() || part.is_pieces;
+    let (name, own_unit) = (part.name.clone(), part.unit.clone());
     for price in part.prices().filter(|price| !price.unit.is_empty()) {
         let to = Converter { from: &price.unit, units: units.clone(), scale: u8::try_from(scale).unwrap_or(u8::MAX) };
-        price.per = to.quantity(price.per).map_err(|_| {
-            let unit = &price.unit;
-            let basis = format!("per {unit}");
-            let size = value_option(&basis, "100");
-            let mut question = Question::new(format!(
-                "costs {price}, but the size of a {unit} is unknown. If it is 100 for all parts, specify {size}. For \
-                 an existing item, run `production item describe` with --conversion {unit}=100"
-            ));
-            if has_no_unit {
-                question =
-                    question.answer(value_option(&basis, "unit"), format!("if such parts are counted in {unit}"));
-            }
-            question.answer("--columns price=", "to import the parts without prices")
-        })?;
-        price.unit.clear();
+        let per = to.quantity(price.per);
+        let basis = bases.entry(price.unit.to_lowercase()).or_default();
+        if per.is_err() || !is_convertible(&price.unit, &own_unit) {
+            basis.has_unitless_part |= !has_unit;
+            basis.parts.extend((basis.parts.last() != Some(&name)).then(|| name.clone()));
+        }
+        if let Ok(per) = per {
+            price.per = per;
+            price.unit.clear();
+        } else {
+            basis.example.get_or_insert_with(|| format!("{name}: costs {price}"));
+        }
     }
-    Ok(())
 }

@@ -1,8 +1,13 @@
 //! The questions that stop an import, and the options that answer them.
 
+use std::collections::HashMap;
 use std::fmt;
 
 use crate::base::report::argument;
+
+/// A message with more questions about columns than this joins those that have the same answers.
+const SINGLE_COLUMNS_MAX: usize = 5;
+const IGNORE_COLUMNS: &str = "ignore-columns";
 
 /// Something that the files do not settle.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -17,6 +22,8 @@ pub struct Question {
     pub(crate) alternatives: Vec<String>,
     /// Whether an answer to an earlier question may settle this one.
     is_follow_up: bool,
+    /// The heading and the sample values, if the question is about a column that is not read.
+    column: Option<Box<(String, String)>>,
 }
 
 /// An option that answers a question.
@@ -31,7 +38,20 @@ pub struct Answer {
 impl Question {
     /// Creates a question without answers.
     pub fn new(text: impl Into<String>) -> Self {
-        Self { text: text.into(), answers: Vec::new(), assumption: None, alternatives: Vec::new(), is_follow_up: false }
+        Self {
+            text: text.into(),
+            answers: Vec::new(),
+            assumption: None,
+            alternatives: Vec::new(),
+            is_follow_up: false,
+            column: None,
+        }
+    }
+
+    /// Creates the question about a column that is not read.
+    pub(crate) fn of_column(heading: &str, samples: String) -> Self {
+        let question = Self::new(column_text(heading, &samples));
+        Self { column: Some(Box::new((heading.to_owned(), samples))), ..question }
     }
 
     pub(crate) fn answer(mut self, option: impl Into<String>, condition: impl Into<String>) -> Self {
@@ -112,8 +132,70 @@ pub fn split_option(option: &str) -> Option<(String, String)> {
     Some((name.to_owned(), quoted.unwrap_or(value).replace(r"'\''", "'")))
 }
 
+fn column_text(heading: &str, samples: &str) -> String {
+    format!("column {heading:?} is not read, but could change the result. It holds {samples}")
+}
+
+/// A question about a column, split into what other columns can share and the rest.
+struct ColumnQuestion {
+    /// The question with only its location as the text, and with `COLUMN` in its options.
+    template: Question,
+    /// The column as an option names it.
+    reference: String,
+    /// The line that describes the column.
+    summary: String,
+}
+
+impl ColumnQuestion {
+    fn of(question: &Question) -> Option<Self> {
+        let (heading, samples) = question.column.as_deref()?;
+        let location = question.text.strip_suffix(&column_text(heading, samples))?;
+        let (_, reference) = split_option(&question.answers.last()?.option).filter(|it| it.0 == IGNORE_COLUMNS)?;
+        let mut template = Question { is_follow_up: question.is_follow_up, ..Question::new(location) };
+        for Answer { option, condition } in &question.answers {
+            let (name, value) = split_option(option)?;
+            let value = match value.split_once('=') {
+                Some((text, meaning)) if name == "value" && text == reference => format!("COLUMN={meaning}"),
+                _ => format!("{}COLUMN", value.strip_suffix(&reference)?),
+            };
+            template = template.answer(format!("--{name} {}", argument(&value)), condition);
+        }
+        let position = if *heading == reference { String::new() } else { format!(" ({reference})") };
+        Some(Self { template, reference, summary: format!("\n      {heading:?}{position} holds {samples}") })
+    }
+
+    /// Returns one question for columns with the same template. Its last answer ignores them all.
+    fn join(columns: &[&Self]) -> Question {
+        let mut question = columns[0].template.clone();
+        question.text +=
+            &format!("{} columns are not read, but could change the result. Answer for each:", columns.len());
+        question.text.extend(columns.iter().map(|it| it.summary.as_str()));
+        let references: Vec<&str> = columns.iter().map(|it| it.reference.as_str()).collect();
+        let option = format!("--{IGNORE_COLUMNS} {}", argument(&references.join(",")));
+        question.answer(option, "if that is true of all these columns")
+    }
+}
+
+/// Joins the questions about columns that have the same answers, if there are many.
+fn grouped(questions: &[Question]) -> Vec<Question> {
+    let columns: Vec<Option<ColumnQuestion>> = questions.iter().map(ColumnQuestion::of).collect();
+    if columns.iter().flatten().count() <= SINGLE_COLUMNS_MAX {
+        return questions.to_vec();
+    }
+    let mut groups: HashMap<String, Vec<&ColumnQuestion>> = HashMap::new();
+    for column in columns.iter().flatten() {
+        groups.entry(column.template.to_string()).or_default().push(column);
+    }
+    let joined = questions.iter().zip(&columns).filter_map(|(question, column)| {
+        let Some(column) = column else { return Some(question.clone()) };
+        let group = groups.remove(&column.template.to_string())?;
+        Some(if group.len() == 1 { question.clone() } else { ColumnQuestion::join(&group) })
+    });
+    joined.collect()
+}
+
 /// Formats all questions as one message.
 pub fn message(questions: &[Question]) -> String {
-    let numbered: Vec<String> = (1..).zip(questions).map(|(number, it)| format!("{number}. {it}")).collect();
+    let numbered: Vec<String> = (1..).zip(grouped(questions)).map(|(number, it)| format!("{number}. {it}")).collect();
     format!("nothing was changed. Correct the files, or add an option for each question:\n{}", numbered.join("\n"))
 }

@@ -1,15 +1,17 @@
 //! Parses the cells of a row: quantities, units, prices, flags and dates.
 
-use std::collections::{BTreeMap, HashSet};
+use std::collections::HashSet;
 
 use counterfoil_client::dates;
 
 use crate::base::{LineRemarks, Question};
+use crate::interpret::conversion::is_convertible;
+use crate::interpret::currency::TableCurrencies;
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
 use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::numbers::{without_excess_places, without_float_error};
-use crate::notation::vocabulary::{MONEY, MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, TOTALS, folded};
+use crate::notation::vocabulary::{MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, TOTALS, folded};
 use crate::notation::{
     DateStyle, Decimal, DecimalMark, Number, PLACES_MAX, Style, currencies, designators, format_finest, readings,
     today, units, words,
@@ -37,14 +39,7 @@ pub type Invalid = (Field, String);
 pub struct Reader<'a> {
     pub columns: &'a Columns,
     pub sheet: &'a Sheet<'a>,
-    currency: &'a str,
-    /// The currencies in the headings of other amounts, such as `Total (CAD)`.
-    other_currencies: Vec<&'static str>,
-    /// Each line that names a currency, with the currency codes that its text can mean. A row without a currency uses
-    /// that of the nearest such line above it.
-    listed_currencies: Vec<(usize, String)>,
-    /// The first line on which a price or a total shows each currency.
-    cell_currencies: BTreeMap<&'static str, usize>,
+    currencies: TableCurrencies<'a>,
     /// Whether a line total gives the price of a row that has none.
     derives_prices: bool,
     style: Style,
@@ -55,15 +50,7 @@ pub struct Reader<'a> {
 
 impl<'a> Reader<'a> {
     pub fn new(columns: &'a Columns, sheet: &'a Sheet<'a>, rows: &[Row], currency: &'a str) -> Self {
-        let listed = |row: &Row| {
-            let text = columns.text(row, Field::Currency);
-            let text = sheet.settings.meaning(text).or_else(|| currencies::of_name(text)).unwrap_or(text);
-            (!text.is_empty()).then(|| (row.line, currencies::of_price(text).unwrap_or(text).to_owned()))
-        };
-        // If a row inherits its assembly from the rows above, read the currency from skipped rows too. A skipped row
-        // may be the only one that names the assembly's currency.
-        let is_read = |row: &&Row| columns.continues || !sheet.skipped.contains(row.line);
-        let listed_currencies = rows.iter().filter(is_read).filter_map(listed).collect();
+        let currencies = TableCurrencies::new(columns, sheet, rows, currency);
         let rows = || rows.iter().filter(|row| !sheet.skipped.contains(row.line));
         let cells = rows().flat_map(|row| NUMERIC.iter().map(|field| columns.cell(row, *field)));
         let texts = cells.filter(|cell| cell.kind == table::Kind::Text).map(|cell| split_price(&cell.text).0);
@@ -72,43 +59,21 @@ impl<'a> Reader<'a> {
             if columns.kind == Kind::Bill { (Field::ValidFrom, 0) } else { (Field::Expiry, EXPIRY_DAYS_AHEAD) };
         let days = rows().map(|row| (row.line, columns.text(row, dated)));
         let dates = DateStyle::of(sheet.settings.date_order, today() + ahead, days);
-        let amounts = columns.header.names.iter().filter(|name| words::mentions(name, &MONEY));
-        let other_currencies = amounts.filter_map(|name| currencies::in_heading(name)).collect();
+
         let cells = rows().filter(|_| columns.has(Field::AlternateFor)).flat_map(|row| columns.used(row));
         let names = cells.filter(|(field, cell)| (field.is_text() || *field == Field::ItemNumber) && !cell.is_blank());
         let parts = names.map(|(_, cell)| cell.text.clone()).collect();
-        let mut cell_currencies = BTreeMap::new();
-        for row in rows() {
-            let is_total = row.cells.iter().any(|cell| TOTALS.contains(&folded(&cell.text)));
-            let amounts = [Field::Price, Field::LineTotal].map(|field| columns.cell(row, field));
-            for cell in row.cells.iter().filter(|_| is_total).chain(amounts).filter(|cell| cell.has_digit()) {
-                if let Some(codes) = currencies::in_heading(&cell.text) {
-                    cell_currencies.entry(codes).or_insert(row.line);
-                }
-            }
-        }
+
         // In a nested list, a total may cover several assemblies. A bare `Total` may be a quantity.
         let is_nested = columns.has_any(&[Field::Level, Field::Times, Field::TotalQuantity])
             || rows().any(|row| evidence::position(columns.text(row, Field::ItemNumber)).contains('.'));
         let total = columns.name(Field::LineTotal);
-        let is_money = !TOTALS.contains(&folded(&total))
-            || currencies::in_heading(&total).is_some()
-            || !cell_currencies.is_empty();
+        let is_money =
+            !TOTALS.contains(&folded(&total)) || currencies::in_heading(&total).is_some() || currencies.are_in_cells();
         let is_only_cost =
             columns.kind == Kind::Bill && is_money && !columns.header.is_declined(Field::Price, sheet.settings);
         let derives_prices = !(is_nested && columns.kind == Kind::Bill) && (columns.has(Field::Price) || is_only_cost);
-        Self {
-            columns,
-            sheet,
-            currency,
-            other_currencies,
-            cell_currencies,
-            derives_prices,
-            listed_currencies,
-            style,
-            parts,
-            dates,
-        }
+        Self { columns, sheet, currencies, derives_prices, style, parts, dates }
     }
 
     fn heading(&self, field: Field) -> Option<&Heading> {
@@ -296,30 +261,7 @@ impl<'a> Reader<'a> {
     pub fn check_currency(&self, row: &Row) -> Result<(), Question> {
         let field = self.price_field(row);
         let Ok(price) = self.parse(row, field, split_price(self.columns.text(row, field)).0) else { return Ok(()) };
-        let listed = &self.listed_currencies[..self.listed_currencies.partition_point(|(line, _)| *line <= row.line)];
-        let of_column = listed.last().map(|(_, codes)| codes.as_str());
-        let named = [currencies::of_price(&price.unit), of_column, currencies::in_heading(&self.columns.name(field))];
-        let is_foreign = |codes: &&str| !currencies::includes(codes, self.currency);
-        // A bare price, or a sign such as `$`, is in the currency of the table's other amounts.
-        let is_open = named.iter().flatten().all(|codes| codes.contains(' '));
-        let implied =
-            self.other_currencies.first().copied().filter(|_| is_open && self.other_currencies.iter().all(is_foreign));
-        let is_bare = named.iter().all(Option::is_none) && self.cell_currencies.keys().all(is_foreign);
-        let elsewhere = self.cell_currencies.first_key_value().filter(|_| is_bare && implied.is_none());
-        let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied).or(elsewhere.map(|it| *it.0)) else {
-            return Ok(());
-        };
-        let (code, used) = (codes.split(' ').next().unwrap_or_default(), self.currency);
-        let ignore = self.columns.ignore_option(field);
-        let option = if currencies::of_price(code).is_some() {
-            format!("--currency {code}")
-        } else {
-            value_option(codes, "CODE")
-        };
-        let source = elsewhere.map(|(_, line)| format!(", like the amount in line {line},")).unwrap_or_default();
-        let reason = format!("is in {code}{source} but the import uses {used}: specify {option}, or {ignore}");
-        let question = self.columns.invalid(row, field, reason).assuming(&ignore);
-        Err(if option.starts_with("--currency") { question.assuming(option).or_assuming([ignore]) } else { question })
+        self.currencies.check(row, field, &price.unit)
     }
 
     /// Reads the price, and the quantity and unit that it is for.
@@ -349,6 +291,12 @@ impl<'a> Reader<'a> {
         let per = per.trim_start_matches("per ").trim_start_matches("Per ");
         let (count, unit) = match per {
             "" if field == Field::LineTotal => (quantity, String::new()),
+            "" if !heading.unit.is_empty() && heading.per.is_none() && self.is_per_listed_quantity(row, fact) => {
+                let remark =
+                    format!("priced per piece or per {}; the row names no measure, so none is stored", heading.unit);
+                remarks.add(row.line, remark);
+                (None, String::new())
+            }
             "" => (heading.per.map(Decimal::whole), heading.unit),
             _ if per.starts_with(char::is_alphabetic) => (None, per.to_owned()),
             _ => self.parse(row, per_field, per).map(|number| (Some(number.value), number.unit))?,
@@ -368,6 +316,7 @@ impl<'a> Reader<'a> {
         match self.sheet.settings.meaning(&format!("per {}", fact.price_unit)) {
             Some("unit") if fact.unit.is_empty() && !fact.is_pieces => fact.unit = std::mem::take(&mut fact.price_unit),
             Some("unit") | None => {}
+            Some(_) if is_convertible(&fact.price_unit, &fact.unit) => {}
             Some(size) => {
                 let per = Decimal::read(size).ok().and_then(|it| it.times(count.unwrap_or(Decimal::ONE)));
                 let per = per.filter(|it| !it.is_zero());
@@ -376,6 +325,15 @@ impl<'a> Reader<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Returns whether a price that is per piece or per unit is for whatever the row counts. Unless the row counts
+    /// pieces, this requires a line total, against which the price is checked later.
+    fn is_per_listed_quantity(&self, row: &Row, fact: &PartRow) -> bool {
+        let is_checked = self.columns.kind.has_quantities() && self.figure(row, Field::LineTotal).is_some();
+        fact.unit.is_empty()
+            && (fact.is_pieces || is_checked)
+            && units::is_per_piece_or_unit(&self.columns.name(Field::Price))
     }
 
     /// Deducts the row's discount from its unit price. A line total already includes the discount.

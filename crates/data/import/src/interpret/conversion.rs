@@ -77,3 +77,8 @@ impl<'a> Converter<'a> {
         Some(self.units.stock.as_str()).filter(|unit| !unit.is_empty()).unwrap_or("pieces")
     }
 }
+
+/// Returns whether two different units convert without an item's own conversions, as g and kg do.
+pub fn is_convertible(from: &str, to: &str) -> bool {
+    Converter::to_first(from, to).is_some_and(|converter| converter.quantity(Decimal::default()).is_ok())
+}

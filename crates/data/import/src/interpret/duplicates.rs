@@ -76,6 +76,12 @@ struct Resolver<'a, 'r> {
     /// The remarks of each table.
     remarks: &'r mut [LineRemarks],
     choice: Option<SimilarRows>,
+    /// The question about the first rows that require a choice.
+    question: Option<Question>,
+    /// The lines of the other rows that require a choice.
+    undecided: BTreeSet<usize>,
+    /// The lines that are kept apart, unless the user chooses to merge.
+    separated: BTreeSet<usize>,
 }
 
 /// Renames the parts that must stay separate, and reports the rows that are added up. Unless the user chose the
@@ -86,7 +92,8 @@ pub fn resolve(
     choice: Option<SimilarRows>,
     are_tables_chosen: bool,
 ) -> Result<(), Question> {
-    let mut resolver = Resolver { members, remarks, choice };
+    let mut resolver =
+        Resolver { members, remarks, choice, question: None, undecided: BTreeSet::new(), separated: BTreeSet::new() };
     if choice == Some(SimilarRows::Merge) {
         resolver.members.iter_mut().for_each(|member| member.fact.attributes.clear());
     } else {
@@ -99,8 +106,9 @@ pub fn resolve(
             }
         }
         for same in resolver.same_parts() {
-            resolver.check_identity(&same)?;
+            resolver.check_identity(&same);
         }
+        resolver.require_choice()?;
     }
     assemblies::separate(resolver.members, resolver.remarks, choice)?;
     let parts = resolver.same_parts();
@@ -175,42 +183,70 @@ impl Resolver<'_, '_> {
             let addition = spellings.entry(comparable(&addition)).or_insert(addition);
             let remark = format!("kept apart from other rows of {:?} by {}", member.key().1, quoted(headings));
             self.remarks[member.table].add(member.row.line, remark);
+            self.separated.insert(member.row.line);
+            let name = format!(" {} ", member.fact.part.name);
+            let texts = member.cells(select).filter(|it| headings.contains(&it.0)).map(|it| format!(" {} ", it.1));
+            let repeated = texts.filter(|text| name.contains(text));
+            let suffix = repeated.fold(format!(" {addition} "), |rest, text| rest.replacen(&text, " ", 1));
             let part = &mut member.fact.part;
-            if !part.number.is_empty() {
-                part.number = format!("{} {addition}", part.number).trim_end().to_owned();
-                member.fact.own_number.clear();
-            }
-            if part.number.is_empty() || !part.name.contains(addition.as_str()) {
+            if part.number.is_empty() {
                 part.name = format!("{} {addition}", part.name).trim_end().to_owned();
+                continue;
+            }
+            // The shared number alone would match the wrong item in a later import.
+            part.number = format!("{} {addition}", part.number).trim_end().to_owned();
+            if !member.fact.own_number.is_empty() {
+                member.fact.own_number.clone_from(&part.number);
+            }
+            if !part.name.contains(addition.as_str()) {
+                part.name.push_str(suffix.trim_end());
             }
         }
     }
 
-    fn check_identity(&mut self, same: &[usize]) -> Result<(), Question> {
+    /// Fails if any rows require a choice. The question names all lines that the choice affects.
+    fn require_choice(&mut self) -> Result<(), Question> {
+        let Some(mut question) = self.question.take() else { return Ok(()) };
+        let [undecided, separated] = [&self.undecided, &self.separated].map(|it| Vec::from_iter(it.iter().copied()));
+        if !undecided.is_empty() {
+            question.text += &format!(". The answer also applies to {}", lines(&undecided));
+        }
+        if !separated.is_empty() {
+            question.text += &format!(
+                ". Merging also joins the parts in {}, which differ in an attribute such as the size",
+                lines(&separated)
+            );
+        }
+        Err(question)
+    }
+
+    fn check_identity(&mut self, same: &[usize]) {
         let part = &self.members[same[0]].fact.part;
         if !part.id.is_empty() {
-            return Ok(());
+            return;
         }
         if part.number.is_empty() {
             return self.settle(same, besides_name);
         }
-        self.settle(same, besides_number)?;
+        self.settle(same, besides_number);
         let rest = groups(same.iter().copied(), |index| Some((self.members[index].key(), self.members[index].group?)));
-        rest.iter().try_for_each(|added| self.settle(added, unknown))
+        rest.iter().for_each(|added| self.settle(added, unknown));
     }
 
     /// Separates rows that differ in the selected columns, if the user chose `--similar-rows separate`. Without a
-    /// choice, such a difference is an error.
-    fn settle(&mut self, same: &[usize], select: Selector) -> Result<(), Question> {
+    /// choice, such a difference is a question.
+    fn settle(&mut self, same: &[usize], select: Selector) {
         let headings = self.differences(same, select);
 
         let Some(heading) = headings.first().filter(|_| self.choice.is_none()) else {
-            self.separate(same, select, &headings);
-            return Ok(());
+            return self.separate(same, select, &headings);
         };
+        if self.question.is_some() {
+            return self.undecided.extend(same.iter().map(|index| self.members[*index].row.line));
+        }
         let members = || same.iter().map(|index| &self.members[*index]);
         let mut values = members().filter_map(|it| Some((it, it.cells(select).find(|cell| cell.0 == *heading)?.1)));
-        let Some((first, one)) = values.next() else { return Ok(()) };
+        let Some((first, one)) = values.next() else { return };
         let (second, other) = values.find(|(_, text)| comparable(text) != comparable(one)).unwrap_or((first, ""));
         let reason = format!("has {other:?} under {heading:?} here but {one:?} in line {}", first.row.line);
         let mut question = Question::of_part(second.row.line, &second.key().1, reason)
@@ -221,10 +257,34 @@ impl Resolver<'_, '_> {
             let fields = [Field::Number, Field::ParentName, Field::Location, Field::Lot];
             for field in fields.into_iter().filter(|it| it.applies_to(*kind) && !first.columns.has(*it)) {
                 let option = header.assign_option(field, *column);
-                question = question.answer(option, format!("if it holds each part's {}", field.name()));
+                let shared = self.still_similar(first.table, field, *column);
+                let mut condition = format!("if it holds each part's {}", field.name());
+                if !shared.is_empty() {
+                    condition +=
+                        &format!("; also specify --similar-rows, because {} share values but differ", lines(&shared));
+                }
+                question = question.answer(option, condition);
             }
         }
-        Err(question)
+        let named = [first.row.line, second.row.line];
+        self.undecided.extend(members().map(|it| it.row.line).filter(|line| !named.contains(line)));
+        self.question = Some(question);
+    }
+
+    /// Returns the lines that would still require a choice if a column of a table were assigned to `field`.
+    fn still_similar(&self, table: usize, field: Field, column: usize) -> Vec<usize> {
+        let key = |index: usize| {
+            let member = &self.members[index];
+            let text = &member.row.cell(column).text;
+            let is_number = field == Field::Number && !text.is_empty();
+            (member.table == table).then(|| (text, (!is_number).then(|| member.key())))
+        };
+        let selectors: [Selector; 2] = [besides_number, unknown];
+        let mut similar = groups(0..self.members.len(), key);
+        similar.retain(|same| selectors.iter().any(|select| !self.differences(same, *select).is_empty()));
+        let mut lines: Vec<usize> = similar.iter().flatten().map(|index| self.members[*index].row.line).collect();
+        lines.sort_unstable();
+        lines
     }
 
     /// Reports names that differ only in case or spacing. They stay separate, because `10m` is not `10M`.

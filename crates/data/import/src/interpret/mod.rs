@@ -7,6 +7,7 @@ pub mod catalogue;
 pub mod cells;
 mod conflicts;
 pub mod conversion;
+mod currency;
 pub mod duplicates;
 pub mod exports;
 pub mod lists;

@@ -11,7 +11,10 @@ use crate::interpret::sections::{self, Section};
 use crate::interpret::tree;
 use crate::map::shape::is_harmless_heading;
 use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number, value_option};
-use crate::notation::vocabulary::{CHARGE_QUALIFIERS, CHARGES, NOT_PLACED, NOT_PLACED_IN_TEXT, TOTALS, folded};
+use crate::notation::vocabulary::{
+    CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOT_PLACED_IN_TEXT, NOTE_LABELS, QUANTITY_LABELS,
+    REMARKS, TOTALS, folded,
+};
 use crate::notation::{Decimal, Number, designators, mentions, words};
 use crate::read::{Cell, Row};
 
@@ -303,8 +306,32 @@ impl<'a> Classifier<'a, '_> {
             }
         }
         let is_label = first.text.ends_with([':', '：']) && cells.next().is_none() && !has_quantity;
+        if is_label && (second.is_none() || is_harmless_heading(&first.text, &[&NOTE_LABELS, &REMARKS])) {
+            return Ok(Some(HEADING));
+        }
+        // An empty quantity is a question of its own.
+        let is_asked = columns.has(Field::Quantity) && columns.cell(row, Field::Quantity).is_blank();
+        if is_label && is_named && !is_asked {
+            return Err(doubt(format_args!("may be a note ({:?}) or a part", first.text)));
+        }
         let is_empty = !is_named && !has_designators && (!has_quantity || quantity.is_some_and(Decimal::is_zero));
-        Ok((is_label || is_empty).then_some("no part"))
+        if is_empty && !has_quantity && !is_label && second.is_some() && self.may_be_unnamed_part(index) {
+            let reason =
+                format!(" has {:?}, but no part name and no valid quantity. If it is a part, add them", first.text);
+            return Err(Stop::Row(reason.into()));
+        }
+        Ok(is_empty.then_some("no part"))
+    }
+
+    /// Returns whether a row without a name or a valid quantity has other cells that describe a part.
+    fn may_be_unnamed_part(&self, index: usize) -> bool {
+        let (row, columns) = (&self.rows[index], self.columns);
+        let is_priced = self.reader.figure(row, Field::Price).is_some_and(|price| !price.is_zero());
+        let has_details = columns.cells(row, Field::Variant).any(is_text)
+            || columns.cell(row, Field::Quantity).text.starts_with(char::is_numeric)
+            || columns.unknown.contains(&0) && is_text(row.cell(0))
+            || is_priced && index < self.last_part;
+        has_details && columns.header.program.is_none_or(|it| it.is_extensible) && !self.totals.contains(&row.line)
     }
 
     /// Returns whether a row with only a name is a heading or a note, rather than a part whose quantity is missing.
@@ -362,6 +389,12 @@ impl<'a> Classifier<'a, '_> {
             [Field::Number, Field::Name].contains(&field) && !cell.is_blank() && !std::ptr::eq(cell, label)
         });
         let lacks_quantity = !has_quantity && self.columns.kind.has_quantities();
+        // Without a figure to check, a name such as `Total station` is no evidence of a total.
+        let is_plain_label =
+            is_harmless_heading(&label.text, &[&TOTALS, &MONEY, &CHARGES, &COMPONENTS, &QUANTITY_LABELS]);
+        if is_named && lacks_quantity && !is_plain_label && !row.cells.iter().any(Cell::has_digit) {
+            return Err(doubt(format_args!("may be a total ({:?}) or a part", label.text)));
+        }
         if !other_name && (TOTALS.contains(&word) || lacks_quantity || is_sum && self.quantities.count > 1) {
             return Ok(true);
         }

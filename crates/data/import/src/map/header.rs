@@ -76,9 +76,13 @@ impl Header {
 
     /// Returns whether the user excluded a field or one of its columns.
     pub fn is_declined(&self, field: Field, settings: &ReadSettings) -> bool {
-        let mut dismissed = self.dismissed.iter().filter_map(|column| self.headings.get(*column));
-        settings.columns.0.iter().any(|it| it.0 == field && it.1.is_empty())
-            || dismissed.any(|heading| heading.meanings.iter().any(|it| it.0 == field))
+        settings.columns.0.iter().any(|it| it.0 == field && it.1.is_empty()) || self.dismissed_column(field).is_some()
+    }
+
+    /// Returns a column that the user ignores, and whose heading means `field`.
+    pub fn dismissed_column(&self, field: Field) -> Option<usize> {
+        let has_meaning = |heading: &Heading| heading.meanings.iter().any(|it| it.0 == field);
+        self.dismissed.iter().copied().find(|column| self.headings.get(*column).is_some_and(has_meaning))
     }
 
     /// Returns the headings as a row.

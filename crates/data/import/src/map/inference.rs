@@ -75,7 +75,10 @@ pub fn price_or_total(
     let quantity = column_of(fields, Field::Quantity)?;
     let (field, known) = match (column_of(fields, Field::Price), column_of(fields, Field::LineTotal)) {
         (Some(price), None) => (Field::LineTotal, price),
-        (None, Some(total)) if !header.is_declined(Field::Price, settings) => (Field::Price, total),
+        // Totals that are ignored for a few wrong rows still show which column holds the prices.
+        (None, total) if !header.is_declined(Field::Price, settings) => {
+            (Field::Price, total.or_else(|| header.dismissed_column(Field::LineTotal))?)
+        }
         _ => return None,
     };
     let agrees = |row: &Row, column| {

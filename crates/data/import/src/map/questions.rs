@@ -14,7 +14,7 @@ use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, column_question, has_harmless_noun, has_other_currency, is_harmless_heading, is_idle_flag,
+    Shape, column_question, has_harmless_noun, has_other_currency, is_all_zero, is_harmless_heading, is_idle_flag,
     is_status_heading, or_ignore,
 };
 use crate::map::titles::Title;
@@ -24,7 +24,7 @@ use crate::map::values::{
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
     HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
-    STATISTICS, TITLES, Words, folded, groups, text,
+    STATISTICS, TITLES, TOTALS, Words, folded, groups, text,
 };
 use crate::notation::{currencies, mentions, units, words};
 use crate::read::{Cell, Row};
@@ -168,7 +168,7 @@ impl<'a> Audit<'a> {
             .iter()
             .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
         let is_standard = self.header.program.is_some_and(|program| program.is_harmless(&name));
-        if values.is_empty() || self.is_copy(column) && !is_hinted || is_standard {
+        if values.is_empty() || self.is_copy(column) && !is_hinted || is_standard || self.is_cost_summary(column) {
             return None;
         }
         // A title would replace the description as the identifier, so a repeated import would create other parts.
@@ -206,6 +206,7 @@ impl<'a> Audit<'a> {
             Shape::Numbers if has_no_quantity && self.meanings(column).contains(&Field::Quantity) => true,
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
+            _ if columns.kind == Kind::Stock && is_all_zero(&name, values) => is_hinted,
             // Only line totals show which of two prices applies.
             Shape::Numbers if is_cost(&name) && !is_statistic(&name) && !columns.has(Field::LineTotal) => true,
             Shape::Numbers | Shape::Labels | Shape::Codes if has_harmless_noun(&name) => is_hinted,
@@ -223,6 +224,21 @@ impl<'a> Audit<'a> {
             Shape::Labels | Shape::References | Shape::Dates | Shape::Flags => true,
         };
         matters.then(|| self.question(column, shape))
+    }
+
+    /// Returns whether a column is set apart from a priced table, and holds only a few total costs below their labels.
+    fn is_cost_summary(&self, column: usize) -> bool {
+        let is_gap = |it: usize| self.header.names.get(it).is_none_or(String::is_empty) && self.values(it).is_empty();
+        if !self.columns.has(Field::Price) || !column.checked_sub(1).is_some_and(is_gap) {
+            return false;
+        }
+        let heading = Cell::text(&self.header.name(column));
+        let cells: Vec<&Cell> = [&heading].into_iter().chain(self.values(column).cells()).collect();
+        let is_label = |cell: &Cell| !cell.has_digit() && mentions(&cell.text, &TOTALS) && is_cost(&cell.text);
+        let mut named = cells.iter().filter_map(|cell| currencies::in_heading(&cell.text));
+        cells.len() * 2 <= self.rows.len()
+            && cells.chunks(2).all(|pair| matches!(pair, [label, figure] if is_label(label) && figure.has_digit()))
+            && named.all(|codes| currencies::includes(codes, self.currency))
     }
 
     /// Returns whether all lines of the table, or of each assembly, have one label, which singles out none of them.

@@ -137,7 +137,7 @@ pub fn column_question(heading: &str, values: Values<'_>) -> Question {
     let mut seen = HashSet::new();
     let samples = values.cells().map(|cell| &cell.text).filter(|text| seen.insert(*text)).take(SAMPLES_MAX);
     let samples = list(samples.map(|text| format!("{:?}", &text[..text.floor_char_boundary(SAMPLE_BYTES_MAX)])));
-    Question::new(format!("column {heading:?} is not read, but could change the result. It holds {samples}"))
+    Question::of_column(heading, samples)
 }
 
 /// Adds the last answer to a question about a column.
@@ -158,4 +158,14 @@ pub fn is_status_heading(heading: &str) -> bool {
 /// Returns whether all rows have the same flag, so that it singles out none, under a heading that is no status.
 pub fn is_idle_flag(heading: &str, values: Values<'_>) -> bool {
     values.rows.len() > 1 && values.is_constant() && !is_status_heading(heading)
+}
+
+/// Returns whether a column has only zeros, under a heading that is no status. They must fill 90% of the rows, because
+/// a few zeros among empty cells single out their rows.
+pub fn is_all_zero(heading: &str, values: Values<'_>) -> bool {
+    let count = values.cells().count();
+    values.all(|cell| cell.has_digit() && cell.text.chars().all(|letter| "0.,".contains(letter)))
+        && count > 1
+        && count * 10 >= values.rows.len() * 9
+        && !is_status_heading(heading)
 }

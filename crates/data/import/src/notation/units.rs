@@ -3,7 +3,8 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{DAYS, MONTH_UNITS, PACKS, PIECES, WEEKS, WORDS, folded, groups};
+use crate::notation::vocabulary::{COMPONENTS, DAYS, MONTH_UNITS, PACKS, PER, PIECES, WEEKS, WORDS, folded, groups};
+use crate::notation::words::words;
 
 static SPELLINGS: LazyLock<HashMap<String, &str>> = LazyLock::new(|| {
     let of_unit = |spellings: &'static str| {
@@ -44,4 +45,11 @@ pub fn working_days(unit: &str) -> Option<u32> {
         .then_some(1)
         .or(WEEKS.contains(&word).then_some(5))
         .or(MONTH_UNITS.contains(&word).then_some(22))
+}
+
+/// Returns whether a heading offers the piece as an alternative to a unit, as in `Cost per (part/gram)`.
+pub fn is_per_piece_or_unit(heading: &str) -> bool {
+    let Some((before, _)) = heading.rsplit_once('/') else { return false };
+    let words: Vec<String> = words(before).collect();
+    matches!(&words[..], [.., per, noun] if PER.contains(per) && (PIECES.contains(noun) || COMPONENTS.contains(noun)))
 }

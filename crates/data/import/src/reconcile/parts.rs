@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::base::{Question, argument, listed, ranges};
 use crate::interpret::{Entry, Reader, is_text, tree};
 use crate::map::{Field, Kind, PARENTS};
+use crate::notation::vocabulary::{TOTALS, folded};
 use crate::notation::{Decimal, PLACES_MAX, format_finest};
 use crate::read::Row;
 use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
@@ -233,6 +234,12 @@ impl PartsTable<'_> {
                 None => continue,
             };
             terms.push((row, term));
+            // A skipped total still ends its section.
+            if self.reader.sheet.skipped.contains(row.line)
+                && row.cells.iter().any(|it| TOTALS.contains(&folded(&it.text)))
+            {
+                terms.push((row, Term::Heading));
+            }
         }
         let ColumnSums { sums: [imported, all, ..], tolerance, mut unexplained } = ColumnSums::of(&terms, half_cent);
         // A total can also be above its rows.

@@ -65,7 +65,12 @@ fn grand_total(terms: &[(&Row, Term)]) -> Option<usize> {
     let mut totals = terms.iter().filter(|it| matches!(it.1, Term::Total(_))).map(|it| it.0);
     let last = totals.next_back()?;
     let own = label(last);
-    (GRAND_TOTALS.contains(&own) && totals.all(|row| label(row) != own)).then_some(last.line)
+    // A total that the user skipped is a value, but still shows that the label is used for sections.
+    let mut others = terms
+        .iter()
+        .filter(|it| !matches!(it.1, Term::Heading | Term::Value(_, [true, ..])) && it.0.line != last.line)
+        .map(|it| it.0);
+    (GRAND_TOTALS.contains(&own) && others.all(|row| label(row) != own)).then_some(last.line)
 }
 
 /// Returns the question about the totals that differ, given by line. `skip` builds the option that skips lines.

@@ -13,6 +13,7 @@ mod mutations;
 mod ordinary;
 mod programs;
 mod rounds;
+mod scope;
 mod stock_and_suppliers;
 mod totals;
 mod workbooks;
