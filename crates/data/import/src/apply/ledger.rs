@@ -17,7 +17,7 @@ use crate::apply::stock::Counter;
 use crate::apply::suppliers::Suppliers;
 use crate::apply::work::{Counts, Step, Work};
 use crate::apply::{check, recipe, stock_units, unknown};
-use crate::base::ImportError;
+use crate::base::{ImportError, both, collect_all};
 use crate::interpret::{Catalogue, PartKey};
 use crate::map::Options;
 
@@ -53,19 +53,18 @@ pub async fn plan(
     let items = items(options, &catalogue, &mut currencies)?;
     notes.extend(rounded(&items, &known));
     notes.extend(unsupported(&items, &known));
-    let mut changes = Vec::new();
-    for item in &items {
-        changes.extend(item.change(options, &known, &suppliers).map_err(|reason| item.invalid(&reason))?);
-    }
+    let change = |item: &Item<'_>| item.change(options, &known, &suppliers).map_err(|reason| item.invalid(&reason));
+    let changes = collect_all(items.iter().map(change));
     let mut counts = Counts { plant_id: site.plant.plant_id, location_id: site.default_id, ..Counts::default() };
-    let boms = boms(options.from_day, &catalogue, &parts, &known, &mut counts)?;
-    check::bills(&catalogue, &parts, &known, &boms)?;
-    let define = |(about, bom)| Step::new(format!("the bill of materials of {about}"), Body::DefineBom(bom));
-    let boms = boms.into_iter().map(define).collect();
+    let boms = boms(options.from_day, &catalogue, &parts, &known, &mut counts)
+        .and_then(|boms| check::bills(&catalogue, &parts, &known, &boms).map(|()| boms));
     // Hash the files once, not once per part.
     let ids = DerivedIds::after(&[b"count", counts_key]);
     let counter = Counter { client, known: &known, site: &site, ids, unlisted: options.unlisted_lots };
-    let stock = counter.plan(&items, notes).await?;
+    let ((changes, boms), stock) = both(both(changes, boms), counter.plan(&items, notes).await)?;
+    let changes: Vec<_> = changes.into_iter().flatten().collect();
+    let define = |(about, bom)| Step::new(format!("the bill of materials of {about}"), Body::DefineBom(bom));
+    let boms = boms.into_iter().map(define).collect();
     counts.unchanged += items.len() - changes.len() + stock.iter().filter(|count| count.steps.is_empty()).count();
 
     let currencies = currencies.new.into_iter().map(|api::Asset { asset_id, code, scale, kind }| {
@@ -148,17 +147,18 @@ fn items<'a>(
                 "{} is costed in {}, not in {}; an item's currency cannot change",
                 part.name, own.code, currency.code
             );
-            return Err(match part.currency {
+            items.push(Err(match part.currency {
                 Some(_) => ImportError::Invalid(reason),
                 None => ImportError::option("--currency", reason),
-            });
+            }));
+            continue;
         }
         let wants_lots = part.settings.as_ref().map_or(options.lot_tracked, |it| it.lot_tracked) || part.has_lots();
         let is_lot_tracked = before.map_or(wants_lots, |item| item.lot_tracked);
         let asset = api::Asset { asset_id, scale: parts.scales[key], ..api::Asset::default() };
-        items.push(Item { part, asset, currency, is_made, is_lot_tracked, before });
+        items.push(Ok(Item { part, asset, currency, is_made, is_lot_tracked, before }));
     }
-    Ok(items)
+    collect_all(items)
 }
 
 /// Returns the product's name and a new version for each bill of materials that differs from the files.
@@ -177,7 +177,9 @@ fn boms(
         let in_effect = before.iter().filter(|bom| bom.from_day <= from_day).max_by_key(|bom| bom.from_day);
         // If no version has started yet, the earliest one applies.
         let follows = in_effect.or_else(|| before.iter().min_by_key(|bom| bom.from_day));
-        let wanted = recipe::version(catalogue, key, parts, follows)?;
+        let Ok(wanted) = recipe::version(catalogue, key, parts, follows).map_err(|error| boms.push(Err(error))) else {
+            continue;
+        };
         if in_effect.is_some_and(|bom| recipe::is_the_same(&wanted, bom)) {
             counts.unchanged += 1;
             continue;
@@ -186,12 +188,13 @@ fn boms(
             let day = dates::format(from_day);
             let reason =
                 format!("a version of the bill of materials of {name} already starts on {day}: choose another day");
-            return Err(ImportError::option("--from", reason));
+            boms.push(Err(ImportError::option("--from", reason)));
+            continue;
         }
         let version = before.iter().map(|bom| bom.version).max().map_or(1, |last| last + 1);
-        boms.push((name.clone(), api::DefineBom { product_id, version, from_day, ..wanted }));
+        boms.push(Ok((name.clone(), api::DefineBom { product_id, version, from_day, ..wanted })));
     }
-    Ok(boms)
+    collect_all(boms)
 }
 
 /// Returns notes on the texts that the cluster's feature level cannot store.

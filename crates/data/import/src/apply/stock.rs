@@ -10,7 +10,7 @@ use counterfoil_client::api::command::Body;
 use counterfoil_client::api::right::Over;
 use counterfoil_client::api::set_lot::Change;
 use counterfoil_client::{Client, DerivedIds, amounts, api, dates};
-use futures::{StreamExt as _, TryStreamExt as _};
+use futures::StreamExt as _;
 use prost::Message as _;
 
 use crate::apply::codes::lot_number;
@@ -19,7 +19,7 @@ use crate::apply::items::Item;
 use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 use crate::apply::locations::Site;
 use crate::apply::work::{Count, Step};
-use crate::base::{ImportError, list};
+use crate::base::{ImportError, collect_all, list};
 use crate::interpret::{Holding, prices};
 use crate::map::UnlistedLots;
 
@@ -40,6 +40,8 @@ struct Total {
 /// The stock of one item in the files.
 #[derive(Debug, Default)]
 struct Listed<'a> {
+    is_by_lot: bool,
+    is_valued: bool,
     /// The totals by location and lot number.
     totals: BTreeMap<u64, BTreeMap<String, Total>>,
     /// By lot number: the lot as the files write it, and its terms.
@@ -73,8 +75,16 @@ impl Counter<'_> {
             levels = load_levels(self.client, self.site.plant.plant_id).await?;
         }
         notes.extend(self.notes(&items, &levels));
-        let counts = futures::stream::iter(items).map(|item| self.of_item(item, &levels)).buffered(QUERIES_IN_FLIGHT);
-        counts.try_concat().await
+        let mut counts =
+            futures::stream::iter(items).map(|item| self.of_item(item, &levels)).buffered(QUERIES_IN_FLIGHT);
+        let mut results = Vec::new();
+        while let Some(result) = counts.next().await {
+            if matches!(result, Err(ImportError::Client(_))) {
+                return result;
+            }
+            results.push(result);
+        }
+        Ok(collect_all(results)?.into_iter().flatten().collect())
     }
 
     /// Returns notes on what the counts merge or leave out.
@@ -119,7 +129,8 @@ impl Counter<'_> {
     }
 
     async fn of_item(&self, item: &Item<'_>, levels: &Levels) -> Result<Vec<Count>, ImportError> {
-        let Listed { totals, mut lots } = self.add_up(item).map_err(|reason| item.invalid(&reason))?;
+        let mut checks = Vec::new();
+        let Listed { totals, mut lots, .. } = self.add_up(item, &mut checks);
         let (asset_id, mut counts) = (item.asset.asset_id, Vec::new());
         let stocked = levels.range((asset_id, 0)..=(asset_id, u64::MAX)).filter(|(_, level)| level.on_hand > 0);
         let stocked: BTreeMap<u64, u64> = stocked.map(|((_, id), level)| (*id, level.on_hand.unsigned_abs())).collect();
@@ -133,9 +144,9 @@ impl Counter<'_> {
         }
         if !is_export(item) {
             let known = held.values().flat_map(BTreeMap::keys).collect();
-            check_spellings(lots.keys().collect(), &known).map_err(|reason| item.invalid(&reason))?;
+            checks.extend(misspelled(lots.keys().collect(), &known).iter().map(|reason| Err(item.invalid(reason))));
         }
-        self.check_counted_elsewhere(item, &totals, &stocked).await?;
+        checks.push(self.check_counted_elsewhere(item, &totals, &stocked).await);
         for (location_id, totals) in totals {
             let level = levels.get(&(asset_id, location_id)).copied().unwrap_or_default();
             let mut held = held.remove(&location_id).unwrap_or_default();
@@ -158,7 +169,7 @@ impl Counter<'_> {
                 if i128::from(total.blocked) > level.blocked.into() {
                     let reason = "has blocked stock in lots that the file does not name, and that stock would become \
                                   available: import the output of `inventory lots --plant` instead";
-                    return Err(item.invalid(reason));
+                    checks.push(Err(item.invalid(reason)));
                 }
                 let on_hand = match &stored {
                     _ if lot.is_empty() => level.on_hand.into(),
@@ -166,16 +177,16 @@ impl Counter<'_> {
                 };
                 // A lot's expiry date and quarantine apply in all locations, so only the lot's first count sets them.
                 if let Some((_, terms)) = lots.get_mut(&lot) {
-                    self.set_terms(item, std::mem::take(terms), stored.as_ref(), &mut count).await?;
+                    checks.push(self.set_terms(item, std::mem::take(terms), stored.as_ref(), &mut count).await);
                 }
                 self.receive(item, &lot, &total, on_hand, &mut count);
                 counts.push(count.finish(item, step, total.counted, on_hand));
             }
             if has_pending_count {
-                counts.extend(self.unlisted(item, location_id, &held)?);
+                checks.push(self.unlisted(item, location_id, &held).map(|zeros| counts.extend(zeros)));
             }
         }
-        Ok(counts)
+        collect_all(checks).map(|_| counts)
     }
 
     /// Fails if an earlier import of the same files, with other options, counted the item at a location that this
@@ -223,37 +234,19 @@ impl Counter<'_> {
         Ok(())
     }
 
-    /// Adds up an item's rows by location and lot.
-    fn add_up<'a>(&self, item: &Item<'a>) -> Result<Listed<'a>, String> {
-        let mut listed = Listed::default();
+    /// Adds up an item's rows by location and lot, and adds the result of each row to `checks`.
+    fn add_up<'a>(&self, item: &Item<'a>, checks: &mut Vec<Result<(), ImportError>>) -> Listed<'a> {
         let is_by_lot = item.part.has_lots() && item.is_lot_tracked;
-        let is_valued = item.part.has_valued_stock();
+        let mut listed = Listed { is_by_lot, is_valued: item.part.has_valued_stock(), ..Listed::default() };
         for holding in &item.part.stock {
-            let in_line = |reason: String| format!("{reason} (line {})", holding.line);
-            if !item.is_lot_tracked && (holding.expiry.is_some() || holding.is_quarantined) {
-                return Err(in_line(
-                    "is not lot-tracked, so its stock cannot expire or be blocked. Remove the row, or import its stock as \
-                     available with --columns expiry=,blocked=,status="
-                        .to_owned(),
-                ));
-            }
-            let lot = if is_by_lot { listed.lot_of(holding).map_err(in_line)? } else { String::new() };
-            let lots = listed.totals.entry(self.site.location_of(&holding.location)).or_default();
-            let total = lots.entry(lot).or_default();
-            let quantity = item.units(holding.quantity).map_err(in_line)?;
-            let sum = total.counted.checked_add(quantity).filter(|sum| i64::try_from(*sum).is_ok());
-            total.counted = sum.ok_or_else(|| in_line("has too large a total quantity".to_owned()))?;
-            total.blocked = total.blocked.saturating_add(item.units(holding.blocked).map_err(in_line)?);
-            if let Some(price) = holding.price.as_ref().filter(|_| is_valued) {
-                total.prices.push((quantity, price.exact(item.asset.scale, item.currency.scale).map_err(in_line)?));
-            }
-            if lots.len() > LOTS_MAX && self.known.merges_lots {
-                return Err(format!(
-                    "has more than {LOTS_MAX} lots in one location: ignore the lots with --columns lot="
-                ));
-            }
+            let result = listed.add(item, holding, self.site.location_of(&holding.location));
+            checks.push(result.map_err(|reason| item.invalid(&format!("{reason} (line {})", holding.line))));
         }
-        Ok(listed)
+        if self.known.merges_lots && listed.totals.values().any(|lots| lots.len() > LOTS_MAX) {
+            let reason = format!("has more than {LOTS_MAX} lots in one location: ignore the lots with --columns lot=");
+            checks.push(Err(item.invalid(&reason)));
+        }
+        listed
     }
 
     /// Returns a count without steps, and the step that books it.
@@ -378,15 +371,13 @@ fn is_export(item: &Item<'_>) -> bool {
     item.part.stock.iter().all(|holding| holding.location.exported_name.is_some())
 }
 
-/// Fails if a new lot differs from another lot only in case. It would not have that lot's expiry date or quarantine.
-fn check_spellings(listed: BTreeSet<&String>, known: &BTreeSet<&String>) -> Result<(), String> {
+/// Describes each new lot that differs from another only in case, and so would miss its expiry date or quarantine.
+fn misspelled(listed: BTreeSet<&String>, known: &BTreeSet<&String>) -> Vec<String> {
     let mut spellings: BTreeMap<String, &String> = known.iter().map(|lot| (lot.to_lowercase(), *lot)).collect();
-    for lot in listed.difference(known) {
-        if let Some(other) = spellings.insert(lot.to_lowercase(), lot) {
-            return Err(format!("has the lots {other} and {lot}, which differ only in case: correct the file"));
-        }
-    }
-    Ok(())
+    let pairs = listed.difference(known).filter_map(|lot| Some((spellings.insert(lot.to_lowercase(), lot)?, lot)));
+    pairs
+        .map(|(other, lot)| format!("has the lots {other} and {lot}, which differ only in case: correct the file"))
+        .collect()
 }
 
 impl Count {
@@ -400,6 +391,24 @@ impl Count {
 }
 
 impl<'a> Listed<'a> {
+    fn add(&mut self, item: &Item<'_>, holding: &'a Holding, location_id: u64) -> Result<(), String> {
+        if !item.is_lot_tracked && (holding.expiry.is_some() || holding.is_quarantined) {
+            let reason = "is not lot-tracked, so its stock cannot expire or be blocked. Remove the row, or import its \
+                          stock as available with --columns expiry=,blocked=,status=";
+            return Err(reason.to_owned());
+        }
+        let lot = if self.is_by_lot { self.lot_of(holding)? } else { String::new() };
+        let total = self.totals.entry(location_id).or_default().entry(lot).or_default();
+        let quantity = item.units(holding.quantity)?;
+        let sum = total.counted.checked_add(quantity).filter(|sum| i64::try_from(*sum).is_ok());
+        total.counted = sum.ok_or("has too large a total quantity")?;
+        total.blocked = total.blocked.saturating_add(item.units(holding.blocked)?);
+        if let Some(price) = holding.price.as_ref().filter(|_| self.is_valued) {
+            total.prices.push((quantity, price.exact(item.asset.scale, item.currency.scale)?));
+        }
+        Ok(())
+    }
+
     /// Returns a row's lot number, and records the lot's terms (its expiry date and quarantine). A row without a lot
     /// number gets one that is derived from its terms, so that stock with different terms stays separate.
     fn lot_of(&mut self, holding: &'a Holding) -> Result<String, String> {

@@ -9,7 +9,7 @@ use counterfoil_core::types::UnitName;
 
 use crate::apply::identity::{Parts, new_scale};
 use crate::apply::known::LedgerState;
-use crate::base::{ImportError, Question, list, unless_open};
+use crate::base::{ImportError, Question, collect_all, unless_open};
 use crate::interpret::conversion::{Converter, is_convertible};
 use crate::map::value_option;
 
@@ -34,6 +34,7 @@ pub fn adopt_price_units(catalogue: &mut Catalogue, parts: &mut Parts, known: &L
 
 /// Converts the catalogue's quantities in place. Fails if a unit is unknown or a conversion is not exact.
 pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) -> Result<(), ImportError> {
+    let mut checks = Vec::new();
     let mut converters = BTreeMap::<&PartKey, _>::new();
     let from: Vec<(PartKey, String)> =
         catalogue.parts.iter().map(|(key, part)| (key.clone(), part.unit.clone())).collect();
@@ -48,30 +49,30 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
                 continue;
             }
             let (name, code) = (&catalogue.parts[key].name, &known.assets[&parts.ids[key]].code);
-            return Err(ImportError::Invalid(format!(
+            checks.push(Err(ImportError::Invalid(format!(
                 "{name} is counted in {from} in this file, but item {code} has no unit. Run `production item describe {code}` with \
                  --unit {from} if that is its unit, or with --conversion {from}=12 if one {from} holds 12; \
                  nothing was changed"
-            )));
-        }
-        if !from.eq_ignore_ascii_case(units.stock.as_str()) {
+            ))));
+        } else if !from.eq_ignore_ascii_case(units.stock.as_str()) {
             converters.insert(key, Converter { from, units, scale });
         }
     }
     let invalid = |name: &str, reason| ImportError::Invalid(format!("{name} {reason}; nothing was changed"));
     for (key, recipe) in &mut catalogue.boms {
         let Some(to) = converters.get(key) else { continue };
-        recipe.output = to.quantity(recipe.output).map_err(|reason| invalid(&catalogue.parts[key].name, reason))?;
+        let result = to.quantity(recipe.output).map(|output| recipe.output = output);
+        checks.push(result.map_err(|reason| invalid(&catalogue.parts[key].name, reason)));
     }
     for line in catalogue.boms.values_mut().flat_map(|recipe| &mut recipe.lines) {
         if let Some(to) = converters.get(&line.component) {
-            to.need(&mut line.quantity, &mut line.loss)
-                .map_err(|reason| invalid(&catalogue.parts[&line.component].name, reason))?;
+            let result = to.need(&mut line.quantity, &mut line.loss);
+            checks.push(result.map_err(|reason| invalid(&catalogue.parts[&line.component].name, reason)));
         }
     }
     for (key, part) in &mut catalogue.parts {
         let Some(to) = converters.get(key) else { continue };
-        part.convert(to).map_err(|reason| invalid(&part.name, reason))?;
+        checks.push(part.convert(to).map_err(|reason| invalid(&part.name, reason)));
         part.unit = to.units.stock.to_string();
     }
     let mut bases: BTreeMap<String, PriceBasis> = BTreeMap::new();
@@ -80,14 +81,15 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
         let mut units = stored.map(to_core).transpose()?.unwrap_or_default();
         if part.is_pieces && is_measure(units.stock.as_str()) {
             let reason = format!("is counted in pieces in the files, but its item is counted in {}", units.stock);
-            return Err(invalid(&part.name, reason));
+            checks.push(Err(invalid(&part.name, reason)));
         }
         if units.stock.as_str().is_empty() {
             units.stock = UnitName::cut(&part.unit);
         }
         convert_prices(part, &units, parts.scales[key], &mut bases);
     }
-    unless_open(Ok(()), bases.iter().filter_map(|(unit, basis)| basis.question(unit)).collect())
+    checks.push(unless_open(Ok(()), bases.iter().filter_map(|(unit, basis)| basis.question(unit)).collect()));
+    collect_all(checks).map(drop)
 }
 
 /// The parts that are priced per one unit. An answer about that unit applies to all of them.
@@ -109,13 +111,13 @@ impl PriceBasis {
             "{example}, but the size of a {unit} is unknown. An answer applies to every part that is priced {basis}: \
              {}. If the size is 100 for all of them, specify {size}. If they differ, give each row its unit in the \
              file or, for an existing item, run `production item describe` with --conversion {unit}=100",
-            list(&self.parts)
+            self.parts.join(", ")
         ));
         if self.has_unitless_part {
             let condition = format!("only if all these parts are counted in {unit}, which becomes their unit");
             question = question.answer(value_option(&basis, "unit"), condition);
         }
-        Some(question.answer("--columns price=", "to import all parts without prices"))
+        Some(question.answer("--columns price=", "to import all parts without prices").or_assuming([size]))
     }
 }
 

@@ -94,6 +94,7 @@ impl Suppliers {
         currency: &api::Asset,
     ) -> Result<Option<Sourcing>, String> {
         let offers = || part.offers.iter().filter_map(|offer| Some((*self.assigned.get(&offer.supplier)?, offer)));
+        let mut reasons = Vec::new();
         let mut after = before.clone();
         let (mut changed, mut seen) = (Vec::new(), BTreeSet::new());
         for (account_id, _) in offers().filter(|(id, _)| seen.insert(*id)) {
@@ -104,7 +105,8 @@ impl Suppliers {
             // Outside a supplier list, use only the first row, because the rows may name different articles of this
             // supplier for the same part.
             rows.truncate(if is_listed { rows.len() } else { 1 });
-            let terms = Terms::of(&rows, item, currency).map_err(|reason| format!("from {name} {reason}"))?;
+            let terms = Terms::of(&rows, item, currency);
+            let Ok(terms) = terms.map_err(|reason| reasons.push(format!("from {name} {reason}"))) else { continue };
             let stored = before.suppliers.iter().find(|supplier| supplier.account_id == account_id);
             let old = stored.map(|supplier| Terms::stored(before, supplier, item)).unwrap_or_default();
             let new = if is_listed { terms.or(old.clone()) } else { old.clone().or(terms) };
@@ -115,6 +117,9 @@ impl Suppliers {
             if after.suppliers.len() > DescribeItem::SUPPLIERS_MAX {
                 return Err(format!("has more than {} suppliers", DescribeItem::SUPPLIERS_MAX));
             }
+        }
+        if !reasons.is_empty() {
+            return Err(reasons.join("; "));
         }
         if let Some((id, _)) = offers().find(|(_, offer)| offer.is_preferred)
             && after.suppliers[0].account_id != id
@@ -191,22 +196,25 @@ impl Terms {
         let lowest = rows.iter().filter_map(|row| row.minimum).min_by_key(|minimum| minimum.at_finest_scale());
         let mut terms = Self { minimum: units(lowest)?, ..Self::default() };
         let (mut breaks, mut multiple) = (BTreeMap::new(), None);
-        for row in rows {
-            let in_line =
-                |reason: String| format!("{reason} (line {}): leave out such rows with --skip-rows", row.line);
+        let mut add = |row: &Offer| {
             if Text::new(&row.code).is_none() {
-                return Err(in_line(format!("has a supplier's part number longer than {} bytes", Text::LEN_MAX)));
+                return Err(format!("has a supplier's part number longer than {} bytes", Text::LEN_MAX));
             }
-            let code = Some(row.code.clone()).filter(|code| !code.is_empty());
-            agree("has the number", &mut terms.code, code).map_err(in_line)?;
-            agree("has the lead time", &mut terms.lead_days, row.lead_days).map_err(in_line)?;
-            agree("has the order multiple", &mut multiple, row.multiple).map_err(in_line)?;
-            let Some(price) = &row.price else { continue };
+            agree("has the number", &mut terms.code, Some(row.code.clone()).filter(|code| !code.is_empty()))?;
+            agree("has the lead time", &mut terms.lead_days, row.lead_days)?;
+            agree("has the order multiple", &mut multiple, row.multiple)?;
+            let Some(price) = &row.price else { return Ok(()) };
             let from = units(row.price_from.or(row.minimum.filter(|minimum| Some(*minimum) != lowest)))?;
-            let price = price.exact(item.scale, currency.scale).map_err(in_line)?;
-            if breaks.insert(from.unwrap_or(0), price).is_some_and(|other| other != price) {
-                return Err(in_line("has a second price for the same order quantity".to_owned()));
+            let price = price.exact(item.scale, currency.scale)?;
+            if *breaks.entry(from.unwrap_or(0)).or_insert(price) != price {
+                return Err("has a second price for the same order quantity".to_owned());
             }
+            Ok(())
+        };
+        let reasons: Vec<String> =
+            rows.iter().filter_map(|row| Some(format!("{} (line {})", add(row).err()?, row.line))).collect();
+        if !reasons.is_empty() {
+            return Err(format!("{}: leave out such rows with --skip-rows", reasons.join(", and ")));
         }
         if breaks.len() > Supplier::PRICES_MAX {
             return Err(format!("has more than {} price breaks", Supplier::PRICES_MAX));

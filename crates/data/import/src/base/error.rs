@@ -87,3 +87,37 @@ pub fn unless_open<T>(result: Result<T, ImportError>, mut questions: Vec<Questio
 pub fn after_completion(error: &ImportError) -> ImportError {
     ImportError::Interrupted(format!("the import is complete, but reading its totals from the ledger failed: {error}"))
 }
+
+/// Returns all values, or one error with every failure, so that correcting one failure does not reveal the next.
+pub fn collect_all<T>(results: impl IntoIterator<Item = Result<T, ImportError>>) -> Result<Vec<T>, ImportError> {
+    let mut values = Vec::new();
+    let mut errors = Vec::new();
+    for result in results {
+        match result {
+            Ok(value) => values.push(value),
+            Err(error) => errors.push(error),
+        }
+    }
+    if errors.is_empty() { Ok(values) } else { Err(joined(errors)) }
+}
+
+/// Like [`collect_all`], for two results of different types.
+pub fn both<A, B>(first: Result<A, ImportError>, second: Result<B, ImportError>) -> Result<(A, B), ImportError> {
+    match (first, second) {
+        (Err(first), Err(second)) => Err(joined(vec![first, second])),
+        (first, second) => Ok((first?, second?)),
+    }
+}
+
+/// Joins errors. A failed request replaces the others, and an error about an option keeps its kind.
+fn joined(mut errors: Vec<ImportError>) -> ImportError {
+    errors.sort_by_key(|it| (!matches!(it, ImportError::Client(_)), !matches!(it, ImportError::InvalidOption { .. })));
+    match &errors[..] {
+        [_] | [ImportError::Client(_), ..] => errors.remove(0),
+        [ImportError::InvalidOption { option, reason }, others @ ..] => {
+            let lines: Vec<String> = others.iter().map(ImportError::to_string).collect();
+            ImportError::option(option, format!("{reason}\n{}", lines.join("\n")))
+        }
+        _ => ImportError::Questions(errors.iter().flat_map(ImportError::questions).collect()),
+    }
+}

@@ -129,7 +129,7 @@ impl fmt::Display for ControlTotal {
 }
 
 /// The maximum number of lines, accounts or transactions that one message lists.
-const LISTED_MAX: usize = 20;
+pub const LISTED_MAX: usize = 20;
 
 /// Lists the first items, and counts the rest.
 pub fn listed<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -> String {

@@ -5,7 +5,7 @@
 //! answer then starts a branch of passes. A check must report all rows that fail it, so that the number of passes does
 //! not grow with the rows.
 
-use std::collections::VecDeque;
+use std::collections::{HashMap, VecDeque};
 
 use crate::base::error::ImportError;
 use crate::base::question::{Question, split_option};
@@ -22,6 +22,8 @@ pub struct Round {
     first: ImportError,
     /// Each question, with the answers that raise it if only branches do.
     questions: Vec<(Question, Vec<String>)>,
+    /// The index of each question, by its text.
+    indexes: HashMap<String, usize>,
     /// The options that the next pass assumes.
     assumptions: Vec<String>,
     has_new_assumptions: bool,
@@ -40,6 +42,7 @@ impl Round {
         let mut round = Self {
             first,
             questions: Vec::new(),
+            indexes: HashMap::new(),
             assumptions: Vec::new(),
             has_new_assumptions: false,
             branch: None,
@@ -86,7 +89,8 @@ impl Round {
             }
         }
         for question in questions {
-            if let Some((_, causes)) = self.questions.iter_mut().find(|it| it.0.text == question.text) {
+            let index = *self.indexes.entry(question.text.clone()).or_insert(self.questions.len());
+            if let Some((_, causes)) = self.questions.get_mut(index) {
                 causes.extend(self.branch.clone().filter(|it| !causes.is_empty() && !causes.contains(it)));
                 continue;
             }

@@ -42,8 +42,12 @@ fn terms(row: &PartRow, kind: Kind) -> Vec<(&'static str, String, Option<String>
     let term = |name: &str| format!("from {} has {name}", row.supplier);
     let unit = if row.unit.is_empty() { String::new() } else { format!(" (in {})", row.unit) };
     let from = row.price_from.or(row.order_minimum).unwrap_or_default();
-    // A price per pack can only be compared once the item's units are known.
-    let price = row.price.filter(|it| !it.is_zero() && row.price_per.is_none() && row.price_unit.is_empty());
+    // Prices for different packs can only be compared once the item's units are known.
+    let pack = match (row.price_per, row.price_unit.as_str()) {
+        (None, "") => String::new(),
+        (count, unit) => format!(" per {}{unit}", count.map(|it| it.to_string()).unwrap_or_default()),
+    };
+    let price = row.price.filter(|it| !it.is_zero());
     vec![
         ("supplier-number", term("the number"), Some(row.supplier_number.clone())),
         ("lead-time", term("the lead time"), row.lead_days.as_ref().map(u32::to_string)),
@@ -54,7 +58,7 @@ fn terms(row: &PartRow, kind: Kind) -> Vec<(&'static str, String, Option<String>
         ),
         (
             "price",
-            term(&format!("a second price for orders from {from}{unit}:")),
+            term(&format!("a second price{pack} for orders from {from}{unit}:")),
             price.as_ref().map(Decimal::to_string),
         ),
     ]

@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use counterfoil_client::{Client, api, dates};
 use counterfoil_core::types::CommandId;
 
-use crate::base::{ImportError, Question, argument, list, listed, unless_open};
+use crate::base::{ImportError, Question, argument, collect_all, list, listed, unless_open};
 use crate::interpret::books::keys::{Identity, LABEL_KEY, VOUCHER_KEY, next_attempt};
 use crate::interpret::books::{Assets, Transaction, digest, lines_of, unit};
 use crate::map::books::{BooksOptions, Field, RowRole, Sheet, identifier, keep_or_skip};
@@ -78,40 +78,42 @@ pub async fn remove_imported(
     let advice = "The ledger cannot change a transaction: restore its rows, and add a correcting transaction. If the \
                   file holds only other transactions, give it its own --label. Nothing was changed";
     let path = sheet.path.display();
+    let mut conflicts: Vec<Result<(), ImportError>> = Vec::new();
     if !changed.is_empty() {
         changed.sort_unstable();
         let describe = |it: &Transaction| format!("{} (line {})", it.identity.id().unwrap_or_default(), it.line);
         let changed = listed(changed.into_iter().map(|index| describe(&transactions[index])), ", ");
-        return Err(ImportError::Invalid(format!(
+        conflicts.push(Err(ImportError::Invalid(format!(
             "{path}: these transactions differ from those imported with the same ids and the label {label:?}: \
              {changed}. {advice}"
-        )));
+        ))));
     }
     if !voided.is_empty() {
-        return Err(ImportError::Invalid(format!(
+        conflicts.push(Err(ImportError::Invalid(format!(
             "{path}: these imported transactions are no longer posted in the file: {}. Reverse them with \
              `transaction reverse` first. Nothing was changed",
             list(voided)
-        )));
+        ))));
     }
     let marked = transactions.into_iter().zip(is_imported);
     let new: Vec<Transaction> =
         marked.filter_map(|(it, is_imported)| (!is_imported && !it.legs.is_empty()).then_some(it)).collect();
     if !missing.is_empty() && !new.is_empty() {
-        return Err(ImportError::Invalid(format!(
+        conflicts.push(Err(ImportError::Invalid(format!(
             "{path}: these transactions were imported with the label {label:?}, but are changed or missing in this \
              file: {}. Without ids, they cannot be distinguished from the new transactions (lines {}). {advice}",
             listed(missing, ", "),
             listed(new.iter().map(|it| it.line), ", "),
-        )));
+        ))));
     }
     let renumbered = listed(new.iter().filter(|it| others.contains(&it.digest)).map(|it| it.line), ", ");
     if !renumbered.is_empty() {
-        return Err(ImportError::Invalid(format!(
+        conflicts.push(Err(ImportError::Invalid(format!(
             "{path}: the transactions on lines {renumbered} were imported with the label {label:?} and other ids. \
              Restore their ids or, if they are new, give the file its own --label. Nothing was changed"
-        )));
+        ))));
     }
+    collect_all(conflicts)?;
     let reversed = lines_of(new.iter().filter(|it| it.first_attempt > 0 && !sheet.kept.contains(it.line)));
     let mut questions =
         Vec::from_iter(keep_or_skip(sheet, &reversed, "were imported and then reversed, and would be posted again"));

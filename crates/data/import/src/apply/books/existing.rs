@@ -80,6 +80,7 @@ pub fn compare(
     existing: &[Option<ExistingAccount>],
     notes: &mut Vec<String>,
 ) -> Result<(), ImportError> {
+    let mut questions = Vec::new();
     let (mut conflicts, mut incomplete) = (Vec::new(), Vec::new());
     for (wanted, existing) in chart.accounts.iter().zip(existing) {
         let actual = existing.as_ref().and_then(|existing| existing.account.as_ref());
@@ -90,7 +91,7 @@ pub fn compare(
                 "{} {reason} in the ledger, but another in the journal: rename one",
                 wanted.name
             ));
-            return unless_open(Ok(()), vec![question.answer("--columns account-code=", "if they are one account")]);
+            questions.push(question.answer("--columns account-code=", "if they are one account"));
         }
         let (Some(line), Some(actual), open) = (wanted.line, actual, &wanted.open) else { continue };
         if let Some(conflict) = conflict(open, actual) {
@@ -102,15 +103,13 @@ pub fn compare(
         }
     }
     if !conflicts.is_empty() {
-        let conflicts = listed(conflicts, "; ");
-        return Err(ImportError::Invalid(format!(
-            "the accounts file conflicts with existing accounts: {conflicts}. Nothing was changed"
-        )));
+        let text = format!("the accounts file conflicts with existing accounts: {}", conflicts.join("; "));
+        return unless_open(Err(ImportError::Invalid(text + ". Nothing was changed")), questions);
     }
     if !incomplete.is_empty() {
         notes.push(format!("existing accounts do not get the file's type or metadata: {}", listed(incomplete, ", ")));
     }
-    Ok(())
+    unless_open(Ok(()), questions)
 }
 
 fn conflict(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> {
