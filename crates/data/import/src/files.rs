@@ -367,6 +367,7 @@ fn limited_effects(columns: &Columns) -> impl Iterator<Item = String> {
         (
             "without effect in this table",
             &[
+                (LineTotal, columns.kind == Kind::Stock && !columns.has(Price) && !columns.is_chosen(LineTotal)),
                 (Discount, !columns.has(Price)),
                 (PricePer, !is_priced),
                 (Currency, !is_priced),

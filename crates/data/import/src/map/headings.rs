@@ -286,7 +286,8 @@ impl Heading {
         while heading.meanings.is_empty()
             && let Some(word) = words.pop()
         {
-            let is_inch = word == "in" && words.len() + 1 == count;
+            let is_inch =
+                word == "in" && words.len() + 1 == count && text.trim_end_matches([')', ']', '.', ' ']).ends_with(word);
             match word.parse::<u64>() {
                 Ok(number) if number >= PRICE_PER_MIN => heading.per = Some(number),
                 Ok(_) => is_numbered = true,

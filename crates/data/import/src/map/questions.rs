@@ -14,8 +14,8 @@ use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, column_question, has_harmless_noun, has_other_currency, is_all_zero, is_harmless_heading, is_idle_flag,
-    is_status_heading, or_ignore,
+    Shape, are_categories, column_question, has_harmless_noun, has_other_currency, is_all_zero, is_harmless_heading,
+    is_idle_flag, is_status_heading, or_ignore,
 };
 use crate::map::titles::Title;
 use crate::map::values::{
@@ -75,11 +75,9 @@ pub fn of_columns(
     }
     let figures = [Field::Quantity, Field::Price, Field::LineTotal];
     questions.extend(figures.iter().filter_map(|it| of_scale(&columns.name(*it), settings)));
-    // Stock without a price would lose the value that the file states.
-    let is_value = |column| table.values(column).most(Cell::has_digit) && !table.is_copy(column);
     let value = columns
         .column(Field::LineTotal)
-        .filter(|it| columns.kind == Kind::Stock && table.is_unpriced() && is_value(*it));
+        .filter(|it| columns.kind == Kind::Stock && table.is_unpriced() && table.may_value_stock(*it));
     questions.extend(value.map(|column| table.question(column, Shape::Numbers)));
     let others = [table.missing_supplier(), table.counted_designators(), table.row_numbers(), table.indentation()];
     questions.extend(others.into_iter().flatten());
@@ -133,6 +131,14 @@ impl<'a> Audit<'a> {
     fn is_copy(&self, column: usize) -> bool {
         let fields = [Field::Quantity, Field::Unit, Field::Name, Field::Number, Field::Price];
         fields.iter().filter_map(|it| self.columns.column(*it)).any(|it| self.values(column).equal(it))
+    }
+
+    /// Returns whether a column of totals states the value or another count of the stock. A bare `Total` names no money.
+    fn may_value_stock(&self, column: usize) -> bool {
+        let name = self.header.name(column);
+        let values = self.values(column);
+        let is_bare = folded(&name) == "total" && currency(&name, values).is_none();
+        values.most(Cell::has_digit) && !self.is_copy(column) && (!is_bare || values.are_counts())
     }
 
     /// Asks if an assembly lists a part in several revisions, which may be revisions of the whole bill of materials.
@@ -211,6 +217,8 @@ impl<'a> Audit<'a> {
             Shape::Numbers if is_cost(&name) && !is_statistic(&name) && !columns.has(Field::LineTotal) => true,
             Shape::Numbers | Shape::Labels | Shape::Codes if has_harmless_noun(&name) => is_hinted,
             Shape::Numbers if columns.kind == Kind::Stock && is_statistic(&name) => is_hinted,
+            // In a flat bill of materials, the categories could be products.
+            Shape::Labels if !is_flat && are_categories(&name, values) => is_hinted,
             Shape::Labels if self.status().accepts_all(values) => false,
             Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
             Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
@@ -369,7 +377,11 @@ impl<'a> Audit<'a> {
             && !HARMLESS_IN_STOCK.contains(&key(&name))
             && is_harmless_heading(&name, &[&FLOW_QUALIFIERS]);
         let has_heading = self.header.names.get(column).is_some_and(|name| !name.is_empty());
-        flows::is_term(self.header, kind, column)
+        let is_past = kind == Kind::Stock
+            && flows::flow(&name) == Some(flows::Flow::Opening)
+            && lookup("stock", &key(&self.columns.name(Field::Quantity))).is_some();
+        is_past
+            || flows::is_term(self.header, kind, column)
             || has_heading && !is_quantity && is_harmless_heading(&name, lists)
             || !meanings.is_empty() && meanings.iter().all(|field| self.is_dispensable(*field))
     }
@@ -446,6 +458,7 @@ impl<'a> Audit<'a> {
                     && !matches!(shape, Shape::Codes | Shape::Text)
                     && (field, shape) != (Field::Name, Shape::Labels)
                     && self.values(column).distinct() * 2 <= self.rows.len()
+                || matches!(field, Field::Minimum | Field::SafetyStock) && !self.values(column).most(is_number)
                 || field == Field::LineTotal && self.columns.has(Field::Price);
             let is_likely = suggested.contains(&field) && field != Field::Status || is_tried && !is_unlikely;
             question = question.answer(&option, condition).or_assuming(is_likely.then_some(option));

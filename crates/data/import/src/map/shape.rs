@@ -7,8 +7,8 @@ use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, DISTRIBUTORS, HARMLESS_NOUNS, PACKS, QUALIFIERS, REMARKS, SIGNIFICANT_WORDS, STATUS_HEADINGS,
-    TEXT_HEADINGS, UNPOSTED, Words, folded,
+    APPROVALS, BLOCKED, DISTRIBUTORS, EXCLUDED, HARMLESS_NOUNS, INCLUDED, NEGATIONS, PACKS, POSTED, QUALIFIERS,
+    REMARKS, SIGNIFICANT_WORDS, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, USABLE, Words, folded,
 };
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
@@ -153,6 +153,25 @@ pub fn has_other_currency(values: Values<'_>, currency: &str) -> bool {
 /// Returns whether a heading suggests that its column decides whether a row counts.
 pub fn is_status_heading(heading: &str) -> bool {
     [&STATUS_HEADINGS, &APPROVALS, &UNPOSTED, &BLOCKED].iter().any(|words| mentions(&split_camel_case(heading), words))
+}
+
+/// Returns whether a column has too many different words to be a status, and no word that a status, a unit or a
+/// currency could have. Such a column sorts the rows into categories.
+pub fn are_categories(heading: &str, values: Values<'_>) -> bool {
+    const CATEGORIES_MIN: usize = 6;
+    let is_significant = |text: &str| {
+        [&USABLE, &BLOCKED, &INCLUDED, &EXCLUDED, &POSTED, &UNPOSTED, &NEGATIONS]
+            .iter()
+            .any(|it| it.contains(&folded(text)) || words::words(text).next().is_some_and(|word| it.contains(&word)))
+            || units::is_known(text)
+            || currencies::of_label(text).is_some()
+    };
+    let texts = values.distinct_texts();
+    texts.len() >= CATEGORIES_MIN
+        && !values.most(|cell| cell.has_digit() || cell.text.len() <= "USD".len())
+        && !texts.into_iter().any(is_significant)
+        && !is_status_heading(heading)
+        && !mentions(&split_camel_case(heading), &SIGNIFICANT_WORDS)
 }
 
 /// Returns whether all rows have the same flag, so that it singles out none, under a heading that is no status.

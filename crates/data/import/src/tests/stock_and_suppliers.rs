@@ -52,7 +52,8 @@ fn ambiguous_stock_names_its_option() {
         ("Part,Qty,Vendor lot code\nGlue,1,L7", ("columns", "lot=Vendor lot code"), "1 Glue L7"),
         ("SKU,Qty,Site\nG-1,1,North\nG-1,2,South", ("columns", "location=Site"), "1 G-1 North; 2 G-1 South"),
         ("Name,Location,Qty,Value\nNut,A,4,2.00\nBolt,B,1,0.50", ("columns", "line-total=Value"), "4 Nut A; 1 Bolt B"),
-        ("Part;Qty;Total\nGlue;1;1.234,50", ("columns", "line-total=Total"), "1 Glue"),
+        ("Part;Qty;Total\nGlue;1;$1.234,50", ("columns", "line-total=Total"), "1 Glue"),
+        ("Part;Qty;Total\nGlue;2;24", ("columns", "quantity=Total"), "24 Glue"),
         ("Part,Qty,Count\nGlue,20,18", ("columns", "quantity=Count"), "18 Glue"),
         ("Part,Qty,Location\nGlue,2,Quarantine", ("value", "Quarantine=blocked"), "2 Glue Quarantine blocked"),
         ("Part,Qty,Last Updated\nGlue,9,2026-11-30\nGlue,8,2026-12-31", ("skip-rows", "2"), "8 Glue"),
@@ -95,6 +96,7 @@ fn blocked_stock_never_arrives_available() {
     }
     let harmless = "Part;Qty;Date received;Weight;EAN\nGlue;1;2020-01-31;1.234,50;40170725";
     assert_eq!(stock(harmless, &[]).as_deref(), Ok("1 Glue"));
+    assert_eq!(stock(&harmless.replace("Weight", "Total"), &[]).as_deref(), Ok("1 Glue"));
 }
 
 #[test]

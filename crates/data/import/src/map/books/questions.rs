@@ -12,10 +12,11 @@ use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, column_question, has_harmless_noun, is_harmless_heading, is_idle_flag, is_status_heading, or_ignore,
+    Shape, are_categories, column_question, has_harmless_noun, is_harmless_heading, is_idle_flag, is_status_heading,
+    or_ignore,
 };
 use crate::map::titles::Title;
-use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale};
+use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale, value_option};
 use crate::notation::vocabulary::{
     HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
     STATUS_HEADINGS, UNPOSTED, folded, text,
@@ -94,7 +95,7 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
         }
     }
     questions.extend(AMOUNT_FIELDS.iter().filter_map(|field| of_scale(sheet.heading(*field), settings)));
-    questions.extend(of_total_currency(sheet, is_foreign));
+    questions.extend(of_total_currencies(sheet, options, is_foreign));
     questions.extend(of_virtual_postings(sheet));
     questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
@@ -103,28 +104,27 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
 }
 
-/// Asks about a currency that only totals or balances show.
-fn of_total_currency(sheet: &Sheet, is_foreign: impl Fn(&str) -> bool) -> Option<Question> {
+/// Asks about each currency that only totals or balances show. Skipping a total discards its figures, but
+/// does not change the currency of the other amounts.
+fn of_total_currencies(sheet: &Sheet, options: &BooksOptions, is_foreign: impl Fn(&str) -> bool) -> Vec<Question> {
+    let used = options.currency.as_ref().or(options.symbols.last().map(|it| &it.1)).map_or("", String::as_str);
     let mut seen = HashSet::new();
-    for row in &sheet.rows {
+    let mut questions = Vec::new();
+    for row in sheet.rows.iter().chain(&sheet.skipped_rows) {
         let is_total = title_or_total(sheet, row) == Some(RowRole::Total);
-        for field in AMOUNT_FIELDS.into_iter().filter(|_| is_total).chain([Field::Balance]) {
-            let Some(codes) = currencies::in_heading(&sheet.cell(row, field).text) else { continue };
-            if seen.insert(codes) && is_foreign(codes) {
-                let code = codes.split(' ').next()?;
-                let skip = if is_total { format!("--skip-rows {}", row.line) } else { "--columns balance=".to_owned() };
-                let question =
-                    Question::new(format!("is in {code}, but the amounts would be posted in another currency"));
-                return Some(
-                    question
-                        .in_cell(row.line, sheet.heading(field))
-                        .answer(format!("--currency {code}"), "if the amounts are in that currency too")
-                        .answer(skip, "if they are not"),
-                );
+        let cells = row.cells.iter().filter(|_| is_total).chain([sheet.cell(row, Field::Balance)]);
+        for codes in cells.filter_map(|cell| currencies::in_heading(&cell.text)).filter(|it| seen.insert(*it)) {
+            let code = codes.split(' ').next().unwrap_or(codes);
+            if is_foreign(codes) && options.reading.meaning(code) != Some(used) {
+                let text = format!("line {} is in {code}, but the amounts would be posted in {used}", row.line);
+                let question = Question::new(text)
+                    .answer(format!("--currency {code}"), format!("if the amounts are in {code}"))
+                    .answer(value_option(code, used), format!("if they are in {used}"));
+                questions.push(question);
             }
         }
     }
-    None
+    questions
 }
 
 /// Asks about hledger's unbalanced virtual postings, whose accounts are in parentheses.
@@ -246,6 +246,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () => match shape {
             Shape::Inert | Shape::Text | Shape::Codes | Shape::Currencies => return None,
             Shape::Labels if has_harmless_noun(name) || ENTRY_STATUS.accepts_all(values) => return None,
+            Shape::Labels if are_categories(name, values) => return None,
             Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],

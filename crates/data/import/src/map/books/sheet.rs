@@ -41,6 +41,8 @@ pub struct Sheet {
     pub metadata: Vec<usize>,
     /// The rows above the header, except for those in `--skip-rows`.
     pub titles: Vec<Row>,
+    /// The rows below the header that are in `--skip-rows`.
+    pub skipped_rows: Vec<Row>,
 }
 
 impl Sheet {
@@ -81,7 +83,8 @@ impl Sheet {
         let unwanted = if is_main { selection.clone() } else { selection.scoped() }.of(&name, &table.sheet);
         titles.retain(|row| !unwanted.contains(row.line));
         let kept = options.reading.kept_rows.of(&name, &table.sheet);
-        for row in rows.extract_if(.., |row| unwanted.contains(row.line)) {
+        let skipped_rows: Vec<Row> = rows.extract_if(.., |row| unwanted.contains(row.line)).collect();
+        for row in &skipped_rows {
             skipped.add(row.line, "skipped with --skip-rows");
         }
         // A merged amount counts once, and a merged date or id starts only one entry.
@@ -101,8 +104,18 @@ impl Sheet {
         let metadata = (0..header.cells.len()).filter(|column| is_wanted(header.cell(*column))).collect();
         let usual = assign(&header, layout, &Mapping::new(), &[]).into_iter();
         let overridden = usual.filter(|it| mapping.iter().any(|(field, _)| *field == it.0)).map(|it| it.1).collect();
-        let mut sheet =
-            Self { path: file.path.clone(), rows, columns, header, joints, kept, overridden, metadata, titles };
+        let mut sheet = Self {
+            path: file.path.clone(),
+            rows,
+            columns,
+            header,
+            joints,
+            kept,
+            overridden,
+            metadata,
+            titles,
+            skipped_rows,
+        };
         sheet.inherit_currencies();
         notes.extend(sheet.ignored_columns());
         Ok(sheet)
