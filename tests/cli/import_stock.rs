@@ -335,3 +335,16 @@ async fn a_bill_starts_on_the_date_in_its_file() {
     assert!(firm.ctl(import).contains("from 2020-03-04"));
     assert!(firm.ctl(&format!("{import} --from 2019-01-01")).contains("from 2019-01-01"));
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn one_error_names_every_conflict() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let lots = "Part,Lot,Expiry,Qty\nOil,L1,2140-01-31,1\nWax,L2,2140-01-31,1\nWax,L3,2140-01-31,1\n";
+    firm.import("--stock", lots);
+    firm.stops("--stock", &lots.replace(",L1", ",l1").replace(",L3", ",l3"), "L3 and l3");
+    firm.stops("--stock", &lots.replace("2140", "2141"), "lot L3 with the expiry date");
+    let prices = "Part,Supplier,Price\nOil,North,1/10\nOil,North,3/20\nWax,North,1/10\nWax,North,3/20\n";
+    firm.stops("--suppliers", prices, "(line 5)");
+    firm.stops("--suppliers", &prices.replace("/20", "/10"), "--skip-rows 3,5");
+    firm.stops("--stock", "SKU,store_id,Qty\nOil,S1,1\nOil,S2,2\n", "--unknown-locations");
+}

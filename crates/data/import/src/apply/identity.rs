@@ -168,7 +168,7 @@ impl<'a> Search<'a> {
             items.entry(number).or_default().push(*id);
         }
         for (key, part) in &self.catalogue.parts {
-            let is_numbered = key.0 != BY_CODE && !part.own_number.is_empty();
+            let is_numbered = key.0 != BY_CODE && !part.own_number.is_empty() && !part.shares_number();
             if let Some([id]) = items.get(part.own_number.as_str()).filter(|_| is_numbered).map(Vec::as_slice) {
                 self.take(key.clone(), *id);
             }

@@ -157,7 +157,6 @@ impl Renamer<'_, '_> {
                 *text = format!("{text} ({suffix})");
             }
             self.remarks[member.table].add(member.row.line, format!("renamed to {:?}: {reason}", part.name));
-            member.fact.own_number.clear();
         }
     }
 }

@@ -9,6 +9,7 @@ use crate::base::{LineRemarks, Question, argument, lines, listed};
 use crate::interpret::member::Member;
 use crate::interpret::{assemblies, naming};
 use crate::map::{Columns, Field, Kind, SimilarRows};
+use crate::notation::vocabulary::RECORD_KEYS;
 use crate::notation::words;
 use crate::read::table;
 
@@ -41,6 +42,14 @@ fn besides_number(columns: &Columns) -> Vec<usize> {
 
 fn unknown(columns: &Columns) -> Vec<usize> {
     if columns.kind == Kind::Supplier { Vec::new() } else { columns.unknown.clone() }
+}
+
+/// The ids and categories of a stock list. Rows that differ in them may be different parts with one name.
+fn record_keys(columns: &Columns) -> Vec<usize> {
+    let unused = columns.ignored.iter().copied().chain(columns.columns(Field::ItemNumber));
+    let is_key =
+        |column: &usize| words::mentions(&words::split_camel_case(&columns.header.name(*column)), &RECORD_KEYS);
+    unused.filter(|column| columns.kind == Kind::Stock && is_key(column)).collect()
 }
 
 impl Member<'_> {
@@ -193,11 +202,7 @@ impl Resolver<'_, '_> {
                 part.name = format!("{} {addition}", part.name).trim_end().to_owned();
                 continue;
             }
-            // The shared number alone would match the wrong item in a later import.
             part.number = format!("{} {addition}", part.number).trim_end().to_owned();
-            if !member.fact.own_number.is_empty() {
-                member.fact.own_number.clone_from(&part.number);
-            }
             if !part.name.contains(addition.as_str()) {
                 part.name.push_str(suffix.trim_end());
             }
@@ -225,12 +230,15 @@ impl Resolver<'_, '_> {
         if !part.id.is_empty() {
             return;
         }
-        if part.number.is_empty() {
-            return self.settle(same, besides_name);
+        let [of_part, of_sum]: [Selector; 2] =
+            if part.number.is_empty() { [besides_name, record_keys] } else { [besides_number, unknown] };
+        let is_open = self.choice.is_none() && !self.differences(same, of_part).is_empty();
+        self.settle(same, of_part);
+        if is_open {
+            return;
         }
-        self.settle(same, besides_number);
         let rest = groups(same.iter().copied(), |index| Some((self.members[index].key(), self.members[index].group?)));
-        rest.iter().for_each(|added| self.settle(added, unknown));
+        rest.iter().for_each(|added| self.settle(added, of_sum));
     }
 
     /// Separates rows that differ in the selected columns, if the user chose `--similar-rows separate`. Without a
@@ -263,7 +271,7 @@ impl Resolver<'_, '_> {
                     condition +=
                         &format!("; also specify --similar-rows, because {} share values but differ", lines(&shared));
                 }
-                question = question.answer(option, condition);
+                question = question.answer(&option, condition).or_assuming([option]);
             }
         }
         let named = [first.row.line, second.row.line];

@@ -135,6 +135,11 @@ impl Part {
         self.stock.iter().map(|holding| holding.quantity).reduce(|sum, more| sum.plus(more).expect("the sum fits"))
     }
 
+    /// Returns whether the import keeps the part apart from others with the same part number.
+    pub fn shares_number(&self) -> bool {
+        self.number.strip_prefix(&self.own_number).is_some_and(|addition| addition.starts_with(' '))
+    }
+
     /// Returns whether a row gives a lot number, an expiry date or a quarantine.
     pub fn has_lots(&self) -> bool {
         self.stock.iter().any(|it| !it.lot.is_empty() || it.expiry.is_some() || it.is_quarantined)

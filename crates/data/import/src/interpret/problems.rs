@@ -1,7 +1,8 @@
 //! The rows of a parts list that stop an import, and the questions about them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::base::report::LISTED_MAX;
 use crate::base::{Answer, Question, argument, listed, ranges};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::map::{Field, IDENTITY, value_option};
@@ -57,7 +58,7 @@ pub fn cell_question(reader: &Reader<'_>, row: &Row, (field, reason): Invalid, f
     // The row may name its part in a column that was not recognized, or be another size of the part above it.
     let is_name = |column: &&usize| is_text(row.cell(**column)) && !row.cell(**column).text.contains("://");
     let is_unnamed = !columns.has(Field::Name) && columns.text(row, field).is_empty();
-    if let Some(name) = columns.unknown.iter().find(is_name).filter(|_| is_unnamed) {
+    if let Some(name) = columns.possible_names.iter().chain(&columns.unknown).find(is_name).filter(|_| is_unnamed) {
         question.answer(header.assign_option(Field::Name, *name), "if that column names the parts")
     } else if column < header.names.len() && row.line > first_name && row.cell(column).is_blank() {
         let option = format!("--fill-down {}", argument(&header.reference(column)));
@@ -95,7 +96,12 @@ pub fn row_questions(problems: &[(usize, Question)], scope: &str) -> Vec<Questio
         for Answer { option, condition } in answers {
             if option == REPLACE_VALUE {
                 question.text += &format!(". {option} replaces the text of such a cell, and --value TEXT= empties it");
-                let pairs: Vec<_> = problems.iter().filter_map(|it| it.1.assumption.as_deref()).collect();
+                let pairs = BTreeSet::from_iter(problems.iter().filter_map(|it| it.1.assumption.as_deref()));
+                let pairs = Vec::from_iter(pairs);
+                if problems.len() > LISTED_MAX {
+                    let texts: Vec<&str> = pairs.iter().filter_map(|pair| Some(pair.rsplit_once('=')?.0)).collect();
+                    question.text += &format!(". The texts are {texts:?}");
+                }
                 question = question.assuming(format!("--value {}", pairs.join(";"))).or_assuming([skip.clone()]);
                 continue;
             }

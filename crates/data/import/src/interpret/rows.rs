@@ -92,8 +92,6 @@ struct Classifier<'a, 'r> {
     totals: BTreeSet<usize>,
     /// The index of the last row that has a quantity.
     last_part: usize,
-    /// Whether the previous row was a heading, a note or a total.
-    follows_text: bool,
     /// Whether a row has been read as a part, with or without success.
     has_begun: bool,
     section: Section<'a>,
@@ -119,7 +117,6 @@ pub fn read<'a>(
         quantities: Sums::default(),
         totals: BTreeSet::new(),
         last_part: rows.iter().rposition(|row| columns.cell(row, reader.quantity_field()).has_digit()).unwrap_or(0),
-        follows_text: false,
         has_begun: false,
         section: Section::Plain,
     };
@@ -140,7 +137,6 @@ pub fn read<'a>(
             }
             Err(Stop::Cell(invalid)) => cell_question(reader, row, invalid, first_name),
         };
-        classifier.follows_text = false;
         classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
         problems.push((row.line, question));
     }
@@ -164,10 +160,8 @@ impl<'a> Classifier<'a, '_> {
             let text = row.filled().next().filter(|_| reason == HEADING).map(|(_, cell)| cell.text.as_str());
             let quote = text.map(|text| format!(" {:?}", &text[..text.floor_char_boundary(QUOTE_BYTES_MAX)]));
             self.remarks.ignore(row.line, &format!("{reason}{}", quote.unwrap_or_default()));
-            self.follows_text = true;
             return Ok(());
         }
-        self.follows_text = false;
         // Some programs name an assembly in a row of its own.
         let parts = [Field::Number, Field::Name, Field::Quantity];
         if self.columns.continues && parts.iter().all(|field| self.columns.cell(row, *field).is_blank()) {
@@ -263,7 +257,10 @@ impl<'a> Classifier<'a, '_> {
         }
         let is_total = self.is_total(row, quantity, is_named)?;
         let mut labels = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell)).peekable();
-        if (is_total || !is_named) && (labels.peek().is_none() || labels.any(|label| mentions(&label.text, &TOTALS))) {
+        // The unused rows of a template have formulas that give 0.
+        let is_unlabelled_sum =
+            labels.peek().is_none() && row.cells.iter().any(|it| it.text.contains(|digit| matches!(digit, '1'..='9')));
+        if (is_total || !is_named) && (is_unlabelled_sum || labels.any(|label| mentions(&label.text, &TOTALS))) {
             self.totals.insert(row.line);
         }
         if is_total {
@@ -278,7 +275,7 @@ impl<'a> Classifier<'a, '_> {
         let has_designators = is_counted || designators::is_list(columns.text(row, Field::Designators));
         if second.is_none() && !is_number(first) && (is_above || !has_quantity && !has_designators) {
             let settings = self.reader.sheet.settings;
-            let is_heading = is_above || !is_named || self.is_heading(index, first);
+            let is_heading = is_above || !is_named && !self.has_possible_name(row) || self.is_heading(index, first);
             let has_parts =
                 index < self.last_part || self.rows.get(index + 1).is_some_and(|next| next.filled().nth(1).is_some());
             let section = Section::of(&first.text, settings);
@@ -304,6 +301,10 @@ impl<'a> Classifier<'a, '_> {
                 self.section = section.unwrap_or_default();
                 return Ok(Some(HEADING));
             }
+            // `--missing-quantity` must not turn a likely heading into a part, so this is a question of its own.
+            if is_named && self.is_set_apart(index) {
+                return Err(doubt(format_args!("may be a heading, a note or a part ({:?})", first.text)));
+            }
         }
         let is_label = first.text.ends_with([':', '：']) && cells.next().is_none() && !has_quantity;
         if is_label && (second.is_none() || is_harmless_heading(&first.text, &[&NOTE_LABELS, &REMARKS])) {
@@ -315,12 +316,16 @@ impl<'a> Classifier<'a, '_> {
             return Err(doubt(format_args!("may be a note ({:?}) or a part", first.text)));
         }
         let is_empty = !is_named && !has_designators && (!has_quantity || quantity.is_some_and(Decimal::is_zero));
-        if is_empty && !has_quantity && !is_label && second.is_some() && self.may_be_unnamed_part(index) {
+        if is_empty && !has_quantity && !is_label && self.may_be_unnamed_part(index) {
             let reason =
                 format!(" has {:?}, but no part name and no valid quantity. If it is a part, add them", first.text);
             return Err(Stop::Row(reason.into()));
         }
         Ok(is_empty.then_some("no part"))
+    }
+
+    fn has_possible_name(&self, row: &Row) -> bool {
+        self.columns.possible_names.iter().map(|column| row.cell(*column)).any(|cell| is_text(cell) && !cell.is_merged)
     }
 
     /// Returns whether a row without a name or a valid quantity has other cells that describe a part.
@@ -329,28 +334,35 @@ impl<'a> Classifier<'a, '_> {
         let is_priced = self.reader.figure(row, Field::Price).is_some_and(|price| !price.is_zero());
         let has_details = columns.cells(row, Field::Variant).any(is_text)
             || columns.cell(row, Field::Quantity).text.starts_with(char::is_numeric)
-            || columns.unknown.contains(&0) && is_text(row.cell(0))
+            || columns.unknown.contains(&0) && is_text(row.cell(0)) && !row.cell(0).is_merged
+            || self.has_possible_name(row)
             || is_priced && index < self.last_part;
         has_details && columns.header.program.is_none_or(|it| it.is_extensible) && !self.totals.contains(&row.line)
     }
 
-    /// Returns whether a row with only a name is a heading or a note, rather than a part whose quantity is missing.
-    fn is_heading(&self, index: usize, cell: &Cell) -> bool {
-        let row = &self.rows[index];
+    /// Returns whether a row with only a name is where a heading or a note would be, in a table whose parts have more.
+    fn is_set_apart(&self, index: usize) -> bool {
         let previous = index.checked_sub(1).map_or(0, |index| self.rows[index].line).max(self.columns.header.line);
         let is_wide = self.typical_cells >= WIDE_CELLS_MIN;
-        let is_footer = self.follows_text && index > self.last_part;
+        let is_footer = index > self.last_part && self.entries.last().is_some_and(|last| last.row.line < previous);
         let is_first = previous == self.columns.header.line && is_wide;
-        let is_apart = row.line > previous + 1 || is_footer || is_first;
-        // A missing quantity suggests a heading only if other rows have a quantity or, in the kinds of list that have
-        // no quantities, fill several cells.
-        let is_exception =
-            self.columns.has(self.reader.quantity_field()) || is_wide && !self.columns.kind.has_quantities();
+        (self.rows[index].line > previous + 1 || is_footer || is_first)
+            && (is_wide || self.columns.has(self.reader.quantity_field()))
+            && !self.columns.continues
+    }
+
+    /// Returns whether the file marks a row with only a name as a heading: by emphasis or, in a wide table, by leaving
+    /// out the separators of a record. The row's position alone never decides.
+    fn is_heading(&self, index: usize, cell: &Cell) -> bool {
+        let is_bare_line = self.reader.sheet.separator.is_some()
+            && self.rows[index].cells.len() == 1
+            && self.typical_cells >= WIDE_CELLS_MIN;
+        let starts_section = is_bare_line && index < self.last_part && self.is_set_apart(index);
         let is_plain = |other: &Row| other.filled().any(|(_, cell)| !cell.is_bold);
         let is_emphasized = cell.text.ends_with([':', '：'])
             || ["# ", "##", "**", "==", "--"].iter().any(|mark| cell.text.starts_with(mark))
             || cell.is_bold && self.rows.get(index + 1).is_some_and(is_plain);
-        !self.columns.continues && (is_emphasized || is_apart && is_exception)
+        !self.columns.continues && (is_emphasized || starts_section)
     }
 
     /// Returns whether a row is a total or a charge, such as shipping. Such a row usually has one label and

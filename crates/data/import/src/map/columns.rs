@@ -6,7 +6,7 @@ use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
-use crate::map::inference::{local_settings, price_or_total, title};
+use crate::map::inference::{local_settings, possible_names, price_or_total, title};
 use crate::map::options::Options;
 use crate::map::{flows, products};
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS};
@@ -51,6 +51,8 @@ pub struct Columns {
     pub ignored: Vec<usize>,
     /// The columns of free text.
     pub remarks: Vec<usize>,
+    /// The unread columns that could name the parts, with the most likely first.
+    pub possible_names: Vec<usize>,
     /// The columns that have a value.
     filled: BTreeSet<usize>,
     /// Pairs of a field and a column index. A field can have several columns.
@@ -121,9 +123,21 @@ impl Columns {
                 Role::Harmless => {}
             }
         }
+        let possible_names = if is_open { possible_names(&header, typical, &fields) } else { Vec::new() };
         let continues = header.program.is_some_and(|program| program.continues);
         let has_local_settings = !local.is_empty();
-        Ok(Self { header, kind, continues, has_local_settings, unknown, ignored, remarks, filled, fields })
+        Ok(Self {
+            header,
+            kind,
+            continues,
+            has_local_settings,
+            unknown,
+            ignored,
+            remarks,
+            possible_names,
+            filled,
+            fields,
+        })
     }
 
     pub fn has(&self, field: Field) -> bool {

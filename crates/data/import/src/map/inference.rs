@@ -6,7 +6,7 @@ use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, key};
 use crate::map::settings::ReadSettings;
-use crate::notation::vocabulary::{MONEY, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded};
+use crate::notation::vocabulary::{MONEY, REMARKS, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded};
 use crate::notation::{currencies, mentions, words};
 use crate::read::Row;
 
@@ -41,6 +41,19 @@ pub fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Optio
     let column =
         unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && numbers.determine(*it))?;
     fields.iter().all(|it| !matches!(it.0, Field::Name | Field::Value)).then_some((Field::Name, column))
+}
+
+/// Returns the unused columns in which most parts have a text of their own, with the most varied first.
+pub fn possible_names(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Vec<usize> {
+    let is_unused = |column: &usize| fields.iter().all(|it| it.1 != *column);
+    let mut columns: Vec<_> = (0..header.names.len()).filter(is_unused).map(|column| Values { rows, column }).collect();
+    columns.retain(|it| {
+        it.most(|cell| cell.text.contains(char::is_alphabetic) && !cell.text.contains("://"))
+            && it.distinct() * 2 > rows.len()
+            && !mentions(&header.names[it.column], &REMARKS)
+    });
+    columns.sort_by_cached_key(|it| std::cmp::Reverse(it.distinct()));
+    columns.into_iter().map(|it| it.column).collect()
 }
 
 /// Returns the columns of planning parameters that a part has per location. An item has only one of each.

@@ -93,3 +93,30 @@ fn a_journal_uses_the_first_assigned_column_that_it_has() {
     let journal = "Tag,Debit,Credit,Amount\n2024-03-01,a,b,5";
     assert_eq!(legs("", journal, &[("columns", "date=Jour,date=Tag")]), "a > b 500 USD");
 }
+
+#[test]
+fn many_different_words_are_no_status() {
+    let woods = ["Maple", "Birch", "Alder", "Beech", "Cedar", "Larch"].repeat(2);
+    let rows: Vec<String> = woods.iter().enumerate().map(|(index, wood)| format!("A{index},2,{wood}")).collect();
+    let list = format!("Part,Qty,Zork\n{}", rows.join("\n"));
+    assert!(stock(&list, &[]).is_ok());
+    assert_contains(&stock_error(&list.replace("Larch", "Released"), &[]), &["status=Zork"]);
+    assert_contains(&error(&list, &[]), &["assembly=Zork"]);
+}
+
+#[test]
+fn an_opening_quantity_does_not_change_the_stock_on_hand() {
+    assert_eq!(stock("Part,Stock,Initial stock\nA,2,9", &[]).as_deref(), Ok("2 A"));
+    assert_contains(&stock_error("Part,Qty,Initial stock\nA,2,9", &[]), &["is not read"]);
+}
+
+#[test]
+fn a_price_in_dollars_is_not_per_inch() {
+    let parts = super::catalogue(&[], &[b"Part,Qty,Price (in $)\nA,2,3"], None).parts;
+    assert!(parts.values().all(|part| part.cost.as_ref().is_some_and(|cost| cost.unit.is_empty())));
+}
+
+#[test]
+fn the_zeros_of_an_unused_row_are_no_total() {
+    assert_eq!(costs("Part,Qty,Price,Total\nA,2,3,6\n,,,0\nTotal,,,6", &[]), "300");
+}

@@ -69,3 +69,8 @@ fn all_conflicts_of_lots_and_suppliers_are_named() {
     let options = Options { suppliers: vec![super::file("prices", prices.as_bytes())], ..Options::default() };
     assert_contains(&super::import(&options).0.expect_err("conflicts"), &["a second price", ",99,101"]);
 }
+
+#[test]
+fn every_unreadable_text_is_named() {
+    assert_contains(&error(repeated("Part,Qty", "A@,@-99"), &[]), &["\"50-99\""]);
+}

@@ -2,6 +2,7 @@
 
 use super::answers::{costs, stock_error};
 use super::books::assert_contains;
+use super::journals::legs;
 use super::stock_and_suppliers::stock;
 use super::{assert_settled, catalogue, error, import, options, read_with, with};
 
@@ -43,11 +44,15 @@ fn a_discarded_total_still_names_the_currency() {
 }
 
 #[test]
-fn separated_parts_keep_their_names_and_get_distinct_numbers() {
+fn separated_parts_keep_their_names_and_numbers() {
     let list = b"Part number,Name,Size,Qty\nP7,Nut,M3,1\nP7,Bolt,M4,2";
     let parts = import(&with(options(&[], &[list], None), &[("similar-rows", "separate")])).0.expect("parts").parts;
     let names: Vec<_> = parts.values().map(|part| (&*part.name, &*part.own_number)).collect();
-    assert_eq!(names, [("Bolt M4", "P7 Bolt M4"), ("Nut M3", "P7 Nut M3")]);
+    assert_eq!(names, [("Bolt M4", "P7"), ("Nut M3", "P7")]);
+    let list = b"Level,Part number,Qty\n1,K,1\n2,A,1\n1,K,1\n2,B,1";
+    let parts =
+        import(&with(options(&[list], &[], Some("P")), &[("similar-rows", "separate")])).0.expect("parts").parts;
+    assert_eq!(parts.values().filter(|part| part.own_number == "K").count(), 2);
 }
 
 #[test]
@@ -79,4 +84,38 @@ fn discarding_a_wrong_total_raises_no_other_question() {
     assert_eq!(read_with(list, &[("skip-rows", "4")]).0, "BOARD = 2 A + 3 B + 4 C");
     assert_contains(&error(list.replace("C,4", "C,3"), &[("skip-rows", "4")]), &["the total is 4"]);
     assert_eq!(costs("Part,Qty,Real price,Total\nA,2,3,6\nB,3,1,1", &[("ignore-columns", "Total")]), "300, 100");
+}
+
+#[test]
+fn the_position_of_a_lone_name_makes_it_neither_a_heading_nor_a_part() {
+    for (rows, line) in [("Glue,,\nA,2,1", "2"), ("A,1,1\n\nGlue,,\nA,1,1", "4"), ("A,2,1\n\nGlue", "4")] {
+        let list = format!("Part,Qty,Price\n{rows}");
+        let one = ("missing-quantity", "1");
+        assert_settled(&list, ("skip-rows", line), "BOARD = 2 A");
+        assert_contains(&error(&list, &[]), &["--keep-rows", "--missing-quantity"]);
+        assert_contains(&error(&list, &[one]), &["--keep-rows"]);
+        assert_contains(&read_with(&list, &[one, ("keep-rows", line)]).0, &["1 Glue"]);
+    }
+}
+
+#[test]
+fn a_name_in_an_unread_column_is_not_dropped() {
+    assert_settled("Part number,Subcategory,Qty\nA,Nut,2\nB,Bolt,1\n,Glue,", ("skip-rows", "4"), "BOARD = 2 A + 1 B");
+}
+
+#[test]
+fn stock_records_with_one_name_are_added_up_only_on_request() {
+    for list in ["Id,Name,Qty\n1,Mouse,2\n2,Mouse,3", "Name,Category,Qty\nMouse,Toys,2\nMouse,Computers,3"] {
+        assert_contains(&stock_error(list, &[]), &["--similar-rows"]);
+    }
+    assert!(stock("Id,Name,Location,Qty\n1,Mouse,North,2\n2,Mouse,South,3", &[]).is_ok());
+}
+
+#[test]
+fn a_skipped_total_of_a_journal_still_names_the_currency() {
+    for total in ["Total,,,€4", "Total (EUR),,,4"] {
+        let journal = format!("Date,Debit,Credit,Amount\n2024-03-01,a,b,3\n{total}");
+        assert_contains(&legs("", &journal, &[("skip-rows", "3")]), &["--currency EUR", "--value EUR=USD"]);
+        assert_eq!(legs("", &journal, &[("skip-rows", "3"), ("value", "EUR=USD")]), "a > b 300 USD");
+    }
 }
