@@ -29,8 +29,8 @@ pub struct Round {
     has_new_assumptions: bool,
     /// The answer that started the current branch.
     branch: Option<String>,
-    /// The assumptions of the remaining branches. The last option of each starts it.
-    branches: VecDeque<Vec<String>>,
+    /// The rank and the assumptions of each remaining branch. Its last option starts it.
+    branches: VecDeque<(usize, Vec<String>)>,
     passes: usize,
     file_bytes: usize,
 }
@@ -64,7 +64,7 @@ impl Round {
             self.passes += 1;
             if !std::mem::take(&mut self.has_new_assumptions) {
                 let may_branch = self.passes <= BRANCH_PASSES || self.passes * self.file_bytes <= BRANCH_BYTES;
-                self.assumptions = self.branches.pop_front().filter(|_| may_branch)?;
+                self.assumptions = self.branches.pop_front().filter(|_| may_branch)?.1;
                 self.branch = self.assumptions.last().cloned();
             }
             let mut assumed = options.clone();
@@ -82,7 +82,10 @@ impl Round {
     }
 
     fn add(&mut self, questions: Vec<Question>) {
-        for option in questions.iter().filter_map(|question| question.assumption.as_ref()) {
+        let options = || questions.iter().filter_map(|question| question.assumption.as_ref());
+        // A skipped row raises no more questions, so rows are skipped only once the columns are settled.
+        let has_new_columns = options().any(|it| it.starts_with("--columns") && !self.assumptions.contains(it));
+        for option in options().filter(|it| !(has_new_columns && it.starts_with("--skip-rows"))) {
             if !self.assumptions.contains(option) {
                 self.assumptions.push(option.clone());
                 self.has_new_assumptions = true;
@@ -97,8 +100,8 @@ impl Round {
             for (rank, option) in other_answers(&question).filter(|_| self.branch.is_none()).enumerate() {
                 let others = self.assumptions.iter().filter(|it| Some(*it) != question.assumption.as_ref());
                 // Every question's most likely alternative precedes the others.
-                let index = if rank == 0 { 0 } else { self.branches.len() };
-                self.branches.insert(index, others.chain([option]).cloned().collect());
+                let index = self.branches.partition_point(|it| it.0 <= rank);
+                self.branches.insert(index, (rank, others.chain([option]).cloned().collect()));
             }
             self.branches.truncate(PASSES_MAX);
             let question = if self.passes > 0 && self.branch.is_none() { question.follow_up() } else { question };

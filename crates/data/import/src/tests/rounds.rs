@@ -74,3 +74,16 @@ fn all_conflicts_of_lots_and_suppliers_are_named() {
 fn every_unreadable_text_is_named() {
     assert_contains(&error(repeated("Part,Qty", "A@,@-99"), &[]), &["\"50-99\""]);
 }
+
+#[test]
+fn a_row_that_an_answer_makes_a_part_gets_its_questions() {
+    let list = "Part number,Subcategory,Qty\nA,Nut,2\n,Bolt,1\n,Glue,";
+    assert_contains(&error(list, &[]), &["part=Subcategory", "--missing-quantity"]);
+}
+
+#[test]
+fn the_alternatives_of_the_first_question_are_tried_first() {
+    let question = |name: &str| Question::new(name).or_assuming([format!("--product {name}")]);
+    let mut round = Round::new(ImportError::Questions(vec![question("A"), question("B")]), 0);
+    assert_eq!(round.next_pass(&Options::default(), Options::set).expect("a pass").product.as_deref(), Some("A"));
+}
