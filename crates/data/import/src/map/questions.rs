@@ -133,7 +133,7 @@ impl<'a> Audit<'a> {
         fields.iter().filter_map(|it| self.columns.column(*it)).any(|it| self.values(column).equal(it))
     }
 
-    /// Returns whether a column of totals states the value or another count of the stock. A bare `Total` names no money.
+    /// Returns whether line totals state the value or another count of the stock. A bare `Total` names no money.
     fn may_value_stock(&self, column: usize) -> bool {
         let name = self.header.name(column);
         let values = self.values(column);
