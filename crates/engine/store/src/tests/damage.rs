@@ -68,15 +68,18 @@ fn damage(kind: &str, positions: u64) {
         assert_eq!(running.engine.digest(), facts.digest, "{context}");
         assert_eq!(running.engine.applied().sequence, facts.sequence, "{context}");
         // Digest and sequence are always compared. The full journal and index are checked only in some cases.
-        if kind == "index" || nth % 6 == 0 {
-            let found = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| running.facts()));
-            match found {
-                Ok(found) => assert_eq!(found, facts, "{context}"),
-                // Corruption in blocks that startup did not read is detected on first access.
-                Err(_) => assert!(kind == "index" || kind == "journal", "{context}"),
-            }
+        let mut found = (kind == "index" || nth % 6 == 0).then(|| facts_of(&mut running.engine)).transpose();
+        // Startup does not read every block of the index. A query or the persister finds the damage, whichever reads it first.
+        let stopped = running.crash();
+        if let Some(error) = found.as_ref().err().or(stopped.as_ref().err()) {
+            assert_eq!(kind, "index", "{context}: {error}");
+            let mut restarted = Running::open_with(copy.path(), infrequent_write_options()).expect("opens");
+            found = facts_of(&mut restarted.engine).map(Some);
+            restarted.abandon();
         }
-        running.abandon();
+        if let Some(found) = found.expect("a restart rebuilds the index") {
+            assert_eq!(found, facts, "{context}");
+        }
     }
 }
 

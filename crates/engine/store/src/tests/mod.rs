@@ -97,8 +97,13 @@ impl Running {
 
     /// Stops without writing pending changes, as in a crash.
     fn abandon(self) {
+        self.crash().expect("no error");
+    }
+
+    /// Like [`Self::abandon`], but returns the persister's error.
+    fn crash(self) -> Result<(), StoreError> {
         drop(self.engine);
-        self.persister.join().expect("no panic").expect("no error");
+        self.persister.join().expect("no panic")
     }
 
     /// Returns the values that must be identical whatever restarts or faults occurred on the way to the current log
