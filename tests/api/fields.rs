@@ -1,14 +1,20 @@
 //! No field is silently dropped: the server refuses unknown fields, and the client refuses those above the cluster's level.
 
+use std::net::TcpListener;
+use std::time::Duration;
+
 use bytes::Bytes;
 use counterfoil::client::{ApiRequest, Client, ClientError, ClientOptions, Refusal, SessionOptions};
+use counterfoil::config::MemberConfig;
+use counterfoil::net::dial_tcp;
 use counterfoil::proto::{PassThroughCodec, rpc, v1 as pb};
+use counterfoil::store::Disk;
 use pb::command::Body;
 use prost::Message as _;
 use prost::encoding;
-use tonic::Request;
+use tonic::{Code, Request};
 
-use super::node::{ANN, TestCluster, TestNode, command, order, sell, set_up};
+use super::node::{ANN, TIMEOUT, TestCluster, TestNode, command, order, sell, set_up};
 
 const UNKNOWN: u32 = 999;
 
@@ -65,6 +71,29 @@ async fn every_node_refuses_an_unknown_field_from_level_4() {
         }
         cluster.stop().await;
     }
+}
+
+/// The leader asks every member for its level, so a silent member prolongs the time before the level is chosen.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_cluster_does_not_refuse_new_fields_while_it_chooses_its_level() {
+    let listeners = [(); 2].map(|()| TcpListener::bind("127.0.0.1:0").expect("a free port"));
+    let [client_endpoint, raft_endpoint] =
+        listeners.each_ref().map(|it| it.local_addr().expect("an address").to_string());
+    let silent = MemberConfig { id: 5, client_endpoint, raft_endpoint };
+    let cluster =
+        TestCluster::launch(&Disk::real(), dial_tcp(), 4, |config| config.cluster.members.push(silent.clone())).await;
+    let execute = async |node: &TestNode| {
+        let day_order =
+            pb::NewOrder { time_in_force: pb::TimeInForce::Day.into(), ..order(ANN, pb::Side::Sell, 1, 90) };
+        let request = nested(1, &command(Body::NewOrder(day_order)).encode_to_vec());
+        while let Some(refusal) = refusal_of::<pb::ExecuteRequest>(node, request.clone()).await {
+            assert_eq!(refusal.code, Code::Unavailable, "{refusal:?}");
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
+    };
+    let all = futures::future::join_all(cluster.nodes.iter().map(execute));
+    tokio::time::timeout(TIMEOUT, all).await.expect("every node executes the command");
+    cluster.stop().await;
 }
 
 /// A node's own error does not name the field, so these refusals are the client's.

@@ -75,6 +75,13 @@ impl TestCluster {
 
     /// Like [`Self::start_with_dial`], but the nodes use `disk`.
     pub async fn start_on(disk: &Disk, dial: Dial, count: u64, change: impl Fn(&mut Config)) -> Self {
+        let cluster = Self::launch(disk, dial, count, change).await;
+        cluster.leader().await;
+        cluster
+    }
+
+    /// Like [`Self::start_on`], without waiting for a leader.
+    pub async fn launch(disk: &Disk, dial: Dial, count: u64, change: impl Fn(&mut Config)) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let endpoint = || format!("127.0.0.1:{}", free_port());
         let member = |id| MemberConfig { id, client_endpoint: endpoint(), raft_endpoint: endpoint() };
@@ -95,9 +102,7 @@ impl TestCluster {
             let channel = dial(Endpoint::from_shared(uri).expect("an address"));
             nodes.push(TestNode { node: Some(node), endpoint: member.client_endpoint.clone(), channel });
         }
-        let cluster = Self { nodes, _dir: dir };
-        cluster.leader().await;
-        cluster
+        Self { nodes, _dir: dir }
     }
 
     /// Starts one node with assets, accounts, funds and a market.

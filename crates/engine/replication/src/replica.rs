@@ -41,7 +41,7 @@ use crate::types::{Applied, AppliedPosition, NodeId, ProposalBytes, TypeConfig};
 use counterfoil_core::Ledger;
 use counterfoil_core::StateDigest;
 use counterfoil_core::injected_bugs::{self, Bug};
-use counterfoil_core::types::{Sequence, Term};
+use counterfoil_core::types::{LogIndex, Sequence, Term};
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
 use counterfoil_store::engine;
@@ -106,8 +106,8 @@ pub(crate) struct ReplicaInner {
     pub stopping: AtomicBool,
     /// Whether requests from peers are served. Cleared shortly before Raft stops.
     serves_peers: watch::Sender<bool>,
-    /// Whether the cluster's initial feature level is set. Commands are not accepted before that.
-    pub level_settled: AtomicBool,
+    /// Whether the cluster's initial feature level is set. Commands and linearizable reads are not accepted before that.
+    pub level_settled: Arc<AtomicBool>,
     /// Whether this node has asked the other members if a recovery has superseded the cluster. Commands are not
     /// accepted before that.
     pub members_polled: AtomicBool,
@@ -160,8 +160,9 @@ impl Replica {
         let raft = raft.map_err(|error| apply.faults().get().unwrap_or_else(|| stopped(&error)))?;
         peers.roster().set_members(status::metrics(&raft).membership_config.membership());
         let receiver = Receiver::new(apply.clone(), Arc::new(peers.config().clone()));
-        let read_index = ReadIndex::new(raft.clone(), peers.clone());
         let settled = apply.published().borrow().sequence > Sequence(0);
+        let level_settled = Arc::new(AtomicBool::new(settled));
+        let read_index = ReadIndex::new(raft.clone(), peers.clone(), Arc::clone(&level_settled));
         let shared = ReplicaInner {
             raft,
             apply,
@@ -169,7 +170,7 @@ impl Replica {
             leadership: watch::Sender::new(Leadership::default()),
             stopping: AtomicBool::new(false),
             serves_peers: watch::Sender::new(true),
-            level_settled: AtomicBool::new(settled),
+            level_settled,
             members_polled: AtomicBool::new(false),
             read_index,
             receiver,
@@ -325,11 +326,19 @@ impl Replica {
     /// # Errors
     /// See [`ReadError`].
     pub async fn barrier(&self) -> Result<(), ReadError> {
+        self.barrier_at(|| self.shared.read_index.confirm()).await
+    }
+
+    /// Waits until this node has applied the read index that `confirm` obtains.
+    pub(crate) async fn barrier_at<F>(&self, confirm: impl FnOnce() -> F) -> Result<(), ReadError>
+    where
+        F: Future<Output = Result<LogIndex, ReadError>>,
+    {
         let wait = async {
             if injected_bugs::is_active(Bug::ReadUnconfirmed) {
                 return Ok(());
             }
-            let index = self.shared.read_index.confirm().await?;
+            let index = confirm().await?;
             if injected_bugs::is_active(Bug::ReadTooEarly) {
                 return Ok(());
             }

@@ -7,6 +7,7 @@
 //! after all of them arrived. A caller that finds no round in flight runs a private round, which saves a task and a
 //! channel. No other caller waits for a private round, because its future may be dropped or no longer polled.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use futures::future::BoxFuture;
@@ -111,9 +112,14 @@ pub(crate) struct ReadIndex {
 }
 
 impl ReadIndex {
-    pub fn new(raft: Raft, peers: Peers) -> Self {
+    /// The leader confirms no read until `level_settled` is set. A node would otherwise take a new cluster for one at
+    /// feature level 1, and refuse valid requests.
+    pub fn new(raft: Raft, peers: Peers, level_settled: Arc<AtomicBool>) -> Self {
         let leader = raft.clone();
-        let here = rounds(move || Box::pin(confirm_as_leader(leader.clone())));
+        let here = rounds(move || match level_settled.load(Ordering::Relaxed) {
+            true => Box::pin(confirm_as_leader(leader.clone())),
+            false => Box::pin(std::future::ready(Err(ReadError::NoLeader))),
+        });
         let (anywhere_raft, anywhere_here) = (raft.clone(), here.clone());
         let anywhere =
             rounds(move || Box::pin(confirm_anywhere(anywhere_raft.clone(), anywhere_here.clone(), peers.clone())));
@@ -135,7 +141,7 @@ fn rounds(fetch_index: impl Fn() -> BoxFuture<'static, ReadIndexResult> + Send +
     Arc::new(Rounds { fetch_index: Box::new(fetch_index), state: Mutex::default() })
 }
 
-async fn confirm_as_leader(raft: Raft) -> ReadIndexResult {
+pub(crate) async fn confirm_as_leader(raft: Raft) -> ReadIndexResult {
     match raft.get_read_linearizer(ReadPolicy::ReadIndex).await {
         Ok(linearizer) => Ok(LogIndex(linearizer.read_log_id().index())),
         Err(RaftError::APIError(
@@ -168,7 +174,7 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIn
 #[cfg(test)]
 mod tests {
     use std::future::{pending, ready};
-    use std::sync::atomic::{AtomicU64, Ordering};
+    use std::sync::atomic::AtomicU64;
 
     use futures::FutureExt as _;
 

@@ -12,6 +12,7 @@ use tokio::time::timeout;
 
 use crate::errors::MembershipError;
 use crate::health::status;
+use crate::leadership::read_index::confirm_as_leader;
 use crate::membership::changes::{changed, refused};
 use crate::replica::Replica;
 use crate::types::{Membership, NodeId, ProposalBytes};
@@ -63,11 +64,12 @@ impl Replica {
     pub async fn settle(&self, first: &[Command]) {
         let pace = self.shared.peers.config().heartbeat;
         let mut published = self.published();
+        let confirm = || confirm_as_leader(self.shared.raft.clone());
         loop {
             let metrics = status::metrics(&self.shared.raft);
             // A new leader must apply the entries of earlier terms before it can tell whether the cluster has any
             // events.
-            if metrics.state == ServerState::Leader && self.barrier().await.is_ok() {
+            if metrics.state == ServerState::Leader && self.barrier_at(confirm).await.is_ok() {
                 let sequence = self.state().read(|ledger| ledger.sequence()).await;
                 if sequence.is_ok_and(|sequence| sequence > Sequence(0)) {
                     break;
