@@ -158,10 +158,6 @@ CASES: dict[str, Case] = {
     "ListPurchases: of one item": {"plant_id": PLANT, "item_id": WHEEL},
     "GetPromise": {"plant_id": PLANT, "item_id": WHEEL, "planning_day": TODAY},
     "GetRequirements": {"plant_id": QUIET_PLANT, "planning_day": TODAY},
-}
-
-# These filters have no index. Each page scans a bounded number of entries, but a search for a rare value reads many pages.
-UNINDEXED_CASES: dict[str, Case] = {
     "FindItems: by part of a name": {"text": "spoked", "partial": True},
     "ListAuditTrail: of one principal": audited_change,
     "ListOrders: ended too, in one market": {"account_id": ANN, "market_id": QUIET_MARKET, "include_ended": True},

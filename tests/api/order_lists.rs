@@ -37,7 +37,10 @@ async fn assert_lists_agree(node: &TestNode, open: &Orders, ended: &Orders) {
     for account_id in ACCOUNTS {
         let request = pb::ListOrdersRequest { account_id, ..Default::default() };
         by_account.extend(list(node, request.clone()).await);
-        with_ended.extend(list(node, pb::ListOrdersRequest { include_ended: true, ..request }).await);
+        let ever = pb::ListOrdersRequest { include_ended: true, ..request };
+        let in_all_markets = list(node, ever.clone()).await;
+        assert_eq!(list(node, pb::ListOrdersRequest { market_id: MARKET, ..ever }).await, in_all_markets);
+        with_ended.extend(in_all_markets);
         let account = node.queries().get_account(pb::GetAccountRequest { account_id, consistency: None }).await;
         held.extend(account.expect("an account").into_inner().holds.into_iter().map(|hold| hold.holder));
     }

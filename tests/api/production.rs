@@ -346,6 +346,8 @@ async fn work_orders_are_filtered_by_state_and_product_and_summarized() {
     let ever = || pb::ListWorkOrdersRequest { include_ended: true, ..of_plant() };
     let of_ever = listed!(client, list_work_orders, work_orders, ever());
     assert_eq!(of(&of_ever), [ids.clone(), vec![fleet]].concat());
+    let of_product = || pb::ListWorkOrdersRequest { product_id: of_ever[0].product_id, ..ever() };
+    assert_eq!(of(&listed!(client, list_work_orders, work_orders, of_product())), ids);
     let open: Vec<_> = of_ever.iter().filter(|order| order.work_order_id != ids[4]).cloned().collect();
     assert_eq!(open, all, "open orders are the same in both lists");
     let cancelled = || pb::ListWorkOrdersRequest { state: pb::WorkOrderState::Cancelled.into(), ..of_plant() };

@@ -54,6 +54,8 @@ async fn accounts_are_listed_by_prefix_type_and_current_metadata() {
     assert_eq!(names(accounts_with("c:an", "")).await, [""; 0]);
     let revenue = pb::ListNamedAccountsRequest { r#type: pb::AccountType::Revenue.into(), ..Default::default() };
     assert_eq!(names(revenue).await, ["c:bob"]);
+    let liabilities = pb::ListNamedAccountsRequest { r#type: pb::AccountType::Liability.into(), ..Default::default() };
+    assert_eq!(names(liabilities).await, ["b", "c", "c:ann", "c:ann:cash", "c-old"]);
     assert_eq!(names(accounts_with("", "gold")).await, ["c-old", "b", "c:ann", "c:bob", "c", ""]);
     assert_eq!(names(accounts_with("c", "gold")).await, ["c:ann", "c:bob", "c"]);
     let tier = |value| pb::ListNamedAccountsRequest { metadata_key: "tier".to_owned(), ..accounts_with("", value) };

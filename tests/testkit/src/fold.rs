@@ -157,6 +157,7 @@ impl Fold {
             // different key.
             assert!(origin.key == command.key() || matches!(record.events[0].body, EventBody::Rejected(_)));
             assert_eq!(origin.fingerprint, command.fingerprint());
+            assert_eq!(origin.has_compound_keys, self.level >= 4);
         }
         assert!(!record.events.is_empty(), "a record must have an event");
         self.forget_earlier_use(record);

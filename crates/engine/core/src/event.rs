@@ -327,10 +327,6 @@ record! {
         /// The transfer.
         pub transfer: Transfer,
     }
-    optional {
-        /// Whether the index lists the transfer by its code and its user data. `false` below feature level 4.
-        1 => pub is_indexed: bool,
-    }
 }
 
 record! {

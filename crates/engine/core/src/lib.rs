@@ -24,6 +24,7 @@ pub mod production;
 pub mod rejection;
 pub mod reply;
 pub mod rules;
+mod slot_set;
 pub mod state;
 pub(crate) mod table;
 pub mod trading;

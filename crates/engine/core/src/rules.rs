@@ -161,7 +161,7 @@ pub(crate) enum Rule {
     LimitsForAnyOrderCount,
     /// Adding a token removes expired tokens of its principal.
     ExpiredTokensRemoved,
-    /// Events of transfers and reported trades are marked for the index keys that list them by code and by market.
+    /// The records of commands, and reported trades, are marked for the index keys that combine two filters.
     CompoundKeys,
 }
 

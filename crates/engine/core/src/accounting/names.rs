@@ -2,7 +2,7 @@
 //!
 //! A name is permanent. Clients can therefore cache names, and a role over a name prefix never loses an account.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use crate::codec::record;
@@ -14,6 +14,7 @@ use crate::ledger::persist::restore_error;
 use crate::ledger::records::Account;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
+use crate::slot_set::SlotSet;
 use crate::state::{RestoreError, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::types::{AccountId, AccountName, AccountType, Sequence};
@@ -49,14 +50,29 @@ pub(crate) struct Names {
     /// For lookups by prefix.
     sorted: BTreeMap<AccountName, Slot>,
     /// The revenue, expense and equity accounts. Customers' accounts, which are most, have other types.
-    closable: BTreeSet<Slot>,
+    closable: SlotSet,
+    by_type: [SlotSet; AccountType::ALL.len()],
     /// The number of accounts when a period was last closed, unless that was below feature level 4.
     pub accounts_at_close: Option<u32>,
 }
 
 impl Names {
     pub fn new(seed: HashSeed) -> Self {
-        Self { hashed: Index::new(seed), sorted: BTreeMap::new(), closable: BTreeSet::new(), accounts_at_close: None }
+        Self {
+            hashed: Index::new(seed),
+            sorted: BTreeMap::new(),
+            closable: SlotSet::default(),
+            by_type: Default::default(),
+            accounts_at_close: None,
+        }
+    }
+
+    fn set_type(&mut self, slot: Slot, kind: Option<AccountType>, is_member: bool) {
+        let Some(kind) = kind else { return };
+        self.by_type[usize::from(kind.number()) - 1].set(slot, is_member);
+        if kind.is_closable() {
+            self.closable.set(slot, is_member);
+        }
     }
 }
 
@@ -123,11 +139,8 @@ impl Ledger {
 
     pub(crate) fn set_profile(&mut self, slot: Slot, profile: Profile, first_piece: Slot) {
         let entry = &mut self.accounts[slot];
-        if profile.description.kind.is_some_and(AccountType::is_closable) {
-            self.names.closable.insert(slot);
-        } else {
-            self.names.closable.remove(&slot);
-        }
+        self.names.set_type(slot, entry.profile().and_then(|old| old.description.kind), false);
+        self.names.set_type(slot, profile.description.kind, true);
         entry.is_debit_normal = profile.description.is_debit_normal();
         entry.profile = Some(Box::new(ProfileEntry { profile, first_piece }));
     }
@@ -221,7 +234,12 @@ impl Ledger {
 
     /// Returns the revenue, expense and equity accounts with their slots, from a slot on.
     pub fn closable_accounts(&self, from: Slot) -> impl Iterator<Item = (Slot, &Account)> {
-        self.names.closable.range(from..).map(|slot| (*slot, &self.accounts[*slot].account))
+        self.names.closable.starting_at(from).map(|slot| (slot, &self.accounts[slot].account))
+    }
+
+    /// Returns the accounts of one type, in creation order.
+    pub fn accounts_of_type(&self, kind: AccountType) -> impl Iterator<Item = &Account> {
+        self.names.by_type[usize::from(kind.number()) - 1].starting_at(0).map(|slot| &self.accounts[slot].account)
     }
 
     /// Returns the accounts whose names are in a range, in name order.

@@ -4,6 +4,7 @@
 //! term, index, time, origin, sequence, count of events
 //! per event: its body, count of postings, the postings
 //! origin: 0; or 1, scope, id (16, big-endian), account, fingerprint (8); or 2, the same fields, caller
+//!         from feature level 4, the tags 1 and 2 are 5 and 6
 //! ```
 //!
 //! All other fields use the [dense](crate::codec::dense) encoding, because the journal stores records permanently.
@@ -42,38 +43,42 @@ pub struct Origin {
     pub fingerprint: u64,
     /// The principal that submitted the command.
     pub by: PrincipalId,
+    /// Whether the index also lists the record under its compound keys, such as account and market. `false` below feature
+    /// level 4, because a stored record's index entries must never change.
+    pub has_compound_keys: bool,
 }
 
 /// The tag that precedes an origin: no origin, an anonymous origin, or an origin followed by its caller.
 const NO_ORIGIN: u8 = 0;
 const ORIGIN: u8 = 1;
 const ORIGIN_BY: u8 = 2;
+/// The bit of the tag that stores [`Origin::has_compound_keys`].
+const COMPOUND_KEYS: u8 = 4;
 
 fn put_origin<O: Output>(origin: Option<Origin>, out: &mut O) {
-    match origin {
-        None => out.put(&[NO_ORIGIN]),
-        Some(origin) if origin.by == PrincipalId(0) => {
-            out.put(&[ORIGIN]);
-            origin.encode(out);
-        }
-        Some(origin) => {
-            out.put(&[ORIGIN_BY]);
-            origin.encode(out);
-            origin.by.encode(out);
-        }
+    let Some(origin) = origin else { return out.put(&[NO_ORIGIN]) };
+    let flags = if origin.has_compound_keys { COMPOUND_KEYS } else { 0 };
+    if origin.by == PrincipalId(0) {
+        out.put(&[ORIGIN | flags]);
+        origin.encode(out);
+    } else {
+        out.put(&[ORIGIN_BY | flags]);
+        origin.encode(out);
+        origin.by.encode(out);
     }
 }
 
 fn take_origin<I: Input>(input: &mut I) -> Result<Option<Origin>, DecodeError> {
-    match u8::decode(input)? {
-        NO_ORIGIN => Ok(None),
-        ORIGIN => Origin::decode(input).map(Some),
-        ORIGIN_BY => {
-            let origin = Origin::decode(input)?;
-            Ok(Some(Origin { by: PrincipalId::decode(input)?, ..origin }))
-        }
-        tag => Err(DecodeError::UnknownTag("origin", tag)),
-    }
+    let tag = u8::decode(input)?;
+    let has_caller = match tag & !COMPOUND_KEYS {
+        _ if tag == NO_ORIGIN => return Ok(None),
+        ORIGIN => false,
+        ORIGIN_BY => true,
+        _ => return Err(DecodeError::UnknownTag("origin", tag)),
+    };
+    let origin = Origin::decode(input)?;
+    let by = if has_caller { PrincipalId::decode(input)? } else { PrincipalId(0) };
+    Ok(Some(Origin { by, has_compound_keys: tag & COMPOUND_KEYS != 0, ..origin }))
 }
 
 impl Encode for Origin {
@@ -94,7 +99,7 @@ impl Decode for Origin {
         let id = CommandId(u128::from_be_bytes(<[u8; 16]>::decode(input)?));
         let account = AccountId::decode(input)?;
         let fingerprint = u64::from_le_bytes(<[u8; 8]>::decode(input)?);
-        Ok(Self { key: CommandKey { scope, account, id }, fingerprint, by: PrincipalId(0) })
+        Ok(Self { key: CommandKey { scope, account, id }, fingerprint, by: PrincipalId(0), has_compound_keys: false })
     }
 }
 
@@ -367,11 +372,13 @@ mod tests {
         Record {
             sequence: Sequence(98_765_432),
             stamp: Stamp { term: Term(3), index: LogIndex(123_456), time: Timestamp(1_764_400_000_123_456_789) },
-            origin: Some(Origin { key, fingerprint: 0x0123_4567_89ab_cdef, by: PrincipalId(0) }),
-            events: vec![Event {
-                body: EventBody::Transferred(Transferred { id, transfer, is_indexed: false }),
-                postings_end: 2,
-            }],
+            origin: Some(Origin {
+                key,
+                fingerprint: 0x0123_4567_89ab_cdef,
+                by: PrincipalId(0),
+                has_compound_keys: false,
+            }),
+            events: vec![Event { body: EventBody::Transferred(Transferred { id, transfer }), postings_end: 2 }],
             postings: vec![posting(debit, -250, -1_000_250), posting(credit, 250, 2_000_250)],
         }
     }
@@ -389,9 +396,11 @@ mod tests {
         }
         assert_eq!(Record::from_bytes(&[&bytes[..], &[0]].concat()), Err(DecodeError::TrailingBytes(1)));
         assert_eq!(Record::from_bytes(&bytes).as_ref(), Ok(&record));
-        let origin = record.origin.map(|origin| Origin { by: PrincipalId(300), ..origin });
-        let with_caller = Record { origin, ..record };
-        assert_eq!(Record::from_bytes(&with_caller.view().to_bytes()), Ok(with_caller), "with its caller");
+        for (by, has_compound_keys) in [(300, false), (300, true), (0, true)] {
+            let origin = record.origin.map(|origin| Origin { by: PrincipalId(by), has_compound_keys, ..origin });
+            let changed = Record { origin, ..record.clone() };
+            assert_eq!(Record::from_bytes(&changed.view().to_bytes()), Ok(changed));
+        }
     }
 
     #[test]

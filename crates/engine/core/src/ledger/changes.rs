@@ -2,6 +2,7 @@
 
 use super::frozen::Frozen;
 use crate::prefetch::prefetch_at;
+use crate::slot_set::ones;
 use crate::state::{RecordKey, Table};
 use crate::table::Slot;
 
@@ -96,15 +97,6 @@ impl Marks {
         self.next = 0;
         false
     }
-}
-
-/// Returns the indexes of the set bits, lowest first.
-fn ones(mut bits: u64) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let lowest = (bits != 0).then(|| bits.trailing_zeros() as usize);
-        bits &= bits.wrapping_sub(1);
-        lowest
-    })
 }
 
 #[cfg(test)]

@@ -50,7 +50,7 @@ use crate::history::HistoryView;
 use crate::injected_bugs::{self, Bug};
 use crate::production::{Production, ValueHistory};
 use crate::rejection::Rejection;
-use crate::rules::LEVEL_FIRST;
+use crate::rules::{LEVEL_FIRST, Rule};
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::trading::{
@@ -261,7 +261,7 @@ impl Ledger {
             self.advance_prefetch(&proposal.commands, index, view);
             self.is_coarse = proposal.coarse.binary_search(&(index as u32)).is_ok();
             if !first.linked {
-                let origin = origin_of(first, fingerprints[index], callers.next());
+                let origin = self.origin_of(first, fingerprints[index], callers.next());
                 self.apply_command(stamp, first, origin, view, effects);
                 index += 1;
                 continue;
@@ -270,7 +270,8 @@ impl Ledger {
             let links = rest.iter().take_while(|command| command.linked).count();
             let chain = &rest[..(links + 1).min(rest.len())];
             let origins = chain.iter().zip(&fingerprints[index..]);
-            let origin = |(command, fingerprint): (&Command, &u64)| origin_of(command, *fingerprint, callers.next());
+            let origin =
+                |(command, fingerprint): (&Command, &u64)| self.origin_of(command, *fingerprint, callers.next());
             let origins: Vec<Origin> = origins.map(origin).collect();
             self.apply_chain(stamp, chain, &origins, view, effects);
             index += chain.len();
@@ -296,6 +297,11 @@ impl Ledger {
     /// round-robin scan of the tables and their slots, so every changed record is eventually taken.
     pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
         self.changes.take(changes, enough);
+    }
+
+    #[inline]
+    fn origin_of(&self, command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
+        Origin { key: command.key(), fingerprint, by, has_compound_keys: self.has(Rule::CompoundKeys) }
     }
 
     fn apply_command(
@@ -441,11 +447,6 @@ impl Ledger {
         history.remember(origin.key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
         effects.outcomes.push(Outcome::Applied { record });
     }
-}
-
-#[inline]
-fn origin_of(command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
-    Origin { key: command.key(), fingerprint, by }
 }
 
 /// The slot of the single record in [`Table::Header`].

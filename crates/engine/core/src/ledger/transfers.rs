@@ -76,8 +76,7 @@ impl Ledger {
                 self.add_pending(debtor, self.pending_of(id, transfer, expires_at));
             }
         }
-        let is_indexed = (transfer.code, transfer.user_data) != (0, 0) && self.has(Rule::CompoundKeys);
-        self.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone(), is_indexed }), effects);
+        self.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone() }), effects);
         Ok(())
     }
 

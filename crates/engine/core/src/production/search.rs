@@ -15,12 +15,33 @@ use crate::types::AssetId;
 /// The maximum number of items that one search adds to the index, so that commands do not wait long.
 const STEP_ITEMS_MAX: usize = 10_000;
 
+/// A Bloom filter of the three-byte sequences in some texts. If one of them contains another text, the filter has all the
+/// bits of that text.
+#[derive(Debug, Clone, Copy, Default)]
+struct Trigrams([u64; 4]);
+
+impl Trigrams {
+    fn of<'a>(texts: impl IntoIterator<Item = &'a str>) -> Self {
+        let mut words = [0; 4];
+        for trigram in texts.into_iter().flat_map(|text| text.as_bytes().windows(3)) {
+            let bit = hash64(trigram) as u8;
+            words[usize::from(bit / 64)] |= 1 << (bit % 64);
+        }
+        Self(words)
+    }
+
+    fn contains(&self, part: &Self) -> bool {
+        self.0.iter().zip(part.0).fold(0, |missing, (word, bits)| missing | !word & bits) == 0
+    }
+}
+
 /// The items, by the hashes of their normalised texts.
 #[derive(Debug, Default)]
 pub struct SearchIndex {
     by_hash: BTreeSet<(u64, Slot)>,
     /// The hashes of each item that has been indexed, by slot.
     hashes: Vec<Vec<u64>>,
+    trigrams: Vec<Trigrams>,
     /// The indexed items whose texts may have changed.
     outdated: BTreeSet<Slot>,
 }
@@ -39,11 +60,14 @@ impl SearchIndex {
             let slot = self.outdated.pop_first().unwrap_or(self.hashes.len() as Slot);
             let Some(entry) = ledger.production.items.get(slot) else { return true };
             self.hashes.resize(self.hashes.len().max(slot as usize + 1), Vec::new());
+            self.trigrams.resize(self.hashes.len(), Trigrams::default());
+            let texts: Vec<String> = ledger.item_texts(entry.item.asset).map(normalise).collect();
+            self.trigrams[slot as usize] = Trigrams::of(texts.iter().map(String::as_str));
             let hashes = &mut self.hashes[slot as usize];
             for hash in hashes.drain(..) {
                 self.by_hash.remove(&(hash, slot));
             }
-            hashes.extend(ledger.item_texts(entry.item.asset).map(|text| hash64(normalise(text).as_bytes())));
+            hashes.extend(texts.iter().map(|text| hash64(text.as_bytes())));
             self.by_hash.extend(hashes.iter().map(|hash| (*hash, slot)));
         }
         false
@@ -60,17 +84,22 @@ impl Ledger {
         self.asset(item).map(|asset| asset.code.as_str()).into_iter().chain(described).filter(|text| !text.is_empty())
     }
 
-    /// Returns the items that may have the normalised text `key`, with their indexes in [`Self::items`]. Returns `None`
-    /// while the index is incomplete. All calls must pass the same `normalise`.
+    /// Returns the items that may have the normalised text `key`, or contain it if `is_partial`, with their indexes in
+    /// [`Self::items`]. Returns `None` while the index is incomplete. All calls must pass the same `normalise`.
     pub fn items_with_text(
         &self,
         key: &str,
+        is_partial: bool,
         normalise: fn(&str) -> String,
         mut cursor: ItemCursor,
     ) -> Option<impl Iterator<Item = (usize, &Item)>> {
         let index = &self.production.search;
         let hash = hash64(key.as_bytes());
-        let slots = std::iter::from_fn(move || cursor.advance(&index.borrow().by_hash, &[hash]));
+        let part = Trigrams::of([key]);
+        let slots = std::iter::from_fn(move || match is_partial {
+            true => cursor.advance_to(&index.borrow().trigrams, |trigrams| trigrams.contains(&part)),
+            false => cursor.advance(&index.borrow().by_hash, &[hash]),
+        });
         index.borrow_mut().update(self, normalise).then(|| slots.map(|slot| self.indexed_item(slot)))
     }
 }
@@ -83,8 +112,30 @@ mod tests {
     use crate::types::LongText;
 
     fn find(shop: &Shop, key: &str) -> Vec<AssetId> {
-        let items = shop.ledger.items_with_text(key, str::to_lowercase, ItemCursor::default());
+        let items = shop.ledger.items_with_text(key, false, str::to_lowercase, ItemCursor::default());
         items.expect("one step indexes a few items").map(|(_, item)| item.asset).collect()
+    }
+
+    #[test]
+    fn a_partial_search_skips_other_items_in_both_directions() {
+        let mut shop = Shop::new();
+        for (asset, name, found) in
+            [(AXLE, "Spoked rod", &[AXLE][..]), (WHEEL, "A SPOKED wheel", &[WHEEL, AXLE]), (AXLE, "Bar", &[WHEEL])]
+        {
+            let name = Some(LongText::new(name).expect("valid name"));
+            shop.accept(Body::from(DescribeItem { asset, name, ..DescribeItem::default() }));
+            let find = |descending| {
+                let items = shop.ledger.items_with_text(
+                    "poked",
+                    true,
+                    str::to_lowercase,
+                    ItemCursor { after: None, descending },
+                );
+                items.expect("one step indexes a few items").map(|(_, item)| item.asset)
+            };
+            assert!(find(false).eq(found.iter().copied()), "{found:?}");
+            assert!(find(true).eq(found.iter().rev().copied()), "{found:?}");
+        }
     }
 
     #[test]

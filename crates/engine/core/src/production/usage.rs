@@ -108,6 +108,20 @@ impl ItemCursor {
         self.after = Some(u64::from(slot) + 1);
         Some(slot)
     }
+
+    /// Like [`Self::advance`], for the next item whose row in `by_slot` is wanted.
+    pub(super) fn advance_to<T>(&mut self, by_slot: &[T], is_wanted: impl Fn(&T) -> bool) -> Option<Slot> {
+        let clamped = |position: u64| position.min(by_slot.len() as u64) as usize;
+        let slot = if self.descending {
+            let end = clamped(self.after.unwrap_or(u64::MAX).saturating_sub(1));
+            by_slot[..end].iter().rposition(is_wanted)?
+        } else {
+            let start = clamped(self.after.unwrap_or(0));
+            start + by_slot[start..].iter().position(is_wanted)?
+        };
+        self.after = Some(slot as u64 + 1);
+        Some(slot as Slot)
+    }
 }
 
 impl Ledger {

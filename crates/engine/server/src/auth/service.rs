@@ -44,9 +44,10 @@ impl Access {
         principals: Principals,
     ) -> Result<pb::ListAuditTrailResponse, ApiError> {
         let query = AuditQuery::of(req)?;
-        let state_read = self.reads.inspect(Consistency::Linearizable, |_| ()).await?;
+        let state_read = self.reads.inspect(Consistency::Linearizable, Ledger::level_4_after).await?;
+        let indexed_after = state_read.value;
         let (names, last) = (principals.clone(), state_read.sequence);
-        let read = move |reading: &HistoryReader| query.read(reading, &names, last);
+        let read = move |reading: &HistoryReader| query.read(reading, &names, indexed_after, last);
         let (records, next_page_token) = self.history.read_available(read).await?;
         let (principals, position) = (principal_labels(&records, &principals), Some(state_read.position));
         Ok(pb::ListAuditTrailResponse { records, next_page_token, position, principals, filters_supported: true })

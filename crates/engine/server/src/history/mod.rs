@@ -20,7 +20,7 @@ mod tests;
 pub use cold::ColdPool;
 pub use events::EventReader;
 pub use reader::{Creation, HistoryReader};
-pub use scan::Scan;
+pub use scan::{Keys, Scan};
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -18,10 +18,45 @@ const STEP_MAX: usize = 1_024;
 /// Returns whether a scan can skip a volume.
 type VolumeFilter<'a> = Box<dyn Fn(&Volume) -> bool + 'a>;
 
-/// An iterator over the sequences that the index lists under one key, within a range.
+/// The index keys under which a scan finds its events.
+#[derive(Debug, Clone)]
+pub struct Keys {
+    broad: HistoryKey,
+    /// The keys that replace `broad` after the event `narrow_after`. No event is listed under two of them.
+    narrow: Vec<HistoryKey>,
+    narrow_after: Sequence,
+}
+
+impl Keys {
+    /// Selects the events of `broad` through event `narrow_after`, and from then on only those of the `narrow` keys, if
+    /// there are any. Compound keys list only the events from feature level 4, so callers must still filter the events.
+    pub fn narrowed(broad: HistoryKey, narrow: impl IntoIterator<Item = HistoryKey>, narrow_after: Sequence) -> Self {
+        Self { broad, narrow: narrow.into_iter().collect(), narrow_after }
+    }
+
+    /// Returns the keys that list event `at`, and the events for which the same keys apply.
+    fn at(&self, at: Sequence) -> (&[HistoryKey], RangeInclusive<Sequence>) {
+        let broad = std::slice::from_ref(&self.broad);
+        if self.narrow.is_empty() {
+            (broad, Sequence(1)..=Sequence(u64::MAX))
+        } else if at <= self.narrow_after {
+            (broad, Sequence(1)..=self.narrow_after)
+        } else {
+            (&self.narrow, self.narrow_after.plus(1)..=Sequence(u64::MAX))
+        }
+    }
+}
+
+impl From<HistoryKey> for Keys {
+    fn from(key: HistoryKey) -> Self {
+        Self::narrowed(key, [], Sequence(u64::MAX))
+    }
+}
+
+/// An iterator over the sequences that the index lists under some keys, within a range.
 pub struct Scan<'a> {
     reading: &'a HistoryReader,
-    key: HistoryKey,
+    keys: Keys,
     direction: Direction,
     /// The sequences that have not been fetched.
     left: RangeInclusive<Sequence>,
@@ -34,13 +69,13 @@ impl<'a> Scan<'a> {
     /// Scans the events in a range.
     pub fn new(
         reading: &'a HistoryReader,
-        key: HistoryKey,
+        keys: impl Into<Keys>,
         range: RangeInclusive<Sequence>,
         direction: Direction,
     ) -> Self {
         let left = Sequence(1).max(*range.start())..=*range.end();
         let step = if direction == Direction::Forward { STEP_MAX } else { STEP_FIRST };
-        Self { reading, key, direction, left, step, skips: None, fetched: Vec::new().into_iter() }
+        Self { reading, keys: keys.into(), direction, left, step, skips: None, fetched: Vec::new().into_iter() }
     }
 
     /// Scans the events in a range, oldest first.
@@ -78,6 +113,20 @@ impl<'a> Scan<'a> {
         }
     }
 
+    /// Returns the first `step` events that any of the keys lists from `low` to `high`, in the scan's direction.
+    fn nearest(&self, keys: &[HistoryKey], low: Sequence, high: Sequence) -> Result<Vec<Sequence>, ReadFault> {
+        let mut found = Vec::new();
+        for key in keys {
+            found.extend(self.reading.index().scan_between(*key, low, high, self.direction, self.step)?);
+        }
+        found.sort();
+        if self.direction == Direction::Backward {
+            found.reverse();
+        }
+        found.truncate(self.step);
+        Ok(found)
+    }
+
     fn fetch(&mut self) -> Result<(), ReadFault> {
         self.reading.check()?;
         let (at, first_local) = (self.next_step(), self.reading.first_local());
@@ -87,10 +136,13 @@ impl<'a> Scan<'a> {
             Some(volume) => (first.max(volume.first), last.min(volume.last)),
             None => (first.max(first_local.min(at)), last),
         };
+        let (keys, listed) = self.keys.at(at);
+        let low = low.max(*listed.start());
+        let high = high.min(*listed.end());
         let found = if volume.zip(self.skips.as_ref()).is_some_and(|(volume, skips)| skips(&volume)) {
             Vec::new()
         } else {
-            self.reading.index().scan_between(self.key, low, high, self.direction, self.step)?
+            self.nearest(keys, low, high)?
         };
         let end = found.last().copied().filter(|_| found.len() == self.step);
         self.left = match self.direction {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use super::paging::{Cursor, PageQuery};
 use super::walk::page_within;
-use crate::history::{HistoryReader, ReadFault};
+use crate::history::{HistoryReader, Keys, ReadFault};
 use counterfoil_core::Record;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::event::EventBody;
@@ -51,8 +51,8 @@ impl AuditQuery {
     }
 
     /// Returns a page of the audit trail up to event `last`. Each record keeps only the audited event and the events of
-    /// a denial. The period is located by a search, but the other filters are applied during a bounded scan, so a page
-    /// may be short.
+    /// a denial. The index lists the events after `indexed_after` by principal. The kind is filtered during a bounded
+    /// scan, so a page may be short.
     ///
     /// # Errors
     /// Returns an error if the journal cannot be read, or the page token is out of range.
@@ -60,6 +60,7 @@ impl AuditQuery {
         &self,
         reading: &HistoryReader,
         principals: &Principals,
+        indexed_after: Sequence,
         last: Sequence,
     ) -> Result<(Vec<pb::Record>, String), ReadFault> {
         let first = reading.last_before(self.from, last)?.plus(1);
@@ -84,7 +85,10 @@ impl AuditQuery {
             let is_wanted = record.events.iter().any(is_wanted);
             is_wanted.then_some((Cursor::at(sequence.0), record))
         };
-        let (records, token) = page_within(reading, HistoryKey::AuditTrail, &self.page, first..=last, convert_event)?;
+        let own_keys = |id| [HistoryKey::AuditTrailOf(id), HistoryKey::AuditEntriesOf(self.principal.as_str().into())];
+        let named = id.filter(|_| !["", ANONYMOUS].contains(&self.principal.as_str()));
+        let keys = Keys::narrowed(HistoryKey::AuditTrail, named.into_iter().flat_map(own_keys), indexed_after);
+        let (records, token) = page_within(reading, keys, &self.page, first..=last, convert_event)?;
         // An account's description can have tens of kilobytes.
         let (records, earlier_token) = self.page.fill(records.into_iter(), None);
         Ok((records, if earlier_token.is_empty() { token } else { earlier_token }))

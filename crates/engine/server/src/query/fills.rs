@@ -5,9 +5,9 @@ use std::ops::RangeInclusive;
 use super::Queries;
 use super::paging::PageQuery;
 use super::trades::creation;
-use super::walk::{page_of_parts, page_within, split_after};
+use super::walk::page_within;
 use crate::errors::ApiError;
-use crate::history::{HistoryReader, ReadFault};
+use crate::history::{HistoryReader, Keys, ReadFault};
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::types::{AccountId, MarketId, Sequence, Side, Timestamp};
 use counterfoil_core::{Ledger, Record};
@@ -55,12 +55,9 @@ fn page_of_fills(
         let trade = SettledTrade::of(sequence, record.stamp.time, body)?;
         market.is_none_or(|market| market == trade.terms.market).then(|| fill(&trade, record.stamp.time, account))
     };
-    let all = HistoryKey::TradesOf(account);
-    let Some(market) = market else { return page_within(reading, all, page, range, convert_event) };
-    page_of_parts(reading, page, split_after(page, range, indexed_after)?, |is_indexed, page, range| {
-        let key = if is_indexed { HistoryKey::FillsOf(account, market) } else { all };
-        page_within(reading, key, page, range, convert_event)
-    })
+    let in_market = market.map(|market| HistoryKey::FillsOf(account, market));
+    let keys = Keys::narrowed(HistoryKey::TradesOf(account), in_market, indexed_after);
+    page_within(reading, keys, page, range, convert_event)
 }
 
 /// Returns an account's side of a trade that settled at `time`. An account never trades with itself.

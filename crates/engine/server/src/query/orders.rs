@@ -12,7 +12,7 @@ use super::walk::walk;
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
-use crate::history::{Creation, EventReader, HistoryReader, ReadFault, Scan};
+use crate::history::{Creation, EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::{FILLS_MAX, LIST_EVENTS_MAX, SCAN_ORDERS_MAX};
 use counterfoil_core::command::{CommandKey, OrderRef, OrderTerms, Scope};
 use counterfoil_core::event::EventBody;
@@ -161,8 +161,10 @@ impl Queries {
         let state_read = self.reads.inspect(consistency, find).await?;
         let (orders, next) = match (state_read.value?, wanted.account) {
             (LiveResult::Page(orders, next), _) => (orders, next),
-            (LiveResult::NeedsIndex { created, oldest }, Some(account)) => {
-                return self.orders_of((account, created), wanted, page, oldest..=state_read.sequence).await;
+            (LiveResult::NeedsIndex { created, oldest, indexed_after }, Some(account)) => {
+                let in_market = wanted.market.map(|market| HistoryKey::OrdersIn(account, market));
+                let keys = Keys::narrowed(HistoryKey::OrdersOf(account), in_market, indexed_after);
+                return self.orders_of((account, created), keys, wanted, page, oldest..=state_read.sequence).await;
             }
             (LiveResult::NeedsIndex { .. }, None) => {
                 let message = format!(
@@ -196,14 +198,16 @@ impl Queries {
     async fn orders_of(
         &self,
         (account, created): (AccountId, Creation),
+        keys: Keys,
         wanted: OrderFilter,
         page: PageQuery,
         range: RangeInclusive<Sequence>,
     ) -> Result<pb::ListOrdersResponse, ApiError> {
         let (limit, (oldest, before)) = (wanted.candidates(&page), range.into_inner());
+        let candidate_keys = keys.clone();
         let find = move |reading: &HistoryReader| {
             let (first, mut ids) = (oldest.max(reading.first_since(created)), Vec::new());
-            let end = walk(reading, HistoryKey::OrdersOf(account), &page, first..=before, |id| {
+            let end = walk(reading, candidate_keys.clone(), &page, first..=before, |id| {
                 ids.push(id);
                 Ok(ids.len() < limit)
             })?;
@@ -228,7 +232,7 @@ impl Queries {
             None => first..=last,
         };
         let read = move |reading: &HistoryReader| {
-            let (orders, own_end) = past_orders(reading, (account, wanted), &page, range.clone(), last, &open)?;
+            let (orders, own_end) = past_orders(reading, (keys.clone(), wanted), &page, range.clone(), last, &open)?;
             Ok(page.finish(orders, own_end.or(end)))
         };
         let (orders, next_page_token) = self.history.read_available(read).await?;
@@ -245,6 +249,8 @@ enum LiveResult {
         created: Creation,
         /// The oldest open order, or zero if ended orders are requested.
         oldest: Sequence,
+        /// The event after which the index lists orders by market.
+        indexed_after: Sequence,
     },
 }
 
@@ -286,7 +292,8 @@ fn open_orders(
 ) -> Result<LiveResult, ApiError> {
     let Some(candidates) = live_candidates(ledger, wanted, viewer, page) else {
         let oldest = wanted.account.filter(|_| !wanted.ended).and_then(|account| ledger.orders(account).next());
-        return Ok(LiveResult::NeedsIndex { created, oldest: Sequence(oldest.map_or(0, |order| order.id.0)) });
+        let oldest = Sequence(oldest.map_or(0, |order| order.id.0));
+        return Ok(LiveResult::NeedsIndex { created, oldest, indexed_after: ledger.level_4_after() });
     };
     let after = page.after_within(ledger.sequence())?;
     let is_after_cursor = |order: &&Order| match after {
@@ -433,14 +440,14 @@ type OrderScan = (Vec<(Cursor, pb::Order)>, Option<Cursor>);
 /// are still open.
 fn past_orders(
     reading: &HistoryReader,
-    (account, wanted): (AccountId, OrderFilter),
+    (keys, wanted): (Keys, OrderFilter),
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
     last: Sequence,
     open: &HashMap<OrderId, OpenOrder>,
 ) -> Result<OrderScan, ReadFault> {
     let (mut events, mut orders, mut scanned) = (EventReader::new(reading), Vec::new(), 0);
-    let end = walk(reading, HistoryKey::OrdersOf(account), page, range, |id| {
+    let end = walk(reading, keys, page, range, |id| {
         let order = match open.get(&OrderId(id.0)) {
             Some(open) if wanted.shows(&open.order) => Some(show_open(&mut events, open, last)?),
             None if wanted.ended => {

@@ -1,14 +1,14 @@
 //! The accounts that a caller may read, found through its roles. A list that is built from them scans only those
 //! accounts, and its page tokens cannot refer to any other account.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use crate::auth::authenticate::Caller;
 use counterfoil_core::Ledger;
 use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::ledger::records::Account;
-use counterfoil_core::types::{AccountId, AccountName, Over, PrincipalName};
+use counterfoil_core::types::{AccountId, AccountName, Over, PlantId, PrincipalName};
 use counterfoil_proto::convert::{Invalid, Reason};
 
 /// A run of names that are adjacent in name order.
@@ -148,8 +148,21 @@ fn is_ordered(lower: Bound<&AccountName>, upper: Bound<&AccountName>) -> bool {
     }
 }
 
-/// Returns the prefixes over which a principal has a role, directly or through a group.
+/// Returns the prefixes over which a principal has a role.
 pub(in crate::query) fn prefixes_granted_to(ledger: &Ledger, name: PrincipalName) -> Vec<&AccountName> {
+    let prefix = |over| if let Over::Prefix(id) = over { ledger.access().prefix(id) } else { None };
+    scopes_granted_to(ledger, name).into_iter().filter_map(prefix).collect()
+}
+
+/// Returns the plants over which a caller has a role, or `None` if it may have one over every plant.
+pub(in crate::query) fn plants_granted_to(ledger: &Ledger, caller: &Caller) -> Option<BTreeSet<PlantId>> {
+    let scopes = scopes_granted_to(ledger, caller.name().filter(|_| caller.needs_redaction())?);
+    let plant = |over: &Over| if let Over::Plant(id) = over { Some(*id) } else { None };
+    (!scopes.contains(&Over::Everything)).then(|| scopes.iter().filter_map(plant).collect())
+}
+
+/// Returns the scopes of a principal's roles, including those that it has through a group.
+fn scopes_granted_to(ledger: &Ledger, name: PrincipalName) -> Vec<Over> {
     let access = ledger.access();
     let mut scopes = Vec::new();
     for right in access.by_name(name).into_iter().flat_map(PrincipalEntry::roles) {
@@ -161,8 +174,7 @@ pub(in crate::query) fn prefixes_granted_to(ledger: &Ledger, name: PrincipalName
             over => scopes.push(over),
         }
     }
-    let prefix = |over| if let Over::Prefix(id) = over { access.prefix(id) } else { None };
-    scopes.into_iter().filter_map(prefix).collect()
+    scopes
 }
 
 /// Returns the last name in name order that is at or below `prefix`.

@@ -4,24 +4,24 @@ use std::ops::RangeInclusive;
 
 use super::paging::{Cursor, PageQuery};
 use crate::errors::ApiError;
-use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
+use crate::history::{EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::LIST_EVENTS_MAX;
 use counterfoil_core::Record;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::Sequence;
-use counterfoil_store::index::{Direction, HistoryKey};
+use counterfoil_store::index::Direction;
 
-/// Returns a scan of the events that the index lists under one key, from the end of the previous page and in the page's
+/// Returns a scan of the events that the index lists under the keys, from the end of the previous page and in the page's
 /// direction.
 pub(super) fn scan_from<'a>(
     reading: &'a HistoryReader,
-    key: HistoryKey,
+    keys: impl Into<Keys>,
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
 ) -> Result<Scan<'a>, ApiError> {
     let range = remainder(page, range)?;
     let direction = if page.descending { Direction::Backward } else { Direction::Forward };
-    Ok(Scan::new(reading, key, range, direction).with_step(page.size + 1))
+    Ok(Scan::new(reading, keys, range, direction).with_step(page.size + 1))
 }
 
 /// Returns the events of a range that follow the previous page.
@@ -38,12 +38,12 @@ fn remainder(page: &PageQuery, range: RangeInclusive<Sequence>) -> Result<RangeI
 /// continues, or `None` at its end. A partial read also stops at the first event that it cannot read.
 pub(super) fn walk(
     reading: &HistoryReader,
-    key: HistoryKey,
+    keys: impl Into<Keys>,
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
     mut visit: impl FnMut(Sequence) -> Result<bool, ReadFault>,
 ) -> Result<Option<Cursor>, ReadFault> {
-    let mut scan = scan_from(reading, key, page, range)?;
+    let mut scan = scan_from(reading, keys, page, range)?;
     let start = scan.next_step();
     loop {
         let (at, visited) = match scan.next() {
@@ -105,17 +105,17 @@ pub(super) fn page_of_parts<T>(
     Ok((items, String::new()))
 }
 
-/// Returns a page of the items that `item_at` builds from the events under one index key, and the next page's token. A
+/// Returns a page of the items that `item_at` builds from the events under the keys, and the next page's token. A
 /// short page may still have a next page.
 pub(super) fn page_of_items<T>(
     reading: &HistoryReader,
-    key: HistoryKey,
+    keys: impl Into<Keys>,
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
     mut item_at: impl FnMut(&mut EventReader<'_>, Sequence) -> Result<Option<T>, ReadFault>,
 ) -> Result<(Vec<T>, String), ReadFault> {
     let (mut events, mut found) = (EventReader::new(reading), Vec::new());
-    let end = walk(reading, key, page, range, |sequence| {
+    let end = walk(reading, keys, page, range, |sequence| {
         found.extend(item_at(&mut events, sequence)?.map(|item| (Cursor::at(sequence.0), item)));
         Ok(found.len() <= page.size && events.events_read() < LIST_EVENTS_MAX)
     })?;
@@ -125,12 +125,12 @@ pub(super) fn page_of_items<T>(
 /// Like [`page_of_items`], for items that `convert_event` builds from the listed event alone.
 pub(super) fn page_within<T>(
     reading: &HistoryReader,
-    key: HistoryKey,
+    keys: impl Into<Keys>,
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
     convert_event: impl Fn(&Record, Sequence, &EventBody) -> Option<T>,
 ) -> Result<(Vec<T>, String), ReadFault> {
-    page_of_items(reading, key, page, range, |events, sequence| {
+    page_of_items(reading, keys, page, range, |events, sequence| {
         let (record, body, _) = events.event(sequence)?;
         Ok(convert_event(record, sequence, body))
     })
@@ -165,6 +165,7 @@ mod tests {
     use crate::market::testing::{LATE_ACCOUNT, TRADERS, Venue};
     use counterfoil_core::types::AccountId;
     use counterfoil_proto::v1 as pb;
+    use counterfoil_store::index::HistoryKey;
 
     /// Returns a page of an account's order ids.
     async fn orders(venue: &Venue, account: AccountId, page: &pb::Page) -> Result<(Vec<Sequence>, String), ApiError> {

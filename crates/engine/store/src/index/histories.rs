@@ -61,6 +61,14 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
 /// Calls `note` for each event of the record and each history that the event belongs to.
 pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey, Sequence)) {
     let by = record.origin.map(|origin| origin.by).unwrap_or_default();
+    let has_compound_keys = record.origin.is_some_and(|origin| origin.has_compound_keys);
+    if has_compound_keys && record.bodies().any(|body| matches!(body, EventBody::LegChanged(_))) {
+        note(HistoryKey::Transactions, record.sequence);
+        let date = record.effective_date();
+        if date != Day::of(record.stamp.time) {
+            note(HistoryKey::TransactionsDated(date), record.sequence);
+        }
+    }
     for (sequence, body, postings) in record.events() {
         let marks = || postings.iter().filter(|posting| posting.number.is_multiple_of(POSTINGS_APART));
         for (position, posting) in marks().enumerate() {
@@ -76,6 +84,12 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
         accepted_before.for_each(|order| note(HistoryKey::ChangesOf(order), sequence));
         if is_audited(body, by) {
             note(HistoryKey::AuditTrail, sequence);
+            if has_compound_keys && let Some(key) = own_audit_trail(body, by) {
+                note(key, sequence);
+            }
+        }
+        if has_compound_keys {
+            for_each_compound_key(body, postings, |key| note(key, sequence));
         }
         match body {
             EventBody::OrderAccepted(accepted) => note(HistoryKey::OrdersOf(accepted.order.account), sequence),
@@ -112,11 +126,6 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                 note(HistoryKey::ChangesOf(it.order), sequence);
             }
             EventBody::TransferReversed(reversed) => note(HistoryKey::ReversalsOf(reversed.original), sequence),
-            EventBody::Transferred(it) if it.is_indexed => {
-                for tag in TransferTag::all(it.transfer.code, it.transfer.user_data) {
-                    postings.iter().for_each(|posting| note(HistoryKey::TransfersOf(posting.account, tag), sequence));
-                }
-            }
             EventBody::PendingPosted(posted) => {
                 note(HistoryKey::EndOf(posted.transfer), sequence);
                 for tag in TransferTag::all(posted.code, posted.user_data) {
@@ -155,6 +164,29 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                 }
             }
         }
+    }
+}
+
+/// Returns the history of the principal that is responsible for an audited event, unless it is anonymous.
+fn own_audit_trail(body: &EventBody, by: PrincipalId) -> Option<HistoryKey> {
+    match body {
+        EventBody::AuditEntryAdded(entry) => Some(HistoryKey::AuditEntriesOf(entry.principal.as_str().into())),
+        _ => (by != PrincipalId(0)).then_some(HistoryKey::AuditTrailOf(by)),
+    }
+}
+
+/// Calls `note` for the histories of an event that only a command can cause.
+#[inline]
+fn for_each_compound_key(body: &EventBody, postings: &[Posting], mut note: impl FnMut(HistoryKey)) {
+    match body {
+        EventBody::Transferred(it) => {
+            for tag in TransferTag::all(it.transfer.code, it.transfer.user_data) {
+                postings.iter().for_each(|posting| note(HistoryKey::TransfersOf(posting.account, tag)));
+            }
+        }
+        EventBody::OrderAccepted(it) => note(HistoryKey::OrdersIn(it.order.account, it.order.market)),
+        EventBody::WorkOrderCreated(it) => note(HistoryKey::WorkOrdersFor(it.order.plant, it.order.product)),
+        _ => {}
     }
 }
 

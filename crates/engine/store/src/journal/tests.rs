@@ -50,7 +50,12 @@ pub(super) fn record(sequence: u64) -> Record {
     Record {
         sequence: Sequence(sequence),
         stamp: Stamp { term: Term(1), index: LogIndex(sequence), time: Timestamp(sequence * SECOND) },
-        origin: (!sequence.is_multiple_of(3)).then_some(Origin { key, fingerprint: sequence, by: PrincipalId(0) }),
+        origin: (!sequence.is_multiple_of(3)).then_some(Origin {
+            key,
+            fingerprint: sequence,
+            by: PrincipalId(0),
+            has_compound_keys: false,
+        }),
         events,
         postings,
     }

@@ -46,8 +46,7 @@ impl Model {
                 self.pending.push(Pending { id, transfer: transfer.clone(), since: self.sequence + 1 });
             }
         }
-        let is_indexed = self.level >= 4 && (transfer.code > 0 || transfer.user_data > 0);
-        EventBody::Transferred(Transferred { id, transfer: transfer.clone(), is_indexed })
+        EventBody::Transferred(Transferred { id, transfer: transfer.clone() })
     }
 
     pub(super) fn check_pending(&self, id: CommandId, rejections: &mut Vec<Rejection>) {

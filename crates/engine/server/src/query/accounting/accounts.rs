@@ -18,7 +18,7 @@ use crate::limits::{LISTED_BALANCES_MAX, PAGE_SIZE_MAX, SCAN_ITEMS_MAX, SEARCH_A
 use crate::query::Queries;
 use crate::query::balances::{CurrentBalance, balances_at};
 use crate::query::paging::{Cursor, PageQuery, pin, unpin};
-use crate::query::readable::ReadableAccounts;
+use crate::query::readable::{NamedAccounts, ReadableAccounts};
 use crate::query::walk::walk;
 use counterfoil_core::Ledger;
 use counterfoil_core::digest::hash64;
@@ -191,10 +191,17 @@ impl AccountQuery {
         is_match.then_some(profile.described_at)
     }
 
-    /// Returns the matching accounts, if their type is indexed and the index is short enough to sort for each page.
-    fn few_of_type<'a>(&self, ledger: &'a Ledger) -> Option<impl Iterator<Item = &'a Account>> {
-        let is_short = self.kind?.is_closable() && ledger.closable_accounts(0).nth(SEARCH_ACCOUNTS_MAX).is_none();
-        let accounts = ledger.closable_accounts(0).map(|(_, account)| account);
+    /// Returns the matching accounts, if there are few enough of the requested type to sort them for each page, and the
+    /// names do not select fewer.
+    fn few_of_type<'a>(
+        &self,
+        ledger: &'a Ledger,
+        named: &NamedAccounts<'a>,
+    ) -> Option<impl Iterator<Item = &'a Account> + use<'a, '_>> {
+        let kind = self.kind?;
+        let fewest = ledger.accounts_of_type(kind).zip(named.accounts()).take(SEARCH_ACCOUNTS_MAX).count();
+        let is_short = ledger.accounts_of_type(kind).nth(fewest).is_none();
+        let accounts = ledger.accounts_of_type(kind);
         is_short.then(|| accounts.filter(|account| self.matching_since(ledger, account.id).is_some()))
     }
 
@@ -203,7 +210,7 @@ impl AccountQuery {
         let after = self.page.after.map(|after| AccountId(after.key));
         let selection =
             ReadableAccounts::of(ledger, &self.caller).named(self.prefix.as_ref(), after, self.page.descending)?;
-        let mut named = match self.few_of_type(ledger) {
+        let mut named = match self.few_of_type(ledger, &selection) {
             None => selection.accounts(),
             Some(accounts) => Box::new(selection.among(accounts).into_iter()),
         };

@@ -1,12 +1,12 @@
 //! A range of dates, and the search for the records that count in it.
 //!
-//! No index lists transactions by day. Those of a period were recorded during it, or are indexed as postdated before it
-//! or as backdated after it.
+//! The transactions of a period were recorded during it, or were postdated before it or backdated after it. The index has
+//! no list of the transactions from before feature level 4, so that part of the journal is scanned.
 
 use std::ops::RangeInclusive;
 
 use crate::errors::ApiError;
-use crate::history::{HistoryReader, ReadFault};
+use crate::history::{HistoryReader, Keys, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
 use crate::query::paging::{Cursor, PageQuery};
 use crate::query::walk::walk;
@@ -16,6 +16,8 @@ use counterfoil_proto::convert::accounting::date;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_store::index::HistoryKey;
 
+/// The longest period whose days are each looked up in the index.
+const KEYED_DAYS_MAX: usize = 31;
 /// The number of events that are read before their transactions are visited.
 const WINDOW_EVENTS: u64 = 1_024;
 /// The maximum size of a journal read.
@@ -51,22 +53,33 @@ impl Period {
         self.from.map(|from| Day(from.0 - 1))
     }
 
+    /// Returns the keys of the transactions that are dated in this period, or none if the period is too long.
+    fn day_keys(self) -> impl Iterator<Item = HistoryKey> {
+        let days = self.from.zip(self.through).map(|(from, through)| from.0..=through.0);
+        let few = days.filter(|days| days.clone().nth(KEYED_DAYS_MAX).is_none());
+        few.into_iter().flatten().map(|day| HistoryKey::TransactionsDated(Day(day)))
+    }
+
     /// Like [`walk`], for the records up to `last` that can be a transaction or a capture of this period. Adds the
     /// number of events that it scans to `scanned`, and ends early if that reaches the limit of a list.
     pub fn walk(
         self,
         reading: &HistoryReader,
         page: &PageQuery,
+        indexed_after: Sequence,
         last: Sequence,
         scanned: &mut usize,
         mut visit: impl FnMut(Sequence) -> Result<bool, ReadFault>,
     ) -> Result<Option<Cursor>, ReadFault> {
         let before = self.day_before().map_or(Ok(Sequence(0)), |day| reading.last_before(day.end(), last))?;
         let end = self.through.map_or(Ok(last), |day| reading.last_before(day.end(), last))?;
+        let dated = |broad| Keys::narrowed(broad, self.day_keys(), indexed_after);
+        let unindexed_end = indexed_after.max(before).min(end);
         let mut parts = [
-            (Some(HistoryKey::Postdated(None)), Sequence(1), before),
-            (None, before.plus(1), end),
-            (Some(HistoryKey::Backdated(None)), end.plus(1), last),
+            (Some(dated(HistoryKey::Postdated(None))), Sequence(1), before),
+            (None, before.plus(1), unindexed_end),
+            (Some(HistoryKey::Transactions.into()), unindexed_end.plus(1), end),
+            (Some(dated(HistoryKey::Backdated(None))), end.plus(1), last),
         ];
         if page.descending {
             parts.reverse();
@@ -74,15 +87,15 @@ impl Period {
         let after = page.after_within(last)?;
         let mut from_start = *page;
         from_start.after = None;
-        for (key, first, last) in parts {
+        for (keys, first, last) in parts {
             let range = match after {
                 None => first..=last,
                 Some(after) if page.descending => first..=last.min(Sequence(after.key.saturating_sub(1))),
                 Some(after) => first.max(Sequence(after.key + 1))..=last,
             };
-            let stop = match key {
+            let stop = match keys {
                 _ if range.is_empty() => None,
-                Some(key) => walk(reading, key, &from_start, range, &mut visit)?,
+                Some(keys) => walk(reading, keys, &from_start, range, &mut visit)?,
                 None => walk_journal(reading, range, page.descending, scanned, &mut visit)?,
             };
             if stop.is_some() {
@@ -155,13 +168,14 @@ mod tests {
         reading: &HistoryReader,
         period: Period,
         descending: bool,
+        indexed_after: Sequence,
         last: Sequence,
     ) -> Result<Vec<Sequence>, ReadFault> {
         let mut page =
             PageQuery::of(Some(&pb::Page { descending, ..Default::default() }), "", &[]).expect("a valid page");
         let mut found = Vec::new();
         loop {
-            page.after = period.walk(reading, &page, last, &mut { LIST_EVENTS_MAX }, |sequence| {
+            page.after = period.walk(reading, &page, indexed_after, last, &mut { LIST_EVENTS_MAX }, |sequence| {
                 found.push(sequence);
                 Ok(!found.len().is_multiple_of(50))
             })?;
@@ -183,11 +197,12 @@ mod tests {
                 dates.insert(sequence, events.record(sequence)?.view().effective_date());
             }
             assert!(!dates.is_empty());
-            for descending in [false, true].repeat(5) {
+            let boundaries = [0, last.0 / 2, u64::MAX].map(Sequence).repeat(10);
+            for (descending, indexed_after) in [false, true].into_iter().cycle().zip(boundaries) {
                 let days = [random_day(&mut rng), random_day(&mut rng)];
                 let period = Period { from: days.into_iter().min(), through: days.into_iter().max() };
                 let is_inside = |sequence: &Sequence| period.contains(dates[sequence]);
-                let mut found = walked(reading, period, descending, last)?;
+                let mut found = walked(reading, period, descending, indexed_after, last)?;
                 found.retain(is_inside);
                 if descending {
                     found.reverse();

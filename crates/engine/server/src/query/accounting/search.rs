@@ -19,10 +19,10 @@ use crate::limits::{ITEM_PAGE_BYTES, LIST_EVENTS_MAX, PAGE_SIZE_MAX};
 use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
 use crate::query::walk::walk;
-use counterfoil_core::Record;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::event::LegChange;
 use counterfoil_core::types::{AccountName, CommandId, Sequence};
+use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::accounting::name_prefix;
 use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
@@ -38,6 +38,8 @@ struct Search {
     reference: String,
     metadata: Option<MetadataFilter>,
     viewer: Viewer,
+    /// The event after which the index lists all transactions.
+    indexed_after: Sequence,
     /// The last event that the response reflects.
     last: Sequence,
 }
@@ -83,9 +85,10 @@ impl Queries {
         let dates = [&req.from_date, &req.through_date].into_iter().filter(|_| period.is_bounded());
         let filters: Vec<_> = filters.into_iter().chain(dates).map(|text| hash64(text.as_bytes())).collect();
         let page = PageQuery::of(req.page.as_ref(), "transactions", &filters)?;
-        let state_read = self.reads.inspect(consistency, |_| ()).await?;
+        let state_read = self.reads.inspect(consistency, Ledger::level_4_after).await?;
+        let indexed_after = state_read.value;
         let (viewer, last) = (Viewer::of(&caller)?, state_read.sequence);
-        let search = Arc::new(Search { key, period, reference: req.reference, metadata, viewer, last });
+        let search = Arc::new(Search { key, period, reference: req.reference, metadata, viewer, indexed_after, last });
         let (transactions, next_page_token) = self.search_page(search, prefix.as_ref(), page).await?;
         Ok(pb::ListTransactionsResponse { transactions, next_page_token, position: Some(state_read.position) })
     }
@@ -144,7 +147,7 @@ impl Search {
         let mut journal_events = 0;
         let end = match self.key {
             Some(key) => walk(reading, key, page, Sequence(1)..=self.last, visit)?,
-            None => self.period.walk(reading, page, self.last, &mut journal_events, visit)?,
+            None => self.period.walk(reading, page, self.indexed_after, self.last, &mut journal_events, visit)?,
         };
         Ok(Step { end, events_read: events.events_read() + journal_events, is_partial: reading.is_partial(), ..step })
     }

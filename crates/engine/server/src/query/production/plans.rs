@@ -1,11 +1,14 @@
 //! Production plans and planned purchases.
 
+use std::collections::BTreeMap;
+
 use super::known_plant;
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::query::Queries;
 use crate::query::paging::PageQuery;
+use crate::query::readable::plants_granted_to;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::records::{ProductionPlan, Purchase};
 use counterfoil_core::types::PlanId;
@@ -38,13 +41,20 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "plans", &[u64::from(req.plant_id)])?;
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             plant.map_or(Ok(()), |plant| known_plant(ledger, plant).map(drop))?;
-            let from = |after| match plant {
-                Some(plant) => page.in_direction(after, |ids| ledger.plans_of(plant, ids)),
+            let viewer = Viewer::of(&caller)?;
+            let plants = plant.map(|plant| [plant].into()).or_else(|| plants_granted_to(ledger, &caller));
+            let from = |after| match plants {
+                Some(plants) => {
+                    let nearest =
+                        |plant| page.in_direction(after, |ids| ledger.plans_of(plant, ids)).take(page.size + 1);
+                    let readable = plants.into_iter().filter(|plant| viewer.reads_plant(plant.0));
+                    let by_id: BTreeMap<_, _> = readable.flat_map(nearest).map(|plan| (plan.id, plan)).collect();
+                    page.in_direction(after, |_| by_id.into_values())
+                }
                 None => {
                     page.in_direction(after, |(first, last)| ledger.plans_in((first.map(PlanId), last.map(PlanId))))
                 }
             };
-            let viewer = Viewer::of(&caller)?;
             let shows = |plan: &&ProductionPlan| viewer.reads_plant(plan.plant.0);
             let (plans, token) = page.scan_by_id(ledger.sequence(), from, |plan| plan.id.0, shows)?;
             Ok((

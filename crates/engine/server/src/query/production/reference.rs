@@ -88,9 +88,7 @@ impl Queries {
             let matches =
                 |text: &str| if partial { search_key(text).contains(&wanted) } else { search_key(text) == wanted };
             let shows = |item: &&Item| ledger.item_texts(item.asset).any(matches);
-            let candidates =
-                if partial { None } else { ledger.items_with_text(&wanted, search_key, page.item_cursor()) };
-            let found = match candidates {
+            let found = match ledger.items_with_text(&wanted, partial, search_key, page.item_cursor()) {
                 Some(candidates) => page.filtered_candidates(candidates, shows),
                 None => page.filtered_slice(ledger.items().enumerate(), |(_, item)| shows(item)),
             };

@@ -3,7 +3,7 @@
 use super::value::{ActualCost, actual_cost};
 use super::{known_plant, too_large};
 use crate::errors::ApiError;
-use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
+use crate::history::{EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::LIST_EVENTS_MAX;
 use crate::query::Queries;
 use crate::query::paging::PageQuery;
@@ -12,7 +12,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, MaterialMoved};
 use counterfoil_core::production::WorkOrderView;
 use counterfoil_core::production::records::{Item, OperationProgress, OrderYield, Requirement, WorkOrder};
-use counterfoil_core::types::{AssetId, PlantId, Quantity, Sequence, WorkOrderId, WorkOrderState};
+use counterfoil_core::types::{AssetId, Quantity, Sequence, WorkOrderId, WorkOrderState};
 use counterfoil_proto::convert::{ToWire, production_state, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -84,21 +84,28 @@ impl Queries {
                 && state.is_none_or(|state| state == order.state)
                 && product.is_none_or(|product| product == order.product)
         };
+        if ended {
+            let find = move |ledger: &Ledger| known_plant(ledger, plant).map(|_| ledger.level_4_after());
+            let state_read = self.reads.inspect(consistency, find).await?;
+            let of_product = product.map(|product| HistoryKey::WorkOrdersFor(plant, product));
+            let keys = Keys::narrowed(HistoryKey::WorkOrdersOf(plant), of_product, state_read.value?);
+            let last = state_read.sequence;
+            let read = move |reading: &HistoryReader| past_page(reading, keys.clone(), shows, &page, last);
+            let (work_orders, next_page_token) = self.history.read_available(read).await?;
+            return Ok(pb::ListWorkOrdersResponse {
+                work_orders,
+                next_page_token,
+                position: Some(state_read.position),
+            });
+        }
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
-            if ended {
-                return Ok(None);
-            }
             let from = |after| page.in_direction(after, |ids| ledger.work_orders_in(plant, product, state, ids));
             let (orders, token) = page.scan_by_id(ledger.sequence(), from, |order| order.id.0, |order| shows(order))?;
-            Ok(Some((orders.into_iter().map(|it| it.to_wire()).collect(), token)))
+            Ok((orders.into_iter().map(|it| it.to_wire()).collect(), token))
         };
         let state_read = self.reads.inspect(consistency, list).await?;
-        let last = state_read.sequence;
-        let (work_orders, next_page_token) = match state_read.value? {
-            Some(open) => open,
-            None => self.history.read_available(move |reading| past_page(reading, plant, shows, &page, last)).await?,
-        };
+        let (work_orders, next_page_token) = state_read.value?;
         Ok(pb::ListWorkOrdersResponse { work_orders, next_page_token, position: Some(state_read.position) })
     }
 }
@@ -124,12 +131,12 @@ const fn is_end(state: WorkOrderState) -> bool {
 /// last event. A short page may still have a next page.
 fn past_page(
     reading: &HistoryReader,
-    plant: PlantId,
+    keys: Keys,
     shows: impl Fn(&WorkOrder) -> bool,
     page: &PageQuery,
     last: Sequence,
 ) -> Result<(Vec<pb::WorkOrder>, String), ReadFault> {
-    page_of_items(reading, HistoryKey::WorkOrdersOf(plant), page, Sequence(1)..=last, |events, id| {
+    page_of_items(reading, keys, page, Sequence(1)..=last, |events, id| {
         let newest = reading.last_in(HistoryKey::WorkOrder(WorkOrderId(id.0)), id..=last)?;
         let (_, body, _) = events.event(newest.unwrap_or(id))?;
         Ok(body.work_order().filter(|order| shows(order)).map(|it| it.to_wire()))

@@ -45,11 +45,16 @@ fn record(number: u64) -> Record {
         number: POSTINGS_APART,
         back: 0,
     };
-    let body = EventBody::Transferred(Transferred { id: key(number).id, transfer, is_indexed: false });
+    let body = EventBody::Transferred(Transferred { id: key(number).id, transfer });
     Record {
         sequence: Sequence(number),
         stamp: Stamp { term: Term(1), index: LogIndex(number), time: Timestamp(number) },
-        origin: Some(Origin { key: key(number), fingerprint: number * 3, by: PrincipalId(0) }),
+        origin: Some(Origin {
+            key: key(number),
+            fingerprint: number * 3,
+            by: PrincipalId(0),
+            has_compound_keys: false,
+        }),
         events: vec![Event { body, postings_end: 2 }],
         postings: vec![posting(debit), posting(AccountId(9))],
     }
