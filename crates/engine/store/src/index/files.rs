@@ -144,7 +144,10 @@ impl IndexFiles {
         }
         let (full, keys) = (policy.full_run_merge(runs), policy.key_run_merge(runs));
         let Some(plan) = (if self.wrote_key_run { full.or(keys) } else { keys.or(full) }) else { return Ok(None) };
-        Merge::begin(RunWriter::create(&self.disk, &self.directory, plan.output)?, plan.inputs).map(Some)
+        let writer = RunWriter::create(&self.disk, &self.directory, plan.output)?;
+        // A summary means random ids, which soon probe every filter page. The apply thread would wait for each page's read.
+        let writer = if policy.has_summary { writer.preloading(&self.shared.filters) } else { writer };
+        Merge::begin(writer, plan.inputs).map(Some)
     }
 
     /// Deletes the files of retired runs that no stored state and no reader references.

@@ -5,7 +5,7 @@
 //! page at the end of that client's id range, whatever ids other clients use. Only one or two pages of each old filter
 //! then stay in memory, however long the history is. Random ids eventually probe every page. A page is read when a
 //! probe misses the [cache](super::filter_cache), so the apply thread waits for at most one disk read per probe. Each
-//! page is written as soon as it is full, so a merge holds only one page in memory.
+//! page is written as soon as it is full.
 
 use std::sync::{Arc, OnceLock};
 
@@ -27,7 +27,7 @@ const PAGE_BYTES: usize = CHECKSUM_BYTES + PAGE_BLOCKS * BLOCK_BYTES;
 
 /// A decoded page.
 #[derive(Debug)]
-struct Page([Block; PAGE_BLOCKS]);
+pub struct Page([Block; PAGE_BLOCKS]);
 
 impl Page {
     const EMPTY: Self = Self([[0; BLOCK_BYTES / size_of::<u32>()]; PAGE_BLOCKS]);
@@ -66,8 +66,15 @@ impl Filter {
     }
 
     /// Lets the filter keep pages in `cache`. Later calls have no effect.
-    pub fn use_cache(&self, cache: &Arc<FilterCache>) {
-        self.cached.get_or_init(|| CachedPages::new(cache, self.pages.len()));
+    pub fn use_cache(&self, cache: &Arc<FilterCache>) -> &CachedPages {
+        self.cached.get_or_init(|| CachedPages::new(cache, self.pages.len()))
+    }
+
+    /// Offers all of the filter's pages to `cache`.
+    pub fn preload(&self, cache: &Arc<FilterCache>, pages: &[Page]) {
+        assert_eq!(pages.len(), self.pages.len(), "the pages must be those of this filter");
+        let cached = self.use_cache(cache);
+        pages.iter().enumerate().for_each(|(number, page)| cached.offer(number, &page.0));
     }
 
     /// Returns the number and block count of the page that covers the key.
@@ -163,15 +170,16 @@ impl Walk<'_> {
     }
 }
 
-/// Appends a page of 1 to [`PAGE_KEYS`] hashes to `out`, to be written at `offset` in the run's file. Returns its
-/// length.
-pub fn encode_page(hashes: &[u64], run: RunMark, offset: u64, out: &mut Vec<u8>) -> u32 {
+/// Appends a page of 1 to [`PAGE_KEYS`] hashes to `out`, to be written at `offset` in the run's file. Returns the
+/// page and its length.
+pub fn encode_page(hashes: &[u64], run: RunMark, offset: u64, out: &mut Vec<u8>) -> (Page, u32) {
     let mut page = Page::EMPTY;
     let blocks = &mut page.0[..hashes.len().div_ceil(KEYS_PER_BLOCK)];
     hashes.iter().for_each(|hash| bloom::insert(blocks, *hash));
-    piece::append(out, run, offset, |out| {
+    let len = piece::append(out, run, offset, |out| {
         blocks.as_flattened().iter().for_each(|word| out.extend_from_slice(&word.to_le_bytes()));
-    })
+    });
+    (page, len)
 }
 
 #[cfg(test)]
@@ -196,7 +204,7 @@ mod tests {
         let (mut bytes, mut pages) = (vec![0xab; OFFSET as usize], Fences::default());
         for keys in keys.chunks(PAGE_KEYS) {
             let (offset, hashes) = (bytes.len() as u64, keys.iter().copied().map(hash).collect::<Vec<_>>());
-            let len = encode_page(&hashes, RUN, offset, &mut bytes);
+            let (_, len) = encode_page(&hashes, RUN, offset, &mut bytes);
             pages.push(offset, len, &keys[0].to_be_bytes());
         }
         let path = directory.join("filter");

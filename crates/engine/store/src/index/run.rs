@@ -204,6 +204,10 @@ impl Run {
         self.filter.use_cache(cache);
     }
 
+    pub(super) const fn filter(&self) -> &Filter {
+        &self.filter
+    }
+
     /// Releases the file descriptor. The run stays readable as long as its file exists.
     pub(crate) fn close_file(&self) {
         self.file.close();

@@ -1,9 +1,11 @@
 //! Writes a run. The format is documented in [`run`](super::run).
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use super::block_reader::FENCES_PER_PAGE;
-use super::filter::{PAGE_KEYS, encode_page};
+use super::filter::{PAGE_KEYS, Page, encode_page};
+use super::filter_cache::FilterCache;
 use super::footer::{Fences, Footer};
 use super::key::{ENTRY_BYTES_MAX, Entry, IdSpans, command_key_of, filtered_history_of, hash_of};
 use super::name::RunName;
@@ -59,6 +61,8 @@ pub struct RunWriter {
     hashes: Vec<u64>,
     /// The fence key of the next filter page.
     filter_key: Vec<u8>,
+    /// The cache that will be offered the filter, and the pages so far.
+    preload: Option<(Arc<FilterCache>, Vec<Page>)>,
 }
 
 impl RunWriter {
@@ -92,6 +96,7 @@ impl RunWriter {
             filter_pages: Fences::default(),
             hashes: Vec::with_capacity(PAGE_KEYS),
             filter_key: Vec::with_capacity(ENTRY_BYTES_MAX),
+            preload: None,
         })
     }
 
@@ -99,6 +104,12 @@ impl RunWriter {
     #[must_use]
     pub fn temporary(self) -> Self {
         Self { is_durable: false, ..self }
+    }
+
+    /// Keeps the filter in memory, and offers it to `cache` when the run is finished.
+    #[must_use]
+    pub fn preloading(self, cache: &Arc<FilterCache>) -> Self {
+        Self { preload: Some((Arc::clone(cache), Vec::new())), ..self }
     }
 
     /// Returns the name of the run.
@@ -157,7 +168,10 @@ impl RunWriter {
             return;
         }
         let offset = self.end();
-        let len = encode_page(&self.hashes, self.mark, offset, &mut self.buffer);
+        let (page, len) = encode_page(&self.hashes, self.mark, offset, &mut self.buffer);
+        if let Some((_, pages)) = &mut self.preload {
+            pages.push(page);
+        }
         self.filter_pages.push(offset, len, &self.filter_key);
         self.hashes.clear();
         self.filter_key.clear();
@@ -241,7 +255,11 @@ impl RunWriter {
         self.flush()?;
         self.sync()?;
         self.disk.rename(self.file.path(), &self.directory.join(self.name.file_name()))?;
-        Run::open(&self.disk, &self.directory, self.name)
+        let run = Run::open(&self.disk, &self.directory, self.name)?;
+        if let Some((cache, pages)) = &self.preload {
+            run.filter().preload(cache, pages);
+        }
+        Ok(run)
     }
 }
 

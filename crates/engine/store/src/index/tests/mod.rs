@@ -148,6 +148,22 @@ fn runs_with_overlapping_ids_are_merged_early_unless_they_have_a_summary() {
 }
 
 #[test]
+fn a_merge_of_random_ids_leaves_its_filter_in_the_cache() {
+    let dir = tempfile::tempdir().expect("temp dir");
+    let mut writer = IndexWriter::new(Vec::new(), 300);
+    let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
+    let key_of = |number| run::tests::command(number).0;
+    for number in 1..=3_200 {
+        let mut record = record(number);
+        record.origin.as_mut().expect("the record has a command").key = key_of(number);
+        add(&mut writer, &mut files, &record);
+    }
+    assert_eq!(writer.runs()[0].filter().resident(), [0, 1]);
+    let reader = writer.reader();
+    assert!((1..=3_200).all(|number| reader.find(&key_of(number)).expect("readable").is_some()));
+}
+
+#[test]
 fn every_id_is_found_while_summaries_are_built_and_replaced() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut writer = IndexWriter::new(Vec::new(), 9);
