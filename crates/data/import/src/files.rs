@@ -8,6 +8,7 @@ use crate::base::{
 };
 use crate::interpret::bills::{self, Bills};
 use crate::interpret::member::Member;
+use crate::interpret::subassemblies::Subassemblies;
 use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
@@ -405,6 +406,8 @@ fn interpret(
         questions.extend(portions::split(reader, &mut table, &mut remarks[index]));
         entries.push(table);
     }
+    let tables: Vec<_> = readers.iter().zip(sections).map(|(reader, it)| (reader, it.rows.as_slice())).collect();
+    let subassemblies = Subassemblies::find(&tables, &mut entries, remarks, questions);
     let mut members = Vec::new();
     for (table, (section, entries)) in sections.iter().zip(&mut entries).enumerate() {
         // The index of each entry's member.
@@ -426,6 +429,7 @@ fn interpret(
         }
     }
     duplicates::resolve(&mut members, remarks, options.reading.similar_rows, are_chosen)?;
+    let mut subassemblies = subassemblies.extract(&mut entries);
 
     let mut lists: Vec<List> = Vec::new();
     let scope = match sections {
@@ -440,6 +444,7 @@ fn interpret(
             entries.iter_mut().enumerate().filter(|(index, _)| sections[*index].columns.kind == kind)
         {
             if kind == Kind::Bill {
+                bills.append(&mut subassemblies);
                 bills.add(&readers[index], entries, options.product.as_deref(), &mut remarks[index])?;
             }
             facts.extend(entries.drain(..).filter_map(|entry| entry.fact));

@@ -15,7 +15,7 @@ use crate::notation::vocabulary::KITS;
 use crate::notation::{Decimal, plain};
 use crate::read::Row;
 
-fn hash(value: impl Hash) -> u64 {
+pub fn hash(value: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
 }
 
@@ -81,7 +81,7 @@ fn arrange_by_assembly(
     }
 }
 
-fn usage(entry: &Entry<'_>) -> Option<Usage> {
+pub fn usage(entry: &Entry<'_>) -> Option<Usage> {
     let fact = entry.fact.as_ref().filter(|_| entry.group.is_some())?;
     let (part, unit) = (fact.part.clone(), fact.unit.clone());
     Some(Usage {
@@ -109,6 +109,10 @@ pub struct Bills {
 }
 
 impl Bills {
+    pub fn append(&mut self, bills: &mut Vec<Bill>) {
+        self.bills.append(bills);
+    }
+
     /// Adds a table's entries, after [`arrange`].
     pub fn add(
         &mut self,

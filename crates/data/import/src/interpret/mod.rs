@@ -11,6 +11,7 @@ mod currency;
 pub mod duplicates;
 pub mod exports;
 pub mod lists;
+mod marks;
 pub mod member;
 pub mod merge;
 pub mod naming;
@@ -20,6 +21,7 @@ pub mod prices;
 pub mod problems;
 pub mod rows;
 pub mod sections;
+pub mod subassemblies;
 pub mod tree;
 
 pub use catalogue::{BY_CODE, BY_NAME, BY_NUMBER, Catalogue, INVENTREE, Part, PartKey};

@@ -3,7 +3,7 @@
 use crate::map::headings::Kind as ListKind;
 use crate::map::{Columns, Field, IDENTITY};
 use crate::notation::is_placeholder;
-use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, folded};
+use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, DEVICE_NAMES, folded};
 use crate::read::{Cell, Kind, Row};
 
 /// The identifiers of a part. Unspecified identifiers are empty.
@@ -62,6 +62,9 @@ pub fn naming(columns: &Columns, row: &Row) -> Result<PartName, (Field, String)>
         ];
         naming.name = others.into_iter().find(|text| !text.is_empty()).unwrap_or_default().to_owned();
     }
+    if naming.is_nothing() {
+        naming.name = device_name(columns, row).unwrap_or_default();
+    }
     let named = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field));
     // An id without a name would not tell users what the part is.
     let lacks_name = columns.has(Field::Name) && !naming.id.is_empty() && naming.name.is_empty();
@@ -101,16 +104,29 @@ fn name(columns: &Columns, row: &Row) -> String {
     let values = columns.cells(row, Field::Value).filter(|cell| cell.text != "Default Title");
     let footprint = footprint(&columns.cell(row, Field::Footprint).text);
     let mut words: Vec<&str> = Vec::new();
-    for cell in std::iter::once(own).chain(values) {
+    let is_informative = |text: &str| own.is_blank() || !is_placeholder(text);
+    for cell in std::iter::once(own).chain(values.filter(|cell| is_informative(&cell.text))) {
         add(&mut words, &cell.text);
     }
     if words.is_empty() {
         add(&mut words, &columns.cell(row, Field::Device).text);
     }
-    if !words.is_empty() {
+    if !words.is_empty() && is_informative(footprint) {
         add(&mut words, footprint);
     }
     words.join(" ")
+}
+
+/// Names an electronic component from the unread `Comment` and `Device` columns of an EDA export.
+fn device_name(columns: &Columns, row: &Row) -> Option<String> {
+    let unread = columns.ignored.iter().filter(|it| DEVICE_NAMES.contains(&folded(&columns.header.name(**it))));
+    let mut words = Vec::new();
+    for cell in unread.map(|it| row.cell(*it)).filter(|cell| !is_placeholder(&cell.text)) {
+        add(&mut words, &cell.text);
+    }
+    let is_named = !words.is_empty() && columns.has(Field::Footprint) && columns.has(Field::Designators);
+    add(&mut words, footprint(columns.text(row, Field::Footprint)));
+    is_named.then(|| words.join(" "))
 }
 
 /// Returns a footprint without the library that KiCad prefixes it with.

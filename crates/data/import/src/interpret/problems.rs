@@ -11,6 +11,8 @@ use crate::read::{Cell, Row};
 
 /// The answer that imports a doubtful row. [`row_questions`] adds the lines.
 pub const KEEP_ROWS: &str = "--keep-rows";
+/// The condition for keeping a row that has only a name.
+pub const IF_PART: &str = "if the row is a part; also specify --missing-quantity 1, or another quantity";
 
 /// The answer that replaces an unreadable cell. It has placeholders, so [`row_questions`] moves it into the text.
 const REPLACE_VALUE: &str = "--value TEXT=NUMBER";
@@ -107,6 +109,10 @@ pub fn row_questions(problems: &[(usize, Question)], scope: &str) -> Vec<Questio
             }
             let option = if option == KEEP_ROWS { format!("{option} {lines}") } else { option.clone() };
             question = question.answer(option, condition);
+        }
+        // Keeping these rows would only repeat the question about their quantities.
+        if matches!(answers, [only] if only.condition == IF_PART) {
+            question = question.assuming(&skip);
         }
         questions.push(question.answer(skip, "if these rows do not count, and do not affect the others"));
     }

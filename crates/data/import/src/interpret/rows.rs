@@ -6,14 +6,13 @@ use std::collections::BTreeSet;
 use crate::base::{LineRemarks, Question};
 use crate::interpret::cells::{Invalid, Reader};
 use crate::interpret::lists::{Loss, PartRow};
-use crate::interpret::problems::{KEEP_ROWS, cell_question, is_text};
+use crate::interpret::problems::{IF_PART, KEEP_ROWS, cell_question, is_text};
 use crate::interpret::sections::{self, Section};
-use crate::interpret::tree;
+use crate::interpret::{marks, tree};
 use crate::map::shape::is_harmless_heading;
 use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::{
-    CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOT_PLACED_IN_TEXT, NOTE_LABELS, QUANTITY_LABELS,
-    REMARKS, TOTALS, folded,
+    CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOTE_LABELS, QUANTITY_LABELS, REMARKS, TOTALS, folded,
 };
 use crate::notation::{Decimal, Number, designators, mentions, words};
 use crate::read::{Cell, Row};
@@ -201,6 +200,7 @@ impl<'a> Classifier<'a, '_> {
             Section::Plain | Section::Excluded => {}
         }
         let (optional, loss) = (self.reader.flag(row, Field::Optional)?, self.reader.loss(row, &fact.unit)?);
+        let optional = optional || marks::is_optional(self.reader, row).map_err(Stop::Row)?;
         self.note(&fact, row, value);
         value.into_iter().for_each(|value| self.quantities.add(value));
 
@@ -285,9 +285,7 @@ impl<'a> Classifier<'a, '_> {
                     return Err(Stop::Row(question));
                 }
                 if settings.missing_quantity.is_none() || !question.answers.is_empty() {
-                    return Err(Stop::Row(
-                        question.answer(KEEP_ROWS, "if the row is a part; also specify --missing-quantity"),
-                    ));
+                    return Err(Stop::Row(question.answer(KEEP_ROWS, IF_PART)));
                 }
             }
             if self.section != Section::Plain && section.is_none() && has_parts {
@@ -303,7 +301,11 @@ impl<'a> Classifier<'a, '_> {
             }
             // `--missing-quantity` must not turn a likely heading into a part, so this is a question of its own.
             if is_named && self.is_set_apart(index) {
-                return Err(doubt(format_args!("may be a heading, a note or a part ({:?})", first.text)));
+                let reason = format!("may be a heading, a note or a part ({:?})", first.text);
+                if settings.missing_quantity.is_some() || !columns.kind.has_quantities() {
+                    return Err(doubt(reason));
+                }
+                return Err(Stop::Row(Question::new(format!(" {reason}")).answer(KEEP_ROWS, IF_PART)));
             }
         }
         let is_label = first.text.ends_with([':', '：']) && cells.next().is_none() && !has_quantity;
@@ -433,13 +435,7 @@ impl<'a> Classifier<'a, '_> {
             return Ok(false);
         }
         let is_zero = self.reader.quantity(row).is_ok_and(|quantity| quantity.is_some_and(|it| it.value.is_zero()));
-        let is_abbreviated = |column: usize, cell: &Cell| {
-            columns.columns(Field::Value).any(|it| it == column)
-                && (cell.text == "NC" || cell.text.starts_with(char::is_numeric) && cell.text.ends_with("/NC"))
-        };
-        if let Some((_, cell)) = cells().find(|(column, cell)| {
-            !is_zero && (mentions(&cell.text, &NOT_PLACED_IN_TEXT) || is_abbreviated(*column, cell))
-        }) {
+        if let Some((_, cell)) = cells().find(|it| !is_zero && marks::may_be_unplaced(columns, row, it.0)) {
             return Err(doubt(format_args!("may be a do-not-place (DNP) part, because it contains {:?}", cell.text)));
         }
         if !is_zero

@@ -19,7 +19,7 @@ impl<'a> Section<'a> {
     /// Returns the meaning that the user gave to a heading.
     pub fn of(heading: &'a str, settings: &ReadSettings) -> Option<Self> {
         match settings.meaning(heading)? {
-            "include" | "available" => Some(Self::Plain),
+            "include" | "available" | "assembly" => Some(Self::Plain),
             "exclude" => Some(Self::Excluded),
             "blocked" => Some(Self::Blocked),
             "location" => Some(Self::Location(heading.trim_end_matches(':'))),
@@ -53,7 +53,10 @@ pub fn question(heading: &str, columns: &Columns) -> Option<Question> {
 
 /// Returns whether a heading has a multiplier, as in `Leg (x4)`, `Leg x 4`, `Leg (4 pcs)` or `Leg (4)`.
 fn has_multiplier(text: &str) -> bool {
-    let letters: Vec<char> = text.chars().collect();
+    // `X7R` is a capacitor's dielectric.
+    let is_code = |word: &str| matches!(word.trim_end_matches(|it: char| !it.is_alphanumeric()).as_bytes(), [b'X' | b'x', b'0'..=b'9', last] if last.is_ascii_alphabetic());
+    let words = text.split_inclusive(|it: char| !it.is_alphanumeric()).filter(|word| !is_code(word));
+    let letters: Vec<char> = words.flat_map(str::chars).collect();
     let class = |letter: &char| (letter.is_ascii_digit(), letter.is_alphabetic(), letter.is_whitespace());
     let runs = letters.chunk_by(|one, next| class(one) == class(next)).filter(|run| !run[0].is_whitespace());
     let tokens: Vec<String> = runs.map(|run| run.iter().collect::<String>().to_lowercase()).collect();

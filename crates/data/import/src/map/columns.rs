@@ -298,10 +298,14 @@ impl<'a> Choice<'a> {
         let is_unnamed = self.columns(IDENTITY).into_iter().all(|column| self.values(column).are_positions());
         for candidate in fallbacks {
             let values = self.values(candidate.column);
+            let description = self.best(Field::Description).filter(|_| !values.most(evidence::is_number));
             let is_number = candidate.field == Field::Number
                 && self.kind != Kind::Bill
                 && !self.has(&[Field::Number, Field::MakerNumber])
-                && self.best(Field::Name).is_some_and(|name| values.determine(name.column));
+                && self.best(Field::Name).or(description).is_some_and(|name| values.determine(name.column));
+            // The description remains the name, by which the items of earlier imports are found.
+            let name = description.filter(|_| is_number && !self.has(&[Field::Name, Field::Value]));
+            self.candidates.extend(name.map(|it| Candidate { field: Field::Name, ..it }));
             if is_unnamed || is_number {
                 self.fix(candidate);
             }

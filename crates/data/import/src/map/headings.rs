@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{ESTIMATES, FILLERS, HEADINGS, PER, entries, folded, groups, set};
+use crate::notation::vocabulary::{DISTRIBUTORS, ESTIMATES, FILLERS, HEADINGS, PER, entries, folded, groups, set};
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, is_east_asian, mentions, units};
 
@@ -266,7 +266,9 @@ impl Heading {
         if heading.meanings.is_empty() {
             let spaced = split_camel_case(text);
             let (first, rest) = spaced.split_once([' ', '_', '.']).unwrap_or_default();
-            heading = Self::qualified(if ESTIMATES.contains(&folded(first)) { rest } else { &spaced }, kind);
+            let subject = if ESTIMATES.contains(&folded(first)) { rest } else { &spaced };
+            // In a stock list, a shop's price can be a sales price.
+            heading = Self::qualified(without_shop(text).filter(|_| kind == Kind::Bill).unwrap_or(subject), kind);
             // A weaker match never competes with a heading that is known as a whole.
             heading.meanings.iter_mut().for_each(|meaning| meaning.1 += PARTIAL_RANK);
             heading.meanings.retain(|it| matches!(it.0, Field::Price | Field::LineTotal | Field::LeadTime));
@@ -312,6 +314,14 @@ impl Heading {
         }
         heading
     }
+}
+
+/// Returns the rest of a heading that starts with a distributor or a web domain, such as `example.com unit price`.
+/// The rest must have several words, because a shop's bare `price` may be that of a pack.
+fn without_shop(text: &str) -> Option<&str> {
+    let (shop, rest) = text.split_once([' ', '_']).filter(|it| it.1.contains([' ', '_']))?;
+    let (name, domain) = shop.split_once('.').unwrap_or((shop, ""));
+    (DISTRIBUTORS.contains(&folded(name)) || ["com", "de", "fr", "nl", "eu", "co.uk"].contains(&domain)).then_some(rest)
 }
 
 /// Returns the meanings of a heading that is in the vocabulary.

@@ -49,8 +49,16 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let is_component = |it: &Values<'_>| products::is_number_of(&header.name(it.column), &COMPONENTS).is_some();
         let rank = |it: &Values<'_>| (is_component(it), !mentions(&header.name(it.column), &REMARKS), distinct(it));
         let best = all().filter(|it| is_free(it) || is_component(it)).filter(is_name).rev().max_by_key(rank);
-        let is_quantity = |it: &Values<'_>| header.fields().any(|known| known == (Field::Quantity, it.column));
-        let best = best.or_else(|| all().filter(|it| !is_quantity(it)).rev().max_by_key(distinct));
+        // A type or a model can name a part, but a lot, a location or a price cannot.
+        let may_name = |it: &Values<'_>| {
+            let mut fields = header.fields().filter(|known| known.1 == it.column).map(|known| known.0);
+            fields.all(|field| {
+                IDENTITY.contains(&field)
+                    || PARENTS.contains(&field)
+                    || matches!(field, Field::Variant | Field::Footprint | Field::ItemNumber | Field::Designators)
+            })
+        };
+        let best = best.or_else(|| all().filter(may_name).rev().max_by_key(|it| (is_name(it), distinct(it))));
         let names = all().filter(|it| is_free(it) && !it.is_empty() && !it.are_dates() && !is_harmless(it));
         let names = names
             .filter(|it| (is_name(it) || it.column == table.start) && best.is_none_or(|best| best.column != it.column));

@@ -133,6 +133,28 @@ impl<'a> Audit<'a> {
         fields.iter().filter_map(|it| self.columns.column(*it)).any(|it| self.values(column).equal(it))
     }
 
+    /// Returns whether a column such as `Qty for 10` holds each quantity times the number in its heading.
+    fn is_multiple(&self, column: usize) -> bool {
+        let name = self.header.name(column);
+        let factor = name.trim_matches(|it: char| !it.is_ascii_digit()).parse::<u32>().ok();
+        let Some((factor, quantity)) = factor.zip(self.columns.column(Field::Quantity)) else { return false };
+        let agrees = |row: &&Row| {
+            let pair = amount(row, quantity).zip(amount(row, column));
+            pair.is_some_and(|(one, all)| (one * f64::from(factor) - all).abs() < 1e-6)
+        };
+        self.columns.kind == Kind::Bill && self.rows.iter().all(agrees)
+    }
+
+    /// Returns whether a column holds the device next to a value and a footprint, or the prefix of a stocked part's number.
+    fn describes_part(&self, column: usize) -> bool {
+        let (columns, name) = (self.columns, self.header.name(column));
+        let is_prefix = |row: &&Row| {
+            columns.text(row, Field::Number).split_once(['-', '_', '.']).is_some_and(|it| it.0 == row.cell(column).text)
+        };
+        key(&name) == Field::Device.name() && columns.has(Field::Value) && columns.has(Field::Footprint)
+            || columns.kind == Kind::Stock && !is_status_heading(&name) && self.rows.iter().all(is_prefix)
+    }
+
     /// Returns whether line totals state the value or another count of the stock. A bare `Total` names no money.
     fn may_value_stock(&self, column: usize) -> bool {
         let name = self.header.name(column);
@@ -212,6 +234,8 @@ impl<'a> Audit<'a> {
             Shape::Numbers if has_no_quantity && self.meanings(column).contains(&Field::Quantity) => true,
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
+            Shape::Numbers if self.is_multiple(column) => false,
+            Shape::Labels | Shape::Codes if self.describes_part(column) => is_hinted,
             _ if columns.kind == Kind::Stock && is_all_zero(&name, values) => is_hinted,
             // Only line totals show which of two prices applies.
             Shape::Numbers if is_cost(&name) && !is_statistic(&name) && !columns.has(Field::LineTotal) => true,
@@ -424,6 +448,7 @@ impl<'a> Audit<'a> {
         suggested.extend(TITLES.contains(&key(&name)).then_some(Field::Name));
         suggested
             .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));
+        suggested.retain(|field| *field != Field::Quantity || self.values(column).cells().any(Cell::has_digit));
         if shape == Shape::Numbers {
             suggested.iter_mut().filter(|it| **it == Field::Blocked).for_each(|it| *it = Field::BlockedQuantity);
         }

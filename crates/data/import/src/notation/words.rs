@@ -11,6 +11,11 @@ pub fn words(text: &str) -> impl Iterator<Item = String> {
     text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty()).map(folded)
 }
 
+/// Splits a text at its punctuation.
+pub fn clauses(text: &str) -> impl Iterator<Item = &str> {
+    text.split([',', ';', '.', ':', '(', ')', '[', ']', '（', '，']).flat_map(|clause| clause.split(" - "))
+}
+
 /// Returns whether a letter belongs to a script that does not separate words with spaces.
 pub fn is_east_asian(letter: char) -> bool {
     matches!(letter, '\u{1100}'..='\u{11ff}' | '\u{2e80}'..='\u{d7ff}')

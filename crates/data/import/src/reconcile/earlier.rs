@@ -71,7 +71,7 @@ pub async fn remove_imported(
 ) -> Result<(Vec<Transaction>, Reversals), ImportError> {
     let label = &options.label;
     let Comparison { is_imported, mut changed, missing, others, absent, voided, reversals } =
-        compare(client, &mut transactions, unposted, label).await?;
+        compare(client, &mut transactions, unposted, label, sheet.columns.has(Field::Memo)).await?;
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
     let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
@@ -141,6 +141,7 @@ async fn compare(
     transactions: &mut [Transaction],
     unposted: &UnpostedEntries,
     label: &str,
+    has_memos: bool,
 ) -> Result<Comparison, ImportError> {
     let indexes: HashMap<Identity, usize> = transactions.iter().map(|it| it.identity.clone()).zip(0..).collect();
     let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
@@ -162,7 +163,7 @@ async fn compare(
                     let attempt = &mut transactions[index].first_attempt;
                     *attempt = next_attempt(&earlier.key).max(*attempt);
                 }
-                Some(&index) if digest_of(earlier) == transactions[index].digest => {
+                Some(&index) if digest_of(earlier, has_memos) == transactions[index].digest => {
                     comparison.is_imported[index] = true;
                     for leg in earlier.legs.iter().filter(|leg| leg.reversed > 0) {
                         for (account, sign) in [(&leg.debit_account, 1), (&leg.credit_account, -1)] {
@@ -177,7 +178,7 @@ async fn compare(
                     comparison.voided.push(earlier.key.clone())
                 }
                 None if all_have_ids && identity.id().is_some() => {
-                    comparison.others.insert(digest_of(earlier));
+                    comparison.others.insert(digest_of(earlier, has_memos));
                     comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
                 }
                 None => comparison.missing.push(format!("{} {:?}", earlier.effective_date, earlier.memo)),
@@ -187,9 +188,10 @@ async fn compare(
     Ok(comparison)
 }
 
-fn digest_of(earlier: &api::TransactionDetails) -> CommandId {
+/// Returns the digest of an imported transaction. Its memo counts only if the file has a memo field.
+fn digest_of(earlier: &api::TransactionDetails, has_memos: bool) -> CommandId {
     let legs = earlier.legs.iter().map(|leg| (&*leg.debit_account, &*leg.credit_account, leg.asset_id, leg.posted));
-    digest([&earlier.effective_date, &earlier.memo, &earlier.reference], legs)
+    digest([&earlier.effective_date, if has_memos { &earlier.memo } else { "" }, &earlier.reference], legs)
 }
 
 /// Asks about the opening balances that the ledger does not have on the day before `first_day`.

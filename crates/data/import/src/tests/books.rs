@@ -16,7 +16,7 @@ pub struct Contents {
     pub accounts: Vec<String>,
     pub transactions: Vec<String>,
     pub openings: Vec<String>,
-    keys: Vec<String>,
+    pub keys: Vec<String>,
     notes: String,
 }
 

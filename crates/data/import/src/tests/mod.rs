@@ -5,6 +5,7 @@ mod answers;
 mod assemblies;
 mod books;
 mod columns;
+mod descriptions;
 mod effects;
 mod journals;
 mod manual_lists;

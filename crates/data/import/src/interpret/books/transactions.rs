@@ -159,6 +159,9 @@ impl Builder<'_> {
         }
         let [mut memo, reference] = [Field::Memo, Field::Reference]
             .map(|field| entry.text(&Vec::from_iter(self.sheet.columns.of(field)), self.notes));
+        if let Some(column) = self.sheet.description {
+            memo = entry.text(&[column], self.notes);
+        }
         if memo.len() > Memo::LEN_MAX {
             memo.truncate(memo.floor_char_boundary(Memo::LEN_MAX));
             self.notes.add(line, "shortened the memo to the maximum length");
@@ -170,7 +173,8 @@ impl Builder<'_> {
         let metadata = chart::metadata(entries.chain([(VOUCHER_KEY, voucher.as_str())]));
 
         let named = |leg: &Leg| (self.chart.name(leg.debit), self.chart.name(leg.credit), leg.asset, leg.amount);
-        let digest = digest([&dates::format(day), &memo, &reference], legs.iter().map(named));
+        let hashed_memo = if self.sheet.description.is_some() { "" } else { &memo };
+        let digest = digest([&dates::format(day), hashed_memo, &reference], legs.iter().map(named));
         let identity = if has_id {
             Identity::of_id(entry.id)?
         } else {

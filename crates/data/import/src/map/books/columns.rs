@@ -12,7 +12,7 @@ use crate::map::values::SIDE;
 use crate::map::{advice, header};
 use crate::notation::vocabulary::{BOOKS, KIND_HEADINGS, SIDE_HEADINGS, set, text};
 use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, looks_like_date, mentions, plain};
+use crate::notation::{currencies, looks_like_date, mentions, plain, readings};
 use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
@@ -141,6 +141,9 @@ impl Columns {
         }
         question = suggestions.iter().fold(question, |question, pairs| question.answer(option(pairs), IF_SUGGESTED));
         if is_journal {
+            if question.answers.is_empty() {
+                question.text += &self.diagnosis(&headings, &rows);
+            }
             question.text += &advice::of_layout(&headings, &rows);
             question.text += ". Amounts without a currency require --currency CODE, a new currency requires \
                               --new-asset CODE=DECIMALS, and new accounts require --accounts or --type NAME=TYPE";
@@ -151,6 +154,31 @@ impl Columns {
             .filter_map(|it| complete(&[(Field::Account, it.column)]).into_iter().next());
         let alternatives: Vec<String> = question.answers.iter().skip(2).map(|it| it.option.clone()).collect();
         question.or_assuming(alternatives).or_assuming(others.take(ALTERNATIVES_MAX).map(|pairs| option(&pairs)))
+    }
+
+    /// Returns sentences about a journal for which no layout can be suggested, so that no further pass can read it.
+    fn diagnosis(&self, headings: &[&str], rows: &[&Row]) -> String {
+        let name = |column| header::reference(headings, column);
+        let known = JOURNAL.fields().filter_map(|it| Some(format!("{:?} as {}", name(self.of(it.0).next()?), it.1)));
+        let mut sentences =
+            Vec::from_iter((!self.fields.is_empty()).then(|| format!(". Recognized: {}", listed(known, ", "))));
+        let is_text = |column| Values { rows, column }.all(|cell| cell.text.starts_with(char::is_alphabetic));
+        let alternates = |it: &usize| {
+            is_text(it - 1)
+                && is_text(*it)
+                && rows.iter().all(|row| row.cell(it - 1).is_blank() || row.cell(*it).is_blank())
+        };
+        if let Some(column) = (1..headings.len()).find(alternates) {
+            let (debited, credited) = (name(column - 1), name(column));
+            sentences.push(format!(
+                ". If {debited:?} and {credited:?} both hold accounts, move them into one column named Account"
+            ));
+        }
+        let mut dates = self.of(Field::Date).flat_map(|column| Values { rows, column }.cells());
+        if let Some(cell) = dates.find(|it| it.has_digit() && readings(&it.text, None).is_empty()) {
+            sentences.push(format!(". Write dates such as {:?} with their year, as in 2024-01-31", cell.text));
+        }
+        sentences.concat()
     }
 
     /// Returns an assignment for each missing field of `shape`, if headings or values suggest columns for all of them.

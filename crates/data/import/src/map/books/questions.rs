@@ -243,6 +243,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
         () if sheet.columns.fields.iter().any(|(_, column)| values.equal(*column)) => return None,
         () if sheet.metadata.contains(&values.column) => return None,
+        () if sheet.description == Some(values.column) && shape == Shape::Labels => return None,
         () => match shape {
             Shape::Inert | Shape::Text | Shape::Codes | Shape::Currencies => return None,
             Shape::Labels if has_harmless_noun(name) || ENTRY_STATUS.accepts_all(values) => return None,

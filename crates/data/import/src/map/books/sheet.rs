@@ -4,12 +4,14 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, argument, list, ranges};
-use crate::map::books::columns::{Columns, Mapping, add_missing_header, assign, has_positions, normalized};
+use crate::map::books::columns::{Columns, Mapping, add_missing_header, assign, find_all, has_positions, normalized};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
 use crate::map::books::options::{BooksOptions, InputFile};
+use crate::map::evidence::Values;
 use crate::map::header::reference;
 use crate::map::settings::Numbers;
-use crate::notation::vocabulary::JOURNAL_TOTALS;
+use crate::map::shape::{Shape, has_harmless_noun, is_harmless_heading};
+use crate::notation::vocabulary::{DESCRIPTIONS, HARMLESS, HARMLESS_IN_BOOKS, JOURNAL_TOTALS, folded};
 use crate::notation::{currencies, plain};
 use crate::read::{Cell, Row, Table, code_page, delimited, encoding, source, workbook};
 
@@ -39,6 +41,9 @@ pub struct Sheet {
     pub overridden: Vec<usize>,
     /// The columns to store as metadata.
     pub metadata: Vec<usize>,
+    /// The column that gives the memos if none has that field. It affects neither keys nor the grouping of rows, so
+    /// books that were imported without it are still recognized.
+    pub description: Option<usize>,
     /// The rows above the header, except for those in `--skip-rows`.
     pub titles: Vec<Row>,
     /// The rows below the header that are in `--skip-rows`.
@@ -113,12 +118,43 @@ impl Sheet {
             kept,
             overridden,
             metadata,
+            description: None,
             titles,
             skipped_rows,
         };
         sheet.inherit_currencies();
+        if layout.name == JOURNAL.name
+            && !sheet.columns.has(Field::Memo)
+            && mapping.iter().all(|it| it.0 != Field::Memo)
+        {
+            sheet.description = sheet.find_description(&options.reading.ignored_columns);
+            let heading = sheet.description.map(|column| reference(&sheet.header.texts(), column));
+            notes.extend(heading.map(|it| format!("{name}: column {it:?} is read as the memo")));
+        }
         notes.extend(sheet.ignored_columns());
         Ok(sheet)
+    }
+
+    /// Returns the only unread column of descriptions, by heading or else by values. Names of people are not descriptions.
+    fn find_description(&self, ignored: &[String]) -> Option<usize> {
+        let excluded = [&find_all(&self.header, ignored)[..], &self.metadata, &self.overridden].concat();
+        let heading = |column: usize| self.header.cell(column).text.as_str();
+        let is_free_text = |&column: &usize| {
+            let mut rows: Vec<&Row> = self.rows.iter().collect();
+            rows.dedup_by_key(|row| row.cell(column));
+            let (name, values) = (heading(column), Values { rows: &rows, column });
+            !is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS])
+                && !has_harmless_noun(name)
+                && values.most(|cell| cell.text.contains(' ') || !cell.text.is_ascii())
+                && Shape::of(name, values) == Shape::Text
+        };
+        let unread = self.unread_columns().into_iter().filter(|it| !excluded.contains(it));
+        let (mut columns, others): (Vec<_>, Vec<_>) =
+            unread.partition(|it| DESCRIPTIONS.contains(&folded(heading(*it))));
+        if columns.is_empty() {
+            columns.extend(others.into_iter().filter(is_free_text));
+        }
+        columns.pop().filter(|_| columns.is_empty())
     }
 
     /// Copies the currency of an entry to its postings. A currency is that of the entry if its row has no amount, or
@@ -235,8 +271,12 @@ impl Sheet {
             cell if cell.is_blank() => format!("column {} (no heading)", column + 1),
             cell => format!("{:?}", cell.text),
         };
-        let names: Vec<String> =
-            self.unread_columns().into_iter().filter(|it| !self.metadata.contains(it)).map(name).collect();
+        let names: Vec<String> = self
+            .unread_columns()
+            .into_iter()
+            .filter(|it| !self.metadata.contains(it) && self.description != Some(*it))
+            .map(name)
+            .collect();
         let path = self.path.display();
         (!names.is_empty())
             .then(|| format!("{path}: ignored columns: {}; use --metadata HEADING to store a column", names.join(", ")))

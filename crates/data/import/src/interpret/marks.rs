@@ -1,0 +1,51 @@
+//! Texts in a component's row that may mean that the product does not require it.
+
+use crate::base::Question;
+use crate::interpret::cells::Reader;
+use crate::interpret::problems::KEEP_ROWS;
+use crate::map::{Columns, Field, Kind, value_option};
+use crate::notation::vocabulary::{NOT_PLACED_IN_TEXT, OPTIONAL_MARKS, UNUSED, folded};
+use crate::notation::{mentions, words};
+use crate::read::Row;
+
+/// The name in `--value` of all texts that describe a part as optional.
+const OPTIONAL: &str = "(optional)";
+
+/// Returns whether a cell suggests that its part is not placed.
+pub fn may_be_unplaced(columns: &Columns, row: &Row, column: usize) -> bool {
+    let text = row.cell(column).text.as_str();
+    let is_in = |field| columns.columns(field).any(|it| it == column);
+    // A resistor, capacitor or inductor cannot be purchased without a value or a number.
+    let requires_value = || {
+        matches!(columns.text(row, Field::Designators).as_bytes(), [b'R' | b'C' | b'L', b'0'..=b'9', ..])
+            && [Field::Number, Field::MakerNumber, Field::CatalogNumber]
+                .iter()
+                .all(|it| columns.text(row, *it).is_empty())
+    };
+    let is_abbreviated = text == "NC" || text.starts_with(char::is_numeric) && text.ends_with("/NC");
+    mentions(text, &NOT_PLACED_IN_TEXT)
+        || is_in(Field::Value)
+            && (is_abbreviated || words::is_placeholder(text) && text.contains(char::is_alphabetic) && requires_value())
+        || [Field::Name, Field::Value, Field::Description].into_iter().any(is_in)
+            && words::clauses(text).any(|clause| UNUSED.contains(&folded(clause)))
+}
+
+/// Returns whether a text such as `RTC (optional)` makes a line optional. The question continues the line number.
+pub fn is_optional(reader: &Reader<'_>, row: &Row) -> Result<bool, Question> {
+    let columns = reader.columns;
+    if columns.kind != Kind::Bill || columns.has(Field::Optional) || reader.sheet.kept.contains(row.line) {
+        return Ok(false);
+    }
+    let is_mark = |clause: &str| words(clause).next().is_some_and(|word| OPTIONAL_MARKS.contains(&word));
+    let names = [Field::Name, Field::Value, Field::Description].into_iter().flat_map(|it| columns.cells(row, it));
+    // A remark with only that word is already a question about its column.
+    let remarks =
+        columns.remarks.iter().map(|it| row.cell(*it)).filter(|it| !OPTIONAL_MARKS.contains(&folded(&it.text)));
+    match names.chain(remarks).find(|cell| words::clauses(&cell.text).any(is_mark)) {
+        None => Ok(false),
+        Some(_) if reader.sheet.settings.meaning(OPTIONAL) == Some("yes") => Ok(true),
+        Some(cell) => Err(Question::new(format!(" may be optional, because it contains {:?}", cell.text))
+            .answer(value_option(OPTIONAL, "yes"), "to make these lines optional, except for those in --keep-rows")
+            .answer(KEEP_ROWS, "if the product requires them")),
+    }
+}
