@@ -496,6 +496,7 @@ mod tests {
     use super::*;
     use counterfoil_core::command::Scope;
     use counterfoil_core::types::CommandId;
+    use counterfoil_core::types::{AssetId, OrderId};
 
     #[test]
     fn entries_of_one_key_are_adjacent_and_sorted() {
