@@ -269,6 +269,11 @@ impl Files {
             Err(_) if has_open_columns => return Err(ImportError::Questions(std::mem::take(&mut self.questions))),
             error => return unless_open(error, std::mem::take(&mut self.questions)),
         };
+        if transactions.iter().all(|it| it.legs.is_empty())
+            && sheet.skipped_rows.iter().any(|row| sheet.amounts(row).next().is_some())
+        {
+            self.questions.push(Question::new("--skip-rows leaves no transaction to import").at(sheet.path.display()));
+        }
         self.questions.extend(check_overlap(sheet, &transactions));
         Ok(transactions)
     }

@@ -188,7 +188,7 @@ impl<'a> FileReader<'a, '_> {
         tables.retain(|table| !table.rows.is_empty());
         let with_header = |table: Table| {
             let sheet = self.sheet(&table, shows_percentages);
-            let header = sheet.first_header(&table.rows);
+            let header = sheet.first_header(&table.rows).or_else(|| sheet.header_without_name(&table.rows));
             (table, sheet, header)
         };
         let (usable, others): (Vec<_>, Vec<_>) =
@@ -332,6 +332,7 @@ fn describe(title: &str, columns: &Columns) -> TableReport {
         (counts_designators, "each quantity is the number of designators"),
         (columns.has(Field::Level), "each quantity is per unit of the assembly above it"),
         (columns.has(Field::LeadTime), "lead times are in working days, five to a week"),
+        (columns.header.has_inferred_name, "no heading names the parts, so the only column of distinct text does"),
         (columns.has_local_settings, "planning parameters that differ between locations are ignored"),
         (
             columns.kind == Kind::Bill && columns.has(Field::ValidFrom),

@@ -360,7 +360,9 @@ impl<'a> Choice<'a> {
                 && counts.iter().any(|it| !self.is_weak_quantity(*it));
             if is_line_total && !self.has(&[Field::LineTotal]) {
                 self.fix(Candidate { field: Field::LineTotal, ..candidate });
-            } else if is_other {
+            } else if is_other
+                || self.key(candidate.column) == "availability" && values.all(|it| words::flag(&it.text).is_some())
+            {
                 self.remove(candidate);
             } else if !self.is_weak_quantity(candidate)
                 || !is_money && values.most(|it| it.text.starts_with(char::is_numeric))

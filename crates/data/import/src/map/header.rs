@@ -36,6 +36,8 @@ pub struct Header {
     pub known: usize,
     /// Whether the row has the headings that a list requires.
     pub is_complete: bool,
+    /// Whether the column of names was found by its values.
+    pub has_inferred_name: bool,
 }
 
 /// Returns the column that an option gives by position, such as `#3`.
@@ -115,6 +117,12 @@ impl Header {
             }
             candidates.extend(meanings.into_iter().map(|(field, rank)| Candidate { field, rank, column }));
         }
+        // A total quantity is the stock, unless another column gives a quantity.
+        if kind == Kind::Stock && candidates.iter().all(|it| it.field != Field::Quantity) {
+            for candidate in candidates.iter_mut().filter(|it| it.field == Field::TotalQuantity) {
+                candidate.field = Field::Quantity;
+            }
+        }
         let assignments = &settings.columns.0;
         let mut chosen: Vec<(Field, usize)> =
             assignments.iter().filter_map(|(field, wanted)| Some((*field, find(&names, wanted)?))).collect();
@@ -175,6 +183,7 @@ impl Header {
             candidates,
             known: known.len(),
             is_complete,
+            has_inferred_name: false,
         }
     }
 

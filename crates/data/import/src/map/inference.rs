@@ -6,7 +6,10 @@ use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, key};
 use crate::map::settings::ReadSettings;
-use crate::notation::vocabulary::{MONEY, REMARKS, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded};
+use crate::map::shape::{Shape, is_harmless_heading};
+use crate::notation::vocabulary::{
+    HARMLESS, HARMLESS_PARTS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded,
+};
 use crate::notation::{currencies, mentions, words};
 use crate::read::Row;
 
@@ -35,11 +38,35 @@ fn unread(header: &Header, fields: &[(Field, usize)]) -> impl Iterator<Item = us
     (0..header.names.len()).filter(|it| !header.dismissed.contains(it) && fields.iter().all(|used| used.1 != *it))
 }
 
-/// Returns a title as the name, if the parts have numbers but no names.
+/// Returns the only unread column of distinct free text, unless a recognized column could name the parts instead.
+pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
+    let fields: Vec<_> = header.fields().collect();
+    let is_varied_text =
+        |it: &Values<'_>| it.distinct() * 2 > rows.len() && it.most(|cell| cell.text.contains(char::is_alphabetic));
+    let rivals = fields.iter().filter(|it| matches!(it.0, Field::Variant | Field::Footprint | Field::ItemNumber));
+    let columns = unread(header, &fields).chain(rivals.map(|it| it.1)).map(|column| Values { rows, column });
+    let [values] = columns.filter(is_varied_text).collect::<Vec<_>>()[..] else { return None };
+    let heading = header.name(values.column);
+    let has_other_meaning = fields.iter().any(|it| it.1 == values.column)
+        || mentions(&heading, &REMARKS)
+        || mentions(&heading, &NOT_IDENTIFYING)
+        || is_harmless_heading(&heading, &[&HARMLESS, &HARMLESS_PARTS]);
+    (!has_other_meaning && values.distinct() == rows.len() && Shape::of(&heading, values) == Shape::Text)
+        .then_some(values.column)
+}
+
+/// Returns a title as the name, if the parts have no names, and either numbers or distinct titles.
 pub fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
-    let numbers = Values { rows, column: column_of(fields, Field::Number)? };
-    let column =
-        unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && numbers.determine(*it))?;
+    let values = |column| Values { rows, column };
+    let is_name = |title| match column_of(fields, Field::Number) {
+        Some(numbers) => values(numbers).determine(title),
+        None => {
+            values(title).distinct() == rows.len()
+                && column_of(fields, Field::MakerNumber).is_none()
+                && Shape::of("", values(title)) == Shape::Text
+        }
+    };
+    let column = unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && is_name(*it))?;
     fields.iter().all(|it| !matches!(it.0, Field::Name | Field::Value)).then_some((Field::Name, column))
 }
 

@@ -44,7 +44,16 @@ impl Sheet<'_> {
     pub fn first_header(&self, rows: &[Row]) -> Option<(usize, Header)> {
         let begin = rows.iter().position(|row| row.cell(0).text.starts_with(LISTED_AGAIN)).unwrap_or_default();
         let searched = rows.iter().enumerate().skip(begin).filter(|(_, row)| !self.skipped.contains(row.line));
-        let is_usable = |header: &Header| header.is_complete && header.known > 0;
+        // A row of data can contain a word that is also a heading. Its quantity is a number, but so is a year.
+        let is_positional = self.header(&NO_HEADER).is_complete;
+        let is_quantity = |text: String| text.parse::<f64>().is_ok_and(|it| !(1900.0..2100.0).contains(&it));
+        let is_data = |header: &Header| {
+            let is_known = |column: usize| header.headings.get(column).is_some_and(|it| !it.meanings.is_empty());
+            is_positional
+                && !header.chosen.iter().any(|it| is_known(it.1))
+                && header.chosen.iter().any(|it| it.0 == Field::Quantity && is_quantity(header.name(it.1)))
+        };
+        let is_usable = |header: &Header| header.is_complete && header.known > 0 && !is_data(header);
         let usable = |(index, row): (usize, &Row)| {
             let header = self.header(row);
             let next = rows.get(index + 1).filter(|next| !self.skipped.contains(next.line));
@@ -55,6 +64,22 @@ impl Sheet<'_> {
         };
         let none = || Some((0, self.header(&NO_HEADER))).filter(|(_, header)| header.is_complete && !rows.is_empty());
         searched.take(ROWS_BEFORE).find_map(usable).or_else(none)
+    }
+
+    /// Like [`Self::first_header`], for a header with a quantity in which only the values show the column of names.
+    pub fn header_without_name(&self, rows: &[Row]) -> Option<(usize, Header)> {
+        let mut kept = rows.iter().enumerate().filter(|(_, row)| !self.skipped.contains(row.line));
+        let (index, mut header) = kept
+            .by_ref()
+            .take(ROWS_BEFORE)
+            .filter(|it| !has_number(it.1))
+            .map(|(index, row)| (index, self.header(row)))
+            .find(|it| it.1.fields().any(|(field, _)| field == Field::Quantity))?;
+        let body = inference::typical_rows(&header, kept.map(|it| it.1));
+        let column =
+            inference::only_name(&header, &body).filter(|_| !header.is_declined(Field::Name, self.settings))?;
+        header.candidates.push(Candidate { field: Field::Name, rank: 0, column });
+        Some((index + 1, Header { is_complete: true, has_inferred_name: true, ..header }))
     }
 
     /// Returns the titles and notes that the user has not skipped.

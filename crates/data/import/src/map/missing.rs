@@ -89,7 +89,9 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             let evidence = format!("it has {:?} and {:?} but no balance", header.name(inward), header.name(outward));
             return flows::error(&evidence, ", or name its column with --columns quantity=HEADING");
         }
-        let quantity = named.or_else(|| numeric().find(|it| it.are_counts())).or_else(|| numeric().next());
+        let quantity = named.or_else(|| {
+            numeric().min_by_key(|it| (may_be_ids(*it), !it.are_counts(), it.most(|cell| cell.text.contains('.'))))
+        });
         let is_other = |it: &Values<'_>| {
             is_free(it) && is_numeric(it) && !is_harmless(it) && quantity.is_none_or(|best| best.column != it.column)
         };
@@ -157,6 +159,12 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let nested = with_assemblies(header, &free, has(Field::Quantity));
     let question = question.or_assuming(nested).or_assuming(layouts).or_assuming(others.first().map(|it| it.0.clone()));
     others.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition))
+}
+
+/// Returns whether a column is the first, and has long, distinct numbers.
+fn may_be_ids(values: Values<'_>) -> bool {
+    const DIGITS_MIN: usize = 3;
+    values.column == 0 && values.distinct() == values.rows.len() && values.all(|cell| cell.text.len() >= DIGITS_MIN)
 }
 
 /// Returns the layouts in which adjacent unknown columns hold an assembly and its part, followed by the quantity.

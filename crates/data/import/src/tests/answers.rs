@@ -158,7 +158,7 @@ fn a_portion_of_a_row_can_be_unplaced_or_blocked() {
 #[test]
 fn currency_codes_are_not_foreign_amounts() {
     let journal = "Date,Debit,Credit,Amount,Amount_Currency\n2024-03-01,a,b,5,EUR";
-    assert_contains(&legs("", journal, &[]), &["currency=Amount_Currency"]);
+    assert_eq!(legs("", journal, &[]), "a > b 500 EUR");
 }
 
 #[test]

@@ -7,6 +7,7 @@ mod books;
 mod columns;
 mod descriptions;
 mod effects;
+mod general_ledgers;
 mod journals;
 mod manual_lists;
 mod movements;

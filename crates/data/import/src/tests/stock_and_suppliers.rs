@@ -209,3 +209,21 @@ fn other_columns_qualify_the_terms_of_a_supplier() {
     assert_eq!(row.lead_days, Some(30));
     assert!(rows(list("Part,Company,Price\nA,Acme,2"), &[]).is_err_and(|error| error.contains("supplier=Company")));
 }
+
+#[test]
+fn the_only_column_of_distinct_text_names_the_parts() {
+    let list = "Zork,TotalQty\nSand,7\nLime,2\nClay,3\nGlue,9\nWax,5";
+    assert_eq!(stock(list, &[]).as_deref(), Ok("7 Sand; 2 Lime; 3 Clay; 9 Glue; 5 Wax"));
+    assert!(stock(&list.replace("Wax", "Sand"), &[]).is_err());
+    let titled = list.replace(',', ",Plain,").replace("Zork,Plain", "Title,Description");
+    assert_eq!(stock(&titled, &[]), stock(list, &[]));
+    assert!(stock("Name,Availability\nSand,1\nLime,0", &[]).is_err());
+}
+
+#[test]
+fn a_list_without_a_header_keeps_its_ids_and_its_first_row() {
+    let error = stock("6839,Sand,2.0,7,14.0\n57231,Lime,3.0,5,15.0", &[]).expect_err("no header");
+    assert!(error.contains("'part=#2,quantity=#4'  if"), "{error}");
+    let settings = [("columns", "part=#1,quantity=#2"), ("ignore-columns", "#3")];
+    assert_eq!(stock("Sand,7,Components\nLime,5,Tools", &settings).as_deref(), Ok("7 Sand; 5 Lime"));
+}

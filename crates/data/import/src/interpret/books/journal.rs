@@ -5,15 +5,16 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use counterfoil_client::dates;
 use counterfoil_core::types::Memo;
 
 use crate::base::{ImportError, LineRemarks, Question, listed, ranges, unless_open};
 use crate::interpret::books::amounts::APPROXIMATE_PLACES;
 use crate::interpret::books::chart::{Account, AccountIndex, Chart};
+use crate::interpret::books::grouping::{DatedPosting, of_date_conflict, regroup};
 use crate::interpret::books::legs::{Imbalance, Posting, unit};
 use crate::interpret::books::money::MoneyReader;
 use crate::map::SIDE;
+use crate::map::books::sheet::may_skip;
 use crate::map::books::{
     AMOUNT_FIELDS, BooksOptions, Field, RowRole, Sheet, classify, has_movements, has_no_amount, identifier,
     is_from_hledger,
@@ -115,6 +116,9 @@ pub fn read<'a>(
         notes,
         entries: Vec::new(),
         by_id: HashMap::new(),
+        by_day: HashMap::new(),
+        dated: Vec::new(),
+        date_conflict: None,
         current: None,
         resumed: HashMap::new(),
         repetitions: Vec::new(),
@@ -125,6 +129,17 @@ pub fn read<'a>(
             Err(ImportError::File { source, .. }) if source.assumption.is_none() => invalid.push((*row, source.text)),
             result => result?,
         }
+    }
+    // A few unbalanced transactions with ids are errors in the books, even if they cancel out.
+    let unbalanced: usize =
+        reader.entries.iter().filter(|it| !Imbalance::of(&it.postings).0.is_empty()).map(|it| it.rows.len()).sum();
+    let is_misgrouped = reader.date_conflict.is_some()
+        || unbalanced > 0 && !(sheet.columns.has(Field::Id) && may_skip(unbalanced, rows.len()));
+    if is_misgrouped && let Some(question) = regroup(sheet, &reader.dated) {
+        return Err(ImportError::in_file(&sheet.path, question));
+    }
+    if let Some(pair) = reader.date_conflict {
+        return Err(sheet.invalid(pair[1], Field::Date, of_date_conflict(sheet, &rows, pair, dates)));
     }
     if !invalid.is_empty() {
         let id = |row| identifier(sheet.cell(row, Field::Id));
@@ -147,9 +162,9 @@ pub fn read<'a>(
     Ok(Journal { entries: reader.entries, roles, changes: reader.changes })
 }
 
-/// Returns the error for invalid transactions. It offers to skip their lines, unless they are all rows of the journal.
+/// Returns the error for invalid transactions. It offers to skip their lines, unless they are too many.
 pub fn or_skip(sheet: &Sheet, mut question: Question, lines: BTreeSet<usize>, row_count: usize) -> ImportError {
-    if lines.len() < row_count {
+    if may_skip(lines.len(), row_count) {
         let skip = format!("--skip-rows {}", ranges(&Vec::from_iter(lines)));
         question = question.answer(skip, "to import the books without these transactions");
     }
@@ -208,6 +223,11 @@ struct Reader<'a, 'b> {
     is_from_hledger: bool,
     entries: Vec<Entry<'a>>,
     by_id: HashMap<&'a str, usize>,
+    /// The entry of each date, if rows are grouped by date.
+    by_day: HashMap<i32, usize>,
+    dated: Vec<DatedPosting<'a>>,
+    /// The first two rows that have the same id but different dates.
+    date_conflict: Option<[&'a Row; 2]>,
     /// The entry of the previous row, and the imbalance of its latest run of rows.
     current: Option<(usize, Imbalance)>,
     /// The entries whose rows are not adjacent, by index.
@@ -219,7 +239,8 @@ struct Reader<'a, 'b> {
 impl<'a> Reader<'a, '_> {
     fn add(&mut self, row: &'a Row) -> Result<(), ImportError> {
         let sheet = self.sheet;
-        let index = self.entry_of(row)?;
+        let day = self.day(row)?;
+        let index = self.entry_of(row, day)?;
         let postings = self.postings(row)?;
         if postings.is_empty() {
             self.notes.add(row.line, "no posting, because the amount is blank or zero");
@@ -237,6 +258,8 @@ impl<'a> Reader<'a, '_> {
         postings.iter().for_each(|posting| imbalance.add(posting));
 
         let entry = &mut self.entries[index];
+        let day = day.unwrap_or(entry.day);
+        self.dated.extend(postings.iter().map(|&posting| DatedPosting { row, day, posting }));
         entry.postings.extend(postings);
         entry.rows.push(row);
         entry.is_scattered = self.resumed.contains_key(&index);
@@ -271,12 +294,12 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Returns the index of the entry that a row belongs to, and adds the entry if the row starts it.
-    fn entry_of(&mut self, row: &'a Row) -> Result<usize, ImportError> {
+    /// Returns a row's date, or `None` if its cell is blank.
+    fn day(&self, row: &Row) -> Result<Option<i32>, ImportError> {
         let sheet = self.sheet;
-        let (id, date) = (identifier(sheet.cell(row, Field::Id)), sheet.cell(row, Field::Date));
+        let date = sheet.cell(row, Field::Date);
         let day = (!date.is_blank()).then(|| self.dates.read(&date.text)).transpose();
-        let day = day.map_err(|reason| {
+        day.map_err(|reason| {
             let question = Question::new(reason);
             let is_open = self.options.reading.date_order.is_none() && !readings(&date.text, None).is_empty();
             let fits = |order| {
@@ -288,17 +311,17 @@ impl<'a> Reader<'a, '_> {
             }
             let order = if fits(DateOrder::MonthFirst) > fits(DateOrder::DayFirst) { "mdy" } else { "dmy" };
             sheet.invalid(row, Field::Date, question.assuming(format!("--date-order {order}")))
-        })?;
-        if let Some(&index) = self.by_id.get(id) {
-            let first = &self.entries[index];
-            if day.is_some_and(|day| day != first.day) {
-                let reason = format!(
-                    "transaction {id} has the date {} on line {}. If the column does not hold unique ids, ignore it \
-                     with --columns id=",
-                    dates::format(first.day),
-                    first.line
-                );
-                return Err(sheet.invalid(row, Field::Date, Question::new(reason).assuming("--columns id=")));
+        })
+    }
+
+    /// Returns the index of the entry that a row belongs to, and adds the entry if the row starts it.
+    fn entry_of(&mut self, row: &'a Row, day: Option<i32>) -> Result<usize, ImportError> {
+        let sheet = self.sheet;
+        let id = identifier(sheet.cell(row, Field::Id));
+        if let Some(&index) = self.by_id.get(id).or_else(|| self.by_day.get(&day?)) {
+            let entry = &self.entries[index];
+            if let Some(&first) = entry.rows.first().filter(|_| day.is_some_and(|day| day != entry.day)) {
+                self.date_conflict.get_or_insert([first, row]);
             }
             return Ok(index);
         }
@@ -318,6 +341,9 @@ impl<'a> Reader<'a, '_> {
         let day = day.ok_or_else(|| sheet.invalid(row, Field::Date, "the date is missing"))?;
         if !id.is_empty() {
             self.by_id.insert(id, self.entries.len());
+        }
+        if sheet.groups_by_date {
+            self.by_day.insert(day, self.entries.len());
         }
         let ends_by_balance = can_continue && !self.has_continuations;
         self.entries.push(Entry { line: row.line, id, day, ends_by_balance, ..Entry::default() });

@@ -4,6 +4,7 @@ pub mod account_types;
 pub mod amounts;
 pub mod assets;
 pub mod chart;
+mod grouping;
 pub mod journal;
 pub mod keys;
 pub mod legs;

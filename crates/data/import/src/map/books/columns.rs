@@ -68,10 +68,18 @@ impl Columns {
         }
         // `Amount Currency` can also be the currency of the amount.
         let rows: Vec<&Row> = table.rows.iter().skip(best.header + 1).collect();
-        best.fields.retain(|&(field, column)| {
-            field != Field::ForeignAmount
-                || !Values { rows: &rows, column }.most(|cell| currencies::of_label(&cell.text).is_some())
-        });
+        let holds_currencies = |&mut (field, column): &mut (Field, usize)| {
+            field == Field::ForeignAmount
+                && Values { rows: &rows, column }.most(|cell| currencies::of_label(&cell.text).is_some())
+        };
+        let labels: Vec<_> = best.fields.extract_if(.., holds_currencies).collect();
+        if let [(_, column)] = labels[..]
+            && plain(&header.cell(column).text) == "amountcurrency"
+            && !best.has(Field::Currency)
+            && mapping.iter().all(|it| it.0 != Field::Currency)
+        {
+            best.fields.push((Field::Currency, column));
+        }
         best.settle_shape(mapping);
         best.settle_postings(header, &rows, mapping, &find_all(header, ignored));
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
@@ -127,6 +135,13 @@ impl Columns {
         let option = |pairs: &Vec<String>| format!("{} {}", layout.columns_option, argument(&pairs.join(",")));
         let mut suggestions = complete(&[]);
         suggestions.sort_by_key(|pairs| !pairs.iter().any(|pair| pair.starts_with("debit")));
+        // Next to columns of debits and credits, another column of numbers is not the amount.
+        let named = assign(&table.rows[self.header], layout, &Mapping::new(), &[]);
+        if [Field::Debit, Field::Credit].iter().all(|field| named.iter().any(|it| it.0 == *field))
+            && suggestions.iter().flatten().any(|pair| pair.starts_with("debit="))
+        {
+            suggestions.retain(|pairs| !pairs.iter().any(|pair| pair.starts_with("amount=")));
+        }
         let has_accounts = self.has(Field::Account) || suggestions.iter().flatten().any(|it| it.contains("-account="));
         // The values do not show which of two columns of accounts is debited, so both orders are offered.
         for [debit, credit] in overlapping(&accounts)
@@ -264,6 +279,7 @@ impl Columns {
     /// `Credit`. The other columns are then reported as ignored.
     fn settle_shape(&mut self, mapping: &Mapping) {
         use Field::{Account, Amount, Credit, CreditAccount, Debit, DebitAccount, Side};
+        self.fields.retain(|it| !displaced(mapping).contains(&it.0));
         let has_both_sides = self.has(Debit) && self.has(Credit);
         let is_amount_mapped = self.has(Amount) && mapping.iter().any(|(field, _)| *field == Amount);
         let unused: &[Field] = if self.has(DebitAccount) && self.has(CreditAccount) {
@@ -282,6 +298,13 @@ impl Columns {
         };
         self.fields.retain(|(field, _)| !unused.contains(field));
     }
+}
+
+/// Returns the fields whose detected columns conflict with the assigned ones.
+pub fn displaced(mapping: &Mapping) -> &'static [Field] {
+    const MOVEMENT: &[Field] = &[Field::DebitAccount, Field::CreditAccount];
+    let assigns = |fields: &[Field]| mapping.iter().any(|it| fields.contains(&it.0) && !it.1.is_empty());
+    if assigns(&[Field::Account, Field::Debit, Field::Credit]) && !assigns(MOVEMENT) { MOVEMENT } else { &[] }
 }
 
 /// Normalizes a heading. A number sign counts as "no", so that `Account #` differs from `Account`. A position stays.

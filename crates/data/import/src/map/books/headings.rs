@@ -9,6 +9,8 @@ fields! {
     Voucher = "voucher",
     Date = "date",
     Account = "account" | "name",
+    /// The last segment of the account's name.
+    Subaccount = "subaccount",
     DebitAccount = "debit-account",
     CreditAccount = "credit-account",
     Debit = "debit",

@@ -2,6 +2,7 @@
 
 pub mod columns;
 pub mod headings;
+mod normalize;
 pub mod options;
 pub mod questions;
 pub mod roles;

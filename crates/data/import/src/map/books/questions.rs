@@ -207,6 +207,18 @@ fn may_exclude_entries(heading: &str, shape: Shape, values: Values<'_>) -> bool 
 fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptions) -> Option<Question> {
     let settings = &options.reading;
     let heading = split_camel_case(name);
+    // A row index also counts titles and totals.
+    if name.is_empty()
+        && (Values { rows: &Vec::from_iter(&sheet.rows), ..values }).are_row_numbers()
+        && values.column == 0
+        && values.is_complete()
+    {
+        return None;
+    }
+    let has_subaccounts = ["subaccount", "subaccountname"].contains(&folded(name).as_str())
+        && !values.is_empty()
+        && !sheet.metadata.contains(&values.column)
+        && sheet.columns.of(Field::Account).any(|column| !values.equal(column));
     // A note that the postings of an entry repeat counts once.
     let mut entries = values.rows.to_vec();
     entries.dedup_by_key(|row| [sheet.cell(row, Field::Id), sheet.cell(row, Field::Date), row.cell(values.column)]);
@@ -236,6 +248,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
     let offers: &[&str] = match () {
         () if mentions(&heading, &UNPOSTED) && values.cells().any(may_be_void) => &["void"],
         () if mentions(&heading, &UNPOSTED) => return None,
+        () if has_subaccounts => &["subaccount"],
         () if has_sides && !is_signed() => &["side"],
         () if may_have_sides && !is_signed() => &["side", "status"],
         () if may_exclude_entries(&heading, shape, values) => &["status"],
@@ -273,12 +286,12 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         let condition = format!("if it holds {}{advice}", text(&OFFERS["books"][*field]));
         question = question.answer(sheet.assign_option("--columns", field, values.column), condition);
     }
-    // The later questions depend on the sides and the currencies.
+    // The later questions depend on the sides, the currencies and the accounts.
     let ignore = ignore_option(&sheet.header.texts(), values.column);
     let first = question.assumption.clone();
     let question = or_ignore(question, ignore);
     Some(match (offers, first) {
-        (["side", ..] | ["currency"], Some(option)) => question.assuming(option),
+        (["side", ..] | ["currency" | "subaccount"], Some(option)) => question.assuming(option),
         (["void" | "date"], option) => question.or_assuming(option),
         _ => question,
     })

@@ -10,6 +10,9 @@ use crate::notation::{MINUS_SIGNS, looks_like_date};
 use crate::read::{Cell, Row};
 
 pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
+    if let Some(role) = sheet.sections.get(&row.line) {
+        return Some(*role);
+    }
     let cell = |field| sheet.cell(row, field);
     let has_amount = AMOUNT_FIELDS.iter().any(|field| !has_no_amount(cell(*field)));
     let has_account = ACCOUNT_FIELDS.iter().any(|field| !cell(*field).is_blank() && !is_total(cell(*field)));

@@ -1,12 +1,16 @@
 //! Reads a file into rows whose cells can be looked up by field, and reports the columns that are not used.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
 use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, argument, list, ranges};
-use crate::map::books::columns::{Columns, Mapping, add_missing_header, assign, find_all, has_positions, normalized};
+use crate::map::books::columns::{
+    Columns, Mapping, add_missing_header, assign, displaced, find_all, has_positions, normalized,
+};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
+use crate::map::books::normalize::normalize;
 use crate::map::books::options::{BooksOptions, InputFile};
+use crate::map::books::roles::RowRole;
 use crate::map::evidence::Values;
 use crate::map::header::reference;
 use crate::map::settings::Numbers;
@@ -14,6 +18,18 @@ use crate::map::shape::{Shape, has_harmless_noun, is_harmless_heading};
 use crate::notation::vocabulary::{DESCRIPTIONS, HARMLESS, HARMLESS_IN_BOOKS, JOURNAL_TOTALS, folded};
 use crate::notation::{currencies, plain};
 use crate::read::{Cell, Row, Table, code_page, delimited, encoding, source, workbook};
+
+/// The name in `--value` for the grouping of rows into transactions.
+pub const GROUP: &str = "(group)";
+/// The number of invalid rows that a user can check one by one.
+const FEW_ROWS: usize = 20;
+/// The rows of two simple transactions, which can be most of a short file.
+const TWO_TRANSACTIONS: usize = 4;
+
+/// Returns whether skipping invalid rows is reasonable advice. A large share indicates that the file is misread.
+pub fn may_skip(invalid: usize, rows: usize) -> bool {
+    invalid * 10 <= rows || invalid <= FEW_ROWS && invalid * 2 <= rows || invalid <= TWO_TRANSACTIONS && invalid < rows
+}
 
 /// Returns whether a cell holds nothing but the label of a total.
 pub fn is_total(cell: &Cell) -> bool {
@@ -48,6 +64,12 @@ pub struct Sheet {
     pub titles: Vec<Row>,
     /// The rows below the header that are in `--skip-rows`.
     pub skipped_rows: Vec<Row>,
+    /// The headings and totals of a general ledger's accounts, by line.
+    pub sections: HashMap<usize, RowRole>,
+    /// The column of running balances, even if the user disabled their check.
+    pub balance_column: Option<usize>,
+    /// Whether all rows of a date form one transaction.
+    pub groups_by_date: bool,
 }
 
 impl Sheet {
@@ -57,7 +79,13 @@ impl Sheet {
         options: &BooksOptions,
         notes: &mut Vec<String>,
     ) -> Result<Self, ImportError> {
-        let mapping = mapping(file, layout)?;
+        let mut mapping = mapping(file, layout)?;
+        let groups_by_date = layout.name == JOURNAL.name && options.reading.meaning(GROUP) == Some("date");
+        if groups_by_date {
+            let unused = [Field::Id, Field::Voucher, Field::Reference];
+            mapping.retain(|it| !unused.contains(&it.0));
+            mapping.extend(unused.map(|field| (field, String::new())));
+        }
         let bytes = source::bytes_up_to(&file.path, BOOKS_BYTES_MAX)?;
         let in_file = |question| ImportError::in_file(&file.path, question);
         let encoding = code_page::choose(&bytes, options.reading.encoding, &file.path, notes).map_err(in_file)?;
@@ -108,7 +136,10 @@ impl Sheet {
         let is_wanted = |cell: &Cell| !cell.is_blank() && wanted.contains(&plain(&cell.text));
         let metadata = (0..header.cells.len()).filter(|column| is_wanted(header.cell(*column))).collect();
         let usual = assign(&header, layout, &Mapping::new(), &[]).into_iter();
-        let overridden = usual.filter(|it| mapping.iter().any(|(field, _)| *field == it.0)).map(|it| it.1).collect();
+        let balance_column =
+            columns.fields.iter().copied().chain(usual.clone()).find(|it| it.0 == Field::Balance).map(|it| it.1);
+        let is_overridden = |field| mapping.iter().any(|it| it.0 == field) || displaced(&mapping).contains(&field);
+        let overridden = usual.filter(|it| is_overridden(it.0)).map(|it| it.1).collect();
         let mut sheet = Self {
             path: file.path.clone(),
             rows,
@@ -121,7 +152,13 @@ impl Sheet {
             description: None,
             titles,
             skipped_rows,
+            sections: HashMap::new(),
+            balance_column,
+            groups_by_date,
         };
+        if layout.name == JOURNAL.name {
+            normalize(&mut sheet, &options.reading)?;
+        }
         sheet.inherit_currencies();
         if layout.name == JOURNAL.name
             && !sheet.columns.has(Field::Memo)
@@ -299,6 +336,10 @@ fn check_widths(rows: &[Row], expected: usize, scope: &str) -> Result<(), Questi
     let usual = rows.iter().map(|row| row.cells.len()).filter(|len| *len >= expected).min().unwrap_or(expected);
     let is_too_wide = |row: &&Row| row.cells.len() > usual || !row.cells.iter().skip(expected).all(Cell::is_blank);
     let Some(row) = rows.iter().find(is_too_wide) else { return Ok(()) };
+    let count = rows.iter().filter(is_too_wide).count();
+    if count > 1 && !may_skip(count, rows.len()) {
+        return Err(row.too_wide(expected));
+    }
     let lines = ranges(&rows.iter().filter(is_too_wide).map(|row| row.line).collect::<Vec<_>>());
     let skip = format!("--skip-rows {}", argument(&format!("{scope}{lines}")));
     Err(row.too_wide(expected).answer(skip, "to import the books without these rows"))

@@ -1,0 +1,82 @@
+//! Finds the options under which the rows of a journal form valid transactions, if they do not as read.
+
+use std::collections::HashMap;
+use std::hash::Hash;
+
+use crate::base::Question;
+use crate::interpret::books::legs::{Imbalance, Posting};
+use crate::map::books::sheet::GROUP;
+use crate::map::books::{Field, Sheet, identifier};
+use crate::map::values::value_option;
+use crate::notation::{DateStyle, looks_like_date, words};
+use crate::read::Row;
+
+/// The dates that databases and spreadsheets store in place of a missing one.
+const PLACEHOLDER_DATES: [&str; 5] = ["1753-01-01", "1899-12-30", "1900-01-01", "1970-01-01", "9999-12-31"];
+
+/// A posting with its row and the date of that row.
+pub struct DatedPosting<'a> {
+    pub row: &'a Row,
+    pub day: i32,
+    pub posting: Posting,
+}
+
+fn balance_by<'a, K: Hash + Eq>(postings: &[DatedPosting<'a>], key: impl Fn(&DatedPosting<'a>) -> K) -> bool {
+    let mut groups: HashMap<K, Imbalance> = HashMap::new();
+    for it in postings {
+        groups.entry(key(it)).or_default().add(&it.posting);
+    }
+    groups.values().all(|imbalance| imbalance.0.is_empty())
+}
+
+/// Offers the groupings that balance, if every date balances but its adjacent rows do not.
+pub fn regroup(sheet: &Sheet, postings: &[DatedPosting<'_>]) -> Option<Question> {
+    let mut runs = postings.chunk_by(|one, next| one.day == next.day);
+    if runs.all(|run| balance_by(run, |it| it.day)) || !balance_by(postings, |it| it.day) {
+        return None;
+    }
+    let is_id = |&column: &usize| {
+        let mut days = HashMap::new();
+        postings.iter().all(|it| {
+            let id = identifier(it.row.cell(column));
+            !words::is_placeholder(id) && *days.entry(id).or_insert(it.day) == it.day
+        }) && balance_by(postings, |it| identifier(it.row.cell(column)))
+    };
+    let numbers = sheet.columns.of(Field::Voucher).chain(sheet.columns.of(Field::Reference));
+    let mut question =
+        Question::new("every date balances, but adjacent rows do not, as in a general ledger sorted by account");
+    for column in numbers.chain(sheet.unread_columns()).filter(is_id) {
+        question = question.answer(sheet.assign_option("--columns", "id", column), "if it numbers the transactions");
+    }
+    let condition = "to import one transaction per date, with each account's net amount and without references";
+    Some(question.answer(value_option(GROUP, "date"), condition))
+}
+
+/// Asks about a row whose date differs from that of the first row with its id.
+pub fn of_date_conflict(sheet: &Sheet, rows: &[&Row], [first, row]: [&Row; 2], style: DateStyle) -> Question {
+    let id = |row| identifier(sheet.cell(row, Field::Id));
+    let date = |text: &str| style.read(text).map(counterfoil_client::dates::format).unwrap_or_default();
+    let texts = [first, row].map(|it| sheet.cell(it, Field::Date).text.as_str());
+    let conflict = format!("transaction {} has the date {} on line {}", id(row), date(texts[0]), first.line);
+    let Some(placeholder) = texts.into_iter().find(|text| PLACEHOLDER_DATES.contains(&date(text).as_str())) else {
+        let text = format!("{conflict}. If the column does not hold unique ids, ignore it with --columns id=");
+        return Question::new(text).assuming("--columns id=");
+    };
+    let count = rows.iter().filter(|row| sheet.cell(row, Field::Date).text == placeholder).count();
+    let mut question = Question::new(format!(
+        "{conflict}. The date is the placeholder {placeholder:?} in {count} of {} rows",
+        rows.len()
+    ));
+    for column in sheet.unread_columns() {
+        let mut dates = HashMap::new();
+        let has_one_date_per_id = rows.iter().filter(|row| !id(row).is_empty()).all(|row| {
+            let text = &row.cell(column).text;
+            looks_like_date(text) && text != placeholder && *dates.entry(id(row)).or_insert(text) == text
+        });
+        if has_one_date_per_id && dates.values().all(|text| style.read(text).is_ok()) {
+            let option = sheet.assign_option("--columns", "date", column);
+            question = question.answer(option, "if it holds the date on which the entry counts");
+        }
+    }
+    question
+}

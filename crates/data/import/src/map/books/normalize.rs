@@ -1,0 +1,105 @@
+//! Converts the notation of general ledger reports and handwritten journals to plain rows.
+
+use std::collections::{HashMap, HashSet};
+
+use crate::base::{ImportError, Question};
+use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::roles::{RowRole, has_no_amount, title_or_total};
+use crate::map::books::sheet::Sheet;
+use crate::map::settings::ReadSettings;
+use crate::map::values::value_option;
+use crate::notation::readings;
+use crate::read::{Cell, Row};
+
+/// The texts that R, pandas and databases write for a missing value.
+const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
+/// The name in `--value` for the year of dates that have none.
+const YEAR: &str = "(year)";
+/// A year in which February 29 is valid.
+const LEAP_YEAR: &str = "2024";
+
+pub fn normalize(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
+    sheet.sections = sections(sheet);
+    clear_nulls(sheet);
+    join_subaccounts(sheet);
+    add_years(sheet, settings)
+}
+
+/// Finds the undated rows around each account of a general ledger: a heading with only a balance, and a total that
+/// repeats the heading's name.
+fn sections(sheet: &Sheet) -> HashMap<usize, RowRole> {
+    let is_zero = |cell: &Cell| has_no_amount(cell) || cell.text.chars().all(|letter| "0.,".contains(letter));
+    let mut labels = HashSet::new();
+    let mut roles = HashMap::new();
+    for row in &sheet.rows {
+        if sheet.cell(row, Field::Date).has_digit() || sheet.cell(row, Field::Account).is_blank() {
+            continue;
+        }
+        let texts = || row.filled().map(|(column, cell)| (column, cell.text.to_lowercase()));
+        if texts().any(|text| labels.contains(&text)) {
+            roles.insert(row.line, RowRole::Total);
+        } else if AMOUNT_FIELDS.iter().all(|field| is_zero(sheet.cell(row, *field)))
+            && sheet.balance_column.is_some_and(|column| row.cell(column).has_digit())
+            && title_or_total(sheet, row).is_none()
+        {
+            labels.extend(texts().map(|(column, text)| (column, format!("total {text}"))));
+            roles.insert(row.line, RowRole::Title);
+        }
+    }
+    roles
+}
+
+/// Clears null ids. Null memos and references are part of keys, so they are cleared only if the date of a section's
+/// heading shows that the file writes empty cells that way.
+fn clear_nulls(sheet: &mut Sheet) {
+    let is_null = |cell: &Cell| NULLS.contains(&cell.text.as_str());
+    let is_heading = |row: &&Row| sheet.sections.get(&row.line) == Some(&RowRole::Title);
+    let has_nulls = sheet.rows.iter().filter(is_heading).any(|row| is_null(sheet.cell(row, Field::Date)));
+    for &(field, column) in &sheet.columns.fields {
+        let is_text = matches!(field, Field::Memo | Field::Reference | Field::Voucher | Field::Subaccount);
+        if field == Field::Id || has_nulls && is_text {
+            for row in sheet.rows.iter_mut().filter(|row| is_null(row.cell(column))) {
+                row.set(column, Cell::default());
+            }
+        }
+    }
+}
+
+fn join_subaccounts(sheet: &mut Sheet) {
+    let Some((parent, child)) = sheet.columns.of(Field::Account).zip(sheet.columns.of(Field::Subaccount)).next() else {
+        return;
+    };
+    for row in &mut sheet.rows {
+        let (account, subaccount) = (row.cell(parent), row.cell(child));
+        if !account.is_blank() && !subaccount.is_blank() && account.text != subaccount.text {
+            let joined = Cell { text: format!("{}:{}", account.text, subaccount.text), ..account.clone() };
+            row.set(parent, joined);
+        }
+    }
+}
+
+/// Completes dates such as `Sep 01`. Dates that run backwards may span several years, so they are an error.
+fn add_years(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
+    let Some(column) = sheet.columns.of(Field::Date).next() else { return Ok(()) };
+    let day = |(index, row): (usize, &Row)| {
+        let text = Some(&row.cell(column).text).filter(|it| it.contains(char::is_alphabetic) && !it.contains(':'))?;
+        let day = *readings(&format!("{text} {LEAP_YEAR}"), None).first()?;
+        title_or_total(sheet, row).is_none().then_some((index, day))
+    };
+    let days: Vec<(usize, i32)> = sheet.rows.iter().enumerate().filter_map(day).collect();
+    let Some(&(first, _)) = days.first() else { return Ok(()) };
+    if let Some(pair) = days.windows(2).find(|pair| pair[1].1 < pair[0].1) {
+        let reason = "the dates have no year and run backwards here: write them with their year, as in 2024-01-31";
+        return Err(sheet.invalid(&sheet.rows[pair[1].0], Field::Date, reason));
+    }
+    let Some(year) = settings.meaning(YEAR).filter(|year| matches!(year.parse::<u16>(), Ok(1000..=9999))) else {
+        let (row, option) = (&sheet.rows[first], value_option(YEAR, "YYYY"));
+        let text =
+            format!("{:?} has no year: if all such dates are in one year, specify {option}", row.cell(column).text);
+        return Err(sheet.invalid(row, Field::Date, Question::new(text).assuming(value_option(YEAR, LEAP_YEAR))));
+    };
+    for (index, _) in days {
+        sheet.rows[index].cells[column].text.extend([" ", year]);
+    }
+    Ok(())
+}

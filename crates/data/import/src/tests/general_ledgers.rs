@@ -1,0 +1,55 @@
+//! Journals whose rows are not in the order of their transactions, or whose dates are incomplete.
+
+use super::books::assert_contains;
+use super::journals::legs;
+
+const BY_DATE: (&str, &str) = ("value", "(group)=date");
+const SORTED: &str =
+    "Account,Date,Ref,Amount\na,2024-03-01,J1,5\na,2024-03-02,J2,7\nb,2024-03-01,J1,-5\nb,2024-03-02,J2,-7";
+
+#[test]
+fn rows_sorted_by_account_are_grouped_by_id_or_date() {
+    assert_contains(&legs("", SORTED, &[]), &["--columns id=Ref  ", "(group)=date"]);
+    for answer in [BY_DATE, ("columns", "id=Ref")] {
+        assert_eq!(legs("", SORTED, &[answer]), "a > b 500 USD, a > b 700 USD");
+    }
+    assert!(!legs("", SORTED.replace("J2", "NA"), &[]).contains("id=Ref"));
+}
+
+#[test]
+fn skipping_most_rows_is_not_offered_and_skipping_all_is_an_error() {
+    let error = legs("", SORTED.replace("-7", "-8\nb,2024-03-02,J2,-1\na,2024-03-03,J3,1\nb,2024-03-03,J3,-1"), &[]);
+    assert!(error.contains("does not balance") && !error.contains("--skip-rows") && !error.contains("(group)"));
+    assert_contains(&legs("", SORTED, &[("skip-rows", "2-5")]), &["leaves no transaction"]);
+}
+
+#[test]
+fn sections_have_headings_subaccounts_and_totals() {
+    let report = ",account,subaccount,date,debit,credit,balance\n1,a,x,NA,0,0,0\n2,a,x,2024-03-01,5,0,5\n3,a,Total x,NA,5,0,5\n4,b,b,NA,0,0,0\n5,b,b,2024-03-01,0,5,-5\n6,Total b,Total b,NA,0,5,-5";
+    let answer = [("columns", "subaccount=subaccount")];
+    assert_contains(&legs("", report, &[]), &["--columns subaccount=subaccount"]);
+    assert_eq!(legs("", report, &answer), "a:x > b 500 USD");
+    assert_contains(&legs("", report.replace("NA,5", "NA,6"), &answer), &["the total is 6"]);
+}
+
+#[test]
+fn assigned_columns_displace_detected_ones() {
+    let journal = "Date,P/R,Debit Account,Credit Account,Debit,Credit\n2024-03-01,a,,,5,\n,b,,,,5";
+    assert_eq!(legs("", journal, &[("columns", "account=P/R")]), "a > b 500 USD");
+}
+
+#[test]
+fn an_option_supplies_the_year_of_ascending_dates() {
+    let journal = "Date,Debit,Credit,Amount\nSep 01,a,b,1\n3 Oct,a,b,2";
+    let year = [("value", "(year)=2023")];
+    assert_contains(&legs("", journal, &[]), &["(year)=YYYY"]);
+    assert_eq!(legs("", journal, &year), "a > b 100 USD, a > b 200 USD");
+    assert_contains(&legs("", journal.replace("Oct", "Jan"), &year), &["line 3", "run backwards"]);
+}
+
+#[test]
+fn a_placeholder_date_suggests_another_date_column() {
+    let journal = "Id,Date,Account,Amount,Amount_Currency,Entered_Date\n1,20240301,a,5,EUR,20240302\n1,19000101,b,-5,EUR,20240302";
+    assert_contains(&legs("", journal, &[]), &["placeholder \"19000101\"", "--columns date=Entered_Date"]);
+    assert_eq!(legs("", journal, &[("columns", "date=Entered_Date")]), "a > b 500 EUR");
+}
