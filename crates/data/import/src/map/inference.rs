@@ -55,18 +55,11 @@ pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
         .then_some(values.column)
 }
 
-/// Returns a title as the name, if the parts have no names, and either numbers or distinct titles.
+/// Returns a title as the name, if the parts have numbers but no names.
 pub fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
-    let values = |column| Values { rows, column };
-    let is_name = |title| match column_of(fields, Field::Number) {
-        Some(numbers) => values(numbers).determine(title),
-        None => {
-            values(title).distinct() == rows.len()
-                && column_of(fields, Field::MakerNumber).is_none()
-                && Shape::of("", values(title)) == Shape::Text
-        }
-    };
-    let column = unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && is_name(*it))?;
+    let numbers = Values { rows, column: column_of(fields, Field::Number)? };
+    let column =
+        unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && numbers.determine(*it))?;
     fields.iter().all(|it| !matches!(it.0, Field::Name | Field::Value)).then_some((Field::Name, column))
 }
 

@@ -215,8 +215,6 @@ fn the_only_column_of_distinct_text_names_the_parts() {
     let list = "Zork,TotalQty\nSand,7\nLime,2\nClay,3\nGlue,9\nWax,5";
     assert_eq!(stock(list, &[]).as_deref(), Ok("7 Sand; 2 Lime; 3 Clay; 9 Glue; 5 Wax"));
     assert!(stock(&list.replace("Wax", "Sand"), &[]).is_err());
-    let titled = list.replace(',', ",Plain,").replace("Zork,Plain", "Title,Description");
-    assert_eq!(stock(&titled, &[]), stock(list, &[]));
     assert!(stock("Name,Availability\nSand,1\nLime,0", &[]).is_err());
 }
 
