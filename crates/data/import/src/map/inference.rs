@@ -6,7 +6,10 @@ use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, key};
 use crate::map::settings::ReadSettings;
-use crate::notation::vocabulary::{MONEY, REMARKS, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded};
+use crate::map::shape::{Shape, is_harmless_heading};
+use crate::notation::vocabulary::{
+    HARMLESS, HARMLESS_PARTS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded,
+};
 use crate::notation::{currencies, mentions, words};
 use crate::read::Row;
 
@@ -33,6 +36,23 @@ fn column_of(fields: &[(Field, usize)], field: Field) -> Option<usize> {
 
 fn unread(header: &Header, fields: &[(Field, usize)]) -> impl Iterator<Item = usize> {
     (0..header.names.len()).filter(|it| !header.dismissed.contains(it) && fields.iter().all(|used| used.1 != *it))
+}
+
+/// Returns the only unread column of distinct free text, unless a recognized column could name the parts instead.
+pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
+    let fields: Vec<_> = header.fields().collect();
+    let is_varied_text =
+        |it: &Values<'_>| it.distinct() * 2 > rows.len() && it.most(|cell| cell.text.contains(char::is_alphabetic));
+    let rivals = fields.iter().filter(|it| matches!(it.0, Field::Variant | Field::Footprint | Field::ItemNumber));
+    let columns = unread(header, &fields).chain(rivals.map(|it| it.1)).map(|column| Values { rows, column });
+    let [values] = columns.filter(is_varied_text).collect::<Vec<_>>()[..] else { return None };
+    let heading = header.name(values.column);
+    let has_other_meaning = fields.iter().any(|it| it.1 == values.column)
+        || mentions(&heading, &REMARKS)
+        || mentions(&heading, &NOT_IDENTIFYING)
+        || is_harmless_heading(&heading, &[&HARMLESS, &HARMLESS_PARTS]);
+    (!has_other_meaning && values.distinct() == rows.len() && Shape::of(&heading, values) == Shape::Text)
+        .then_some(values.column)
 }
 
 /// Returns a title as the name, if the parts have numbers but no names.
