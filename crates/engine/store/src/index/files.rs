@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use super::history_filter::HistoryFilter;
 use super::merge::Merge;
 use super::parts::Shared;
 use super::policy::Policy;
@@ -51,7 +52,7 @@ impl IndexFiles {
         let name = RunName { first: table.first(), last: table.last(), level: 0 };
         let mut writer = RunWriter::create(&self.disk, &self.directory, name)?;
         table.for_each_sorted(|entry| writer.push(entry))?;
-        let run = Arc::new(writer.finish()?);
+        let run = Arc::new(writer.finish()?.with_histories(HistoryFilter::of(table.history_keys())));
         self.summaries().iter().flatten().for_each(|summary| summary.add(table.command_keys()));
         let (mut retired, mut parts) = (lock(&self.shared.retired), self.shared.write());
         if parts.frozen.first().is_some_and(|oldest| std::ptr::eq(oldest.as_ref(), table)) {

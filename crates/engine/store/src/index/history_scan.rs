@@ -78,7 +78,7 @@ impl HistoryScan {
             Direction::Backward => Sequence(until.0.saturating_add(1)),
         };
         let bound = Entry::event(&key, bound);
-        if !run.may_have_history(&bound)? {
+        if run.excludes(self.key) || !run.may_have_history(&bound)? {
             return Ok(());
         }
         let mut cursor = Cursor::seek(run, key.as_slice(), bound.as_slice())?;

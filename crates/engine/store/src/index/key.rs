@@ -11,7 +11,7 @@ pub use super::history_key::HistoryKey;
 use counterfoil_core::HistoryEntry;
 use counterfoil_core::codec::{Decode as _, DecodeError, Encode as _, Reader, record};
 use counterfoil_core::command::{CommandKey, Scope};
-use counterfoil_core::digest::hash64;
+use counterfoil_core::digest::{fold, hash64};
 use counterfoil_core::types::{AccountId, CommandId, Sequence};
 
 /// The size of the longest entry, a used command.
@@ -194,6 +194,12 @@ impl HistoryWords {
     #[inline]
     pub fn kind_bit(self) -> u64 {
         1_u64.rotate_left((self.0[0] >> (u64::BITS - u8::BITS)) as u32)
+    }
+
+    /// Returns a hash whose bits all depend on the whole key.
+    #[inline]
+    pub fn filter_hash(self) -> u64 {
+        self.0.iter().fold(0, |mixed, word| fold(mixed ^ word, 0x9e37_79b9_7f4a_7c15))
     }
 
     /// Returns the first 12 bytes as a number.

@@ -209,6 +209,10 @@ impl Memtable {
         Ok(())
     }
 
+    pub(super) fn history_keys(&self) -> impl ExactSizeIterator<Item = HistoryWords> {
+        self.events.iter().map(|event| event.history)
+    }
+
     pub(super) fn command_keys(&self) -> impl Iterator<Item = &CommandKey> {
         self.commands.iter().map(|command| &command.key)
     }

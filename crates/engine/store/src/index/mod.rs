@@ -26,6 +26,7 @@ mod filter;
 mod filter_cache;
 mod footer;
 mod histories;
+mod history_filter;
 mod history_key;
 mod history_scan;
 mod key;

@@ -21,6 +21,8 @@ use super::cursor::Cursor;
 use super::filter::Filter;
 use super::filter_cache::FilterCache;
 use super::footer::{Fence, Fences, Footer};
+use super::history_filter::HistoryFilter;
+use super::history_key::HistoryKey;
 use super::key::{Entry, HashedKey, IdSpans, command_key_of, filtered_history_of, hash_of, used_of};
 use super::name::RunName;
 use super::piece::{self, CHECKSUM_BYTES, RunMark};
@@ -54,6 +56,7 @@ pub struct Run {
     commands: u64,
     ids: IdSpans,
     filter: Filter,
+    histories: Option<HistoryFilter>,
     bytes: u64,
 }
 
@@ -107,6 +110,7 @@ impl Run {
             commands,
             ids,
             filter,
+            histories: None,
             bytes,
         })
     }
@@ -204,6 +208,16 @@ impl Run {
         self.filter.use_cache(cache);
     }
 
+    /// Adds a filter that has all of the run's history keys.
+    pub(super) fn with_histories(self, histories: HistoryFilter) -> Self {
+        Self { histories: Some(histories), ..self }
+    }
+
+    /// Returns whether the run is known to have no event of a history. Reads nothing.
+    pub(super) fn excludes(&self, key: HistoryKey) -> bool {
+        self.histories.as_ref().is_some_and(|histories| !histories.may_contain(key.into()))
+    }
+
     pub(super) const fn filter(&self) -> &Filter {
         &self.filter
     }
@@ -299,7 +313,6 @@ impl Run {
 
 #[cfg(test)]
 pub(super) mod tests {
-    use super::super::key::HistoryKey;
     use super::super::run_writer::{RunWriter, append_end};
     use super::super::scan::Scan;
     use super::*;

@@ -148,6 +148,20 @@ fn runs_with_overlapping_ids_are_merged_early_unless_they_have_a_summary() {
 }
 
 #[test]
+fn a_history_does_not_read_the_unmerged_runs_without_its_events() {
+    let dir = tempfile::tempdir().expect("temp dir");
+    let mut writer = IndexWriter::new(Vec::new(), 300);
+    let mut files = IndexFiles::new(&Disk::real(), dir.path(), &writer);
+    fill(&mut writer, &mut files, 1..=500);
+    writer.runs().iter().for_each(|run| std::fs::write(run.path(), []).expect("emptied"));
+    let reader = writer.reader();
+    let scan =
+        |account| reader.scan(HistoryKey::PostingMarks(AccountId(account), ASSET), Sequence(0), Direction::Forward, 9);
+    assert!((10..100).all(|quiet| scan(quiet).expect("no run is read").is_empty()));
+    assert!(scan(9).is_err());
+}
+
+#[test]
 fn a_merge_of_random_ids_leaves_its_filter_in_the_cache() {
     let dir = tempfile::tempdir().expect("temp dir");
     let mut writer = IndexWriter::new(Vec::new(), 300);
