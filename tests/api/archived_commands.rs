@@ -13,7 +13,7 @@ use pb::Rejection;
 use pb::cluster_service_client::ClusterServiceClient;
 use pb::command::Body;
 
-use super::accounting::payment;
+use super::accounting::{metadata, payment};
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, TestNode, USD, buy, command, set_up, transfer};
 use super::sessions::TestSession;
 
@@ -86,6 +86,30 @@ fn reverse(original: &pb::Command, amount: u64) -> pb::Command {
 fn files_in(dir: &Path) -> Vec<PathBuf> {
     let paths = std::fs::read_dir(dir).expect("a directory").map(|entry| entry.expect("an entry").path());
     paths.flat_map(|path| if path.is_dir() { files_in(&path) } else { vec![path] }).collect()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn one_request_reverses_more_archived_payments_than_one_read_holds() {
+    let target = tempfile::tempdir().expect("a temporary directory");
+    let cluster = start(target.path()).await;
+    let node = cluster.only();
+    let leg = pb::Leg { debit_account_id: ANN, credit_account_id: BOB, asset_id: USD, amount: 9, ..Default::default() };
+    let metadata = (0..60).flat_map(|key| metadata(&[(&format!("k{key}"), &"x".repeat(500))])).collect();
+    let large = pb::Transaction { metadata, ..payment(vec![leg], "") };
+    let sales: Vec<_> = (0..600).map(|_| command(Body::Transaction(large.clone()))).collect();
+    for batch in sales.chunks(50) {
+        node.submit(batch.to_vec()).await;
+    }
+    archive_until(node, |status| status.pruned_sequence).await;
+
+    let refund = |sale: &pb::Command| pb::ReverseTransaction { original_id: sale.id.clone(), ..Default::default() };
+    let commands = sales.iter().map(|sale| command(Body::ReverseTransaction(refund(sale).into()))).collect();
+    let client =
+        Client::new(&[&node.endpoint], ClientOptions { deadline: 4 * TIMEOUT, attempt: TIMEOUT }).expect("a client");
+    let results = client.submit(pb::SubmitRequest { commands }).await.expect("a response").results;
+    assert_eq!(results.iter().filter(|it| it.rejection() == Rejection::Unspecified).count(), sales.len());
+    assert!(results.is_sorted_by_key(|it| it.position.expect("a position").sequence));
+    cluster.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -19,7 +19,7 @@ use counterfoil_core::types::Sequence;
 /// The maximum size of the records of one command or linked chain, which must fit in one proposal.
 const UNIT_BYTES_MAX: usize = 2 << 20;
 
-/// The maximum size of the records of one batch.
+/// The size at which a read ends. The rest of the batch is read after the commands before it have been applied.
 const BATCH_BYTES_MAX: usize = 16 << 20;
 
 /// A record that is not archived yet is attached only if it has at most this many bytes. It is attached because it
@@ -48,18 +48,22 @@ pub(super) struct Attachment {
     pub bytes: Bytes,
 }
 
-/// Reads the records that a batch's reversals need, as far as the size limits allow.
-pub(super) async fn attachments(history: &History, reversals: Vec<Reversal>) -> Result<Vec<Attachment>, ApiError> {
+/// The records of a batch's first reversals.
+#[derive(Debug)]
+pub(super) struct Section {
+    pub attachments: Vec<Attachment>,
+    /// The reversals of the later units.
+    pub unread: Vec<Reversal>,
+}
+
+/// Reads the records that a batch's reversals need, for at least one unit.
+pub(super) async fn attachments(history: &History, reversals: Vec<Reversal>) -> Result<Section, ApiError> {
     let archived = history.archived_through();
     let read = history.read(move |reading| read_records(reading, &reversals, archived));
     tokio::time::timeout(READ_TIMEOUT, read).await.map_err(|_| ApiError::ArchiveUnavailable)?
 }
 
-fn read_records(
-    reading: &HistoryReader,
-    reversals: &[Reversal],
-    archived: Sequence,
-) -> Result<Vec<Attachment>, ReadFault> {
+fn read_records(reading: &HistoryReader, reversals: &[Reversal], archived: Sequence) -> Result<Section, ReadFault> {
     let mut collector = Collector {
         events: EventReader::new(reading),
         archived,
@@ -69,7 +73,10 @@ fn read_records(
         unit_bytes: 0,
         batch_bytes: 0,
     };
-    for of_unit in reversals.chunk_by(|one, next| one.unit == next.unit) {
+    let mut units = reversals.chunk_by(|one, next| one.unit == next.unit);
+    while collector.batch_bytes < BATCH_BYTES_MAX
+        && let Some(of_unit) = units.next()
+    {
         collector.unit = of_unit[0].unit;
         collector.unit_bytes = 0;
         for reversal in of_unit {
@@ -77,7 +84,7 @@ fn read_records(
             reversal.original.attach(&mut collector)?;
         }
     }
-    Ok(collector.attachments)
+    Ok(Section { attachments: collector.attachments, unread: units.flatten().copied().collect() })
 }
 
 /// Collects the attachments of a batch.
@@ -107,7 +114,7 @@ impl RecordSource for Collector<'_> {
     fn attach(&mut self, event: Sequence) -> Result<Option<&Record>, ReadFault> {
         self.events.reading().check()?;
         let known = self.encoded.get(&event).cloned();
-        if known.is_none() && self.batch_bytes >= BATCH_BYTES_MAX {
+        if known.is_none() && self.unit_bytes > UNIT_BYTES_MAX {
             return Ok(None);
         }
         let record = self.events.record(event)?;
@@ -118,10 +125,10 @@ impl RecordSource for Collector<'_> {
         if self.encoded.insert(event, bytes.clone()).is_none() {
             self.batch_bytes += bytes.len();
         }
-        if self.unit_bytes + bytes.len() > UNIT_BYTES_MAX {
+        self.unit_bytes += bytes.len();
+        if self.unit_bytes > UNIT_BYTES_MAX {
             return Ok(None);
         }
-        self.unit_bytes += bytes.len();
         self.attachments.push(Attachment { unit: self.unit, sequence: record.sequence, bytes });
         Ok(Some(record))
     }

@@ -11,11 +11,12 @@
 //! The steps share a lane, so a resolution is never proposed in a later term than the one in which it was read.
 //! Requests without production commands do not wait for the lock, except after an earlier request of their session.
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use tokio::sync::{RwLock, mpsc, oneshot};
 
-use super::attach::attachments;
+use super::attach::{Reversal, attachments};
 use super::batch::Batch;
 use super::batching::{Request, RequestOutcome};
 use super::lane::{Lane, Turn};
@@ -39,16 +40,18 @@ impl Intake {
         !batch.reversals.is_empty() && self.resolver.history.archived_through() > Sequence(0)
     }
 
-    /// Queues a request after the earlier requests of its lane. If the records of its reversals cannot be read, none of
-    /// its commands is executed.
+    /// Queues a request after the earlier requests of its lane. If the records of a reversal cannot be read, no later
+    /// command is executed.
     pub async fn queue_delayed(self, mut request: Request, mut turn: Option<Turn>, term: Term) {
         let attached = self.attach_records(&mut request).await;
         if let Some(turn) = &mut turn {
             turn.wait().await;
         }
         let outcome = match attached {
-            Ok(()) if request.batch.unresolved.is_empty() => return self.queue_whole(request).await,
-            Ok(()) => self.execute_in_steps(&request, request.lane.clone().unwrap_or_else(|| Lane::new(term))).await,
+            Ok(unread) if unread.is_empty() && request.batch.unresolved.is_empty() => {
+                return self.queue_whole(request).await;
+            }
+            Ok(unread) => self.execute_in_sections(&mut request, unread, term).await,
             Err(error) => Err(error),
         };
         let outcome = outcome.map_err(|error| match (&request.lane, error) {
@@ -64,17 +67,42 @@ impl Intake {
         let _ = request.reply.send(outcome);
     }
 
-    async fn attach_records(&self, request: &mut Request) -> Result<(), ApiError> {
+    /// Attaches the records of the first reversals, and returns the others.
+    async fn attach_records(&self, request: &mut Request) -> Result<Vec<Reversal>, ApiError> {
         if !self.needs_records(&request.batch) {
-            return Ok(());
+            return Ok(Vec::new());
         }
+        request.batch.attachments.clear();
         let reversals = std::mem::take(&mut request.batch.reversals);
-        request.batch.attachments = tokio::select! {
+        let section = tokio::select! {
             biased;
             read = attachments(&self.resolver.history, reversals) => read?,
             () = request.reply.closed() => return Err(ApiError::DeadlineExceeded),
         };
-        Ok(())
+        request.batch.attachments = section.attachments;
+        Ok(section.unread)
+    }
+
+    /// Executes the units whose records are attached, reads those of the next `unread` reversals, and so on.
+    async fn execute_in_sections(
+        &self,
+        request: &mut Request,
+        mut unread: Vec<Reversal>,
+        term: Term,
+    ) -> RequestOutcome {
+        let lane = request.lane.clone().unwrap_or_else(|| Lane::new(term));
+        let mut parts = Vec::new();
+        let mut start = 0;
+        loop {
+            let end = unread.first().map_or(request.batch.units().len(), |reversal| reversal.unit);
+            parts.extend(self.execute_in_steps(request, start..end, &lane).await?);
+            if unread.is_empty() {
+                return Ok(parts);
+            }
+            start = end;
+            request.batch.reversals = unread;
+            unread = self.attach_records(request).await?;
+        }
     }
 
     async fn queue_whole(&self, request: Request) {
@@ -83,11 +111,11 @@ impl Intake {
         drop(self.queue.send(request).await);
     }
 
-    async fn execute_in_steps(&self, request: &Request, lane: Lane) -> RequestOutcome {
+    async fn execute_in_steps(&self, request: &Request, units: Range<usize>, lane: &Lane) -> RequestOutcome {
         let batch = &request.batch;
         let mut parts = Vec::new();
-        let mut next_unit = 0;
-        for unresolved in &batch.unresolved {
+        let mut next_unit = units.start;
+        for unresolved in batch.unresolved.iter().filter(|it| units.contains(&it.unit)) {
             if !self.resolver.is_required(unresolved.key, unresolved.command.clone()).await? {
                 continue;
             }
@@ -96,7 +124,7 @@ impl Intake {
             if request.reply.is_closed() {
                 return Err(ApiError::DeadlineExceeded);
             }
-            let earlier = self.queue_step(batch.slice(next_unit..unresolved.unit), &lane).await;
+            let earlier = self.queue_step(batch.slice(next_unit..unresolved.unit), lane).await;
             parts.extend(outcome_of(earlier).await?);
 
             let resolution = self.resolver.resolve(&unresolved.command, batch.by()).await?;
@@ -105,13 +133,13 @@ impl Intake {
             if unresolved.command.depends_on(&resolution) {
                 step.resolved = Some(Box::new(ResolvedCommand { fingerprint: unresolved.fingerprint, resolution }));
             }
-            let resolved = self.queue_step(step, &lane).await;
+            let resolved = self.queue_step(step, lane).await;
             drop(exclusive);
             parts.extend(outcome_of(resolved).await?);
         }
-        if next_unit < batch.units().len() {
+        if next_unit < units.end {
             let shared = self.production.read().await;
-            let rest = self.queue_step(batch.slice(next_unit..batch.units().len()), &lane).await;
+            let rest = self.queue_step(batch.slice(next_unit..units.end), lane).await;
             drop(shared);
             parts.extend(outcome_of(rest).await?);
         }
