@@ -167,11 +167,14 @@ async fn combined_calls_get_their_own_results_and_errors() {
     let combiner = Client::new(&[&cluster.only().endpoint], ClientOptions::default()).expect("a client").combiner();
     let mut commands: Vec<_> = (0..50).map(|_| transfer_one()).collect();
     commands[20].body = None;
+    commands[25].id = vec![1; 5 << 20].into();
+    let timer = pb::CancelAllAfter { account_id: ANN, seconds: 5, while_connected: true };
+    commands[30].body = Some(Body::CancelAllAfter(timer));
     let results = futures::future::join_all(commands.iter().map(|command| combiner.execute(command.clone()))).await;
-    for (command, result) in commands.iter().zip(results) {
-        match command.body {
-            Some(_) => assert_eq!(result.expect("a result").id, command.id),
-            None => assert!(matches!(result, Err(ClientError::Refused(_))), "{result:?}"),
+    for (index, result) in results.into_iter().enumerate() {
+        match index {
+            20 | 25 | 30 => assert!(matches!(result, Err(ClientError::Refused(_))), "{result:?}"),
+            _ => assert_eq!(result.expect("a result").id, commands[index].id),
         }
     }
 }

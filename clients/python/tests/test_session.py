@@ -1,4 +1,4 @@
-"""Ordering, retries and exactly-once delivery in sessions, tested with fake nodes."""
+"""Ordering, retries and exactly-once delivery in sessions, tested mostly with fake nodes."""
 
 from __future__ import annotations
 
@@ -13,10 +13,11 @@ from typing import Any
 
 import grpc
 import pytest
+from cluster import DevCluster
 from fake_node import FakeNode, respond, session_error
 
 from counterfoil import AsyncClient, Client, Command, NoAnswer, Options, RequestRefused
-from counterfoil.messages import CancelAllAfter, CancelSessionAfter, Rejection, Transfer
+from counterfoil.messages import CancelAllAfter, CancelSessionAfter, Leg, Rejection, Transaction, Transfer
 
 Start = Callable[[], FakeNode]
 
@@ -261,3 +262,18 @@ def test_an_exception_closes_the_session_without_waiting(fake_node: Start) -> No
             raise KeyError
         with pytest.raises(NoAnswer, match="closed"):
             result.result(0)
+
+
+def test_only_an_oversized_command_fails_in_a_large_backlog(cluster: DevCluster) -> None:
+    legs = [Leg(debit_account_id=990_001, credit_account_id=990_002, asset_id=1, amount=1)]
+    commands = [Transaction(legs=legs, metadata={f"k{key}": "x" * 500 for key in range(60)})] * 200
+    commands[180] = Transaction(legs=legs, memo="x" * (5 << 20))
+
+    async def send_all() -> list[Any]:
+        async with AsyncClient(cluster.endpoints) as client, client.session() as session:
+            futures = [await session.send(command) for command in commands]
+            return list(await asyncio.gather(*futures, return_exceptions=True))
+
+    results = asyncio.run(send_all())
+    assert [index for index, result in enumerate(results) if isinstance(result, Exception)] == [180]
+    assert results[180].refusal.reason == "MESSAGE_TOO_LARGE"

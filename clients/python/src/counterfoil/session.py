@@ -31,6 +31,9 @@ from .v1 import commands_pb2, commands_pb2_grpc
 # Coalescing starts at this many queued submissions. A coalesced request holds at most this many commands.
 _COALESCE_MIN, _COALESCE_MAX = 8, 1024
 
+# The maximum size of the commands in a coalesced request. Every node accepts messages of twice this size.
+_COALESCE_BYTES_MAX = 512 << 10
+
 # An account id, with the session id of a `CancelSessionAfter` command or None for `CancelAllAfter`.
 TimerKey: TypeAlias = tuple[int, int | None]
 
@@ -58,6 +61,9 @@ class Submission:
         # Whether to exclude this submission from coalescing. An unterminated chain would extend into the next
         # submission.
         self.is_alone = not encoded or encoded[-1].linked
+
+    def size(self) -> int:
+        return sum(command.ByteSize() for command in self.encoded)
 
 
 class Request:
@@ -191,7 +197,7 @@ class Session:
                 if self._idle.is_set():
                     self._progress = time.monotonic()
                 waited = time.monotonic() - self._progress
-                if not refusal.is_retryable:
+                if not refusal.is_retryable and not self._fail_oversized(refusal):
                     self._fail(RequestRefused(refusal))
                     return
                 if waited > self._core.options.session_deadline:
@@ -205,6 +211,16 @@ class Session:
         except Exception as error:
             # Fail the outstanding futures on any error, so that no caller hangs.
             self._fail(error)
+
+    def _fail_oversized(self, refusal: Refusal) -> bool:
+        """Fails only the largest request if the stream ended at an oversized message, and returns whether it did."""
+        alone = [request for request in self._in_flight if len(request.parts) == 1]
+        largest = max(alone, key=lambda request: request.parts[0].size(), default=None)
+        if refusal.reason != "MESSAGE_TOO_LARGE" or largest is None or largest.parts[0].size() <= _COALESCE_BYTES_MAX:
+            return False
+        self._in_flight.remove(largest)
+        self._deliver(largest, [], refusal)
+        return True
 
     def _renew_cancel_timers(self) -> None:
         """Renews the previous stream's cancel-on-disconnect timers before any other request on the new stream."""
@@ -305,9 +321,11 @@ class Session:
         if len(self._waiting) < _COALESCE_MIN or parts[0].is_alone:
             return parts
         count = len(parts[0].encoded)
+        size = parts[0].size()
         while self._waiting and not self._waiting[0].is_alone and self._is_next_allowed(node):
             count += len(self._waiting[0].encoded)
-            if count > _COALESCE_MAX:
+            size += self._waiting[0].size()
+            if count > _COALESCE_MAX or size > _COALESCE_BYTES_MAX:
                 break
             parts.append(self._waiting.popleft())
         return parts

@@ -2,15 +2,19 @@
 
 use std::collections::VecDeque;
 
+use prost::Message as _;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::calls::Client;
 use crate::error::{ClientError, required};
-use crate::session::{Session, SessionOptions};
+use crate::session::{Session, SessionOptions, timer};
 use counterfoil_proto::v1 as api;
 
 /// The maximum number of commands in flight. Further calls wait.
 const IN_FLIGHT_MAX: usize = 4_096;
+
+/// The size of the largest command that shares the session. Every node accepts messages of twice this size.
+const SHARED_BYTES_MAX: usize = 512 << 10;
 
 type Reply = oneshot::Sender<Result<api::CommandResult, ClientError>>;
 
@@ -18,6 +22,7 @@ type Reply = oneshot::Sender<Result<api::CommandResult, ClientError>>;
 /// of its own, so an invalid one fails no other. Clones share the session, which ends with the last of them.
 #[derive(Debug, Clone)]
 pub struct Combiner {
+    client: Client,
     calls: mpsc::Sender<(api::Command, Reply)>,
 }
 
@@ -27,7 +32,7 @@ impl Client {
     pub fn combiner(&self) -> Combiner {
         let (calls, queue) = mpsc::channel(IN_FLIGHT_MAX);
         tokio::spawn(combine(self.clone(), queue));
-        Combiner { calls }
+        Combiner { client: self.clone(), calls }
     }
 }
 
@@ -37,6 +42,10 @@ impl Combiner {
     /// # Errors
     /// Returns an error if a node returns a non-retryable error, or if no node responds before the deadline.
     pub async fn execute(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
+        // A node ends the session at an oversized message. Cancel on disconnect needs a session whose end the caller sees.
+        if command.encoded_len() > SHARED_BYTES_MAX || timer(&command).is_some_and(|(_, is_tied)| is_tied) {
+            return Box::pin(self.client.execute(command)).await;
+        }
         let (reply, result) = oneshot::channel();
         self.calls.send((command, reply)).await.map_err(|_| ClientError::SessionEnded)?;
         result.await.map_err(|_| ClientError::SessionEnded)?

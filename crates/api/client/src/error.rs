@@ -155,7 +155,7 @@ pub enum ClientError {
         last: String,
     },
     /// An endpoint is not a valid URL.
-    #[error("{0:?} is not an endpoint such as http://127.0.0.1:7401")]
+    #[error("{0:?} is not an endpoint such as 127.0.0.1:7401. For TLS, specify the CA certificate instead of https://")]
     BadEndpoint(String),
     /// A token contains characters that are not allowed.
     #[error("invalid token: it contains characters that are not allowed")]

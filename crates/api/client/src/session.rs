@@ -418,7 +418,7 @@ impl Driver {
 type TimerKey = (u64, Option<u64>);
 
 /// Returns the timer that a command sets, and whether the command registers it for cancel on disconnect.
-fn timer(command: &api::Command) -> Option<(TimerKey, bool)> {
+pub(crate) fn timer(command: &api::Command) -> Option<(TimerKey, bool)> {
     match command.body {
         Some(Body::CancelAllAfter(it)) => Some(((it.account_id, None), it.while_connected && it.seconds > 0)),
         Some(Body::CancelSessionAfter(it)) => {
