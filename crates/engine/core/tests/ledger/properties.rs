@@ -320,15 +320,43 @@ fn records_round_trip() {
         }
         let all: Vec<Record> = effects.records().map(|record| record.to_record()).collect();
         assert_eq!(all, live.records);
+        check_compound_keys(&live);
     });
 }
 
 /// Checks that the indexes find all supply and demand of each item.
 fn check_promises(ledger: &Ledger) {
     for plant in ledger.plants().map(|plant| plant.id) {
-        let Ok(input) = ledger.requirements_input(&RequirementsQuery::new(plant, Day(9))) else { continue };
+        let query = RequirementsQuery::new(plant, Day(9));
+        check_scope(ledger, &query);
+        let Ok(input) = ledger.requirements_input(&query) else { continue };
         for item in ledger.items().map(|item| item.asset) {
             assert_eq!(ledger.promised(plant, item, Day(9)), Ok(input.promised(item)), "item {item}");
+        }
+    }
+}
+
+/// Checks that a calculation for one plant omits no item that affects its orders.
+fn check_scope(ledger: &Ledger, query: &RequirementsQuery) {
+    let Ok(whole) = ledger.requirements_input(query).and_then(RequirementsInput::calculate) else { return };
+    let scoped = ledger.plant_requirements_input(query, &[]).and_then(RequirementsInput::calculate).unwrap();
+    assert_eq!(Vec::from_iter(scoped.plan.orders()), Vec::from_iter(whole.plan.orders()));
+}
+
+/// Checks that exactly the events after [`Ledger::level_4_after`] are marked for compound keys, as queries assume.
+fn check_compound_keys(bench: &Bench) {
+    for record in &bench.records {
+        for (sequence, body, _) in record.view().events() {
+            let is_marked = match (body, record.origin) {
+                (EventBody::Trade(trade), _) => trade.rates.is_some(),
+                (EventBody::TradeSettled(trade), _) => trade.is_indexed,
+                (_, Some(origin)) => origin.has_compound_keys,
+                (EventBody::Transferred(_) | EventBody::OrderAccepted(_) | EventBody::WorkOrderCreated(_), None) => {
+                    false
+                }
+                (_, None) => continue,
+            };
+            assert_eq!(is_marked, sequence > bench.ledger.level_4_after(), "{body:?}");
         }
     }
 }
@@ -346,6 +374,7 @@ fn firming_orders_each_requirement_once() {
             return;
         };
         let question = RequirementsQuery { draft: Some(plan.id), ..RequirementsQuery::new(plan.plant, Day(9)) };
+        check_scope(&session.bench.ledger, &question);
         let calculate = |ledger: &Ledger| -> Result<Requirements, RequirementsError> {
             ledger.requirements_input(&question).and_then(RequirementsInput::calculate)
         };
