@@ -251,13 +251,12 @@ impl ApplyThread {
         loop {
             let idle_timeout = self.engine.idle_timeout();
             match self.shared.next(idle_timeout.saturating_sub(since.elapsed())) {
-                Step::Job(job) => {
-                    let applies = matches!(job, Job::Entries(..));
+                // Each entry is timed separately.
+                Step::Job(job @ Job::Entries(..)) => {
                     self.run_job(job)?;
-                    if applies {
-                        since = Instant::now();
-                    }
+                    since = Instant::now();
                 }
+                Step::Job(job) => Arc::clone(&self.shared).timed(|| self.run_job(job))?,
                 Step::Reads(reads) => {
                     self.shared.timed(|| reads.into_iter().for_each(|read_fn| read_fn(self.engine.ledger())))
                 }
@@ -265,7 +264,7 @@ impl ApplyThread {
                 Step::Closed => return Ok(()),
             }
             if since.elapsed() >= idle_timeout {
-                self.engine.idle()?;
+                self.shared.timed(|| self.engine.idle())?;
                 since = Instant::now();
             }
         }
@@ -320,43 +319,46 @@ impl ApplyThread {
     }
 
     fn apply_entries(&mut self, entries: Vec<EntryResponder<TypeConfig>>) -> Result<(), Fault> {
-        for (entry, responder) in entries {
-            let position = codec::position(entry.log_id);
-            let reply = match &entry.payload {
-                EntryPayload::Blank => {
-                    self.engine.apply(position, Payload::Blank)?;
-                    Reply(None)
-                }
-                EntryPayload::Membership(membership) => {
-                    let mut bytes = Vec::new();
-                    {
-                        let mut member_ids = self.shared.member_ids();
-                        member_ids.members = membership.nodes().map(|(id, _)| *id).collect();
-                        let MemberIds { members, used } = &mut *member_ids;
-                        used.extend(members.iter());
-                        codec::encode_stored_membership(membership, used, &mut bytes);
-                    }
-                    self.engine.apply(position, Payload::Membership(&bytes))?;
-                    Reply(None)
-                }
-                EntryPayload::Normal(proposal) => {
-                    let (bytes, started) = (proposal.proposal(), Instant::now());
-                    self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
-                    let effects = self.shared.timed(|| self.engine.apply(position, Payload::Commands(bytes)))?;
-                    // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
-                    // move its time backwards.
-                    let time = self.engine.ledger().time();
-                    let stamp = Stamp { term: position.term, index: position.index, time };
-                    Reply(Some(Applied { stamp, effects, timing: (started, Instant::now()) }))
-                }
-            };
-            self.shared.principals.follow(&mut self.engine);
-            // Publish the applied position before responding, so that a client that has the response can read its own
-            // write.
-            self.publish(position.term, position.index);
-            if let Some(responder) = responder {
-                responder.send(reply);
+        let shared = Arc::clone(&self.shared);
+        entries.into_iter().try_for_each(|entry| shared.timed(|| self.apply_entry(entry)))
+    }
+
+    fn apply_entry(&mut self, (entry, responder): EntryResponder<TypeConfig>) -> Result<(), Fault> {
+        let position = codec::position(entry.log_id);
+        let reply = match &entry.payload {
+            EntryPayload::Blank => {
+                self.engine.apply(position, Payload::Blank)?;
+                Reply(None)
             }
+            EntryPayload::Membership(membership) => {
+                let mut bytes = Vec::new();
+                {
+                    let mut member_ids = self.shared.member_ids();
+                    member_ids.members = membership.nodes().map(|(id, _)| *id).collect();
+                    let MemberIds { members, used } = &mut *member_ids;
+                    used.extend(members.iter());
+                    codec::encode_stored_membership(membership, used, &mut bytes);
+                }
+                self.engine.apply(position, Payload::Membership(&bytes))?;
+                Reply(None)
+            }
+            EntryPayload::Normal(proposal) => {
+                let (bytes, started) = (proposal.proposal(), Instant::now());
+                self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
+                let effects = self.engine.apply(position, Payload::Commands(bytes))?;
+                // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
+                // move its time backwards.
+                let time = self.engine.ledger().time();
+                let stamp = Stamp { term: position.term, index: position.index, time };
+                Reply(Some(Applied { stamp, effects, timing: (started, Instant::now()) }))
+            }
+        };
+        self.shared.principals.follow(&mut self.engine);
+        // Publish the applied position before responding, so that a client that has the response can read its own
+        // write.
+        self.publish(position.term, position.index);
+        if let Some(responder) = responder {
+            responder.send(reply);
         }
         Ok(())
     }
