@@ -156,7 +156,8 @@ impl<'a> Reader<'a> {
         if !column.is_empty() && !units::is_known(column) && !column.starts_with(char::is_alphabetic) {
             return Err((Field::Unit, format!("{column:?} is not a unit")));
         }
-        let heading = self.heading(Field::Quantity).map_or("", |heading| &heading.unit);
+        let heading =
+            self.heading(Field::Quantity).map_or("", |it| it.quantity_unit(&self.columns.name(Field::Quantity)));
         let mut given = [own, column].into_iter().filter(|unit| !unit.is_empty());
         let first = given.next().unwrap_or(heading);
         let unit = units::canonical(first);

@@ -68,12 +68,12 @@ impl Columns {
         kind: Kind,
         options: &Options,
     ) -> Result<Self, Question> {
-        // Many databases have the headings of InvenTree, but its ids are numbers.
-        let is_text_id = |it: &Candidate| {
-            it.field == Field::PartId
-                && Values { rows: typical, column: it.column }.most(|cell| !evidence::is_number(cell))
+        // Many databases have the headings of InvenTree, but its ids are numbers. An option may have reassigned them.
+        let is_text_id = |(column, name): (usize, &String)| {
+            header.program.is_some_and(|program| program.is_part_id(name))
+                && Values { rows: typical, column }.most(|cell| !evidence::is_number(cell))
         };
-        let header = if header.candidates.iter().any(is_text_id) {
+        let header = if header.names.iter().enumerate().any(is_text_id) {
             Header::of_program(&header.row(), None, kind, &options.reading)
         } else {
             header

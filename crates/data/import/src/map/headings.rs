@@ -3,7 +3,9 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{DISTRIBUTORS, ESTIMATES, FILLERS, HEADINGS, PER, entries, folded, groups, set};
+use crate::notation::vocabulary::{
+    DISTRIBUTORS, ESTIMATES, FILLERS, HEADINGS, PACKS, PER, entries, folded, groups, set,
+};
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, is_east_asian, mentions, units};
 
@@ -277,6 +279,18 @@ impl Heading {
         heading
     }
 
+    /// Returns the unit of the quantities under this heading, whose text is `text`. In an unknown identifier such as
+    /// `CAN_PRO`, the short name of a pack is more likely an abbreviation of another word.
+    pub fn quantity_unit(&self, text: &str) -> &str {
+        const ABBREVIATION_LETTERS_MAX: usize = 3;
+        let is_abbreviation = self.meanings.is_empty()
+            && text != self.unit
+            && text.chars().all(|letter| letter.is_ascii_alphanumeric() || "_.-".contains(letter))
+            && self.unit.len() <= ABBREVIATION_LETTERS_MAX
+            && PACKS.contains(&folded(&self.unit));
+        if is_abbreviation { "" } else { &self.unit }
+    }
+
     /// Removes units, currencies and fillers from the end of a heading until it is known.
     fn qualified(text: &str, kind: Kind) -> Self {
         let mut heading = Self { meanings: exact(text, kind), ..Self::default() };
@@ -291,7 +305,7 @@ impl Heading {
             let is_inch =
                 word == "in" && words.len() + 1 == count && text.trim_end_matches([')', ']', '.', ' ']).ends_with(word);
             match word.parse::<u64>() {
-                Ok(number) if number >= PRICE_PER_MIN => heading.per = Some(number),
+                Ok(number) if number >= PRICE_PER_MIN && !is_in_date(word, text) => heading.per = Some(number),
                 Ok(_) => is_numbered = true,
                 Err(_) if FILLERS.contains(&folded(word)) && !is_inch => {}
                 Err(_) if currencies::in_heading(word).is_some() => has_currency = true,
@@ -314,6 +328,15 @@ impl Heading {
         }
         heading
     }
+}
+
+/// Returns whether a number is part of a date in a heading, as in `Price as of 2/23/18`.
+fn is_in_date(number: &str, heading: &str) -> bool {
+    const SEPARATORS: [char; 3] = ['/', '.', '-'];
+    heading.split(|letter: char| !letter.is_ascii_digit() && !SEPARATORS.contains(&letter)).any(|date| {
+        let parts: Vec<&str> = date.trim_matches(SEPARATORS).split(SEPARATORS).collect();
+        parts.len() == 3 && parts.contains(&number)
+    })
 }
 
 /// Returns the rest of a heading that starts with a distributor or a web domain, such as `example.com unit price`.

@@ -50,6 +50,11 @@ impl Program {
         text(&LAYOUTS["harmless"][self.name]).split_whitespace().any(matches)
             || self.columns.iter().any(|it| it.0 == heading)
     }
+
+    /// Returns whether the program exports its part ids under a heading.
+    pub fn is_part_id(&self, heading: &str) -> bool {
+        self.columns.iter().any(|it| it.1 == Field::PartId && it.0 == plain(heading))
+    }
 }
 
 /// Returns the format that matches these plain headings.

@@ -196,6 +196,9 @@ impl<'a> Audit<'a> {
             .iter()
             .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
         let is_standard = self.header.program.is_some_and(|program| program.is_harmless(&name));
+        if is_standard && self.is_only_location(column) {
+            return Some(self.question(column, Shape::Labels));
+        }
         if values.is_empty() || self.is_copy(column) && !is_hinted || is_standard || self.is_cost_summary(column) {
             return None;
         }
@@ -256,6 +259,15 @@ impl<'a> Audit<'a> {
             Shape::Labels | Shape::References | Shape::Dates | Shape::Flags => true,
         };
         matters.then(|| self.question(column, shape))
+    }
+
+    /// Returns whether an unread column is the only one that names the locations of stock.
+    fn is_only_location(&self, column: usize) -> bool {
+        self.columns.kind == Kind::Stock
+            && !self.columns.has(Field::Location)
+            && !self.header.is_declined(Field::Location, self.settings)
+            && self.meanings(column).contains(&Field::Location)
+            && self.values(column).most(|cell| !is_number(cell))
     }
 
     /// Returns whether a column is set apart from a priced table, and holds only a few total costs below their labels.

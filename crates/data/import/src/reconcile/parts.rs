@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::{Question, argument, listed, ranges};
 use crate::interpret::{Entry, Reader, is_text, tree};
-use crate::map::{Field, Kind, PARENTS};
+use crate::map::{Field, Kind, PARENTS, amount};
 use crate::notation::vocabulary::{TOTALS, folded};
 use crate::notation::{Decimal, PLACES_MAX, format_finest};
 use crate::read::Row;
@@ -37,6 +37,7 @@ impl PartsTable<'_> {
         questions.extend(self.extended_quantities(&multipliers));
         questions.extend(self.repeated_rows());
         questions.extend(self.summed_prices());
+        questions.extend(self.unread_total(&multipliers));
         let mut differences = BTreeMap::from_iter(self.declared_count());
         for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal, Field::Price] {
             let totals =
@@ -150,7 +151,9 @@ impl PartsTable<'_> {
             (packs * price.approximate() - total.approximate()).abs() <= packs * price_error + rounding_error(total)
         });
         (!agrees).then(|| {
-            self.reader.columns.invalid(entry.row, Field::LineTotal, format!("{total} is not {quantity} at {price}"))
+            let per = fact.price_per.map(|count| format!(" per {count}")).unwrap_or_default();
+            let reason = format!("{total} is not {quantity} at {price}{per}");
+            self.reader.columns.invalid(entry.row, Field::LineTotal, reason)
         })
     }
 
@@ -192,6 +195,38 @@ impl PartsTable<'_> {
             Question::new(columns.invalid(row, Field::Price, "adds up the prices").to_string())
                 .answer(columns.header.assign_option(Field::LineTotal, column), "if they are the prices of whole lines")
                 .answer(columns.header.assign_option(Field::Price, column), "if they are unit prices")
+        })
+    }
+
+    /// Asks if an unread column of costs has a total that the unit prices of a bill of materials do not explain.
+    fn unread_total(&self, multipliers: &[f64]) -> Option<Question> {
+        let columns = self.reader.columns;
+        let is_open = columns.kind == Kind::Bill && !columns.is_chosen(Field::Price) && !columns.has(Field::LineTotal);
+        columns.column(Field::Price).filter(|_| is_open)?;
+        let (mut cost, mut tolerance) = (0.0, rounding_error(Decimal::ONE));
+        for (entry, multiplier) in self.entries.iter().zip(multipliers) {
+            let Some(fact) = &entry.fact else { continue };
+            let Some((price, quantity)) = fact.price.zip(entry.quantity) else { continue };
+            let packs = multiplier * quantity.approximate() / fact.price_per.map_or(1.0, Decimal::approximate);
+            cost += packs * price.approximate();
+            tolerance += packs * rounding_error(price);
+        }
+        columns.ignored.iter().find_map(|&column| {
+            let meanings = &columns.header.headings.get(column)?.meanings;
+            let is_cost = meanings.iter().any(|it| matches!(it.0, Field::Price | Field::LineTotal))
+                && self.entries.iter().any(|entry| entry.row.cell(column).has_digit());
+            let rows = self.rows.iter().filter(|row| is_cost && self.totals.contains(&row.line));
+            let totals: Vec<(&Row, f64)> =
+                rows.filter_map(|row| Some((row, amount(row, column).filter(|it| *it > 0.0)?))).collect();
+            let (row, total) = totals.last().filter(|_| totals.iter().all(|it| (it.1 - cost).abs() > tolerance))?;
+            let (line, name) = (row.line, columns.header.name(column));
+            let text = format!("line {line}, {name}: the total is {total:.2}, but the unit prices give {cost:.2}");
+            let trust_totals = columns.header.assign_option(Field::LineTotal, column);
+            Some(
+                Question::new(text)
+                    .answer(trust_totals, "if it holds the prices of whole lines")
+                    .answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct"),
+            )
         })
     }
 

@@ -119,3 +119,38 @@ fn a_skipped_total_of_a_journal_still_names_the_currency() {
         assert_eq!(legs("", &journal, &[("skip-rows", "3"), ("value", "EUR=USD")]), "a > b 300 USD");
     }
 }
+
+#[test]
+fn a_layout_does_not_hide_the_only_locations() {
+    let list = |id| format!("Part_ID,Part_Name,Location_ID,Quantity\n{id},Nut,Rack A,2\n{id},Nut,Rack B,3");
+    let expected = Ok("2 Nut Rack A; 3 Nut Rack B");
+    assert_eq!(stock(&list("NUT-X"), &[("columns", "number=Part_ID")]).as_deref(), expected);
+    assert_contains(&stock_error(&list("7"), &[]), &["location=Location_ID"]);
+    assert_eq!(stock(&list("7"), &[("columns", "location=Location_ID")]).as_deref(), expected);
+}
+
+#[test]
+fn an_abbreviation_in_a_heading_is_no_unit() {
+    for (heading, unit) in
+        [("CAN_PRO", ""), ("PRO_CAN", ""), ("Foo (can)", "can"), ("Qty_box", "box"), ("FOO_KG", "kg")]
+    {
+        let (list, columns) = (format!("Part,{heading}\nNut,2"), format!("quantity={heading}"));
+        let options = with(options(&[], &[list.as_bytes()], None), &[("columns", columns.as_str())]);
+        assert!(import(&options).0.expect(heading).parts.values().all(|part| part.unit == unit), "{heading}");
+    }
+}
+
+#[test]
+fn a_date_in_a_heading_is_no_price_basis() {
+    assert_eq!(costs("Part,Qty,Unit price as of 2/23/18,Total price\nA,2,3,6", &[]), "300");
+    assert_contains(&costs("Part,Qty,Price per 100,Total price\nA,2,3,6", &[]), &["6 is not 2 at 3 per 100"]);
+}
+
+#[test]
+fn the_total_of_unread_costs_is_checked() {
+    let list = "Part,Qty,Cost,Unit Price\nA,2,8,3\nB,3,15,\nTotal,,23,";
+    assert_contains(&costs(list, &[]), &["the total is 23.00, but the unit prices give 6.00", "line-total=Cost"]);
+    assert_eq!(costs(list, &[("columns", "line-total=Cost")]), "400, 500");
+    assert_eq!(costs(list, &[("ignore-columns", "Cost")]), "300");
+    assert_eq!(costs("Part,Qty,Cost,Unit Price\nA,1,3,3\nB,1,5,5\nTotal,,8,", &[]), "300, 500");
+}
