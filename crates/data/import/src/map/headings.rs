@@ -330,9 +330,12 @@ impl Heading {
     }
 }
 
-/// Returns whether a number is part of a date in a heading, as in `Price as of 2/23/18`.
+/// Returns whether a number is a year or part of a date in a heading, as in `Price as of 2/23/18`.
 fn is_in_date(number: &str, heading: &str) -> bool {
     const SEPARATORS: [char; 3] = ['/', '.', '-'];
+    if matches!(number.parse::<u32>(), Ok(2001..2100)) {
+        return true;
+    }
     heading.split(|letter: char| !letter.is_ascii_digit() && !SEPARATORS.contains(&letter)).any(|date| {
         let parts: Vec<&str> = date.trim_matches(SEPARATORS).split(SEPARATORS).collect();
         parts.len() == 3 && parts.contains(&number)

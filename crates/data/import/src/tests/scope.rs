@@ -142,6 +142,7 @@ fn an_abbreviation_in_a_heading_is_no_unit() {
 
 #[test]
 fn a_date_in_a_heading_is_no_price_basis() {
+    assert_eq!(costs("Part,Qty,Unit price 2018,Total price\nA,2,3,6", &[]), "300");
     assert_eq!(costs("Part,Qty,Unit price as of 2/23/18,Total price\nA,2,3,6", &[]), "300");
     assert_contains(&costs("Part,Qty,Price per 100,Total price\nA,2,3,6", &[]), &["6 is not 2 at 3 per 100"]);
 }
