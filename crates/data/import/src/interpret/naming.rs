@@ -104,14 +104,14 @@ fn name(columns: &Columns, row: &Row) -> String {
     let values = columns.cells(row, Field::Value).filter(|cell| cell.text != "Default Title");
     let footprint = footprint(&columns.cell(row, Field::Footprint).text);
     let mut words: Vec<&str> = Vec::new();
-    let is_informative = |text: &str| own.is_blank() || !is_placeholder(text);
-    for cell in std::iter::once(own).chain(values.filter(|cell| is_informative(&cell.text))) {
+    // Placeholders such as `N/A` stay, because the name identifies an unnumbered part from an earlier import.
+    for cell in std::iter::once(own).chain(values) {
         add(&mut words, &cell.text);
     }
     if words.is_empty() {
         add(&mut words, &columns.cell(row, Field::Device).text);
     }
-    if !words.is_empty() && is_informative(footprint) {
+    if !words.is_empty() {
         add(&mut words, footprint);
     }
     words.join(" ")

@@ -33,7 +33,7 @@ fn a_part_that_may_be_unused_or_optional_is_a_question() {
 
 #[test]
 fn names_come_from_the_cells_that_have_one() {
-    assert_eq!(read("Part,Value,Qty\nBuzzer,N/A,1"), ["BOARD = 1 Buzzer"]);
+    assert_eq!(read("Part,Value,Qty\nBuzzer,N/A,1"), ["BOARD = 1 Buzzer N/A"]);
     assert_eq!(read("Designator,Footprint,Comment,Name\nD1,SMA,M7,M7\nH1,TH,Pin,"), ["BOARD = 1 M7 SMA + 1 Pin TH"]);
     assert!(
         catalogue(&[], &[b"part_id,description,stock\nV-9,Valve,1"], None)
