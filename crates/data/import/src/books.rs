@@ -18,7 +18,7 @@ use crate::interpret::books::{
     ASSUMED_SCALE, Account, Assets, Chart, MoneyReader, Transaction, UNKNOWN, journal, keys, transactions,
 };
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
-use crate::map::books::{CHART, JOURNAL, Sheet, of_chart, of_journal};
+use crate::map::books::{CHART, JOURNAL, Sheet, normalize, of_chart, of_journal};
 pub use crate::notation::dates::DateOrder;
 use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
@@ -212,9 +212,14 @@ pub(crate) struct Files {
 impl Files {
     /// Reads and maps both files, and interprets the chart of accounts.
     pub fn open(options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
-        let accounts = options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes)).transpose()?;
-        let journal =
-            options.transactions.as_ref().map(|file| Sheet::read(file, &JOURNAL, options, notes)).transpose()?;
+        let prepare = |journal: &mut Sheet| normalize(journal, &options.reading);
+        let accounts =
+            options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes, |_| Ok(()))).transpose()?;
+        let journal = options
+            .transactions
+            .as_ref()
+            .map(|file| Sheet::read(file, &JOURNAL, options, notes, prepare))
+            .transpose()?;
         let keys: Vec<String> = accounts.iter().chain(&journal).flat_map(Sheet::metadata_keys).map(plain).collect();
         if let Some(heading) = options.metadata.iter().find(|heading| !keys.contains(&plain(heading))) {
             return Err(ImportError::option("--metadata", format!("no file has a column {heading:?}")));

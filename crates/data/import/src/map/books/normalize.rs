@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet};
 
 use crate::base::{ImportError, Question};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
-use crate::map::books::roles::{RowRole, has_no_amount, title_or_total};
-use crate::map::books::sheet::Sheet;
+use crate::map::books::roles::{has_no_amount, title_or_total};
+use crate::map::books::sheet::{RowRole, Sheet};
 use crate::map::settings::ReadSettings;
 use crate::map::values::value_option;
 use crate::notation::readings;

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
-use crate::map::books::sheet::{Sheet, identifier, is_total};
+use crate::map::books::sheet::{RowRole, Sheet, identifier, is_total};
 use crate::map::settings::ReadSettings;
 use crate::map::values::{ENTRY_STATUS, VOID};
 use crate::notation::{MINUS_SIGNS, looks_like_date};
@@ -34,15 +34,6 @@ pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
     let has_label = starts_with_total(cell(Field::Date))
         || (!has_date || has_both_sides) && row.cells.iter().any(starts_with_total);
     (has_label || is_sum).then_some(RowRole::Total)
-}
-
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RowRole {
-    Entry,
-    /// A row of a draft or a voided entry.
-    Unposted,
-    Total,
-    Title,
 }
 
 /// Returns the rows of entries, whether they are posted or not.

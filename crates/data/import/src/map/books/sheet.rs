@@ -8,9 +8,7 @@ use crate::map::books::columns::{
     Columns, Mapping, add_missing_header, assign, displaced, find_all, has_positions, normalized,
 };
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
-use crate::map::books::normalize::normalize;
 use crate::map::books::options::{BooksOptions, InputFile};
-use crate::map::books::roles::RowRole;
 use crate::map::evidence::Values;
 use crate::map::header::reference;
 use crate::map::settings::Numbers;
@@ -72,12 +70,23 @@ pub struct Sheet {
     pub groups_by_date: bool,
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RowRole {
+    Entry,
+    /// A row of a draft or a voided entry.
+    Unposted,
+    Total,
+    Title,
+}
+
 impl Sheet {
+    /// Reads a file. `prepare` may rewrite the rows before currencies and memos are inferred from them.
     pub fn read(
         file: &InputFile,
         layout: &Layout,
         options: &BooksOptions,
         notes: &mut Vec<String>,
+        prepare: impl FnOnce(&mut Self) -> Result<(), ImportError>,
     ) -> Result<Self, ImportError> {
         let mut mapping = mapping(file, layout)?;
         let groups_by_date = layout.name == JOURNAL.name && options.reading.meaning(GROUP) == Some("date");
@@ -156,9 +165,7 @@ impl Sheet {
             balance_column,
             groups_by_date,
         };
-        if layout.name == JOURNAL.name {
-            normalize(&mut sheet, &options.reading)?;
-        }
+        prepare(&mut sheet)?;
         sheet.inherit_currencies();
         if layout.name == JOURNAL.name
             && !sheet.columns.has(Field::Memo)
