@@ -104,7 +104,7 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     located.chain(keep_or_skip(sheet, &lines, "are hidden or struck out")).collect()
 }
 
-/// Asks about each currency that only totals or balances show. Skipping a total discards its figures, but
+/// Asks about each currency that only totals or balances show. Skipping a total discards its amounts, but
 /// does not change the currency of the other amounts.
 fn of_total_currencies(sheet: &Sheet, options: &BooksOptions, is_foreign: impl Fn(&str) -> bool) -> Vec<Question> {
     let used = options.currency.as_ref().or(options.symbols.last().map(|it| &it.1)).map_or("", String::as_str);
