@@ -73,6 +73,7 @@ CASES: dict[str, Case] = {
     "ListTransfers": {"account_id": BOB},
     "ListTransfers: of one asset": {"account_id": ANN, "asset_id": EUR},
     "ListTransfers: by code": {"account_id": ANN, "code": 7},
+    "ListTransfers: by code and asset": {"account_id": ANN, "code": 1, "asset_id": EUR},
     "ListTransfers: by user data": {"account_id": ANN, "user_data": bytes(range(16))},
     "GetCommandResult": lambda node: {"scope": "COMMAND_SCOPE_TRANSFER", "id": node.subjects["transfer"]},
     "GetTransaction": lambda node: {"transaction_id": node.subjects["transaction"]},
@@ -164,5 +165,6 @@ CASES: dict[str, Case] = {
     "ListWorkOrders: ended too, of one product": {"plant_id": PLANT, "product_id": BIKE, "include_ended": True},
     "ListNamedAccounts: of the asset type": {"type": "ACCOUNT_TYPE_ASSET"},
     "ListTransactions: by date alone": {"from_date": date(-2), "through_date": date(-2)},
+    "ListTransactions: of a quarter": {"from_date": date(-200), "through_date": date(-110)},
     "ListPlans: of all readable plants": {"caller": CLERK},
 }

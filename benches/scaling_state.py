@@ -250,6 +250,7 @@ def add_subjects(node: Node) -> None:
     subjects["ended order"] = node.run(*trade(ANN, BOB)).order.order_id
     subjects["order"] = node.run(order(ANN, SELL, PRICE + 1, QUIET_MARKET), order(ANN)).order.order_id
     subjects["report"] = node.run(report(BOB, ANN)).report.report_id
+    node.run(transfer(BOB, ANN, 5, EUR, code=1), transaction(BOB, SALES, EUR, effective_date=date(-150)))
     subjects["transfer"] = node.run(transfer(BOB, ANN, 5, EUR, code=7, user_data=bytes(range(16)))).id
     details = {"reference": "SUBJECT", "metadata": [{"key": "invoice", "value": "subject"}], "effective_date": date(-2)}
     subjects["transaction"] = node.run(transaction(BOB, SALES, EUR, **details)).id

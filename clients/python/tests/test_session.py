@@ -268,6 +268,7 @@ def test_only_an_oversized_command_fails_in_a_large_backlog(cluster: DevCluster)
     legs = [Leg(debit_account_id=990_001, credit_account_id=990_002, asset_id=1, amount=1)]
     commands = [Transaction(legs=legs, metadata={f"k{key}": "x" * 500 for key in range(60)})] * 200
     commands[180] = Transaction(legs=legs, memo="x" * (5 << 20))
+    commands[20] = Transaction(legs=[Leg()] * 100_000)
 
     async def send_all() -> list[Any]:
         async with AsyncClient(cluster.endpoints) as client, client.session() as session:
@@ -275,5 +276,5 @@ def test_only_an_oversized_command_fails_in_a_large_backlog(cluster: DevCluster)
             return list(await asyncio.gather(*futures, return_exceptions=True))
 
     results = asyncio.run(send_all())
-    assert [index for index, result in enumerate(results) if isinstance(result, Exception)] == [180]
+    assert [index for index, result in enumerate(results) if isinstance(result, Exception)] == [20, 180]
     assert results[180].refusal.reason == "MESSAGE_TOO_LARGE"

@@ -590,6 +590,9 @@ class Rejection(OpenEnum):
     # Goods of this movement were returned or assigned to a purchase, so it cannot be reversed or cancelled. Return the
     # other units instead.
     GOODS_RETURNED = 195
+    # Other orders have just searched too much of the books without trading, so this long search was refused. Retry with
+    # a new id.
+    SEARCH_LIMIT = 196
 
 
 class Source(OpenEnum):

@@ -24,7 +24,8 @@ _DISCOVERED_MAX = 16
 _CHANNEL_OPTIONS: dict[str, object] = {
     # Large enough for a market's order book or the requirements of a large plan.
     "grpc.max_receive_message_length": 128 << 20,
-    "grpc.max_send_message_length": 128 << 20,
+    # The node decides which requests are too large.
+    "grpc.max_send_message_length": -1,
     # By default, gRPC stops pinging a quiet stream after two pings.
     "grpc.http2.max_pings_without_data": 0,
     # By default, gRPC backs off for up to minutes before it retries a node.

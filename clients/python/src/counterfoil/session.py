@@ -113,6 +113,9 @@ class Session:
         self._waiting: deque[Submission] = deque()
         self._in_flight: deque[Request] = deque()
         self._count = 0
+        # Whether a new stream resends one request at a time, and the last request that it sent in that way.
+        self._is_isolating = False
+        self._isolated: Request | None = None
         # Makes each new stream resume this session's leases, and no others.
         self._client_id = ("counterfoil-client-id", secrets.token_hex(16))
         # The active timer commands with `while_connected`. They are renewed on each new stream.
@@ -213,13 +216,20 @@ class Session:
             self._fail(error)
 
     def _fail_oversized(self, refusal: Refusal) -> bool:
-        """Fails only the largest request if the stream ended at an oversized message, and returns whether it did."""
-        alone = [request for request in self._in_flight if len(request.parts) == 1]
-        largest = max(alone, key=lambda request: request.parts[0].size(), default=None)
-        if refusal.reason != "MESSAGE_TOO_LARGE" or largest is None or largest.parts[0].size() <= _COALESCE_BYTES_MAX:
+        """Returns whether the stream ended at an oversized message, which fails only its own submission.
+
+        The error names no request, so the next stream sends the submissions one at a time.
+        """
+        parts = [part for request in self._in_flight for part in request.parts]
+        if refusal.reason != "MESSAGE_TOO_LARGE" or not parts:
             return False
-        self._in_flight.remove(largest)
-        self._deliver(largest, [], refusal)
+        if self._isolated is self._in_flight[0] and self._isolated.parts:
+            self._deliver(self._in_flight.popleft(), [], refusal)
+            self._is_isolating = False
+            return True
+        self._in_flight = deque(Request(number, [part]) for number, part in enumerate(parts, self._count + 1))
+        self._count += len(parts)
+        self._is_isolating = True
         return True
 
     def _renew_cancel_timers(self) -> None:
@@ -274,7 +284,12 @@ class Session:
 
     async def _write(self, node: Node, call: Any) -> None:
         for request in list(self._in_flight):
+            self._isolated = request if self._is_isolating else None
             await call.write(request.message)
+            while self._is_isolating and self._in_flight and self._in_flight[0] is request:
+                self._more.clear()
+                await self._more.wait()
+        self._is_isolating = False
         while True:
             while self._waiting and not (self._in_flight and self._in_flight[-1].is_coalesced):
                 if not self._is_next_allowed(node):
@@ -377,7 +392,7 @@ class Session:
             for part in reversed(request.parts):
                 part.is_alone = True
                 self._waiting.appendleft(part)
-        if request.is_coalesced:
+        if request.is_coalesced or self._is_isolating:
             self._more.set()
         # Defer decoding, so that queued requests are sent first and the node has work in the meantime.
         asyncio.get_running_loop().call_soon(self._deliver, request, response.results, refusal)

@@ -13,8 +13,9 @@ use counterfoil_proto::v1 as api;
 /// The maximum number of commands in flight. Further calls wait.
 const IN_FLIGHT_MAX: usize = 4_096;
 
-/// The size of the largest command that shares the session. Every node accepts messages of twice this size.
-const SHARED_BYTES_MAX: usize = 512 << 10;
+/// The size of the largest command that shares the session. No node refuses a message below twice this size as too
+/// large, whatever it contains.
+const SHARED_BYTES_MAX: usize = 8 << 10;
 
 type Reply = oneshot::Sender<Result<api::CommandResult, ClientError>>;
 

@@ -163,6 +163,8 @@ pub(crate) enum Rule {
     ExpiredTokensRemoved,
     /// The records of commands, and reported trades, are marked for the index keys that combine two filters.
     CompoundKeys,
+    /// A proposal's searches of books have a budget, and payments need not wait for all due work.
+    BoundedWork,
 }
 
 impl Rule {
@@ -212,6 +214,7 @@ impl Rule {
             | Self::LimitsForAnyOrderCount
             | Self::ExpiredTokensRemoved
             | Self::CompoundKeys
+            | Self::BoundedWork
             | Self::ClosedChart => 4,
         }
     }

@@ -475,7 +475,7 @@ impl ApplyHandle {
         self.shared.member_ids().removed(id)
     }
 
-    /// Returns the longest recent time for which one entry, or the reads between two entries, held the thread.
+    /// Returns the longest recent time for which one step of any kind held the thread.
     pub(crate) fn longest_step(&self) -> Duration {
         lock(&self.shared.longest_step).at(Instant::now())
     }

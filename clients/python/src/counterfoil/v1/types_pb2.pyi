@@ -246,6 +246,7 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_LATER_REVERSAL_STANDS: _ClassVar[Rejection]
     REJECTION_PREFIX_NOT_FUNDED: _ClassVar[Rejection]
     REJECTION_GOODS_RETURNED: _ClassVar[Rejection]
+    REJECTION_SEARCH_LIMIT: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -457,6 +458,7 @@ REJECTION_UNDO_IS_FINAL: Rejection
 REJECTION_LATER_REVERSAL_STANDS: Rejection
 REJECTION_PREFIX_NOT_FUNDED: Rejection
 REJECTION_GOODS_RETURNED: Rejection
+REJECTION_SEARCH_LIMIT: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

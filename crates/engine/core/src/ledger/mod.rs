@@ -15,6 +15,7 @@ mod invariants;
 mod pendings;
 pub(crate) mod persist;
 pub(crate) mod pieces;
+mod postponement;
 mod prefetch;
 mod query;
 mod record_source;
@@ -54,7 +55,8 @@ use crate::rules::{LEVEL_FIRST, Rule};
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::trading::{
-    Limits, MarketEntry, MarketPositions, Orders, PeakSearches, Positions, ReachedStop, Schedule, TradingTerms,
+    Indications, Limits, MarketEntry, MarketPositions, Orders, PeakSearches, Positions, ReachedStop, Schedule,
+    SearchBudget, TradingTerms,
 };
 use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 
@@ -99,6 +101,10 @@ pub struct Ledger {
     pub(crate) term: Term,
     /// Whether that proposal [follows a stall](Proposal::follows_stall).
     pub(crate) follows_stall: bool,
+    /// The last event before that proposal.
+    proposal_after: Sequence,
+    pub(crate) search_budget: SearchBudget,
+    pub(crate) indications: Indications,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
     pub(crate) reached: BTreeSet<ReachedStop>,
@@ -143,6 +149,7 @@ impl Ledger {
                 planning_changed: Sequence(0),
                 access_enabled: false,
                 closed_through: None,
+                has_postponed_work: false,
             },
             assets: KeyedTable::new(seed),
             asset_codes: Index::new(seed),
@@ -165,6 +172,9 @@ impl Ledger {
             is_coarse: false,
             term: Term(0),
             follows_stall: false,
+            proposal_after: Sequence(0),
+            search_budget: SearchBudget::default(),
+            indications: Indications::default(),
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
             uncrossing: BTreeSet::new(),
@@ -207,7 +217,7 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         if let Some(stamp) = self.begin(stamp, proposal, effects) {
-            while self.end_due(stamp, effects) {}
+            while self.end_due(stamp, proposal, effects) {}
             self.apply_commands(stamp, proposal, fingerprints, history, effects);
         }
     }
@@ -216,7 +226,7 @@ impl Ledger {
     /// between them, which matters because a million orders may expire at once.
     ///
     /// Returns the stamp for the remaining steps, or `None` if the proposal is void. Call [`Self::end_due`] until
-    /// nothing is due, and then [`Self::apply_commands`].
+    /// it returns `false`, and then [`Self::apply_commands`].
     pub fn begin(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> Option<Stamp> {
         if let Some(ticket) = proposal.ticket {
             let last = self.header.ticket.map(|last| (last.term, last.ticket));
@@ -230,6 +240,9 @@ impl Ledger {
         self.header.time = stamp.time;
         self.term = stamp.term;
         self.follows_stall = proposal.follows_stall;
+        self.proposal_after = self.sequence();
+        self.search_budget = SearchBudget::default();
+        self.header.has_postponed_work = false;
         self.touch(Table::Header, 0);
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
             self.raise_level(level, stamp, effects);
@@ -240,7 +253,7 @@ impl Ledger {
         Some(stamp)
     }
 
-    /// Applies the commands of a started proposal. Call it once no more deadlines are due.
+    /// Applies the commands of a started proposal. Call it once [`Self::end_due`] has returned `false`.
     ///
     /// # Panics
     /// Panics if there are fewer fingerprints than commands.

@@ -176,6 +176,15 @@ impl Ledger {
     fn check_built_in(&self, product: Material, recovered: &[Material]) -> Result<(), Rejection> {
         let (asset, units) = (product.component, product.quantity.0);
         let recovered: Parts = recovered.iter().map(|part| (part.component, part.quantity.0)).collect();
+        let versions = &self.production.items[self.known_item(asset)?].boms;
+        let lists_all = |&bom: &Slot| {
+            let contents = self.contents_by_bom(bom, units);
+            recovered.iter().all(|(component, quantity)| contents.get(component) >= Some(quantity))
+        };
+        // The product's open work orders can only add to what its bills of materials allow.
+        if versions.iter().rev().any(lists_all) {
+            return Ok(());
+        }
         let orders = &self.production.work_orders;
         let open = orders.by_product.range((asset, WorkOrderId(0))..=(asset, WorkOrderId(u64::MAX)));
         let open = open.flat_map(|(_, id)| self.contents_beyond_bom(orders.by_id[id]));
@@ -188,7 +197,6 @@ impl Ledger {
             beyond.iter().for_each(|(&component, &quantity)| raise(&mut allowance, component, quantity));
             self.excess(recovered.clone(), allowance).is_empty()
         };
-        let versions = &self.production.items[self.known_item(asset)?].boms;
         if versions.iter().rev().any(fits) { Ok(()) } else { Err(Rejection::NotBuiltIn) }
     }
 

@@ -297,12 +297,17 @@ impl Ledger {
         self.production.locations.contains_key(&account)
     }
 
-    /// Returns the lots in a plant's locations that are blocked or whose last day is on or before `by`, with their
-    /// terms.
-    pub fn expiring_lots(&self, plant: PlantId, by: Day) -> impl Iterator<Item = (&Lot, LotTerms)> {
+    /// Returns the lots in a plant's locations that are blocked or whose last day is on or before `by`.
+    pub fn expiring_lots(&self, plant: PlantId, by: Day) -> impl Iterator<Item = &Lot> {
         let locations = self.plant(plant).into_iter().flat_map(|plant| &plant.locations);
-        let lots = locations.flat_map(move |location| self.production.lots.unusable_after(*location, by));
-        lots.map(|lot| (lot, self.lot_terms(lot.asset, lot.number)))
+        locations.flat_map(move |location| self.production.lots.unusable_after(*location, by))
+    }
+
+    /// Returns the key by which [`Self::expiring_lots`] sorts a balance, or `None` if the plant has no such balance.
+    #[must_use]
+    pub fn stock_rank(&self, plant: PlantId, location: AccountId, asset: AssetId) -> Option<(usize, u32)> {
+        let index = self.plant(plant)?.locations.iter().position(|it| *it == location)?;
+        Some((index, self.balances.entries.slot((location, asset))?))
     }
 
     /// Rejects spending blocked stock, too many lots, or credit that is suspended.

@@ -97,9 +97,7 @@ impl Ledger {
             return;
         }
         let owner = self.accounts.slot(location).expect("a location is an account");
-        let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
-        let mut orders: Vec<Slot> =
-            open.filter(|&slot| self.orders.entries[slot].reservation_slot == balance).collect();
+        let mut orders = self.orders_reserving(owner, balance);
         orders.sort_unstable_by_key(|&slot| Reverse(self.orders.entries[slot].order.id));
         for slot in orders {
             let held = self.orders.entries[slot].order.reserved.0.unsigned_abs();
@@ -107,6 +105,9 @@ impl Ledger {
                 missing = missing.saturating_sub(held);
                 self.cancel_resting(slot, CancelReason::GoodsGone, effects);
             }
+        }
+        if missing == 0 {
+            return;
         }
         let reserved = |ledger: &Self| ledger.balances.entries[balance].balance.reserved.0;
         let before = reserved(self);

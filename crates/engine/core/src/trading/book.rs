@@ -28,6 +28,8 @@ pub struct BookLevel {
 pub struct Book {
     bids: BookSide,
     asks: BookSide,
+    /// Increases whenever the book may have changed. It is not part of the state.
+    pub version: u64,
 }
 
 /// The resting orders of one side.
@@ -41,8 +43,6 @@ pub struct BookSide {
     best: Option<Best>,
     /// The total open quantity.
     open: u64,
-    /// The hidden part of the open quantity.
-    hidden: u64,
     orders: u32,
 }
 
@@ -55,7 +55,9 @@ struct Best {
 #[derive(Debug)]
 struct Level {
     price: Price,
+    /// The displayed quantity.
     open: u64,
+    hidden: u64,
     queue: List<LEVEL_QUEUE>,
 }
 
@@ -68,7 +70,7 @@ impl Level {
 impl Book {
     /// Creates an empty book.
     pub fn new(seed: HashSeed) -> Self {
-        Self { bids: BookSide::new(Side::Buy, seed), asks: BookSide::new(Side::Sell, seed) }
+        Self { bids: BookSide::new(Side::Buy, seed), asks: BookSide::new(Side::Sell, seed), version: 0 }
     }
 
     /// Returns one side.
@@ -81,10 +83,16 @@ impl Book {
 
     /// Returns one side, mutably.
     pub fn side_mut(&mut self, side: Side) -> &mut BookSide {
+        self.version += 1;
         match side {
             Side::Buy => &mut self.bids,
             Side::Sell => &mut self.asks,
         }
+    }
+
+    /// Returns whether the best bid reaches the best ask.
+    pub fn is_crossed(&self) -> bool {
+        self.bids.best_price().zip(self.asks.best_price()).is_some_and(|(bid, ask)| bid >= ask)
     }
 
     /// Returns whether the order would match immediately.
@@ -96,7 +104,7 @@ impl Book {
 impl BookSide {
     fn new(side: Side, seed: HashSeed) -> Self {
         let (by_price, level_of, levels) = (BTreeMap::new(), Index::new(seed), Slab::default());
-        Self { side, by_price, level_of, levels, best: None, open: 0, hidden: 0, orders: 0 }
+        Self { side, by_price, level_of, levels, best: None, open: 0, orders: 0 }
     }
 
     /// Prefetches the index bucket for this price, and returns the hash to pass to [`Self::guess_level`].
@@ -130,11 +138,6 @@ impl BookSide {
         self.open
     }
 
-    /// Returns the hidden part of the open quantity.
-    pub fn hidden(&self) -> u64 {
-        self.hidden
-    }
-
     /// Returns the best price.
     pub fn best_price(&self) -> Option<Price> {
         self.best.map(|best| best.price)
@@ -156,7 +159,7 @@ impl BookSide {
         let (open, hidden) = (order.open.0, order.hidden.0);
         let level = self.level_at(price);
         self.open += open;
-        self.hidden += hidden;
+        self.levels[level].hidden += hidden;
         self.orders += 1;
         self.levels[level].open += open - hidden;
         self.levels[level].queue.push_back(&mut orders.of_level, slot);
@@ -168,10 +171,10 @@ impl BookSide {
         let entry = &orders.entries[slot];
         let (level_slot, open, hidden) = (entry.level, entry.order.open.0, entry.order.hidden.0);
         self.open -= open;
-        self.hidden -= hidden;
         self.orders -= 1;
         let level = &mut self.levels[level_slot];
         level.open -= open - hidden;
+        level.hidden -= hidden;
         level.queue.remove(&mut orders.of_level, slot);
         if level.queue.len() == 0 {
             let price = level.price;
@@ -190,10 +193,10 @@ impl BookSide {
         self.levels[level].open -= quantity.0;
     }
 
-    /// Reduces the side's hidden quantity.
-    pub fn reduce_hidden(&mut self, quantity: Quantity) {
+    /// Reduces a level's hidden quantity.
+    pub fn reduce_hidden(&mut self, level: Slot, quantity: Quantity) {
         self.open -= quantity.0;
-        self.hidden -= quantity.0;
+        self.levels[level].hidden -= quantity.0;
     }
 
     fn find_level(&self, price: Price) -> Option<Slot> {
@@ -204,7 +207,7 @@ impl BookSide {
         if let Some(level) = self.find_level(price) {
             return level;
         }
-        let level = self.levels.insert(Level { price, open: 0, queue: List::default() });
+        let level = self.levels.insert(Level { price, open: 0, hidden: 0, queue: List::default() });
         self.by_price.insert(price, level);
         self.level_of.insert(price, level);
         if self.best_price().is_none_or(|best| self.is_better(price, best)) {
@@ -242,6 +245,11 @@ impl BookSide {
         self.level_slots().map(|level_slot| self.levels[level_slot].to_book_level())
     }
 
+    /// Returns the open quantity at each price, both displayed and hidden, best price first.
+    pub fn open_by_price(&self) -> impl Iterator<Item = (Price, u64)> + '_ {
+        self.level_slots().map(|slot| &self.levels[slot]).map(|level| (level.price, level.open + level.hidden))
+    }
+
     /// Returns the available quantities in matching order: at each price, first the displayed and then the hidden
     /// quantities. Each item includes the number of iceberg slices, and therefore of trades, that the quantity is split
     /// into.
@@ -249,7 +257,11 @@ impl BookSide {
         self.level_slots().flat_map(move |level_slot| {
             let queue =
                 || self.levels[level_slot].queue.iter(&orders.of_level).map(|slot| (slot, &orders.entries[slot].order));
-            let hidden = (self.hidden > 0).then(queue).into_iter().flatten().filter(|(_, it)| it.hidden > Quantity(0));
+            let hidden = (self.levels[level_slot].hidden > 0)
+                .then(queue)
+                .into_iter()
+                .flatten()
+                .filter(|(_, it)| it.hidden > Quantity(0));
             let slices = |order: &Order| u32::try_from(order.hidden.0.div_ceil(order.display.0)).unwrap_or(u32::MAX);
             let hidden = hidden.map(move |(slot, order)| (slot, order.hidden, slices(order)));
             queue().map(|(slot, order)| (slot, order.shown(), 1)).chain(hidden)
@@ -265,12 +277,12 @@ impl BookSide {
 impl BookSide {
     /// Checks that the levels and their totals match the orders, and that each queue is in priority order.
     pub fn check(&self, orders: &Orders) -> Result<(), String> {
-        let (mut open, mut count) = (u128::from(self.hidden), 0);
+        let (mut open, mut count) = (0, 0);
         for (&price, &level_slot) in &self.by_price {
             let level = self.levels.get(level_slot).filter(|_| self.find_level(price) == Some(level_slot));
             let level = level.ok_or_else(|| format!("price {price} has no level"))?;
             self.check_level(level_slot, level, orders)?;
-            open += u128::from(level.open);
+            open += u128::from(level.open) + u128::from(level.hidden);
             count += level.queue.len();
         }
         if (open, count, self.levels.len()) != (u128::from(self.open), self.orders, self.by_price.len()) {
@@ -285,6 +297,7 @@ impl BookSide {
 
     fn check_level(&self, level_slot: Slot, level: &Level, orders: &Orders) -> Result<(), String> {
         let (mut open, mut count, mut last) = (0_u128, 0, None);
+        let mut hidden = 0_u128;
         for slot in level.queue.iter(&orders.of_level) {
             let entry = &orders.entries[slot];
             let order = &entry.order;
@@ -296,9 +309,10 @@ impl BookSide {
             }
             last = Some(order.priority);
             open += u128::from(order.shown().0);
+            hidden += u128::from(order.hidden.0);
             count += 1;
         }
-        if (open, count) != (u128::from(level.open), level.queue.len()) || count == 0 {
+        if (open, hidden, count) != (level.open.into(), level.hidden.into(), level.queue.len()) || count == 0 {
             return Err(format!("price {}: totals do not match the orders", level.price));
         }
         Ok(())

@@ -34,10 +34,8 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let (market, mut taker) = self.admit(id, new, &OrderTerms::default())?;
         let entry = &self.markets[market];
-        if taker.order.time_in_force == TimeInForce::FillOrKill
-            && !self.can_fill(entry, &taker.order, purchase.is_some())
-        {
-            return Err(self.explain_bands(Rejection::NotFillable, &entry.market));
+        if taker.order.time_in_force == TimeInForce::FillOrKill {
+            self.check_fillable(entry, &taker.order, purchase.is_some())?;
         }
         self.accept(id, new, &mut taker, effects);
         if let Some(purchase) = purchase {
@@ -63,9 +61,8 @@ impl Ledger {
         let entry = &self.markets[market];
         check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)))?;
         check_display(self, &taker.order, &entry.market)?;
-        let is_now = taker.order.time_in_force == TimeInForce::FillOrKill && !terms.has_stop();
-        if is_now && !self.can_fill(entry, &taker.order, false) {
-            return Err(self.explain_bands(Rejection::NotFillable, &entry.market));
+        if taker.order.time_in_force == TimeInForce::FillOrKill && !terms.has_stop() {
+            self.check_fillable(entry, &taker.order, false)?;
         }
         self.accept(id, &new, &mut taker, effects);
         let Order { id: order, account, market: market_id, .. } = taker.order;

@@ -5,10 +5,12 @@ use std::collections::BTreeMap;
 
 use super::markets::MarketEntry;
 use super::matching::{MATCHES_MAX, fill_quantity};
+use super::search::Search;
 use super::settle::terms;
 use super::unit_fees::FeeFunds;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
+use crate::rejection::Rejection;
 use crate::types::{AccountId, Quantity, SelfTradePrevention};
 
 /// The number of inventory lots that one trade can split in two: one lot for each side of the trade, and one lot that
@@ -16,18 +18,33 @@ use crate::types::{AccountId, Quantity, SelfTradePrevention};
 const SPLIT_LOTS_PER_TRADE: u32 = 3;
 
 impl Ledger {
+    /// Rejects an order that would not be filled.
+    pub(super) fn check_fillable(
+        &self,
+        market: &MarketEntry,
+        order: &Order,
+        buys_purchase: bool,
+    ) -> Result<(), Rejection> {
+        let mut search = self.begin_search();
+        if self.can_fill(market, order, buys_purchase, &mut search) {
+            return Ok(());
+        }
+        self.charge_search(&search)?;
+        Err(self.explain_bands(Rejection::NotFillable, &market.market))
+    }
+
     /// Simulates matching and returns whether the order would be filled. Reaching an order of the same trader fails
     /// the check, unless self-trade prevention would cancel only the resting order.
-    pub(super) fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool) -> bool {
+    fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool, search: &mut Search) -> bool {
         let others = market.book.side(order.side.opposite());
         // Check the totals of the price levels first, because there are far fewer levels than orders. Each level has at
         // least one order, so matching cannot reach more levels than the match limit allows orders.
-        let mut missing = order.open.0.saturating_sub(others.hidden());
-        for level in others.levels().take_while(|level| order.accepts(level.price)).take(MATCHES_MAX as usize) {
-            if missing == 0 {
+        let mut missing = order.open.0;
+        for (price, open) in others.open_by_price().take(MATCHES_MAX as usize) {
+            if missing == 0 || !order.accepts(price) || !search.step() {
                 break;
             }
-            missing = missing.saturating_sub(level.quantity.0);
+            missing = missing.saturating_sub(open);
         }
         if missing > 0 {
             return false;
@@ -42,7 +59,7 @@ impl Ledger {
         let mut match_steps = own.filter(|_| tracked).map_or(0, |balance| self.production.lots.count(balance));
         let may_be_receipts = buys_purchase || self.production.purchases.has_links();
         let mut gains: BTreeMap<AccountId, i128> = BTreeMap::new();
-        for (slot, offered, slices) in others.offers(&self.orders) {
+        for (slot, offered, slices) in others.offers(&self.orders).take_while(|_| search.step()) {
             let entry = &self.orders.entries[slot];
             let lots =
                 if tracked { SPLIT_LOTS_PER_TRADE + self.production.lots.count(entry.reservation_slot) } else { 0 };

@@ -44,6 +44,7 @@ impl Ledger {
         effects: &mut Effects,
     ) -> Result<(), Rejection> {
         self.known_account(assign.account)?;
+        self.indications.clear();
         self.terms.groups.remove(&assign.account);
         self.terms.groups.extend(assign.group.map(|group| (assign.account, group)));
         self.store_term(TermsKey::GroupOf(assign.account), assign.group);

@@ -60,7 +60,7 @@ impl Ledger {
         entry.order.hidden.0 -= hidden.0;
         let side = self.markets[market].book.side_mut(entry.order.side);
         side.reduce(entry.level, Quantity(by.0 - hidden.0));
-        side.reduce_hidden(hidden);
+        side.reduce_hidden(entry.level, hidden);
         hidden > Quantity(0)
     }
 }

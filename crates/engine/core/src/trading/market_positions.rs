@@ -222,7 +222,8 @@ impl Ledger {
         if !self.has(Rule::Positions) {
             return None;
         }
-        let of_balances = || self.balances(account).flat_map(|balance| self.markets_of_base(balance.asset)).collect();
+        let of_balances =
+            || self.balances(account).flat_map(|balance| self.markets_of(balance.asset)).map(|it| it.id).collect();
         let mut markets = market.map_or_else(of_balances, |market| vec![market]);
         markets.sort_unstable();
         let positions = markets.into_iter().filter_map(|market| self.market_positions.entries.find((account, market)));

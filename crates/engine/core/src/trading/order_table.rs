@@ -31,6 +31,7 @@ pub struct OrderTable {
 struct OrderFacts {
     market: MarketId,
     side: Side,
+    reservation_slot: Slot,
     received_asset: AssetId,
     receives: i128,
 }
@@ -39,6 +40,7 @@ struct OrderFacts {
 struct Summary {
     orders: BTreeMap<Slot, OrderFacts>,
     by_market: BTreeSet<(Side, MarketId, Slot)>,
+    by_reservation: BTreeSet<(Slot, Slot)>,
     receives: BTreeMap<(AssetId, Side), i128>,
     /// The slots that may have changed since the last use.
     outdated: Vec<Slot>,
@@ -48,11 +50,13 @@ impl Summary {
     fn replace(&mut self, slot: Slot, new: Option<OrderFacts>) {
         if let Some(old) = self.orders.remove(&slot) {
             self.by_market.remove(&(old.side, old.market, slot));
+            self.by_reservation.remove(&(old.reservation_slot, slot));
             *self.receives.entry((old.received_asset, old.side)).or_default() -= old.receives;
         }
         if let Some(new) = new {
             self.orders.insert(slot, new);
             self.by_market.insert((new.side, new.market, slot));
+            self.by_reservation.insert((new.reservation_slot, slot));
             *self.receives.entry((new.received_asset, new.side)).or_default() += new.receives;
         }
     }
@@ -171,15 +175,25 @@ impl Ledger {
         })
     }
 
+    /// Returns the slots of an account's orders that reserve from a balance, in no particular order.
+    pub(crate) fn orders_reserving(&self, owner: Slot, balance: Slot) -> Vec<Slot> {
+        let listed = |summary: &Summary| {
+            summary.by_reservation.range((balance, 0)..=(balance, Slot::MAX)).map(|(_, slot)| *slot).collect()
+        };
+        let reserves = |slot: &Slot| self.orders.entries[*slot].reservation_slot == balance;
+        self.read_summary(owner, listed).unwrap_or_else(|| self.order_slots(owner).filter(reserves).collect())
+    }
+
     fn order_slots(&self, owner: Slot) -> impl Iterator<Item = Slot> {
         self.accounts[owner].orders.iter(&self.orders.of_owner)
     }
 
-    fn facts_of(&self, OrderEntry { order, .. }: &OrderEntry) -> OrderFacts {
+    fn facts_of(&self, OrderEntry { order, reservation_slot, .. }: &OrderEntry) -> OrderFacts {
         let market = self.markets.find(order.market).expect("markets are never removed");
         OrderFacts {
             market: order.market,
             side: order.side,
+            reservation_slot: *reservation_slot,
             received_asset: market.received_asset(order.side),
             receives: market.receives(order, None, order.open),
         }

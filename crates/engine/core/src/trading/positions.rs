@@ -484,11 +484,6 @@ impl Ledger {
         slot
     }
 
-    pub(super) fn markets_of_base(&self, asset: AssetId) -> impl Iterator<Item = MarketId> {
-        let traded = self.assets.slot(asset).and_then(|slot| self.positions.assets.get(slot as usize));
-        traded.into_iter().flat_map(|traded| &traded.markets).map(|slot| self.markets[*slot].market.id)
-    }
-
     fn whole_unit(&self, asset: Slot) -> u64 {
         10_u64.pow(self.assets[asset].scale.into())
     }

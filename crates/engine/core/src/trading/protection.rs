@@ -70,17 +70,20 @@ impl Ledger {
         let Some(rate) = terms.protection else { return Ok(new.clone()) };
         self.active_account(new.account)?;
         let market = &self.markets[self.open_market(new.market)?];
-        let best = self.best_price_of_others(market, new);
+        let best = self.best_price_of_others(market, new)?;
         let start = market.starting_price(new.side, terms, best).ok_or(Rejection::NoMarketPrice)?;
         Ok(NewOrder { pricing: Pricing::MarketToPrice(market.protected_price(new.side, start, rate)), ..new.clone() })
     }
 
     /// Returns the best price among the opposite orders that a new order can reach and may trade with.
-    fn best_price_of_others(&self, market: &MarketEntry, new: &NewOrder) -> Option<Price> {
+    fn best_price_of_others(&self, market: &MarketEntry, new: &NewOrder) -> Result<Option<Price>, Rejection> {
         let trader = self.trader_of(new.account);
         let reachable = market.book.side(new.side.opposite()).slots(&self.orders).take(MATCHES_MAX as usize);
-        let mut orders = reachable.map(|slot| &self.orders.entries[slot].order);
-        orders.find(|order| self.trader(order) != trader)?.limit()
+        let mut search = self.begin_search();
+        let mut orders = reachable.take_while(|_| search.step()).map(|slot| &self.orders.entries[slot].order);
+        let best = orders.find(|order| self.trader(order) != trader).and_then(Order::limit);
+        self.charge_search(&search)?;
+        Ok(best)
     }
 
     /// Returns the worst price of an open order that starts to execute at a price, if the order is protected.

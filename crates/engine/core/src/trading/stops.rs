@@ -24,6 +24,7 @@ use crate::command::OrderTerms;
 use crate::event::{Effects, EventBody, OrderTriggered, StopAmended};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
+use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -415,8 +416,12 @@ impl Ledger {
             self.end_order(&mut taker, CancelReason::OutOfRange, effects);
         } else if self.bids_exceed_position(entry, if stop.leg.is_some() { &taker.order } else { &waited }) {
             self.end_order(&mut taker, CancelReason::PositionLimit, effects);
-        } else if taker.order.time_in_force == TimeInForce::FillOrKill && !self.can_fill(entry, &taker.order, false) {
-            self.end_order(&mut taker, CancelReason::NotFilled, effects);
+        } else if taker.order.time_in_force == TimeInForce::FillOrKill
+            && let Err(rejection) = self.check_fillable(entry, &taker.order, false)
+        {
+            let reason =
+                if rejection == Rejection::SearchLimit { CancelReason::MatchLimit } else { CancelReason::NotFilled };
+            self.end_order(&mut taker, reason, effects);
         } else {
             self.match_incoming(market, &mut taker, effects);
         }

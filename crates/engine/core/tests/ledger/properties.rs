@@ -57,7 +57,7 @@ fn invariants_hold_after_every_command() {
     total.demand(scaled(100), interesting_in_production().iter().map(String::as_str));
     total.demand(scaled(100), interesting_in_accounting().iter().map(String::as_str));
     // The rejections that these sequences are not expected to produce. A reused id produces an outcome but no record.
-    // Short sequences do not reach the limits on orders, lots, depth, plans, tiers, timers or reports, and rarely
+    // Short sequences do not reach the limits on orders, lots, depth, plans, tiers, timers, reports or searches, and rarely
     // combine items of two currencies. These sequences have no access control and no archive; see access.rs,
     // holds.rs and archive.rs.
     let never = [
@@ -82,6 +82,7 @@ fn invariants_hold_after_every_command() {
         Rejection::SessionTimersAboveMax,
         Rejection::ReportsAboveMax,
         Rejection::GatewaySessionsAboveMax,
+        Rejection::SearchLimit,
         Rejection::HistoryArchived,
     ];
     let reasons = Rejection::ALL.iter().filter(|reason| !never.contains(reason));

@@ -103,6 +103,12 @@ impl BookProjection {
         book
     }
 
+    /// Returns the number of resting orders.
+    #[must_use]
+    pub fn order_count(&self) -> usize {
+        self.orders.len()
+    }
+
     /// Returns the orders of one side in matching priority.
     #[must_use]
     pub fn queue(&self, side: Side) -> Vec<(OrderId, RestingOrder)> {

@@ -12,11 +12,13 @@ use super::throttle::UpdateThrottle;
 use super::{MarketData, no_market};
 use crate::auth::authorized::Authorized;
 use crate::errors::ApiError;
+use crate::filter::Subject;
 use crate::history::{Creation, HistoryReader, ReadFault};
 use crate::limits::PAGE_SIZE_MAX;
 use crate::query::PageQuery;
 use crate::stream::{ResponseStream, Resume};
 use counterfoil_core::Ledger;
+use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{Day, MarketId, Sequence, Timestamp};
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
@@ -150,8 +152,23 @@ impl MarketData {
                     resume.set(Sequence(response.through_sequence).plus(1));
                     return Ok(Some((response, (data, throttle, feed, resume))));
                 }
+                if is_whole {
+                    data.wait_for_trade(feed.market, last).await?;
+                }
             }
         });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
+    }
+
+    /// Waits until a trade of the market is made or cancelled after event `last`.
+    async fn wait_for_trade(&self, market: MarketId, last: Sequence) -> Result<(), ApiError> {
+        let is_trade = |body: &EventBody| match body {
+            EventBody::Trade(trade) => trade.market == market,
+            EventBody::TradeCancelled(it) => it.trade.terms.market == market,
+            _ => false,
+        };
+        let mut feed = self.feeds.open(last.plus(1)).about(vec![Subject::Market(market)]);
+        while !feed.next().await?.iter().any(|record| record.view().bodies().any(is_trade)) {}
+        Ok(())
     }
 }

@@ -12,6 +12,7 @@ mod hours;
 pub mod lru;
 mod minutes;
 pub mod revisions;
+mod shared_books;
 mod shared_updates;
 mod statistics;
 mod streams;
@@ -25,6 +26,7 @@ use std::sync::Arc;
 
 use tonic::{Request, Response, Status};
 
+use self::shared_books::SharedBooks;
 use self::shared_updates::SharedUpdates;
 use self::statistics::Caches;
 use crate::ancestry::Ancestry;
@@ -55,6 +57,7 @@ pub struct MarketData {
     ancestry: Ancestry,
     freshness: Freshness,
     caches: Caches,
+    books: SharedBooks,
     updates: SharedUpdates<StateRead<pb::MarketStatistics>>,
     config: Arc<ServerConfig>,
 }
@@ -73,6 +76,7 @@ impl MarketData {
         Self {
             reads,
             history,
+            books: SharedBooks::new(feeds.clone()),
             feeds,
             updates: SharedUpdates::default(),
             ancestry,

@@ -74,7 +74,7 @@ impl LiveStatistics {
     fn with_auction(ledger: &Ledger, id: MarketId) -> Option<Self> {
         let market = ledger.market(id)?;
         let mut live = Self::of(ledger, market);
-        let clearing = if market.phase == Phase::Auction { ledger.indication(id) } else { None };
+        let clearing = if market.phase == Phase::Auction { ledger.cached_indication(id) } else { None };
         live.statistics.auction = clearing.map(|clearing| pb::IndicativeAuction {
             price: clearing.price.0,
             quantity: clearing.quantity.0,

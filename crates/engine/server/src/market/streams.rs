@@ -7,10 +7,10 @@ use futures::Stream;
 use tonic::Status;
 
 use super::book::{BookChange, BookProjection, OrderChange, RestingOrder};
+use super::shared_books::BookChanges;
 use super::{MarketData, level, no_market};
 use crate::auth::authorized::Authorized;
 use crate::errors::ApiError;
-use crate::feed::Feed;
 use crate::filter::Subject;
 use crate::limits::{SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
 use crate::position::StreamStart;
@@ -35,39 +35,19 @@ struct SnapshotChunk {
     left: Range<u32>,
 }
 
-/// The live book at one sequence.
-struct Snapshot {
-    bids: Vec<(OrderId, RestingOrder)>,
-    asks: Vec<(OrderId, RestingOrder)>,
+/// The orders or levels of the live book at one sequence.
+struct Snapshot<T> {
+    bids: Vec<T>,
+    asks: Vec<T>,
     last_price: Option<Price>,
     phase: i32,
     position: pb::Position,
 }
 
-/// A book that is updated from the journal.
+/// The changes that follow a snapshot.
 struct BookFeed {
-    feed: Feed,
-    book: BookProjection,
-    ready: VecDeque<BookChange>,
-    /// The sequence of the last snapshot or change sent.
-    previous: Sequence,
+    changes: BookChanges,
     resume: Resume,
-}
-
-impl BookFeed {
-    /// Returns the next change and the sequence of the previous one.
-    async fn next(&mut self) -> Result<(BookChange, Sequence), ApiError> {
-        loop {
-            if let Some(change) = self.ready.pop_front() {
-                let previous = std::mem::replace(&mut self.previous, change.sequence);
-                self.resume.set(change.sequence.plus(1));
-                return Ok((change, previous));
-            }
-            for record in self.feed.next().await? {
-                self.ready.extend(self.book.take(record.view()));
-            }
-        }
-    }
 }
 
 /// Reads a market's orders: all of them if there are few, or otherwise those in the next range of slots, so that the
@@ -100,7 +80,11 @@ impl MarketData {
     ///
     /// A large book is read in several steps and can change between them. Each order is captured as of the step that
     /// read it. Replaying the records since the first step brings all orders to the same sequence.
-    async fn follow(&self, market: MarketId) -> Result<(Snapshot, BookFeed), ApiError> {
+    async fn follow<T: Send + 'static>(
+        &self,
+        market: MarketId,
+        list: fn(&BookProjection, Side) -> Vec<T>,
+    ) -> Result<(Snapshot<T>, BookFeed), ApiError> {
         let mut orders = Vec::new();
         let mut left = None;
         let mut first: Option<Sequence> = None;
@@ -127,18 +111,17 @@ impl MarketData {
                 phase = change.phase.map_or(phase, |phase| i32::from(phase.number()));
             }
         }
-        let feed = feed.about(vec![Subject::Market(market)]);
         let next = feed.position();
         let sequence = Sequence(next.0 - 1);
         let position = pb::Position { sequence: sequence.0, ..last.position };
         let sorted = move |_: &_| {
-            let (bids, asks) = (book.queue(Side::Buy), book.queue(Side::Sell));
+            let (bids, asks) = (list(&book, Side::Buy), list(&book, Side::Sell));
             Ok((Snapshot { bids, asks, last_price, phase, position }, book))
         };
         let (snapshot, book) = self.history.read(sorted).await?;
         let resume = Resume::default();
         resume.set(next);
-        Ok((snapshot, BookFeed { feed, book, ready: VecDeque::new(), previous: sequence, resume }))
+        Ok((snapshot, BookFeed { changes: self.books.follow(market, book, sequence), resume }))
     }
 
     pub(super) async fn book_stream(
@@ -147,9 +130,8 @@ impl MarketData {
     ) -> Result<ResponseStream<pb::StreamBookResponse>, ApiError> {
         use pb::stream_book_response::Update;
         let market = request::market_id(call.req.market_id, "market_id")?;
-        let (snapshot, feed) = self.follow(market).await?;
-        let levels = |side| feed.book.levels(side).map(level).collect();
-        let first = in_parts(levels(Side::Buy), levels(Side::Sell), |bids, asks, continues| {
+        let (snapshot, feed) = self.follow(market, |book, side| book.levels(side).map(level).collect()).await?;
+        let first = in_parts(snapshot.bids, snapshot.asks, |bids, asks, continues| {
             Update::Snapshot(pb::GetBookResponse {
                 bids,
                 asks,
@@ -159,9 +141,8 @@ impl MarketData {
                 continues,
             })
         });
-        let change = |change: BookChange, previous| book_change(&change, previous);
         let resume = feed.resume.clone();
-        let responses = responses(updates(first, feed, change), |it| pb::StreamBookResponse { update: Some(it) });
+        let responses = responses(updates(first, feed, book_change), |it| pb::StreamBookResponse { update: Some(it) });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
@@ -171,15 +152,15 @@ impl MarketData {
     ) -> Result<ResponseStream<pb::StreamOrderBookResponse>, ApiError> {
         use pb::stream_order_book_response::Update;
         let market = request::market_id(call.req.market_id, "market_id")?;
-        let (snapshot, feed) = self.follow(market).await?;
+        let (snapshot, feed) = self.follow(market, BookProjection::queue).await?;
         let orders = |orders: &[(OrderId, RestingOrder)]| orders.iter().map(|(id, it)| book_order(*id, it)).collect();
         let first = in_parts(orders(&snapshot.bids), orders(&snapshot.asks), |bids, asks, continues| {
             let position = Some(snapshot.position);
             Update::Snapshot(pb::GetOrderBookResponse { bids, asks, position, continues })
         });
-        let change = |change: BookChange, previous| order_book_change(&change, previous);
         let resume = feed.resume.clone();
-        let responses = responses(updates(first, feed, change), |it| pb::StreamOrderBookResponse { update: Some(it) });
+        let responses =
+            responses(updates(first, feed, order_book_change), |it| pb::StreamOrderBookResponse { update: Some(it) });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
@@ -242,14 +223,17 @@ fn trades_response(updates: Vec<TradeUpdate>, through: Sequence, timeline: Strin
 fn updates<U: Send + 'static>(
     first: Vec<U>,
     feed: BookFeed,
-    change: impl Fn(BookChange, Sequence) -> Vec<U> + Send + 'static,
+    change: impl Fn(&BookChange, Sequence) -> Vec<U> + Send + 'static,
 ) -> impl Stream<Item = Result<U, ApiError>> + Send + 'static {
     let parts = VecDeque::from(first);
     futures::stream::unfold((parts, Some(feed), change), async |(mut parts, feed, change)| {
         let mut feed = feed?;
         while parts.is_empty() {
-            match feed.next().await {
-                Ok((changed, previous)) => parts.extend(change(changed, previous)),
+            match feed.changes.next().await {
+                Ok((changed, previous)) => {
+                    feed.resume.set(changed.sequence.plus(1));
+                    parts.extend(change(&changed, previous));
+                }
                 Err(api_error) => return Some((Err(api_error), (parts, None, change))),
             }
         }

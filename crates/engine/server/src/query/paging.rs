@@ -212,16 +212,19 @@ impl PageQuery {
 
     /// Returns a page of a list sorted by cursor. Items may have been removed since the previous page.
     pub fn pick<T>(&self, all: impl Iterator<Item = (Cursor, T)>) -> (Vec<T>, String) {
-        let is_after_cursor =
-            |at: Cursor| self.after.is_none_or(|after| if self.descending { at < after } else { at > after });
+        self.finish(self.following(all, self.after.as_ref()), None)
+    }
+
+    /// Returns a page and one more of the items that follow a key in the page's direction. `all` is sorted by key.
+    pub fn following<K: Ord, T>(&self, all: impl Iterator<Item = (K, T)>, after: Option<&K>) -> Vec<(K, T)> {
+        let follows = |at: &K| after.is_none_or(|after| if self.descending { at < after } else { at > after });
         let wanted = if self.descending { usize::MAX } else { self.size + 1 };
-        let mut listed: Vec<_> = all.filter(|(at, _)| is_after_cursor(*at)).take(wanted).collect();
+        let mut listed: Vec<_> = all.filter(|(at, _)| follows(at)).take(wanted).collect();
         if self.descending {
             listed.reverse();
         }
         listed.truncate(self.size + 1);
-        let token = self.cut(&mut listed, |(at, _)| *at);
-        (listed.into_iter().map(|(_, item)| item).collect(), token)
+        listed
     }
 
     /// Returns a filtered page of an append-only in-memory list. One read scans a bounded number of items, so the page

@@ -118,7 +118,9 @@ type TransferPage = (Vec<pb::GetTransferResponse>, String);
 
 impl TransferList<'_> {
     fn page(&self, page: &PageQuery, range: RangeInclusive<Sequence>) -> Result<TransferPage, ReadFault> {
-        let Some(tag) = TransferTag::all(self.code, self.user_data).next() else { return self.scan(page, range) };
+        let Some(tag) = TransferTag::all(self.code, self.user_data, self.source.asset).next() else {
+            return self.scan(page, range);
+        };
         let key = HistoryKey::TransfersOf(self.source.account, tag);
         page_of_parts(
             self.reading,

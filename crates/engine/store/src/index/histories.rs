@@ -67,6 +67,7 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
         let date = record.effective_date();
         if date != Day::of(record.stamp.time) {
             note(HistoryKey::TransactionsDated(date), record.sequence);
+            note(HistoryKey::TransactionsDatedIn(date.0.div_euclid(HistoryKey::BLOCK_DAYS)), record.sequence);
         }
     }
     for (sequence, body, postings) in record.events() {
@@ -128,9 +129,9 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             EventBody::TransferReversed(reversed) => note(HistoryKey::ReversalsOf(reversed.original), sequence),
             EventBody::PendingPosted(posted) => {
                 note(HistoryKey::EndOf(posted.transfer), sequence);
-                for tag in TransferTag::all(posted.code, posted.user_data) {
-                    let credits = postings.iter().filter(|posting| posting.amount.0 > 0);
-                    credits.for_each(|credit| note(HistoryKey::TransfersOf(credit.account, tag), sequence));
+                for credit in postings.iter().filter(|posting| posting.amount.0 > 0) {
+                    let tags = TransferTag::all(posted.code, posted.user_data, Some(credit.asset));
+                    tags.for_each(|tag| note(HistoryKey::TransfersOf(credit.account, tag), sequence));
                 }
             }
             EventBody::PendingVoided(ended) | EventBody::PendingExpired(ended) => {
@@ -180,7 +181,7 @@ fn own_audit_trail(body: &EventBody, by: PrincipalId) -> Option<HistoryKey> {
 fn for_each_compound_key(body: &EventBody, postings: &[Posting], mut note: impl FnMut(HistoryKey)) {
     match body {
         EventBody::Transferred(it) => {
-            for tag in TransferTag::all(it.transfer.code, it.transfer.user_data) {
+            for tag in TransferTag::all(it.transfer.code, it.transfer.user_data, Some(it.transfer.asset)) {
                 postings.iter().for_each(|posting| note(HistoryKey::TransfersOf(posting.account, tag)));
             }
         }

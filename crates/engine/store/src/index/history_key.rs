@@ -83,4 +83,11 @@ pub enum HistoryKey {
     Transactions,
     /// The part of [`Self::Transactions`] that has this effective date, but was recorded on another day.
     TransactionsDated(Day),
+    /// The union of [`Self::TransactionsDated`] over the block of days with this number.
+    TransactionsDatedIn(i32),
+}
+
+impl HistoryKey {
+    /// The number of days in a block. Block 0 starts on day 0.
+    pub const BLOCK_DAYS: i32 = 32;
 }

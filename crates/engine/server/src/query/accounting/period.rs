@@ -16,8 +16,8 @@ use counterfoil_proto::convert::accounting::date;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_store::index::HistoryKey;
 
-/// The longest period whose days are each looked up in the index.
-const KEYED_DAYS_MAX: usize = 31;
+/// The longest period whose dates are looked up in the index: about 11 years.
+const KEYED_DAYS_MAX: i32 = 128 * HistoryKey::BLOCK_DAYS;
 /// The number of events that are read before their transactions are visited.
 const WINDOW_EVENTS: u64 = 1_024;
 /// The maximum size of a journal read.
@@ -54,10 +54,20 @@ impl Period {
     }
 
     /// Returns the keys of the transactions that are dated in this period, or none if the period is too long.
-    fn day_keys(self) -> impl Iterator<Item = HistoryKey> {
-        let days = self.from.zip(self.through).map(|(from, through)| from.0..=through.0);
-        let few = days.filter(|days| days.clone().nth(KEYED_DAYS_MAX).is_none());
-        few.into_iter().flatten().map(|day| HistoryKey::TransactionsDated(Day(day)))
+    fn day_keys(self) -> Vec<HistoryKey> {
+        let mut keys = Vec::new();
+        let bounds = self.from.zip(self.through).filter(|(from, through)| through.0 - from.0 < KEYED_DAYS_MAX);
+        let Some((Day(mut day), Day(last))) = bounds else { return keys };
+        while day <= last {
+            if day % HistoryKey::BLOCK_DAYS == 0 && day + HistoryKey::BLOCK_DAYS <= last + 1 {
+                keys.push(HistoryKey::TransactionsDatedIn(day / HistoryKey::BLOCK_DAYS));
+                day += HistoryKey::BLOCK_DAYS;
+            } else {
+                keys.push(HistoryKey::TransactionsDated(Day(day)));
+                day += 1;
+            }
+        }
+        keys
     }
 
     /// Like [`walk`], for the records up to `last` that can be a transaction or a capture of this period. Adds the
@@ -197,9 +207,10 @@ mod tests {
                 dates.insert(sequence, events.record(sequence)?.view().effective_date());
             }
             assert!(!dates.is_empty());
-            let boundaries = [0, last.0 / 2, u64::MAX].map(Sequence).repeat(10);
-            for (descending, indexed_after) in [false, true].into_iter().cycle().zip(boundaries) {
-                let days = [random_day(&mut rng), random_day(&mut rng)];
+            let boundaries = [0, last.0 / 2, u64::MAX].map(Sequence).repeat(20);
+            let shapes = [(false, [0, 0]), (true, [0, 0]), (false, [-70, 0]), (true, [0, 70])];
+            for ((descending, margins), indexed_after) in shapes.into_iter().cycle().zip(boundaries) {
+                let days = margins.map(|margin| Day(random_day(&mut rng).0 + margin));
                 let period = Period { from: days.into_iter().min(), through: days.into_iter().max() };
                 let is_inside = |sequence: &Sequence| period.contains(dates[sequence]);
                 let mut found = walked(reading, period, descending, indexed_after, last)?;

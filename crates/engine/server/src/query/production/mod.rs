@@ -4,6 +4,7 @@
 mod components;
 mod composition;
 mod costs;
+mod lot_pages;
 mod makers;
 mod mrp_request;
 mod plans;

@@ -5,6 +5,7 @@
 
 use std::sync::{Arc, Mutex};
 
+use super::lot_pages::LotPage;
 use super::trace::{FoundLot, Trace, plant_ids};
 use super::{known_item, known_plant};
 use crate::errors::ApiError;
@@ -12,7 +13,6 @@ use crate::history::{HistoryReader, ReadFault};
 use crate::limits::{CACHED_REPORT_BYTES_MAX, PAGE_SIZE_DEFAULT, PAGE_SIZE_MAX, TRACE_MOVES_MAX};
 use crate::query::Queries;
 use crate::query::accounting::{Bookmark, ReportPage};
-use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{AccountId, AssetId, Code, Day, Sequence, WorkOrderId};
 use counterfoil_machine as machine;
@@ -132,12 +132,13 @@ impl Queries {
         let plant = request::plant_id(req.plant_id)?;
         let by = Day(req.by_day);
         let filters = [u64::from(req.plant_id), u64::from(req.by_day.cast_unsigned())];
-        let page = PageQuery::of(req.page.as_ref(), "expiring_lots", &filters)?;
+        let page = LotPage::of(req.page.as_ref(), "expiring_lots", &filters)?;
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
-            let found = ledger.expiring_lots(plant, by).zip(0..);
-            let (found, token) = page.pick(found.map(|(found, offset)| (Cursor { key: 0, offset }, found)));
-            Ok((found.into_iter().map(|(lot, terms)| lots::stocked(lot, &terms)).collect(), token))
+            let rank = |location, asset| ledger.stock_rank(plant, location, asset);
+            let (found, token) = page.pick(ledger.expiring_lots(plant, by), rank)?;
+            let stocked = found.into_iter().map(|lot| lots::stocked(lot, &ledger.lot_terms(lot.asset, lot.number)));
+            Ok((stocked.collect(), token))
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (lots, next_page_token) = state_read.value?;

@@ -1,5 +1,6 @@
 //! Stock by item, location and lot.
 
+use super::lot_pages::LotPage;
 use super::{known_item, known_plant, too_large};
 use crate::errors::ApiError;
 use crate::query::Queries;
@@ -83,15 +84,18 @@ impl Queries {
         };
         let lot_digest = lot.map_or(0, |lot| counterfoil_core::digest::hash64(lot.as_str().as_bytes()));
         let filters = [u64::from(asset.0), account.map_or(0, |account| account.0), lot_digest];
-        let page = PageQuery::of(req.page.as_ref(), "lots", &filters)?;
+        let page = req.page;
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_item(ledger, asset)?;
             if let Some(account) = account.filter(|account| ledger.account(*account).is_none()) {
                 return Err(crate::query::reference::no_account(account));
             }
             let (lots, token) = match (account, lot) {
-                (Some(account), _) => page.pick(by_age(ledger.lots(account, asset))),
+                (Some(account), _) => {
+                    LotPage::of(page.as_ref(), "lots", &filters)?.pick(ledger.lots(account, asset), |_, _| Some(()))?
+                }
                 (None, Some(lot)) => {
+                    let page = PageQuery::of(page.as_ref(), "lots", &filters)?;
                     page.pick(ledger.lot_holders(asset, lot).map(|held| (Cursor::at(held.account.0), held)))
                 }
                 (None, None) => (Vec::new(), String::new()),
@@ -104,16 +108,6 @@ impl Queries {
         let (lots, next_page_token, terms) = state_read.value?;
         Ok(pb::ListLotsResponse { lots, next_page_token, position: Some(state_read.position), terms })
     }
-}
-
-/// Assigns cursors to the lots of one balance: by age, and then in stored order.
-fn by_age<'a>(lots: impl Iterator<Item = &'a Lot>) -> impl Iterator<Item = (Cursor, &'a Lot)> {
-    let mut last = Cursor::at(0);
-    lots.map(move |lot| {
-        let key = lot.since.0;
-        last = Cursor { key, offset: if key == last.key { last.offset + 1 } else { 0 } };
-        (last, lot)
-    })
 }
 
 /// Computes stock levels for a set of locations.

@@ -1,0 +1,95 @@
+//! Limits the searches of a book that lead to no trade.
+//!
+//! Matching removes the orders that it reads. A failed fill-or-kill check, or a search past a trader's own orders, removes
+//! nothing, so each order of a proposal could read the whole book again. These searches share one budget per proposal.
+
+use std::cell::Cell;
+
+use crate::ledger::Ledger;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+
+/// The number of orders and price levels that the searches of one proposal may read.
+const PROPOSAL_STEPS_MAX: u64 = 1 << 20;
+/// The number that each further search may read, so that ordinary orders are never affected.
+const SHORT_STEPS_MAX: u64 = 128;
+
+/// The steps that the current proposal's searches have taken. They are not part of the state.
+#[derive(Debug, Default)]
+pub(crate) struct SearchBudget(Cell<u64>);
+
+/// A search in progress.
+pub(super) struct Search {
+    steps: u64,
+    steps_max: u64,
+}
+
+impl Search {
+    /// Counts a step, and returns whether it is allowed.
+    pub fn step(&mut self) -> bool {
+        self.steps += 1;
+        self.steps <= self.steps_max
+    }
+}
+
+impl Ledger {
+    pub(super) fn begin_search(&self) -> Search {
+        let is_spent = self.search_budget.0.get() >= PROPOSAL_STEPS_MAX && self.has(Rule::BoundedWork);
+        Search { steps: 0, steps_max: if is_spent { SHORT_STEPS_MAX } else { u64::MAX } }
+    }
+
+    /// Charges a search to the budget, and rejects it if it was cut short.
+    pub(super) fn charge_search(&self, search: &Search) -> Result<(), Rejection> {
+        self.search_budget.0.update(|steps| steps + search.steps);
+        if search.steps > search.steps_max { Err(Rejection::SearchLimit) } else { Ok(()) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::command::{Body, EnterOrder, NewOrder, OrderTerm};
+    use crate::event::{EventBody, Record};
+    use crate::fixture::{ANN, BOB, Exchange, limit};
+    use crate::types::{Quantity, Side, TimeInForce};
+
+    const BOOK: u64 = 2_048;
+
+    fn exchange(level: u32) -> Exchange {
+        let mut exchange = Exchange::new();
+        exchange.raise_to(level);
+        exchange.propose(false, vec![Body::NewOrder(limit(BOB, Side::Sell, 1, 1)); BOOK as usize]);
+        exchange
+    }
+
+    fn fill_or_kill(quantity: u64) -> Body {
+        Body::NewOrder(NewOrder { time_in_force: TimeInForce::FillOrKill, ..limit(ANN, Side::Buy, quantity, 1) })
+    }
+
+    fn rejection(record: &Record) -> Option<Rejection> {
+        if let EventBody::Rejected(rejected) = &record.events[0].body { Some(rejected.reason) } else { None }
+    }
+
+    #[test]
+    fn long_searches_end_when_the_proposal_has_spent_its_budget() {
+        for (level, last) in [(3, Rejection::NotFillable), (4, Rejection::SearchLimit)] {
+            let mut exchange = exchange(level);
+            exchange.enter(limit(ANN, Side::Sell, 1, 1));
+            let mut orders = vec![fill_or_kill(BOOK + 1); 600];
+            orders.push(fill_or_kill(100));
+            let records = exchange.propose(false, orders);
+            let results = [500, 599, 600].map(|index| rejection(&records[index]));
+            assert_eq!(results, [Some(Rejection::NotFillable), Some(last), None]);
+            exchange.accept(fill_or_kill(BOOK - 100));
+        }
+    }
+
+    #[test]
+    fn hidden_quantity_beyond_the_limit_price_causes_no_search() {
+        let mut exchange = exchange(4);
+        let iceberg = EnterOrder { order: limit(BOB, Side::Sell, 50, 9), terms: vec![OrderTerm::Display(Quantity(5))] };
+        exchange.accept(Body::EnterOrder(Box::new(iceberg)));
+        assert_eq!(exchange.expect_rejection(fill_or_kill(BOOK + 1)), Rejection::NotFillable);
+        assert_eq!(exchange.ledger.search_budget.0.get(), 1);
+    }
+}
