@@ -199,3 +199,31 @@ async fn customer_order_is_delivered_and_stock_value_changes_are_reported() {
     assert_eq!(client.list_stock_value(before).await.expect("a plant").into_inner().values, []);
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_of_expiring_lots_ends_when_the_locations_are_reordered() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    let mut client = client(node);
+    for lot in ["G-1", "G-2"] {
+        act(node, set_lot(GLUE, lot, pb::set_lot::Change::ExpiresDay(60_000))).await;
+    }
+    let page = |token: &str| {
+        let page = Some(pb::Page { size: 1, token: token.to_owned(), descending: false });
+        pb::ListExpiringLotsRequest { plant_id: PLANT, by_day: 60_000, page, consistency: None }
+    };
+    let token = client.list_expiring_lots(page("")).await.expect("a page").into_inner().next_page_token;
+    assert_eq!(client.list_expiring_lots(page(&token)).await.expect("a page").into_inner().lots.len(), 1);
+    let reordered = pb::DefinePlant {
+        plant_id: PLANT,
+        name: "WEST".to_owned(),
+        production_account_id: WORKS,
+        scrap_account_id: WORKS,
+        adjustment_account_id: WORKS,
+        location_ids: vec![YARD, SHELF],
+    };
+    act(node, Body::DefinePlant(reordered)).await;
+    let refusal = client.list_expiring_lots(page(&token)).await.expect_err("the order has changed");
+    assert!(refusal.message().contains("page.token"), "{refusal}");
+    cluster.stop().await;
+}

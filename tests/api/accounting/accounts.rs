@@ -125,3 +125,36 @@ async fn a_past_balance_has_all_legs_of_a_transaction_or_none() {
     }
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_description_between_two_pages_repeats_and_omits_no_account() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let mut client = client(&node.channel);
+    let mut ids = Vec::new();
+    for name in ["c:1", "c:2", "c:3", "c:4"] {
+        ids.push(open(node, name, &[("region", "eu")]).await);
+    }
+    let mut list_across = async |mut request: pb::ListNamedAccountsRequest, descending, change: pb::DescribeAccount| {
+        request.page = Some(pb::Page { size: 2, descending, ..Default::default() });
+        let first = client.list_named_accounts(request.clone()).await?.into_inner();
+        for &account_id in &ids {
+            node.accept(command(Body::DescribeAccount(pb::DescribeAccount { account_id, ..change.clone() }))).await;
+        }
+        request.page = Some(pb::Page { size: 10, descending, token: first.next_page_token });
+        let rest = client.list_named_accounts(request).await?.into_inner().accounts;
+        let accounts = first.accounts.into_iter().chain(rest).filter_map(|row| row.account);
+        let mut listed: Vec<u64> = accounts.map(|account| account.account_id).collect();
+        listed.sort_unstable();
+        Ok::<_, tonic::Status>(listed)
+    };
+    for (prefix, descending) in [("", false), ("", true), ("c", false), ("c", true)] {
+        let phone = pb::DescribeAccount { metadata: metadata(&[("phone", "1")]), ..Default::default() };
+        assert_eq!(list_across(accounts_with(prefix, "eu"), descending, phone).await.expect("a list"), ids);
+    }
+    let liabilities = pb::ListNamedAccountsRequest { r#type: pb::AccountType::Liability.into(), ..Default::default() };
+    let revenue = pb::DescribeAccount { r#type: pb::AccountType::Revenue.into(), ..Default::default() };
+    let refusal = list_across(liabilities, false, revenue).await.expect_err("the types have changed");
+    assert!(refusal.message().contains("start again"), "{refusal}");
+    cluster.stop().await;
+}

@@ -77,6 +77,9 @@ async fn combine(client: Client, mut calls: mpsc::Receiver<(api::Command, Reply)
             }
             call = calls.recv(), if waiting.len() < IN_FLIGHT_MAX => {
                 let Some((command, reply)) = call else { return };
+                if reply.is_closed() {
+                    continue;
+                }
                 waiting.push_back(reply);
                 // If the session has ended, its receiver reports the cause.
                 let _ = session.get_or_insert_with(|| client.session(options)).sender.send(vec![command]).await;

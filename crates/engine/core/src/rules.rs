@@ -163,8 +163,10 @@ pub(crate) enum Rule {
     ExpiredTokensRemoved,
     /// The records of commands, and reported trades, are marked for the index keys that combine two filters.
     CompoundKeys,
-    /// A proposal's searches of books have a budget, and payments need not wait for all due work.
-    BoundedWork,
+    /// An account's searches of books have a budget in each proposal.
+    BoundedSearches,
+    /// The state has the last change of an account's type.
+    TypeChangesNoted,
 }
 
 impl Rule {
@@ -214,7 +216,8 @@ impl Rule {
             | Self::LimitsForAnyOrderCount
             | Self::ExpiredTokensRemoved
             | Self::CompoundKeys
-            | Self::BoundedWork
+            | Self::BoundedSearches
+            | Self::TypeChangesNoted
             | Self::ClosedChart => 4,
         }
     }

@@ -311,7 +311,7 @@ impl Engine {
         }
         // Write the records of expirations to the journal in batches: no client waits for these records, and they may
         // not all fit in memory.
-        while self.ledger.end_due(stamp, &proposal, effects) {
+        while self.ledger.end_due(stamp, effects) {
             self.journal.append_all(effects.records());
             let full = self.index.index_guard().note(effects);
             full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));

@@ -1,8 +1,6 @@
 //! Deadlines: the expiry of orders, pending transfers and lots, and scheduled market changes.
 
 use super::Ledger;
-use super::postponement::DUE_EVENTS_MAX;
-use crate::command::Proposal;
 use crate::event::Effects;
 use crate::types::{
     AccountId, AssetId, CancelReason, Code, CommandId, LeaseId, MarketId, OrderId, Sequence, SessionId, Stamp,
@@ -62,17 +60,9 @@ impl Ledger {
 
     /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.
     /// Unfinished bulk cancellations and auctions, and reached stop orders, come first. Processes at most a few
-    /// thousand per call, and returns whether more may have to precede the proposal's commands.
-    pub fn end_due(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> bool {
-        if self.may_postpone_due_work(proposal) {
-            self.header.has_postponed_work = self.has_due_work();
-            return false;
-        }
-        let end = self.sequence().plus(DUE_EVENTS_MAX);
+    /// thousand per call, and returns whether more may be due.
+    pub fn end_due(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
         for _ in 0..DEADLINES_PER_STEP {
-            if self.sequence() >= end {
-                break;
-            }
             // Return after each record of a bulk cancellation or an uncrossing. Such a record can be large, so the
             // caller needs the chance to drain `effects`.
             if self.has_bulk_cancellation() {
@@ -109,11 +99,7 @@ impl Ledger {
             }
             self.finish_record(None, effects);
         }
-        self.has_due_work()
-    }
-
-    fn has_due_work(&self) -> bool {
-        self.next_deadline().is_some_and(|next| next <= self.header.time)
+        self.next_deadline().is_some_and(|next| next <= stamp.time)
     }
 
     /// Writes the next record of an uncrossing.

@@ -55,7 +55,7 @@ impl Ledger {
     /// - The archive's volumes are consecutive, and each horizon is the end of a volume.
     /// - Locations, lots and work orders satisfy the invariants in `production/invariants.rs`.
     /// - The deadlines match the open orders, pending transfers and transactions, lots, timers and trade reports, and
-    ///   are in the future unless the last proposal postponed them.
+    ///   are in the future.
     ///
     /// # Errors
     /// Returns the first violated invariant.
@@ -336,7 +336,7 @@ impl Ledger {
         let complete = count == Some(self.deadlines.len());
         ensure!(complete, Header, HEADER_SLOT, "deadlines do not match the orders, pending transfers and lots");
         let overdue = self.deadlines.first().filter(|deadline| deadline.at <= self.header.time);
-        ensure!(overdue.is_none() || self.header.has_postponed_work, Header, HEADER_SLOT, "{overdue:?} is overdue");
+        ensure!(overdue.is_none(), Header, HEADER_SLOT, "{overdue:?} is overdue");
         Ok(())
     }
 }

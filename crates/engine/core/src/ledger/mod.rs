@@ -15,7 +15,6 @@ mod invariants;
 mod pendings;
 pub(crate) mod persist;
 pub(crate) mod pieces;
-mod postponement;
 mod prefetch;
 mod query;
 mod record_source;
@@ -101,8 +100,6 @@ pub struct Ledger {
     pub(crate) term: Term,
     /// Whether that proposal [follows a stall](Proposal::follows_stall).
     pub(crate) follows_stall: bool,
-    /// The last event before that proposal.
-    proposal_after: Sequence,
     pub(crate) search_budget: SearchBudget,
     pub(crate) indications: Indications,
     pub(crate) deadlines: BTreeSet<Deadline>,
@@ -149,7 +146,7 @@ impl Ledger {
                 planning_changed: Sequence(0),
                 access_enabled: false,
                 closed_through: None,
-                has_postponed_work: false,
+                type_changed: None,
             },
             assets: KeyedTable::new(seed),
             asset_codes: Index::new(seed),
@@ -172,7 +169,6 @@ impl Ledger {
             is_coarse: false,
             term: Term(0),
             follows_stall: false,
-            proposal_after: Sequence(0),
             search_budget: SearchBudget::default(),
             indications: Indications::default(),
             deadlines: BTreeSet::new(),
@@ -217,7 +213,7 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         if let Some(stamp) = self.begin(stamp, proposal, effects) {
-            while self.end_due(stamp, proposal, effects) {}
+            while self.end_due(stamp, effects) {}
             self.apply_commands(stamp, proposal, fingerprints, history, effects);
         }
     }
@@ -226,7 +222,7 @@ impl Ledger {
     /// between them, which matters because a million orders may expire at once.
     ///
     /// Returns the stamp for the remaining steps, or `None` if the proposal is void. Call [`Self::end_due`] until
-    /// it returns `false`, and then [`Self::apply_commands`].
+    /// nothing is due, and then [`Self::apply_commands`].
     pub fn begin(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> Option<Stamp> {
         if let Some(ticket) = proposal.ticket {
             let last = self.header.ticket.map(|last| (last.term, last.ticket));
@@ -240,9 +236,7 @@ impl Ledger {
         self.header.time = stamp.time;
         self.term = stamp.term;
         self.follows_stall = proposal.follows_stall;
-        self.proposal_after = self.sequence();
         self.search_budget = SearchBudget::default();
-        self.header.has_postponed_work = false;
         self.touch(Table::Header, 0);
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
             self.raise_level(level, stamp, effects);
@@ -253,7 +247,7 @@ impl Ledger {
         Some(stamp)
     }
 
-    /// Applies the commands of a started proposal. Call it once [`Self::end_due`] has returned `false`.
+    /// Applies the commands of a started proposal. Call it once no more deadlines are due.
     ///
     /// # Panics
     /// Panics if there are fewer fingerprints than commands.

@@ -29,8 +29,8 @@ record! {
     optional {
         /// The last day of the closed accounting periods.
         1 => pub closed_through: Option<Day>,
-        /// Whether the last proposal left due work to the next one.
-        2 => pub has_postponed_work: bool,
+        /// The last event that changed the type of a named account, from feature level 4.
+        2 => pub type_changed: Option<Sequence>,
     }
 }
 

@@ -229,13 +229,7 @@ impl Ledger {
             let own = (terms.asset, terms.number) == (asset, number) && *terms != LotTerms::none(asset, number);
             ensure!(own, LotTerms, slot, "is empty or is indexed under the wrong lot");
             let is_over = terms.expires.is_some_and(|day| day.end() <= self.header.time);
-            let is_postponed = is_over && self.header.has_postponed_work;
-            ensure!(
-                terms.expired == is_over || is_postponed,
-                LotTerms,
-                slot,
-                "its expired flag does not match its expiry day"
-            );
+            ensure!(terms.expired == is_over, LotTerms, slot, "its expired flag does not match its expiry day");
         }
         let mut previous = None;
         for (asset, number, day) in lots.terms.expired.iter() {

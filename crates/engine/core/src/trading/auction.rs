@@ -337,9 +337,7 @@ mod tests {
         exchange.propose(false, vec![phase(Phase::Continuous), cancel(ANN), cancel(ISSUER)]);
         let (stamp, mut effects) =
             (Stamp { term: Term(1), index: LogIndex(99), time: Timestamp(0) }, Effects::default());
-        let tick = crate::command::Proposal::new(stamp.time, Vec::new());
-        exchange.ledger.begin(stamp, &tick, &mut effects);
-        assert!(exchange.ledger.end_due(stamp, &tick, &mut effects));
+        assert!(exchange.ledger.end_due(stamp, &mut effects));
         assert_eq!((effects.records().count(), exchange.ledger.next_deadline()), (0, None));
     }
 }

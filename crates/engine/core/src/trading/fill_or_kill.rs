@@ -25,7 +25,7 @@ impl Ledger {
         order: &Order,
         buys_purchase: bool,
     ) -> Result<(), Rejection> {
-        let mut search = self.begin_search();
+        let mut search = self.begin_search(order.account);
         if self.can_fill(market, order, buys_purchase, &mut search) {
             return Ok(());
         }
@@ -37,11 +37,13 @@ impl Ledger {
     /// the check, unless self-trade prevention would cancel only the resting order.
     fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool, search: &mut Search) -> bool {
         let others = market.book.side(order.side.opposite());
+        let within_bands = market.price_range();
+        let is_reachable = |price| order.accepts(price) && self.price_within(&within_bands, order, price).is_some();
         // Check the totals of the price levels first, because there are far fewer levels than orders. Each level has at
         // least one order, so matching cannot reach more levels than the match limit allows orders.
         let mut missing = order.open.0;
         for (price, open) in others.open_by_price().take(MATCHES_MAX as usize) {
-            if missing == 0 || !order.accepts(price) || !search.step() {
+            if missing == 0 || !is_reachable(price) || !search.step() {
                 break;
             }
             missing = missing.saturating_sub(open);
@@ -50,7 +52,6 @@ impl Ledger {
             return false;
         }
         let mut taker = *order;
-        let within_bands = market.price_range();
         // `match_steps` is an upper bound on what real matching counts towards the match limit: orders, inventory lots
         // and purchase receipts. If the bound is within the limit, matching cannot stop before the order is filled.
         let tracked = [market.base, market.quote].into_iter().any(|asset| self.balances.tracks_lots(asset));

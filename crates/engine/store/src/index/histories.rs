@@ -145,6 +145,9 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             }
             EventBody::AccountDescribed(it) => {
                 values(&it.description.metadata).for_each(|value| note(HistoryKey::AccountMetadata(value), sequence));
+                if has_compound_keys && sequence == record.sequence {
+                    note(HistoryKey::DescriptionsOf(it.account), sequence);
+                }
             }
             EventBody::Annotated(it) => for_each_annotation(record, it, |key| note(key, record.sequence)),
             EventBody::LotsMoved(lots) => {

@@ -79,6 +79,8 @@ pub enum HistoryKey {
     AuditTrailOf(PrincipalId),
     /// The audit entries that nodes added on behalf of the caller with this name, from feature level 4.
     AuditEntriesOf(TextDigest),
+    /// The events that described an account after its creation, from feature level 4.
+    DescriptionsOf(AccountId),
     /// The first event of each command that created or changed a transaction, from feature level 4.
     Transactions,
     /// The part of [`Self::Transactions`] that has this effective date, but was recorded on another day.

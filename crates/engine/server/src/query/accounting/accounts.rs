@@ -3,7 +3,7 @@
 //! Every page has the balances as of the first page's sequence, so that the pages add up.
 //!
 //! Lists in name order come from the state. A search by metadata uses the index, which gets an entry for each metadata
-//! value whenever an account's description is set. Entries from the account's earlier descriptions are ignored.
+//! value whenever an account's description is set. Only the description that was current at the first page counts.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,18 +21,27 @@ use crate::query::paging::{Cursor, PageQuery, pin, unpin};
 use crate::query::readable::{NamedAccounts, ReadableAccounts};
 use crate::query::walk::walk;
 use counterfoil_core::Ledger;
+use counterfoil_core::command::AccountDescription;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, AccountName, AccountType, Sequence};
 use counterfoil_proto::convert::accounting::name_prefix;
 use counterfoil_proto::convert::request::{self, Consistency};
-use counterfoil_proto::convert::{Invalid, state};
+use counterfoil_proto::convert::{Invalid, Reason, state};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
 /// An account, with the cursor of an event that described it.
 type Description = (Cursor, AccountId);
+
+/// The accounts for a page of a search by metadata.
+struct SearchResult {
+    found: Vec<Description>,
+    /// Where the search stopped, if it reached the scan limit.
+    scan_end: Option<Cursor>,
+    pinned: Sequence,
+}
 
 /// A validated request.
 #[derive(Debug)]
@@ -62,23 +71,26 @@ impl Queries {
     ) -> Result<pb::ListNamedAccountsResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let query = Arc::new(AccountQuery::of(&req, caller)?);
-        let pinned = query.pinned;
+        let mut pinned = query.pinned;
         if let Some(pinned) = pinned {
             self.reads.reach(pinned).await?;
         }
         let state_read = match &query.metadata {
             None => {
-                let list =
-                    move |ledger: &Ledger| query.in_name_order(ledger).map(|page| query.note_changes(ledger, page));
+                let list = move |ledger: &Ledger| {
+                    query.in_name_order(ledger).map(|page| AccountPage::new(ledger, page, pinned))
+                };
                 self.reads.inspect(consistency, list).await?
             }
             Some(metadata) => {
                 let key = HistoryKey::AccountMetadata(metadata.value.as_str().into());
-                let (found, scan_end) = self.find_described(&query, key, consistency).await?;
+                let SearchResult { found, scan_end, pinned: searched } =
+                    self.find_described(&query, key, consistency).await?;
+                pinned = Some(searched);
                 let list = move |ledger: &Ledger| {
                     let accounts = found.into_iter().filter_map(|(at, id)| Some((at, ledger.account(id)?)));
                     let accounts = accounts.map(|(at, account)| (at, with_balances(ledger, account)));
-                    Ok(query.note_changes(ledger, query.page.fill(accounts, scan_end)))
+                    Ok(AccountPage::new(ledger, query.page.fill(accounts, scan_end), pinned))
                 };
                 self.reads.inspect(Consistency::Stale, list).await?
             }
@@ -93,44 +105,96 @@ impl Queries {
         Ok(pb::ListNamedAccountsResponse { accounts, next_page_token, position })
     }
 
-    /// Finds the accounts for a page of a search by metadata. Also returns where the search stopped, if it reached the
-    /// scan limit.
+    /// Finds the accounts for a page of a search by metadata.
     async fn find_described(
         &self,
         query: &Arc<AccountQuery>,
         key: HistoryKey,
         consistency: Consistency,
-    ) -> Result<(Vec<Description>, Option<Cursor>), ApiError> {
+    ) -> Result<SearchResult, ApiError> {
         let shared = query.clone();
         let state_read = self.reads.inspect(consistency, move |ledger| shared.search_state(ledger)).await?;
+        let pinned = query.pinned.unwrap_or(state_read.sequence);
         if let Some(found) = state_read.value? {
-            return Ok((found, None));
+            return Ok(SearchResult { found, scan_end: None, pinned });
         }
-        let (last, size) = (state_read.sequence, query.page.size);
-        let (mut rest, mut found, mut ids, mut scanned) = (query.page, Vec::new(), BTreeSet::new(), 0);
+        let size = query.page.size;
+        let (mut rest, mut found, mut scanned) = (query.page, Vec::new(), 0);
         while found.len() <= size {
             // Most searches end with their first step, which therefore reads only one page.
             let step = rest.sized(if scanned == 0 { size + 1 } else { PAGE_SIZE_MAX });
-            let read =
-                move |reading: &HistoryReader| Ok((descriptions(reading, key, &step, last)?, reading.is_partial()));
-            let ((candidates, end), is_partial) = self.history.read_available(read).await?;
-            scanned += candidates.len();
             let shared = query.clone();
-            let select = move |ledger: &Ledger| shared.select_current(ledger, candidates, last);
-            let current = self.reads.inspect(Consistency::Stale, select).await?.value?;
-            found.extend(current.into_iter().filter(|(_, id)| ids.insert(*id)));
+            let read = move |reading: &HistoryReader| {
+                Ok((shared.descriptions(reading, key, &step, pinned)?, reading.is_partial()))
+            };
+            let ((candidates, end), is_partial) = self.history.read_available(read).await?;
+            scanned += step.size;
+            found.extend(self.current_at(candidates, query.caller.clone(), pinned).await?);
             // A caller who may not read every account never gets a page that ends early, because its page token would
             // reveal a hidden account.
             if end.is_none() || ((scanned >= SCAN_ITEMS_MAX || is_partial) && !query.caller.needs_redaction()) {
-                return Ok((found, end));
+                return Ok(SearchResult { found, scan_end: end, pinned });
             }
             rest.after = end;
         }
-        Ok((found, None))
+        Ok(SearchResult { found, scan_end: None, pinned })
+    }
+
+    /// Keeps the descriptions that were current at event `pinned`, and whose accounts the caller may read.
+    async fn current_at(
+        &self,
+        candidates: Vec<Description>,
+        caller: Caller,
+        pinned: Sequence,
+    ) -> Result<Vec<Description>, ApiError> {
+        let select = move |ledger: &Ledger| -> Result<_, ApiError> {
+            let viewer = Viewer::of(&caller)?;
+            let mut selected = Vec::new();
+            for (at, id) in candidates.into_iter().filter(|(_, id)| viewer.reads_account(id.0)) {
+                let newest = ledger.profile(id).ok_or(ApiError::Faulty)?.described_at;
+                let has_changed = newest > pinned;
+                if has_changed && at.key < ledger.level_4_after().0 {
+                    return Err(list_changed().into());
+                }
+                selected.extend((has_changed || newest.0 == at.key).then_some((at, id, has_changed)));
+            }
+            Ok(selected)
+        };
+        let selected = self.reads.inspect(Consistency::Stale, select).await?.value?;
+        let confirm = move |reading: &HistoryReader| {
+            let mut current = Vec::new();
+            for (at, id, has_changed) in selected {
+                if !has_changed
+                    || reading.last_in(HistoryKey::DescriptionsOf(id), Sequence(at.key + 1)..=pinned)?.is_none()
+                {
+                    current.push((at, id));
+                }
+            }
+            Ok(current)
+        };
+        self.history.read(confirm).await
     }
 }
 
+fn list_changed() -> Invalid {
+    let message =
+        "belongs to a list whose accounts have changed their type or metadata; start again from the first page";
+    Invalid::new("page.token", Reason::Malformed, message)
+}
+
 impl AccountPage {
+    fn new(ledger: &Ledger, (accounts, token): (Vec<pb::AccountBalances>, String), pinned: Option<Sequence>) -> Self {
+        let mut changed = Vec::new();
+        for (index, listed) in accounts.iter().enumerate() {
+            let id = AccountId(listed.account.as_ref().expect("a row has an account").account_id);
+            let balances = ledger.balances(id).take(LISTED_BALANCES_MAX);
+            let newer = balances.filter(|balance| pinned.is_some_and(|pinned| balance.last_posting > pinned));
+            let newer: Vec<_> = newer.map(|balance| CurrentBalance::of(ledger, balance, true)).collect();
+            changed.extend((!newer.is_empty()).then_some((index, newer)));
+        }
+        Self { accounts, token, changed }
+    }
+
     /// Replaces the changed balances with those as of `pinned`, and removes those that had no postings then.
     fn roll_back(mut self, reading: &HistoryReader, pinned: Sequence) -> Result<Self, ReadFault> {
         for (index, changed) in std::mem::take(&mut self.changed) {
@@ -166,29 +230,18 @@ impl AccountQuery {
         })
     }
 
-    fn note_changes(&self, ledger: &Ledger, (accounts, token): (Vec<pb::AccountBalances>, String)) -> AccountPage {
-        let mut changed = Vec::new();
-        for (index, listed) in accounts.iter().enumerate() {
-            let id = AccountId(listed.account.as_ref().expect("a row has an account").account_id);
-            let balances = ledger.balances(id).take(LISTED_BALANCES_MAX);
-            let newer = balances.filter(|balance| self.pinned.is_some_and(|pinned| balance.last_posting > pinned));
-            let newer: Vec<_> = newer.map(|balance| CurrentBalance::of(ledger, balance, true)).collect();
-            changed.extend((!newer.is_empty()).then_some((index, newer)));
-        }
-        AccountPage { accounts, token, changed }
-    }
-
     /// Returns the sequence at which an account was last described, if the account passes every filter.
     fn matching_since(&self, ledger: &Ledger, id: AccountId) -> Option<Sequence> {
-        let profile = ledger.profile(id)?;
-        let description = &profile.description;
-        let is_match = self.kind.is_none_or(|kind| description.kind == Some(kind))
+        ledger.profile(id).filter(|profile| self.matches(&profile.description)).map(|profile| profile.described_at)
+    }
+
+    fn matches(&self, description: &AccountDescription) -> bool {
+        self.kind.is_none_or(|kind| description.kind == Some(kind))
             && self
                 .prefix
                 .as_ref()
                 .is_none_or(|prefix| description.name.as_ref().is_some_and(|it| it.is_within(prefix)))
-            && self.metadata.as_ref().is_none_or(|filter| filter.matches(&description.metadata));
-        is_match.then_some(profile.described_at)
+            && self.metadata.as_ref().is_none_or(|filter| filter.matches(&description.metadata))
     }
 
     /// Returns the matching accounts, if there are few enough of the requested type to sort them for each page, and the
@@ -207,6 +260,9 @@ impl AccountQuery {
 
     /// Returns a page in name order. One read scans a bounded number of accounts, so the page may be short.
     fn in_name_order(&self, ledger: &Ledger) -> Result<(Vec<pb::AccountBalances>, String), Invalid> {
+        if self.kind.is_some() && self.pinned.is_some_and(|pinned| ledger.has_type_change_after(pinned)) {
+            return Err(list_changed());
+        }
         let after = self.page.after.map(|after| AccountId(after.key));
         let selection =
             ReadableAccounts::of(ledger, &self.caller).named(self.prefix.as_ref(), after, self.page.descending)?;
@@ -235,7 +291,10 @@ impl AccountQuery {
         let named = readable.named(self.prefix.as_ref(), None, false)?;
         let unnamed = readable.granted().iter().copied().filter(|account| ledger.account_name(account.id).is_none());
         let candidates: Vec<_> = named.accounts().chain(unnamed).take(SEARCH_ACCOUNTS_MAX + 1).collect();
-        if candidates.len() > SEARCH_ACCOUNTS_MAX {
+        // Only the index has the descriptions that were replaced after the first page.
+        let has_changed =
+            |it: &&Account| ledger.profile(it.id).zip(self.pinned).is_some_and(|(it, pinned)| it.described_at > pinned);
+        if candidates.len() > SEARCH_ACCOUNTS_MAX || candidates.iter().any(has_changed) {
             return Ok(None);
         }
         let matching =
@@ -244,38 +303,26 @@ impl AccountQuery {
         Ok(Some(self.page.sized(self.page.size + 1).pick(sorted.into_iter().map(|it| (it.0, it))).0))
     }
 
-    /// Keeps the candidates that are an account's current description, if the account matches the filters and the
-    /// caller may read it. If the account's description changed after event `last`, the older candidate is kept,
-    /// because the search ends at `last` and will not find the new index entry.
-    fn select_current(
+    /// Reads a page of the descriptions that are indexed under `key`. Returns those that match, and the position after which
+    /// they continue.
+    fn descriptions(
         &self,
-        ledger: &Ledger,
-        mut candidates: Vec<Description>,
+        reading: &HistoryReader,
+        key: HistoryKey,
+        page: &PageQuery,
         last: Sequence,
-    ) -> Result<Vec<Description>, ApiError> {
-        let viewer = Viewer::of(&self.caller)?;
-        candidates.retain(|(at, id)| {
-            let is_current = self.matching_since(ledger, *id).is_some_and(|since| since.0 == at.key || since > last);
-            is_current && viewer.reads_account(id.0)
-        });
-        Ok(candidates)
+    ) -> Result<(Vec<Description>, Option<Cursor>), ReadFault> {
+        let (mut events, mut found, mut scanned) = (EventReader::new(reading), Vec::new(), 0);
+        let end = walk(reading, key, page, Sequence(1)..=last, |sequence| {
+            let EventBody::AccountDescribed(it) = events.event(sequence)?.1 else {
+                return Err(ApiError::Faulty.into());
+            };
+            found.extend(self.matches(&it.description).then_some((Cursor::at(sequence.0), it.account)));
+            scanned += 1;
+            Ok(scanned < page.size)
+        })?;
+        Ok((found, end))
     }
-}
-
-/// Returns a page of the descriptions that are indexed under `key`, and the position after which they continue.
-fn descriptions(
-    reading: &HistoryReader,
-    key: HistoryKey,
-    page: &PageQuery,
-    last: Sequence,
-) -> Result<(Vec<Description>, Option<Cursor>), ReadFault> {
-    let (mut events, mut found) = (EventReader::new(reading), Vec::new());
-    let end = walk(reading, key, page, Sequence(1)..=last, |sequence| {
-        let EventBody::AccountDescribed(it) = events.event(sequence)?.1 else { return Err(ApiError::Faulty.into()) };
-        found.push((Cursor::at(sequence.0), it.account));
-        Ok(found.len() < page.size)
-    })?;
-    Ok((found, end))
 }
 
 fn with_balances(ledger: &Ledger, account: &Account) -> pb::AccountBalances {

@@ -25,7 +25,8 @@ impl LotPage {
         let (token, lot) = wire.token.split_once(SEPARATOR).filter(|it| !it.0.is_empty()).unwrap_or((&wire.token, ""));
         let page = PageQuery::of(Some(&pb::Page { token: token.to_owned(), ..wire }), list, filters)?;
         let read = |at: Cursor| {
-            let (since, number) = read_lot(lot).ok_or_else(|| invalid_token("is not a valid page token"))?;
+            let (since, number) = read_lot(lot)
+                .ok_or_else(|| Invalid::new("page.token", Reason::Malformed, "is not a valid page token"))?;
             Ok::<_, Invalid>((AccountId(at.key), AssetId(at.offset), since, number))
         };
         Ok(Self { page, after: page.after.map(read).transpose()? })
@@ -35,12 +36,9 @@ impl LotPage {
     pub fn pick<'a, R: Ord>(
         &self,
         lots: impl Iterator<Item = &'a Lot>,
-        rank: impl Fn(AccountId, AssetId) -> Option<R>,
-    ) -> Result<(Vec<&'a Lot>, String), Invalid> {
+        rank: impl Fn(AccountId, AssetId) -> R,
+    ) -> (Vec<&'a Lot>, String) {
         let after = self.after.map(|(account, asset, since, number)| (rank(account, asset), since, number));
-        if matches!(after, Some((None, ..))) {
-            return Err(invalid_token("names a location that the list no longer has; start again"));
-        }
         let keyed = lots.map(|lot| ((rank(lot.account, lot.asset), lot.since, lot.number), lot));
         let mut listed: Vec<&Lot> = self.page.following(keyed, after.as_ref()).into_iter().map(|it| it.1).collect();
         let mut token = self.page.cut(&mut listed, |lot| Cursor { key: lot.account.0, offset: lot.asset.0 });
@@ -49,12 +47,8 @@ impl LotPage {
             let _ = write!(token, "{SEPARATOR}{}{SEPARATOR}", last.since);
             last.number.as_str().bytes().for_each(|byte| _ = write!(token, "{byte:02x}"));
         }
-        Ok((listed, token))
+        (listed, token)
     }
-}
-
-fn invalid_token(message: &'static str) -> Invalid {
-    Invalid::new("page.token", Reason::Malformed, message)
 }
 
 fn read_lot(text: &str) -> Option<(Sequence, Code)> {
@@ -84,7 +78,7 @@ mod tests {
             let mut seen: Vec<Lot> = Vec::new();
             for _ in 0..4 {
                 let page = LotPage::of(Some(&wire), "lots", &[]).expect("a valid token");
-                let (listed, token) = page.pick(stock.iter(), |account, _| Some(account)).expect("a known balance");
+                let (listed, token) = page.pick(stock.iter(), |account, _| account);
                 seen.extend(listed);
                 wire.token = token;
                 stock.retain(|lot| !removes || !seen.contains(lot));

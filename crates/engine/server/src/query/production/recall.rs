@@ -131,12 +131,13 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = request::plant_id(req.plant_id)?;
         let by = Day(req.by_day);
-        let filters = [u64::from(req.plant_id), u64::from(req.by_day.cast_unsigned())];
-        let page = LotPage::of(req.page.as_ref(), "expiring_lots", &filters)?;
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
-            known_plant(ledger, plant)?;
+            // The list follows the order of the plant's locations, so a token is valid only for that order.
+            let mut filters = vec![u64::from(req.plant_id), u64::from(req.by_day.cast_unsigned())];
+            filters.extend(known_plant(ledger, plant)?.locations.iter().map(|location| location.0));
+            let page = LotPage::of(req.page.as_ref(), "expiring_lots", &filters)?;
             let rank = |location, asset| ledger.stock_rank(plant, location, asset);
-            let (found, token) = page.pick(ledger.expiring_lots(plant, by), rank)?;
+            let (found, token) = page.pick(ledger.expiring_lots(plant, by), rank);
             let stocked = found.into_iter().map(|lot| lots::stocked(lot, &ledger.lot_terms(lot.asset, lot.number)));
             Ok((stocked.collect(), token))
         };

@@ -92,7 +92,7 @@ impl Queries {
             }
             let (lots, token) = match (account, lot) {
                 (Some(account), _) => {
-                    LotPage::of(page.as_ref(), "lots", &filters)?.pick(ledger.lots(account, asset), |_, _| Some(()))?
+                    LotPage::of(page.as_ref(), "lots", &filters)?.pick(ledger.lots(account, asset), |_, _| ())
                 }
                 (None, Some(lot)) => {
                     let page = PageQuery::of(page.as_ref(), "lots", &filters)?;
