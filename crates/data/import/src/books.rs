@@ -18,7 +18,7 @@ use crate::interpret::books::{
     ASSUMED_SCALE, Account, Assets, Chart, MoneyReader, Transaction, UNKNOWN, journal, keys, transactions,
 };
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
-use crate::map::books::{CHART, JOURNAL, Sheet, normalize, of_chart, of_journal};
+use crate::map::books::{CHART, JOURNAL, Sheet, normalize, of_chart, of_journal, of_possible_types};
 pub use crate::notation::dates::DateOrder;
 use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
@@ -87,6 +87,7 @@ impl PreparedBooks {
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let existing = existing::load(client, &chart, &caller).await?;
         let mut transactions = transactions.map_err(|error| with_missing_types(error, &chart, &existing))?;
+        notes.extend(chart.unused_types(options, accounts.iter().chain(&journal)));
         let first_day = transactions.first().map_or_else(today, |first| first.day);
         let unopened = earlier::check_openings(client, &openings, first_day, &assets).await?;
         let unlisted = unlisted_accounts(&chart, &existing).filter(|_| !options.adds_unknown_accounts);
@@ -228,6 +229,10 @@ impl Files {
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
             questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.is_type(text));
+            // A chart requires no types, so only the passes of an import that has already stopped ask for them.
+            if questions.is_empty() && options.new_assets.iter().any(|it| it.0 == UNKNOWN) {
+                questions.extend(of_possible_types(sheet, &options.reading));
+            }
             questions.extend(chart.unknown_types(sheet));
             if let Err(error) = chart.read(sheet, notes) {
                 return unless_open(Err(error), questions);

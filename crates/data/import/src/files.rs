@@ -172,10 +172,12 @@ impl<'a> FileReader<'a, '_> {
             return Ok((book.sheets, book.has_formatting));
         }
         let encoding = encoding::detect(bytes, settings.encoding)?;
-        if encoding != encoding_rs::UTF_8 {
-            self.note(format_args!("read as {}", encoding.name()));
-        }
         let text = encoding::text(bytes, Some(encoding))?;
+        if encoding != encoding_rs::UTF_8 {
+            let sample = text.split([',', ';', '\t', '\r', '\n']).find(|it| !it.is_ascii());
+            let advice = sample.map(|it| format!("; if {:?} is garbled, specify --encoding", format!("{it:.40}")));
+            self.note(format_args!("read as {}{}", encoding.name(), advice.unwrap_or_default()));
+        }
         let separator = delimited::separator(&text, |table| match exports::is_export(table) {
             true => Ok(usize::MAX),
             false => Ok(self.sheet(table, true).first_header(&table.rows).map_or(0, |(_, header)| header.known)),

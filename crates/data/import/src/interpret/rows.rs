@@ -12,7 +12,8 @@ use crate::interpret::{marks, tree};
 use crate::map::shape::is_harmless_heading;
 use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::{
-    CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOTE_LABELS, QUANTITY_LABELS, REMARKS, TOTALS, folded,
+    CHARGE_NOUNS, CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOTE_LABELS, PREPOSITIONS,
+    QUANTITY_LABELS, REMARKS, TOTALS, folded,
 };
 use crate::notation::{Decimal, Number, designators, mentions, words};
 use crate::read::{Cell, Row};
@@ -122,12 +123,13 @@ pub fn read<'a>(
     let name = [Field::Name].iter().chain(IDENTITY).copied().find(|field| columns.has(*field)).unwrap_or(Field::Name);
     let is_named = |row: &&Row| row.line > columns.header.line && !columns.cell(row, name).is_blank();
     let first_name = rows.iter().find(is_named).map_or(usize::MAX, |row| row.line);
+    let mut may_offer_assembly = columns.kind == Kind::Bill && !columns.has_any(PARENTS) && !columns.has(Field::Level);
     for (index, row) in rows.iter().enumerate() {
         let result = classifier.row(index);
         if mentions(classifier.name(row), &TOTALS) {
             classifier.quantities.section = Decimal::default();
         }
-        let question = match result {
+        let mut question = match result {
             Ok(()) => continue,
             Err(Stop::File(error)) => return Err(error),
             Err(Stop::Row(mut question)) => {
@@ -136,10 +138,24 @@ pub fn read<'a>(
             }
             Err(Stop::Cell(invalid)) => cell_question(reader, row, invalid, first_name),
         };
+        if may_offer_assembly && index < classifier.last_part && row.filled().count() == 1 && is_named(&row) {
+            let option = value_option(columns.text(row, name), sections::NEW_ASSEMBLY);
+            question.text += &format!(" ({option} makes such a heading one assembly of the rows below it)");
+            may_offer_assembly = false;
+        }
         classifier.entries.extend(tree::has_position(columns, row).then(|| Entry::empty(row)));
         problems.push((row.line, question));
     }
     Ok((classifier.entries, classifier.totals))
+}
+
+/// Returns whether the subject of a name is a charge, as in `Express shipping` or `Tax on order 2`, but not in
+/// `Shipping box`.
+fn may_be_charge(name: &str) -> bool {
+    let is_charge = |word: &String| CHARGES.contains(word) || CHARGE_NOUNS.contains(word);
+    let subject = words(words::clauses(name).next().unwrap_or(name)).take_while(|it| !PREPOSITIONS.contains(it));
+    let nouns = subject.filter(|it| is_charge(it) || !CHARGE_QUALIFIERS.contains(it) && it.parse::<u32>().is_err());
+    is_charge(&folded(name)) || nouns.last().is_some_and(|it| is_charge(&it))
 }
 
 fn doubt(reason: impl std::fmt::Display) -> Stop {
@@ -252,6 +268,10 @@ impl<'a> Classifier<'a, '_> {
         let is_filled = |field: &Field| !columns.text(row, *field).is_empty();
         let is_named = IDENTITY.iter().any(is_filled) || columns.continues && PARENTS.iter().any(is_filled);
         let is_above = row.line < columns.header.line;
+        if sections::is_new_assembly(row, self.reader.sheet.settings) {
+            self.section = Section::Plain;
+            return Ok(None);
+        }
         if is_kept && is_named && !is_above {
             return Ok(None);
         }
@@ -469,6 +489,9 @@ impl<'a> Classifier<'a, '_> {
         let (field, missing) = (self.reader.quantity_field(), self.reader.sheet.settings.missing_quantity);
         let cell = self.columns.cell(row, field);
         let reason = match self.reader.quantity(row) {
+            Ok(None) if sections::is_new_assembly(row, self.reader.sheet.settings) => {
+                return Ok(Some(Number { value: Decimal::ONE, unit: String::new() }));
+            }
             Ok(None) if is_first && tree::is_root(self.columns, &self.rows[index..]) => return Ok(None),
             Ok(None) if row.filled().nth(1).is_none() => {
                 "is empty, and the row may be a part or a section heading".to_owned()
@@ -499,8 +522,11 @@ impl<'a> Classifier<'a, '_> {
         if !replaced.is_empty() && words::flag(replaced) != Some(false) {
             return Err(doubt(format_args!("may be an alternate, but no other row has the part {replaced:?}")));
         }
-        if self.columns.kind == Kind::Bill && CHARGES.contains(&folded(self.name(row))) {
-            return Err(doubt(format_args!("may be a charge ({:?}) or a part", self.name(row))));
+        let names = [self.name(row), self.columns.text(row, Field::Name)];
+        if self.columns.kind == Kind::Bill
+            && let Some(name) = names.into_iter().find(|it| may_be_charge(it))
+        {
+            return Err(doubt(format_args!("may be a charge ({name:?}) or a part")));
         }
         if self.columns.kind == Kind::Supplier
             && self.columns.has(Field::Supplier)

@@ -4,6 +4,14 @@ use crate::base::Question;
 use crate::map::{Columns, Field, Kind, ReadSettings, hints, value_option};
 use crate::notation::vocabulary::{DOUBTFUL_STOCK, EXCLUDED, NOT_PLACED, OPTIONAL, folded};
 use crate::notation::{mentions, units, words};
+use crate::read::Row;
+
+/// The meaning in `--value` of a heading that stands for one unit of an assembly, which no other row lists.
+pub const NEW_ASSEMBLY: &str = "new-assembly";
+
+pub fn is_new_assembly(row: &Row, settings: &ReadSettings) -> bool {
+    row.filled().nth(1).is_none() && row.filled().any(|it| settings.meaning(&it.1.text) == Some(NEW_ASSEMBLY))
+}
 
 /// What a heading means for its rows.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

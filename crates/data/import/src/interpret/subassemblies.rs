@@ -8,6 +8,7 @@ use crate::interpret::bills::{hash, usage};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, Usage};
 use crate::interpret::rows::Entry;
+use crate::interpret::sections::{NEW_ASSEMBLY, is_new_assembly};
 use crate::map::{Field, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::ASSEMBLY_LABELS;
 use crate::notation::{Decimal, words};
@@ -39,7 +40,11 @@ fn headings<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> 
         return Vec::new();
     }
     rows.iter()
-        .filter(|row| row.filled().count() == 1 && entries.binary_search_by_key(&row.line, |it| it.row.line).is_err())
+        .filter(|row| row.filled().count() == 1)
+        .filter(|row| {
+            is_new_assembly(row, reader.sheet.settings)
+                || entries.binary_search_by_key(&row.line, |it| it.row.line).is_err()
+        })
         .filter_map(|row| row.filled().find(|it| !is_number(it.1)).map(|it| (row.line, it.1.text.as_str())))
         .filter(|(_, text)| text.contains(char::is_alphanumeric))
         .collect()
@@ -78,15 +83,16 @@ impl Subassemblies {
             let ends = headings.iter().skip(1).map(|it| it.0).chain([usize::MAX]);
             for (&(line, heading), end) in headings.iter().zip(ends) {
                 let (own, name) = (&mut entries[table], key(heading));
-                let [start, end] = [line, end].map(|line| own.partition_point(|it| it.row.line < line));
+                let [start, end] = [line + 1, end].map(|line| own.partition_point(|it| it.row.line < line));
                 let parts: Vec<usize> =
                     (start..end).filter(|it| own[*it].parent.is_none() && own[*it].group.is_some()).collect();
                 // A heading that names one of its own rows is a category.
                 let component =
                     components.get(&name).filter(|_| parts.iter().all(|it| !keys(reader, &own[*it]).contains(&name)));
-                let question = match (reader.sheet.settings.meaning(heading), component) {
+                let own_row = start.checked_sub(1).filter(|it| own[*it].row.line == line).map(|it| ((table, it), true));
+                let question = match (reader.sheet.settings.meaning(heading), own_row.as_ref().or(component)) {
                     _ if parts.is_empty() => continue,
-                    (Some("assembly"), Some(&(component, true))) => {
+                    (Some("assembly" | NEW_ASSEMBLY), Some(&(component, true))) => {
                         for index in parts {
                             own[index].group = Some(hash((component, own[index].optional)));
                             remarks[table].add(own[index].row.line, format!("part of the assembly {heading:?}"));
@@ -94,7 +100,10 @@ impl Subassemblies {
                         }
                         continue;
                     }
-                    (Some("assembly"), None) => format!("{heading:?} names no component of another section").into(),
+                    (Some("assembly"), None) => {
+                        Question::new(format!("{heading:?} names no component of another section"))
+                            .answer(value_option(heading, NEW_ASSEMBLY), "if the product requires one unit of it")
+                    }
                     (Some("exclude"), Some(_)) => {
                         format!("{heading:?} cannot exclude rows while it is in --skip-rows or --keep-rows").into()
                     }

@@ -6,7 +6,7 @@ use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
-use crate::map::inference::{local_settings, possible_names, price_or_total, title};
+use crate::map::inference::{batch_quantities, local_settings, possible_names, price_or_total, title};
 use crate::map::options::Options;
 use crate::map::{flows, products};
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS};
@@ -107,7 +107,8 @@ impl Columns {
         fields.extend(choice.fields()?);
         fields.extend(price_or_total(&header, typical, &fields, &options.reading));
         fields.extend(title(&header, typical, &fields));
-        fields.retain(|(field, _)| field.applies_to(kind));
+        let batch = batch_quantities(&header, typical, &fields);
+        fields.retain(|it| it.0.applies_to(kind) && Some(*it) != batch);
         let local = local_settings(&header, typical, &fields);
         fields.retain(|it| !local.contains(&it.1));
 

@@ -2,7 +2,7 @@
 
 use crate::base::report;
 use crate::map::evidence;
-use crate::map::headings::{FALLBACK_RANK, Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind, key, lookup};
+use crate::map::headings::{FALLBACK_RANK, Field, HEADING_BYTES_MAX, Heading, IDENTITY, Kind, composed, key, lookup};
 use crate::map::programs::{self, Program};
 use crate::map::settings::ReadSettings;
 use crate::notation::plain;
@@ -65,6 +65,14 @@ pub fn ignore_option(names: &[impl AsRef<str>], column: usize) -> String {
     format!("--ignore-columns {}", report::argument(&reference(names, column)))
 }
 
+/// Returns the headings without their table, if all have the form `Table[Heading]` and no option uses that form.
+fn unqualified(row: &Row, settings: &ReadSettings) -> Option<Vec<String>> {
+    let (table, _) = row.cell(0).text.split_once('[')?;
+    let mut wanted = settings.columns.0.iter().map(|it| &it.1).chain(&settings.ignored_columns);
+    let inner = |cell: &Cell| Some(cell.text.strip_prefix(table)?.strip_prefix('[')?.strip_suffix(']')?.to_owned());
+    if wanted.any(|it| it.contains('[')) { None } else { row.cells.iter().map(inner).collect() }
+}
+
 impl Header {
     pub fn read(row: &Row, kind: Kind, settings: &ReadSettings) -> Self {
         let names: Vec<String> = row.cells.iter().map(|cell| plain(&cell.text)).collect();
@@ -98,7 +106,8 @@ impl Header {
     }
 
     pub fn of_program(row: &Row, program: Option<&'static Program>, kind: Kind, settings: &ReadSettings) -> Self {
-        let names: Vec<String> = row.cells.iter().map(|cell| cell.text.clone()).collect();
+        let names: Vec<String> =
+            unqualified(row, settings).unwrap_or_else(|| row.cells.iter().map(|cell| cell.text.clone()).collect());
         let plain_names: Vec<String> = names.iter().map(|name| plain(name)).collect();
         let headings: Vec<Heading> = names.iter().map(|name| Heading::parse(name, kind)).collect();
         let mut candidates = Vec::new();
@@ -126,6 +135,20 @@ impl Header {
         let assignments = &settings.columns.0;
         let mut chosen: Vec<(Field, usize)> =
             assignments.iter().filter_map(|(field, wanted)| Some((*field, find(&names, wanted)?))).collect();
+        // A header that is complete without composed headings keeps its reading, and so its parts keep their identity.
+        let found: Vec<_> = candidates.iter().map(|it| (it.field, it.column)).chain(chosen.iter().copied()).collect();
+        let has = |fields: &[Field]| found.iter().any(|it| fields.contains(&it.0));
+        let is_uncounted = kind == Kind::Stock && !has(&[Field::Quantity]) && settings.missing_quantity.is_none();
+        if program.is_none()
+            && (is_uncounted || !has(IDENTITY) && !has(&[Field::Designators]))
+            && !row.cells.iter().any(evidence::is_number)
+        {
+            for column in (0..names.len()).filter(|column| found.iter().all(|it| it.1 != *column)) {
+                let meaning =
+                    composed(&names[column]).filter(|it| !has(&[it.0]) && (is_uncounted || it.0 != Field::Quantity));
+                candidates.extend(meaning.map(|(field, rank)| Candidate { field, rank, column }));
+            }
+        }
         let is_unwanted =
             |it: &&Candidate| assignments.iter().any(|(field, wanted)| *field == it.field && wanted.is_empty());
         let mut dismissed: Vec<usize> = candidates.iter().filter(is_unwanted).map(|it| it.column).collect();

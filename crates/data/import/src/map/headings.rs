@@ -1,5 +1,6 @@
 //! The meanings of columns, and how a heading is matched to them.
 
+use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
@@ -7,7 +8,7 @@ use crate::notation::vocabulary::{
     DISTRIBUTORS, ESTIMATES, FILLERS, HEADINGS, PACKS, PER, entries, folded, groups, set,
 };
 use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, is_east_asian, mentions, units};
+use crate::notation::{currencies, is_east_asian, mentions, units, words};
 
 /// Defines `Field`, and `FIELDS` with the name of each field in options, reports and the vocabulary.
 macro_rules! fields {
@@ -111,7 +112,7 @@ fields! {
 }
 
 /// The kind of a list.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default)]
 pub enum Kind {
     #[default]
     Bill,
@@ -212,8 +213,9 @@ pub const FALLBACK_RANK: usize = 100;
 
 /// Returns the meanings of a heading in one table of `vocabulary/headings.toml`.
 pub fn lookup(table: &str, heading: &str) -> Option<&'static Vec<Meaning>> {
-    static TABLES: LazyLock<HashMap<&str, HashMap<String, Vec<Meaning>>>> =
-        LazyLock::new(|| HEADINGS.iter().map(|(name, table)| (name.as_str(), index(table))).collect());
+    static TABLES: LazyLock<HashMap<&str, HashMap<String, Vec<Meaning>>>> = LazyLock::new(|| {
+        HEADINGS.iter().filter(|it| it.0 != "composed").map(|(name, table)| (name.as_str(), index(table))).collect()
+    });
     TABLES[table].get(heading)
 }
 
@@ -239,6 +241,21 @@ pub fn hints(heading: &str, kind: Kind) -> Vec<Field> {
     KEYWORDS.iter().filter(|(field, words)| field.applies_to(kind) && mentions(heading, words)).map(|it| it.0).collect()
 }
 
+/// Returns the meaning of a heading that is composed of known words, such as `quantityOnStock` or `kode_produk`.
+pub fn composed(heading: &str) -> Option<Meaning> {
+    static PATTERNS: LazyLock<[(Field, Vec<HashSet<String>>); 4]> = LazyLock::new(|| {
+        let lists = |name: &str| groups(&HEADINGS["composed"][name]).map(set);
+        [Field::Name, Field::Number, Field::Price, Field::Quantity]
+            .map(|it| (it, lists(it.name()).chain(lists("subjects")).collect()))
+    });
+    let words: Vec<String> = words(&split_camel_case(heading)).collect();
+    let (field, _) = PATTERNS.iter().find(|(_, lists)| {
+        words.iter().any(|word| lists[0].contains(word))
+            && words.iter().all(|word| lists.iter().any(|it| it.contains(word)))
+    })?;
+    (!heading.contains(['#', '%'])).then_some((*field, if field.is_text() { FALLBACK_RANK + 1 } else { PARTIAL_RANK }))
+}
+
 /// Returns the form in which a heading is looked up.
 pub fn key(heading: &str) -> String {
     let word = folded(&heading.replace('#', "no").replace("N°", "no").replace("n°", "no"));
@@ -257,10 +274,22 @@ pub struct Heading {
 }
 
 impl Heading {
+    /// Caches its results, because every pass over a file without a known header tries the same cells as headings.
     pub fn parse(text: &str, kind: Kind) -> Self {
+        const CACHED_MAX: usize = 4096;
+        thread_local!(static CACHE: RefCell<HashMap<(String, Kind), Heading>> = RefCell::default());
         if text.is_empty() || text.len() > HEADING_BYTES_MAX {
             return Self::default();
         }
+        CACHE.with_borrow_mut(|cache| {
+            if cache.len() >= CACHED_MAX {
+                cache.clear();
+            }
+            cache.entry((text.to_owned(), kind)).or_insert_with(|| Self::uncached(text, kind)).clone()
+        })
+    }
+
+    fn uncached(text: &str, kind: Kind) -> Self {
         let mut heading = Self::qualified(text, kind);
         if heading.meanings.is_empty() {
             heading.meanings = of_parts(text, kind);
@@ -307,6 +336,15 @@ impl Heading {
             match word.parse::<u64>() {
                 Ok(number) if number >= PRICE_PER_MIN && !is_in_date(word, text) => heading.per = Some(number),
                 Ok(_) => is_numbered = true,
+                // `Stock in` is a receipt, not a length.
+                Err(_)
+                    if kind == Kind::Stock
+                        && word.eq_ignore_ascii_case("in")
+                        && words.len() + 1 == count
+                        && text.ends_with(word) =>
+                {
+                    break;
+                }
                 Err(_) if FILLERS.contains(&folded(word)) && !is_inch => {}
                 Err(_) if currencies::in_heading(word).is_some() => has_currency = true,
                 Err(_) if units::is_known(word) || units::working_days(word).is_some() => {

@@ -4,11 +4,12 @@ use std::collections::HashMap;
 
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
-use crate::map::headings::{Field, IDENTITY, key};
+use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, is_harmless_heading};
 use crate::notation::vocabulary::{
-    HARMLESS, HARMLESS_PARTS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES, SHORT_PRICES, TITLES, TOTALS, folded,
+    HARMLESS, HARMLESS_PARTS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES, SHORT_PRICES, SITES, TITLES, TOTALS,
+    folded,
 };
 use crate::notation::{currencies, mentions, words};
 use crate::read::Row;
@@ -51,8 +52,21 @@ pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
         || mentions(&heading, &REMARKS)
         || mentions(&heading, &NOT_IDENTIFYING)
         || is_harmless_heading(&heading, &[&HARMLESS, &HARMLESS_PARTS]);
-    (!has_other_meaning && values.distinct() == rows.len() && Shape::of(&heading, values) == Shape::Text)
+    let is_name = key(&heading).ends_with("name")
+        && hints(&heading, Kind::Stock).is_empty()
+        && !mentions(&words::split_camel_case(&heading), &SITES);
+    (!has_other_meaning && values.distinct() == rows.len() && (is_name || Shape::of(&heading, values) == Shape::Text))
         .then_some(values.column)
+}
+
+/// Returns a column such as `Batch Qty` that cannot hold the batch size of a flat list, because it varies, or that
+/// holds only 1.
+pub fn batch_quantities(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
+    let values = Values { rows, column: column_of(fields, Field::Output)? };
+    let is_flat = fields.iter().all(|it| !PARENTS.contains(&it.0) && it.0 != Field::Level);
+    Some((Field::Output, values.column)).filter(|it| {
+        is_flat && !header.chosen.contains(it) && (values.distinct() > 1 || values.all(|cell| cell.text == "1"))
+    })
 }
 
 /// Returns a title as the name, if the parts have numbers but no names.

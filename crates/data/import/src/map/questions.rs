@@ -14,8 +14,8 @@ use crate::map::options::Options;
 use crate::map::products::is_number_of;
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, are_categories, column_question, has_harmless_noun, has_other_currency, is_all_zero, is_harmless_heading,
-    is_idle_flag, is_status_heading, or_ignore,
+    Shape, are_categories, are_record_ids, column_question, has_harmless_noun, has_other_currency, is_all_zero,
+    is_harmless_heading, is_idle_flag, is_site_heading, is_status_heading, or_ignore,
 };
 use crate::map::titles::Title;
 use crate::map::values::{
@@ -196,7 +196,7 @@ impl<'a> Audit<'a> {
             .iter()
             .any(|field| !columns.has(*field) && !matches!(field, Field::PricePer | Field::LeadTime));
         let is_standard = self.header.program.is_some_and(|program| program.is_harmless(&name));
-        if is_standard && self.is_only_location(column) {
+        if self.is_only_location(column, is_standard) {
             return Some(self.question(column, Shape::Labels));
         }
         if values.is_empty() || self.is_copy(column) && !is_hinted || is_standard || self.is_cost_summary(column) {
@@ -244,6 +244,7 @@ impl<'a> Audit<'a> {
             Shape::Numbers if is_cost(&name) && !is_statistic(&name) && !columns.has(Field::LineTotal) => true,
             Shape::Numbers | Shape::Labels | Shape::Codes if has_harmless_noun(&name) => is_hinted,
             Shape::Numbers if columns.kind == Kind::Stock && is_statistic(&name) => is_hinted,
+            Shape::Numbers | Shape::Codes if columns.kind == Kind::Stock && are_record_ids(&name, values) => is_hinted,
             // In a flat bill of materials, the categories could be products.
             Shape::Labels if !is_flat && are_categories(&name, values) => is_hinted,
             Shape::Labels if self.status().accepts_all(values) => false,
@@ -262,12 +263,17 @@ impl<'a> Audit<'a> {
     }
 
     /// Returns whether an unread column is the only one that names the locations of stock.
-    fn is_only_location(&self, column: usize) -> bool {
+    fn is_only_location(&self, column: usize, is_standard: bool) -> bool {
+        let values = self.values(column);
+        // A program's own stock export names its locations in a separate, optional column.
+        let is_export =
+            is_standard && self.header.program.is_some_and(|it| it.columns.iter().any(|it| it.1 == Field::Location));
+        let is_own = is_standard && self.meanings(column).contains(&Field::Location);
         self.columns.kind == Kind::Stock
             && !self.columns.has(Field::Location)
             && !self.header.is_declined(Field::Location, self.settings)
-            && self.meanings(column).contains(&Field::Location)
-            && self.values(column).most(|cell| !is_number(cell))
+            && (is_own || is_site_heading(&self.header.name(column)))
+            && (!is_export && values.distinct() > 1 || is_own && values.most(|cell| !is_number(cell)))
     }
 
     /// Returns whether a column is set apart from a priced table, and holds only a few total costs below their labels.
@@ -457,6 +463,7 @@ impl<'a> Audit<'a> {
         };
         let mut suggested = [self.meanings(column), hints(&name, kind)].concat();
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
+        suggested.extend(is_site_heading(&name).then_some(Field::Location));
         suggested.extend(TITLES.contains(&key(&name)).then_some(Field::Name));
         suggested
             .retain(|field| *field != Field::Unit || shape != Shape::Numbers || !self.values(column).all(is_number));

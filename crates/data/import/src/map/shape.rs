@@ -7,8 +7,8 @@ use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, DISTRIBUTORS, EXCLUDED, HARMLESS_NOUNS, INCLUDED, NEGATIONS, PACKS, POSTED, QUALIFIERS,
-    REMARKS, SIGNIFICANT_WORDS, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, USABLE, Words, folded,
+    APPROVALS, BLOCKED, CODE_NOUNS, DISTRIBUTORS, EXCLUDED, HARMLESS_NOUNS, INCLUDED, NEGATIONS, PACKS, POSTED,
+    QUALIFIERS, REMARKS, SIGNIFICANT_WORDS, SITES, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, USABLE, Words, folded,
 };
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
@@ -26,6 +26,9 @@ const NAMES_MIN: usize = 5;
 
 /// A text with at least this many words is a note.
 const NOTE_WORDS_MIN: usize = 3;
+
+/// A text with at least this many words is a note even if it repeats.
+const PROSE_WORDS_MIN: usize = 6;
 
 /// The condition of an answer that suggests columns. A rejected suggestion leaves its column unread.
 pub const IF_SUGGESTED: &str =
@@ -71,6 +74,29 @@ fn is_pack_size(cell: &Cell) -> bool {
         && words.iter().any(|word| word.parse::<u32>().is_ok())
 }
 
+fn is_prose(cell: &Cell) -> bool {
+    cell.text.split_whitespace().count() >= PROSE_WORDS_MIN && !is_status_heading(&cell.text)
+}
+
+/// Returns whether a heading such as `tax_code` calls its numbers identifiers.
+pub fn is_code_heading(heading: &str) -> bool {
+    words::words(&split_camel_case(heading)).last().is_some_and(|word| CODE_NOUNS.contains(&word))
+}
+
+/// Returns whether a column gives each row its own numeric id.
+pub fn are_record_ids(heading: &str, values: Values<'_>) -> bool {
+    (is_code_heading(heading) || values.column == 0 && key(heading).ends_with("id"))
+        && values.distinct() == values.rows.len().max(NAMES_MIN)
+        && values.all(|cell| cell.text.parse::<u64>().is_ok())
+        && !is_status_heading(heading)
+}
+
+/// Returns whether a heading such as `Store_ID` may identify the locations of stock.
+pub fn is_site_heading(heading: &str) -> bool {
+    let heading = key(heading);
+    ["id", "code", "no", "name", ""].iter().filter_map(|it| heading.strip_suffix(it)).any(|it| SITES.contains(it))
+}
+
 impl Shape {
     pub fn of(heading: &str, values: Values<'_>) -> Self {
         let count = values.cells().count();
@@ -98,6 +124,7 @@ impl Shape {
                 Self::Labels
             }
             () if is_varied && values.cells().filter(|cell| is_note(cell)).count() * 2 >= count => Self::Text,
+            () if values.most(is_prose) && !is_status_heading(heading) => Self::Text,
             () if is_varied && values.most(Cell::has_digit) => Self::Codes,
             () if is_varied && distinct >= NAMES_MIN => Self::Text,
             () => Self::Labels,

@@ -4,7 +4,7 @@
 use std::borrow::Cow;
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, MACINTOSH, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 use crate::base::Question;
 
@@ -33,12 +33,13 @@ pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static
     if let Some(encoding) = known.or_else(|| std::str::from_utf8(bytes).is_ok().then_some(UTF_8)) {
         return Ok(encoding);
     }
-    let guess = guess(bytes);
+    let is_mac = has_mac_ohms(bytes);
+    let guess = if is_mac { MACINTOSH } else { guess(bytes) };
     let (western, _) = WINDOWS_1252.decode_without_bom_handling(bytes);
     let (guessed, _) = guess.decode_without_bom_handling(bytes);
     // Many characters are the same in windows-1252 and in the guessed code page. If both decode the text identically,
     // the choice does not matter.
-    if guess == WINDOWS_1252 || western == guessed || is_only_western(bytes, guess) {
+    if guess == WINDOWS_1252 || western == guessed || !is_mac && is_only_western(bytes, guess) {
         return Ok(WINDOWS_1252);
     }
     let difference = western.chars().zip(guessed.chars()).take_while(|(one, other)| one == other).count();
@@ -53,6 +54,14 @@ pub fn detect(bytes: &[u8], named: Option<&'static Encoding>) -> Result<&'static
         around(&western)
     ))
     .assuming(format!("--encoding {name}")))
+}
+
+/// Returns whether a resistance ends in the Mac Roman `Ω`, which windows-1252 reads as `½`. The detector does not know
+/// that code page.
+fn has_mac_ohms(bytes: &[u8]) -> bool {
+    bytes.windows(4).any(|it| {
+        matches!(it, [b'0'..=b'9', b'.' | b'0'..=b'9', b'0'..=b'9', 0xbd] | [_, b'0'..=b'9', b'k' | b'K' | b'M', 0xbd])
+    }) && bytes.windows(2).all(|it| it[0] != 0xbd || it[1].is_ascii())
 }
 
 /// Returns whether the text is plausible only in windows-1252. The detector is unreliable for a parts list whose only

@@ -8,6 +8,7 @@ mod columns;
 mod descriptions;
 mod effects;
 mod general_ledgers;
+mod inferences;
 mod journals;
 mod manual_lists;
 mod movements;

@@ -10,7 +10,7 @@ use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;
-use crate::base::{ImportError, list, listed};
+use crate::base::{ImportError, Question, argument, list, listed};
 use crate::interpret::books::{AccountIndex, Leg};
 
 /// The feature level that introduced named accounts and transactions.
@@ -320,6 +320,21 @@ impl PreparedBooks {
         );
         let untyped = self.new_accounts().filter(|it| it.open.r#type() == AccountType::Unspecified);
         let untyped: Vec<&str> = untyped.map(|account| account.name.as_str()).collect();
+        // Books without any asset or expense account are missing types rather than funds.
+        let has_debit_side =
+            self.chart.accounts.iter().any(|it| matches!(it.open.r#type(), AccountType::Asset | AccountType::Expense));
+        let short: BTreeSet<&str> = shortfalls.iter().map(|it| self.chart.name(it.balance.0)).collect();
+        if !has_debit_side && short.iter().all(|name| untyped.contains(name)) {
+            let text = format!(
+                "these new accounts have no type: {}. Specify --accounts or --type NAME=TYPE (NAME can end in *). \
+                 The following accounts require a type, because they have a debit balance",
+                untyped.join(", ")
+            );
+            let options = short.iter().map(|name| format!("--type {}", argument(&format!("{name}=asset"))));
+            let condition = "if it is an asset; otherwise expense, liability, equity or revenue";
+            let question = options.fold(Question::new(text), |question, option| question.answer(option, condition));
+            return ImportError::in_file(&self.path, question.assuming("--type *=asset"));
+        }
         if !untyped.is_empty() {
             detail = format!("{detail}. These new accounts have no type: {}", untyped.join(", "));
         }

@@ -23,6 +23,11 @@ impl TypeWords {
         named.map(|(_, kind)| *kind).or_else(|| self.of_segment(&plain(name.split(':').next()?)))
     }
 
+    /// Returns the type that the user gave to exactly this name.
+    pub fn of_account(&self, name: &str) -> Option<AccountType> {
+        self.0.iter().find(|it| it.0 == plain(name)).map(|it| it.1)
+    }
+
     /// Returns the type for a value of the type column. Every word must be known, as in "Other Current Assets".
     pub fn of_value(&self, text: &str) -> Option<AccountType> {
         let whole = plain(text);

@@ -8,7 +8,7 @@ use counterfoil_core::types::AccountName;
 use counterfoil_proto::convert::accounting::{name_prefix, new_account_name};
 use counterfoil_proto::convert::command::command;
 
-use crate::base::{ImportError, LineRemarks, Question, argument};
+use crate::base::{ImportError, LineRemarks, Question, argument, list};
 use crate::interpret::books::account_types::TypeWords;
 use crate::map::books::{ACCOUNT_FIELDS, BooksOptions, Field, Sheet, entry_rows, identifier, is_total};
 use crate::notation::plain;
@@ -114,6 +114,30 @@ impl Chart {
             }));
         }
         questions
+    }
+
+    /// Returns a note for each `--type` that matches nothing, or that matches accounts which the chart types otherwise.
+    pub fn unused_types<'a>(&self, options: &BooksOptions, sheets: impl Iterator<Item = &'a Sheet>) -> Vec<String> {
+        let values: HashSet<&str> =
+            sheets.flat_map(|it| it.rows.iter().map(|row| identifier(it.cell(row, Field::Type)))).collect();
+        let note = |(word, kind): &(String, AccountType)| {
+            // No built-in word has this type, so it marks the matches of the option.
+            let probe = TypeWords::new(&[(word.clone(), AccountType::Unspecified)]);
+            if values.iter().any(|it| !it.is_empty() && probe.of_value(it) == Some(AccountType::Unspecified)) {
+                return None;
+            }
+            let accounts = self.accounts.iter().map(|it| &it.open);
+            let mut matches =
+                accounts.filter(|it| probe.of_name(&it.name) == Some(AccountType::Unspecified)).peekable();
+            if matches.peek().is_none() {
+                return Some(format!("--type {word} has no effect: no account or account type has that name"));
+            }
+            let others = matches.filter(|it| it.r#type() != *kind && self.types.of_name(&it.name) == Some(*kind));
+            let names = list(others.map(|it| &it.name));
+            (!names.is_empty())
+                .then(|| format!("--type {word} does not override the chart for {names}: specify each full name"))
+        };
+        options.types.iter().filter_map(note).collect()
     }
 
     /// Adds the accounts of an accounts file.
@@ -312,7 +336,10 @@ impl Chart {
             return Err(sheet.invalid(row, Field::Account, "the name has a line break: check for a misplaced quote"));
         }
         let text = |field| identifier(sheet.cell(row, field));
-        let kind = self.types.of_value(text(Field::Type));
+        // `--type` overrides the chart for one account, unless it defines a value of the type column.
+        let is_value = || sheet.rows.iter().any(|row| plain(&sheet.cell(row, Field::Type).text) == plain(name));
+        let kind =
+            self.types.of_account(name).filter(|_| !is_value()).or_else(|| self.types.of_value(text(Field::Type)));
         let account = self.account(name, kind);
         let mut account =
             account.map_err(|reason| sheet.invalid(row, Field::Account, or_skip_account(sheet, row, reason.into())))?;

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
+use counterfoil_client::api::AccountType;
 use counterfoil_core::types::Memo;
 
 use crate::base::{ImportError, LineRemarks, Question, listed, ranges, unless_open};
@@ -360,10 +361,28 @@ impl<'a> Reader<'a, '_> {
                 let account = self.account(row, Field::CreditAccount)?;
                 postings.push(Posting { account, asset, amount: -amount, tolerance });
             } else {
-                postings.push(Posting { account: self.account(row, Field::Account)?, asset, amount, tolerance });
+                let account = self.account(row, Field::Account)?;
+                let amount = if field == Field::Amount { amount * self.sign(row, account)? } else { amount };
+                postings.push(Posting { account, asset, amount, tolerance });
             }
         }
         Ok(postings)
+    }
+
+    /// Returns -1 if the amounts are signed by normal balance, and a credit increases the account. Otherwise returns 1.
+    fn sign(&self, row: &Row, account: AccountIndex) -> Result<i128, ImportError> {
+        if self.options.reading.meaning("(sign)") != Some("normal") || self.sheet.columns.has(Field::Side) {
+            return Ok(1);
+        }
+        match self.chart.accounts[account].open.r#type() {
+            AccountType::Asset | AccountType::Expense => Ok(1),
+            AccountType::Unspecified => Err(self.sheet.invalid(
+                row,
+                Field::Account,
+                "the sign depends on the account's type: specify --type NAME=TYPE",
+            )),
+            _ => Ok(-1),
+        }
     }
 
     /// Returns whether the side column marks a row's amount as a credit.

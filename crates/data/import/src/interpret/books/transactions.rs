@@ -17,7 +17,8 @@ use crate::notation::format_finest;
 
 const LAYOUT_ADVICE: &str = ". Each transaction requires both sides. If a column gives the side, specify --columns \
     side=HEADING and --value 'X=debit;Y=credit'. If a row names both accounts, specify --columns \
-    debit-account=HEADING,credit-account=HEADING";
+    debit-account=HEADING,credit-account=HEADING. If a positive amount increases an account of any type, specify \
+    --value '(sign)=normal'";
 
 /// A transaction of the file.
 #[derive(Debug)]

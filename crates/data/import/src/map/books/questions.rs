@@ -12,13 +12,13 @@ use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, are_categories, column_question, has_harmless_noun, is_harmless_heading, is_idle_flag, is_status_heading,
-    or_ignore,
+    Shape, are_categories, column_question, has_harmless_noun, is_code_heading, is_harmless_heading, is_idle_flag,
+    is_status_heading, or_ignore,
 };
 use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale, value_option};
 use crate::notation::vocabulary::{
-    HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
+    BOOKS, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
     STATUS_HEADINGS, UNPOSTED, folded, text,
 };
 use crate::notation::words::split_camel_case;
@@ -57,6 +57,7 @@ pub fn of_chart(
                 .push(question.answer(assign("type"), "if it holds account types").answer(ignore, "if it does not"));
         } else if shape_of(&name, values) == Shape::Numbers
             && words(&name).last().is_none_or(|word| word != "id")
+            && !(sheet.columns.has(Field::Code) && is_code_heading(&name))
             && !is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_IN_BOOKS, &HARMLESS_IN_CHARTS])
         {
             let question = question.answer(ignore, "if it holds no opening balances, or the journal has them too");
@@ -183,6 +184,39 @@ fn repeats_amounts(sheet: &Sheet, values: Values<'_>) -> bool {
     })
 }
 
+/// Returns whether a column repeats the first segment of each account, or has one word per account. That word must vary within
+/// a transaction, unlike a status, and be longer than a currency code.
+fn describes_accounts(sheet: &Sheet, values: Values<'_>) -> bool {
+    let Some(column) = sheet.columns.of(Field::Account).next() else { return false };
+    let (accounts, rows) = (Values { column, ..values }, values.rows);
+    let is_segment =
+        |row: &&Row| row.cell(column).text.split_once(':').is_some_and(|it| it.0 == row.cell(values.column).text);
+    rows.iter().all(is_segment)
+        || accounts.distinct() * 2 <= rows.len()
+            && values.is_complete()
+            && accounts.determine(values.column)
+            && values.most(|cell| cell.text.len() > "USDT".len())
+            && sheet.columns.of(Field::Id).any(|column| !Values { column, ..values }.determine(values.column))
+}
+
+/// Offers the most varied column of labels as the account types, in a chart whose headings are unknown.
+pub fn of_possible_types(sheet: &Sheet, settings: &ReadSettings) -> Option<Question> {
+    let heading = folded(sheet.heading(Field::Account));
+    if sheet.columns.has(Field::Type) || text(&BOOKS["chart"]["name"]).split_whitespace().any(|it| it == heading) {
+        return None;
+    }
+    let rows: Vec<&Row> = sheet.rows.iter().collect();
+    let labels =
+        unread(sheet, &rows, settings).filter(|(name, it)| shape_of(name, *it) == Shape::Labels && !are_sides(*it));
+    let (name, values) = labels.max_by_key(|it| it.1.distinct())?;
+    let question = column_question(&name, values).at(sheet.path.display());
+    Some(
+        question
+            .answer(sheet.assign_option("--account-columns", "type", values.column), "if it holds account types")
+            .answer(ignore_option(&sheet.header.texts(), values.column), "if it does not"),
+    )
+}
+
 /// In books, a number of any length can be an amount, unless its heading calls it a reference.
 fn shape_of(name: &str, values: Values<'_>) -> Shape {
     match Shape::of(name, values) {
@@ -261,6 +295,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Inert | Shape::Text | Shape::Codes | Shape::Currencies => return None,
             Shape::Labels if has_harmless_noun(name) || ENTRY_STATUS.accepts_all(values) => return None,
             Shape::Labels if are_categories(name, values) => return None,
+            Shape::Labels if describes_accounts(sheet, values) => return None,
             Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
