@@ -178,8 +178,11 @@ impl<'a> FileReader<'a, '_> {
             let advice = sample.map(|it| format!("; if {:?} is garbled, specify --encoding", format!("{it:.40}")));
             self.note(format_args!("read as {}{}", encoding.name(), advice.unwrap_or_default()));
         }
+        let requires_quantities = self.kind.has_quantities() && settings.missing_quantity.is_none();
         let separator = delimited::separator(&text, |table| match exports::is_export(table) {
             true => Ok(usize::MAX),
+            // One column cannot hold both parts and quantities, and whole lines are slow to try as headings.
+            false if requires_quantities && table.rows.iter().all(|row| row.cells.len() < 2) => Ok(0),
             false => Ok(self.sheet(table, true).first_header(&table.rows).map_or(0, |(_, header)| header.known)),
         });
         Ok((vec![delimited::table(&text, separator)?], true))
