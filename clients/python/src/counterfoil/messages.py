@@ -590,7 +590,7 @@ class Rejection(OpenEnum):
     # Goods of this movement were returned or assigned to a purchase, so it cannot be reversed or cancelled. Return the
     # other units instead.
     GOODS_RETURNED = 195
-    # The account's other orders have just searched too much of the books without trading. Retry with a new id.
+    # Other orders have just searched too much of the books without trading. Retry with a new id.
     SEARCH_LIMIT = 196
 
 

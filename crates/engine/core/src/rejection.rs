@@ -333,7 +333,7 @@ numbered! {
         PrefixNotFunded = 194,
         /// Goods of the movement were returned or assigned to a purchase, so it cannot be reversed or cancelled.
         GoodsReturned = 195,
-        /// The account's other orders have just searched too much of the books without trading. Retry with a new id.
+        /// Other orders have just searched too much of the books without trading. Retry with a new id.
         SearchLimit = 196,
     }
 }

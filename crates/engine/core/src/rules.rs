@@ -163,7 +163,7 @@ pub(crate) enum Rule {
     ExpiredTokensRemoved,
     /// The records of commands, and reported trades, are marked for the index keys that combine two filters.
     CompoundKeys,
-    /// An account's searches of books have a budget in each proposal.
+    /// The searches of books have a budget in each proposal.
     BoundedSearches,
     /// The state has the last change of an account's type.
     TypeChangesNoted,

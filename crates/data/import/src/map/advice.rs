@@ -36,6 +36,7 @@ pub fn of_layout(headings: &[impl AsRef<str>], rows: &[&Row]) -> String {
             code.map(|code| format!("; also specify its currency, as in --currency {code}")).unwrap_or_default()
                 + decimal_advice(values, &settings)
                 + date_advice(values, &settings);
+        let heading = if heading.is_empty() { format!("#{}", column + 1) } else { heading.to_owned() };
         Some(format!("If you assign {heading:?},{}", advice.strip_prefix(';')?))
     });
     let text = listed(sentences, ". ");

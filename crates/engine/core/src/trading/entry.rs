@@ -61,8 +61,13 @@ impl Ledger {
         let entry = &self.markets[market];
         check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)))?;
         check_display(self, &taker.order, &entry.market)?;
-        if taker.order.time_in_force == TimeInForce::FillOrKill && !terms.has_stop() {
-            self.check_fillable(entry, &taker.order, false)?;
+        if taker.order.time_in_force == TimeInForce::FillOrKill {
+            if !terms.has_stop() {
+                self.check_fillable(entry, &taker.order, false)?;
+            } else if self.search_budget.is_spent() {
+                // The stop may be triggered on entry, when its search can no longer be refused.
+                return Err(Rejection::SearchLimit);
+            }
         }
         self.accept(id, &new, &mut taker, effects);
         let Order { id: order, account, market: market_id, .. } = taker.order;

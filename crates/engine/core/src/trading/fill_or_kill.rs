@@ -25,7 +25,7 @@ impl Ledger {
         order: &Order,
         buys_purchase: bool,
     ) -> Result<(), Rejection> {
-        let mut search = self.begin_search(order.account);
+        let mut search = self.begin_search();
         if self.can_fill(market, order, buys_purchase, &mut search) {
             return Ok(());
         }

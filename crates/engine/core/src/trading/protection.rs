@@ -79,7 +79,7 @@ impl Ledger {
     fn best_price_of_others(&self, market: &MarketEntry, new: &NewOrder) -> Result<Option<Price>, Rejection> {
         let trader = self.trader_of(new.account);
         let reachable = market.book.side(new.side.opposite()).slots(&self.orders).take(MATCHES_MAX as usize);
-        let mut search = self.begin_search(new.account);
+        let mut search = self.begin_search();
         let mut orders = reachable.take_while(|_| search.step()).map(|slot| &self.orders.entries[slot].order);
         let best = orders.find(|order| self.trader(order) != trader).and_then(Order::limit);
         self.charge_search(&search)?;

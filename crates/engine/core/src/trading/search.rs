@@ -1,28 +1,32 @@
-//! Limits the searches of a book that lead to no trade.
+//! Limits the searches of a book that remove none of the orders that they read.
 //!
-//! Matching removes the orders that it reads. A failed fill-or-kill check, or a search past a trader's own orders, removes
-//! nothing, so each order of a proposal could read the whole book again. Each account therefore has a budget per proposal.
+//! Matching removes the orders that it reads. A failed fill-or-kill check, or a search past a trader's own orders, does not,
+//! so each order of a proposal could read the whole book again. These searches share one budget per proposal. Once it is
+//! spent, new orders that need a long search are rejected, and reached stops wait for the next proposal.
 
-use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::cell::Cell;
 
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::types::AccountId;
 
-/// The number of orders and price levels that an account's long searches may read in one proposal.
-const ACCOUNT_STEPS_MAX: u64 = 1 << 18;
+/// The number of orders and price levels that the long searches of one proposal may read.
+const PROPOSAL_STEPS_MAX: u64 = 1 << 18;
 /// A search of this length is free, so that ordinary orders are never affected.
 const SHORT_STEPS_MAX: u64 = 128;
 
 /// The steps that the current proposal's long searches have taken. They are not part of the state.
 #[derive(Debug, Default)]
-pub(crate) struct SearchBudget(RefCell<BTreeMap<AccountId, u64>>);
+pub(crate) struct SearchBudget(Cell<u64>);
+
+impl SearchBudget {
+    pub(super) fn is_spent(&self) -> bool {
+        self.0.get() >= PROPOSAL_STEPS_MAX
+    }
+}
 
 /// A search in progress.
 pub(super) struct Search {
-    account: AccountId,
     steps: u64,
     steps_max: u64,
 }
@@ -36,15 +40,14 @@ impl Search {
 }
 
 impl Ledger {
-    pub(super) fn begin_search(&self, account: AccountId) -> Search {
-        let is_spent = self.search_budget.0.borrow().get(&account) >= Some(&ACCOUNT_STEPS_MAX);
-        Search { account, steps: 0, steps_max: if is_spent { SHORT_STEPS_MAX } else { u64::MAX } }
+    pub(super) fn begin_search(&self) -> Search {
+        Search { steps: 0, steps_max: if self.search_budget.is_spent() { SHORT_STEPS_MAX } else { u64::MAX } }
     }
 
     /// Charges a search to the budget, and rejects it if it was cut short.
     pub(super) fn charge_search(&self, search: &Search) -> Result<(), Rejection> {
         if search.steps > SHORT_STEPS_MAX && self.has(Rule::BoundedSearches) {
-            *self.search_budget.0.borrow_mut().entry(search.account).or_default() += search.steps;
+            self.search_budget.0.update(|steps| steps + search.steps);
         }
         if search.steps > search.steps_max { Err(Rejection::SearchLimit) } else { Ok(()) }
     }
@@ -55,8 +58,8 @@ mod tests {
     use super::*;
     use crate::command::{Body, EnterOrder, NewOrder, OrderTerm};
     use crate::event::{EventBody, Record};
-    use crate::fixture::{ANN, BOB, Exchange, ISSUER, limit};
-    use crate::types::{Quantity, Side, TimeInForce};
+    use crate::fixture::{ANN, BOB, BOLT, Exchange, FUNDS, ISSUER, limit};
+    use crate::types::{Price, Quantity, Side, TimeInForce};
 
     const BOOK: u64 = 2_048;
 
@@ -67,8 +70,13 @@ mod tests {
         exchange
     }
 
-    fn fill_or_kill(account: AccountId, quantity: u64) -> Body {
-        Body::NewOrder(NewOrder { time_in_force: TimeInForce::FillOrKill, ..limit(account, Side::Buy, quantity, 1) })
+    fn fill_or_kill(quantity: u64) -> Body {
+        Body::NewOrder(NewOrder { time_in_force: TimeInForce::FillOrKill, ..limit(ANN, Side::Buy, quantity, 1) })
+    }
+
+    fn stop(quantity: u64) -> Body {
+        let order = NewOrder { time_in_force: TimeInForce::FillOrKill, ..limit(ANN, Side::Buy, quantity, 1) };
+        Body::EnterOrder(Box::new(EnterOrder { order, terms: vec![OrderTerm::Stop(Price(1))] }))
     }
 
     fn rejection(record: &Record) -> Option<Rejection> {
@@ -76,17 +84,32 @@ mod tests {
     }
 
     #[test]
-    fn long_searches_end_when_their_account_has_spent_its_budget() {
+    fn long_searches_end_when_the_proposal_has_spent_its_budget() {
         for (level, last) in [(3, Rejection::NotFillable), (4, Rejection::SearchLimit)] {
             let mut exchange = exchange(level);
             exchange.enter(limit(ANN, Side::Sell, 1, 1));
-            let mut orders = vec![fill_or_kill(ANN, BOOK + 1); 200];
-            orders.extend([fill_or_kill(ANN, 100), fill_or_kill(ISSUER, 500)]);
+            let mut orders = vec![fill_or_kill(BOOK + 1); 200];
+            orders.extend([fill_or_kill(100), stop(500)]);
             let records = exchange.propose(false, orders);
             let results = [100, 199, 200, 201].map(|index| rejection(&records[index]));
-            assert_eq!(results, [Some(Rejection::NotFillable), Some(last), None, None]);
-            exchange.accept(fill_or_kill(ANN, 500));
+            assert_eq!(results, [Some(Rejection::NotFillable), Some(last), None, Some(last).filter(|_| level == 4)]);
+            exchange.accept(fill_or_kill(500));
         }
+    }
+
+    #[test]
+    fn reached_stops_wait_for_the_next_budget() {
+        let mut exchange = exchange(4);
+        exchange.enter(limit(ANN, Side::Sell, 1, 1));
+        exchange.propose(false, vec![stop(BOOK); 300]);
+        exchange.accept(stop(500));
+        exchange.enter(limit(ISSUER, Side::Buy, 1, 1));
+        for _ in 0..2 {
+            assert_eq!(exchange.ledger.next_deadline(), Some(exchange.ledger.time()), "a tick is due");
+            exchange.restore();
+            exchange.wait_until(0);
+        }
+        assert_eq!((exchange.balance(ANN, BOLT), exchange.ledger.next_deadline()), ((FUNDS + 500, 1), None));
     }
 
     #[test]
@@ -94,7 +117,7 @@ mod tests {
         let mut exchange = exchange(4);
         let iceberg = EnterOrder { order: limit(BOB, Side::Sell, 50, 9), terms: vec![OrderTerm::Display(Quantity(5))] };
         exchange.accept(Body::EnterOrder(Box::new(iceberg)));
-        assert_eq!(exchange.expect_rejection(fill_or_kill(ANN, BOOK + 1)), Rejection::NotFillable);
-        assert!(exchange.ledger.search_budget.0.borrow().is_empty());
+        assert_eq!(exchange.expect_rejection(fill_or_kill(BOOK + 1)), Rejection::NotFillable);
+        assert_eq!(exchange.ledger.search_budget.0.get(), 0);
     }
 }

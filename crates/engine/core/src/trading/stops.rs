@@ -351,7 +351,7 @@ impl Ledger {
         let begun = self.sequence();
         while self.uncrossing.is_empty()
             && self.sequence().0 - begun.0 < TRIGGERED_EVENTS_MAX
-            && let Some(next) = self.reached.first().copied()
+            && let Some(next) = self.next_reached()
         {
             self.enter_reached(next, effects);
         }
@@ -360,7 +360,7 @@ impl Ledger {
     /// Triggers one order whose stop price an earlier command reached, in a record of its own. Returns whether there
     /// was such an order.
     pub(crate) fn enter_next_reached(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
-        let Some(next) = self.reached.first().copied() else { return false };
+        let Some(next) = self.next_reached() else { return false };
         let enters = self.markets[self.market_of(next)].triggers_stops();
         if enters {
             self.begin_record(stamp, None, effects);
@@ -371,6 +371,11 @@ impl Ledger {
             self.finish_record(None, effects);
         }
         true
+    }
+
+    /// Returns the next stop to trigger, unless it must wait for the next proposal's search budget.
+    fn next_reached(&self) -> Option<ReachedStop> {
+        self.reached.first().copied().filter(|_| !self.search_budget.is_spent())
     }
 
     fn market_of(&self, reached: ReachedStop) -> Slot {
@@ -419,9 +424,8 @@ impl Ledger {
         } else if taker.order.time_in_force == TimeInForce::FillOrKill
             && let Err(rejection) = self.check_fillable(entry, &taker.order, false)
         {
-            let reason =
-                if rejection == Rejection::SearchLimit { CancelReason::MatchLimit } else { CancelReason::NotFilled };
-            self.end_order(&mut taker, reason, effects);
+            assert_eq!(rejection, Rejection::NotFillable, "a stop is triggered only within the search budget");
+            self.end_order(&mut taker, CancelReason::NotFilled, effects);
         } else {
             self.match_incoming(market, &mut taker, effects);
         }

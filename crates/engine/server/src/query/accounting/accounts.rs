@@ -88,6 +88,9 @@ impl Queries {
                     self.find_described(&query, key, consistency).await?;
                 pinned = Some(searched);
                 let list = move |ledger: &Ledger| {
+                    if found.iter().take(query.page.size).any(|(_, id)| query.matching_since(ledger, *id).is_none()) {
+                        return Err(list_changed());
+                    }
                     let accounts = found.into_iter().filter_map(|(at, id)| Some((at, ledger.account(id)?)));
                     let accounts = accounts.map(|(at, account)| (at, with_balances(ledger, account)));
                     Ok(AccountPage::new(ledger, query.page.fill(accounts, scan_end), pinned))
