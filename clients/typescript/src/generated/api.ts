@@ -322,7 +322,8 @@ export type Rejection =
   | "REJECTION_UNDO_IS_FINAL"
   | "REJECTION_LATER_REVERSAL_STANDS"
   | "REJECTION_PREFIX_NOT_FUNDED"
-  | "REJECTION_GOODS_RETURNED";
+  | "REJECTION_GOODS_RETURNED"
+  | "REJECTION_SEARCH_LIMIT";
 
 /** How an item is procured. */
 export type Source =
