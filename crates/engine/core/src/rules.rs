@@ -165,8 +165,6 @@ pub(crate) enum Rule {
     CompoundKeys,
     /// The searches of books have a budget in each proposal.
     BoundedSearches,
-    /// The state has the last change of an account's type.
-    TypeChangesNoted,
 }
 
 impl Rule {
@@ -217,7 +215,6 @@ impl Rule {
             | Self::ExpiredTokensRemoved
             | Self::CompoundKeys
             | Self::BoundedSearches
-            | Self::TypeChangesNoted
             | Self::ClosedChart => 4,
         }
     }

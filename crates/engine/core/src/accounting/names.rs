@@ -89,17 +89,8 @@ impl Ledger {
         if entry.is_debit_normal && grouping.1 != description.kind {
             self.check_debit_balances(slot, description.kind)?;
         }
-        if grouping.0.is_some() && grouping.1 != description.kind && self.has(Rule::TypeChangesNoted) {
-            self.header.type_changed = Some(self.next_sequence());
-        }
         self.set_description(slot, description, effects);
         Ok(())
-    }
-
-    /// Returns whether the type of a named account has changed after an event. Changes below feature level 4 do not count.
-    #[must_use]
-    pub fn has_type_change_after(&self, event: Sequence) -> bool {
-        self.header.type_changed > Some(event)
     }
 
     /// Validates changes to an account's description, and returns the resulting description.

@@ -146,7 +146,6 @@ impl Ledger {
                 planning_changed: Sequence(0),
                 access_enabled: false,
                 closed_through: None,
-                type_changed: None,
             },
             assets: KeyedTable::new(seed),
             asset_codes: Index::new(seed),

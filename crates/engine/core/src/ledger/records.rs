@@ -29,8 +29,6 @@ record! {
     optional {
         /// The last day of the closed accounting periods.
         1 => pub closed_through: Option<Day>,
-        /// The last event that changed the type of a named account, from feature level 4.
-        2 => pub type_changed: Option<Sequence>,
     }
 }
 
