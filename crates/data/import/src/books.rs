@@ -229,7 +229,7 @@ impl Files {
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
             questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.is_type(text));
-            // A chart requires no types, so only the passes of an import that has already stopped ask for them.
+            // A chart requires no types, so only the passes of an import that has already stopped request them.
             if questions.is_empty() && options.new_assets.iter().any(|it| it.0 == UNKNOWN) {
                 questions.extend(of_possible_types(sheet, &options.reading));
             }

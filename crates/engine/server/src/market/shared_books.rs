@@ -1,7 +1,7 @@
 //! Projects a market's book once for all of its streams.
 //!
 //! The changes are kept in segments of bounded size. A stream holds only the segment that it reads, and a finished segment
-//! keeps the book as of its end. A slow stream whose next segment is gone projects it again, so it loses nothing and delays no other.
+//! keeps the book as of its end. A slow stream whose next segment was freed projects it again, so it loses nothing and delays no other.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, Weak};
