@@ -153,7 +153,10 @@ async fn a_description_between_two_pages_repeats_and_omits_no_account() {
         assert_eq!(list_across(accounts_with(prefix, "eu"), descending, phone).await.expect("a list"), ids);
     }
     let moved = pb::DescribeAccount { metadata: metadata(&[("region", "us")]), ..Default::default() };
-    let refusal = list_across(accounts_with("", "eu"), false, moved).await.expect_err("the accounts no longer match");
+    list_across(accounts_with("", "eu"), false, moved).await.expect_err("the remaining accounts no longer match");
+    let liabilities = pb::ListNamedAccountsRequest { r#type: pb::AccountType::Liability.into(), ..Default::default() };
+    let revenue = pb::DescribeAccount { r#type: pb::AccountType::Revenue.into(), ..Default::default() };
+    let refusal = list_across(liabilities, false, revenue).await.expect_err("the types have changed");
     assert!(refusal.message().contains("start again"), "{refusal}");
     cluster.stop().await;
 }

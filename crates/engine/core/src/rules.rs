@@ -165,6 +165,8 @@ pub(crate) enum Rule {
     CompoundKeys,
     /// The searches of books have a budget in each proposal.
     BoundedSearches,
+    /// The state has the last change of an account's type.
+    TypeChangesNoted,
 }
 
 impl Rule {
@@ -215,6 +217,7 @@ impl Rule {
             | Self::ExpiredTokensRemoved
             | Self::CompoundKeys
             | Self::BoundedSearches
+            | Self::TypeChangesNoted
             | Self::ClosedChart => 4,
         }
     }

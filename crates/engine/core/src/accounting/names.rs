@@ -11,6 +11,7 @@ use crate::event::{AccountDescribed, Effects, EventBody};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::persist::restore_error;
+use crate::ledger::pieces::PieceKey;
 use crate::ledger::records::Account;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -54,6 +55,8 @@ pub(crate) struct Names {
     by_type: [SlotSet; AccountType::ALL.len()],
     /// The number of accounts when a period was last closed, unless that was below feature level 4.
     pub accounts_at_close: Option<u32>,
+    /// The last event that changed the type of a named account, from feature level 4.
+    pub last_type_change: Option<Sequence>,
 }
 
 impl Names {
@@ -64,6 +67,7 @@ impl Names {
             closable: SlotSet::default(),
             by_type: Default::default(),
             accounts_at_close: None,
+            last_type_change: None,
         }
     }
 
@@ -89,8 +93,19 @@ impl Ledger {
         if entry.is_debit_normal && grouping.1 != description.kind {
             self.check_debit_balances(slot, description.kind)?;
         }
+        if grouping.0.is_some() && grouping.1 != description.kind && self.has(Rule::TypeChangesNoted) {
+            let event = self.next_sequence();
+            self.names.last_type_change = Some(event);
+            self.put_pieces(PieceKey::LastTypeChange(0), Some(&event));
+        }
         self.set_description(slot, description, effects);
         Ok(())
+    }
+
+    /// Returns whether the type of a named account has changed after an event. Changes below feature level 4 do not count.
+    #[must_use]
+    pub fn has_type_change_after(&self, event: Sequence) -> bool {
+        self.names.last_type_change > Some(event)
     }
 
     /// Validates changes to an account's description, and returns the resulting description.

@@ -96,6 +96,8 @@ tagged! {
         32 => EarlyRefundsSince(u8),
         /// The name prefixes to which an account is local. See `accounting/tenants.rs`.
         33 => LocalAccount(AccountId),
+        /// The last event that changed the type of a named account. The key's number is zero.
+        34 => LastTypeChange(u8),
     }
 }
 
@@ -294,6 +296,7 @@ impl Ledger {
             PieceKey::Fork(_) => self.archive.forks.push(read(bytes)?),
             PieceKey::GatewaySession(_) => self.gateway_sessions.insert(read(bytes)?),
             PieceKey::AccountsAtClose(_) => self.names.accounts_at_close = Some(read(bytes)?),
+            PieceKey::LastTypeChange(_) => self.names.last_type_change = Some(read(bytes)?),
             PieceKey::LocalAccount(id) => self.local_accounts.insert(id, &read(bytes)?),
             PieceKey::AssetTerms(key) => self.restore_asset_terms(key, read(bytes)?)?,
             PieceKey::EarlyRefund(id) => _ = self.early_refunds.by_hold.insert(id, read(bytes)?),

@@ -263,6 +263,9 @@ impl AccountQuery {
 
     /// Returns a page in name order. One read scans a bounded number of accounts, so the page may be short.
     fn in_name_order(&self, ledger: &Ledger) -> Result<(Vec<pb::AccountBalances>, String), Invalid> {
+        if self.kind.is_some() && self.pinned.is_some_and(|pinned| ledger.has_type_change_after(pinned)) {
+            return Err(list_changed());
+        }
         let after = self.page.after.map(|after| AccountId(after.key));
         let selection =
             ReadableAccounts::of(ledger, &self.caller).named(self.prefix.as_ref(), after, self.page.descending)?;
