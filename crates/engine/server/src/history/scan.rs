@@ -53,6 +53,12 @@ impl From<HistoryKey> for Keys {
     }
 }
 
+/// Returns the key of the block that contains the key of a day.
+fn block_of(key: HistoryKey) -> Option<HistoryKey> {
+    let HistoryKey::TransactionsDated(day) = key else { return None };
+    Some(HistoryKey::TransactionsDatedIn(day.0.div_euclid(HistoryKey::BLOCK_DAYS)))
+}
+
 /// An iterator over the sequences that the index lists under some keys, within a range.
 pub struct Scan<'a> {
     reading: &'a HistoryReader,
@@ -116,8 +122,17 @@ impl<'a> Scan<'a> {
     /// Returns the first `step` events that any of the keys lists from `low` to `high`, in the scan's direction.
     fn nearest(&self, keys: &[HistoryKey], low: Sequence, high: Sequence) -> Result<Vec<Sequence>, ReadFault> {
         let mut found = Vec::new();
-        for key in keys {
-            found.extend(self.reading.index().scan_between(*key, low, high, self.direction, self.step)?);
+        let scan = |key, count| self.reading.index().scan_between(key, low, high, self.direction, count);
+        for group in keys.chunk_by(|one, next| block_of(*one) == block_of(*next)) {
+            // One lookup rules out all days of an empty block.
+            if let Some(block) = block_of(group[0]).filter(|_| group.len() > 1)
+                && scan(block, 1)?.is_empty()
+            {
+                continue;
+            }
+            for key in group {
+                found.extend(scan(*key, self.step)?);
+            }
         }
         found.sort();
         if self.direction == Direction::Backward {
