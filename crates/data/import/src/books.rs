@@ -18,7 +18,7 @@ use crate::interpret::books::{
     ASSUMED_SCALE, Account, Assets, Chart, MoneyReader, Transaction, UNKNOWN, journal, keys, transactions,
 };
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
-use crate::map::books::{CHART, JOURNAL, Sheet, normalize, of_chart, of_journal, of_possible_types};
+use crate::map::books::{CHART, JOURNAL, Sheet, find_types, normalize, of_chart, of_journal, of_possible_types};
 pub use crate::notation::dates::DateOrder;
 use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
@@ -213,9 +213,14 @@ pub(crate) struct Files {
 impl Files {
     /// Reads and maps both files, and interprets the chart of accounts.
     pub fn open(options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
+        let mut chart = Chart::new(options)?;
+        let with_types = |accounts: &mut Sheet| {
+            find_types(accounts, options, |text| chart.is_type(text));
+            Ok(())
+        };
         let prepare = |journal: &mut Sheet| normalize(journal, &options.reading);
         let accounts =
-            options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes, |_| Ok(()))).transpose()?;
+            options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes, with_types)).transpose()?;
         let journal = options
             .transactions
             .as_ref()
@@ -225,7 +230,6 @@ impl Files {
         if let Some(heading) = options.metadata.iter().find(|heading| !keys.contains(&plain(heading))) {
             return Err(ImportError::option("--metadata", format!("no file has a column {heading:?}")));
         }
-        let mut chart = Chart::new(options)?;
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
             questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.is_type(text));

@@ -463,6 +463,19 @@ impl<'a> Reader<'a> {
         days
     }
 
+    /// Returns the row's location. Another program's id gets its heading, so that it matches no unrelated account.
+    fn location(&self, row: &Row) -> String {
+        let columns = self.columns;
+        let text = columns.text(row, Field::Location);
+        if !columns.header.locations.is_empty() {
+            columns.name(Field::Quantity)
+        } else if !columns.has_location_accounts && evidence::whole(text).is_some() {
+            format!("{} {text}", columns.name(Field::Location))
+        } else {
+            text.to_owned()
+        }
+    }
+
     /// Reads what a row says about its part.
     pub fn part(&self, row: &Row, quantity: Option<&Number>, remarks: &mut LineRemarks) -> Result<PartRow, Invalid> {
         let columns = self.columns;
@@ -488,7 +501,6 @@ impl<'a> Reader<'a> {
             result => result,
         };
         let (order_minimum, order_multiple) = (term(Field::OrderMinimum)?, term(Field::OrderMultiple)?);
-        let has_location_column = columns.header.locations.is_empty();
         let mut fact = PartRow {
             line: row.line,
             part: naming::naming(columns, row)?,
@@ -497,7 +509,7 @@ impl<'a> Reader<'a> {
             counted: value.filter(|_| columns.kind == Kind::Stock),
             minimum: self.number(row, Field::Minimum, &unit)?,
             safety_stock: self.number(row, Field::SafetyStock, &unit)?,
-            location: if has_location_column { text(Field::Location) } else { columns.name(Field::Quantity) },
+            location: self.location(row),
             lot: text(Field::Lot),
             expiry: self.expiry(row)?,
             first_day: self.first_day(row, remarks)?,

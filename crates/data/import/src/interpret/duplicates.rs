@@ -290,8 +290,17 @@ impl Resolver<'_, '_> {
         let selectors: [Selector; 2] = [besides_number, unknown];
         let mut similar = groups(0..self.members.len(), key);
         similar.retain(|same| selectors.iter().any(|select| !self.differences(same, *select).is_empty()));
+        // Rows with only a name must agree even if they are not added up.
+        similar.extend(self.same_parts().into_iter().filter(|same| {
+            let first = &self.members[same[0]];
+            let assigned = first.columns.header.name(column);
+            field != Field::Number
+                && first.fact.part.number.is_empty()
+                && self.differences(same, besides_name).iter().any(|heading| *heading != assigned)
+        }));
         let mut lines: Vec<usize> = similar.iter().flatten().map(|index| self.members[*index].row.line).collect();
         lines.sort_unstable();
+        lines.dedup();
         lines
     }
 

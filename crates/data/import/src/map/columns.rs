@@ -6,7 +6,7 @@ use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
 use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
-use crate::map::inference::{batch_quantities, local_settings, possible_names, price_or_total, title};
+use crate::map::inference::{batch_quantities, complete, local_settings, possible_names};
 use crate::map::options::Options;
 use crate::map::{flows, products};
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS};
@@ -45,6 +45,8 @@ pub struct Columns {
     pub continues: bool,
     /// Whether planning parameters are not read because they differ between locations.
     pub has_local_settings: bool,
+    /// Whether a location's number is that of its account, rather than an id from another program.
+    pub has_location_accounts: bool,
     /// The columns with values whose meaning is unknown, and which could therefore tell two parts apart.
     pub unknown: Vec<usize>,
     /// The columns that have values but are not read, except for those that the user excludes.
@@ -105,8 +107,8 @@ impl Columns {
         }
         let mut fields = header.chosen.clone();
         fields.extend(choice.fields()?);
-        fields.extend(price_or_total(&header, typical, &fields, &options.reading));
-        fields.extend(title(&header, typical, &fields));
+        let has_location_accounts = fields.iter().any(|it| it.0 == Field::Location);
+        complete(&header, typical, kind, &mut fields, &options.reading);
         let batch = batch_quantities(&header, typical, &fields);
         fields.retain(|it| it.0.applies_to(kind) && Some(*it) != batch);
         let local = local_settings(&header, typical, &fields);
@@ -132,6 +134,7 @@ impl Columns {
             kind,
             continues,
             has_local_settings,
+            has_location_accounts,
             unknown,
             ignored,
             remarks,

@@ -138,14 +138,15 @@ impl Header {
         // A header that is complete without composed headings keeps its reading, and so its parts keep their identity.
         let found: Vec<_> = candidates.iter().map(|it| (it.field, it.column)).chain(chosen.iter().copied()).collect();
         let has = |fields: &[Field]| found.iter().any(|it| fields.contains(&it.0));
-        let is_uncounted = kind == Kind::Stock && !has(&[Field::Quantity]) && settings.missing_quantity.is_none();
+        let is_counted = has(&[Field::Quantity]) || kind == Kind::Bill && has(&[Field::Designators]);
+        let is_uncounted = kind.has_quantities() && !is_counted;
         if program.is_none()
             && (is_uncounted || !has(IDENTITY) && !has(&[Field::Designators]))
             && !row.cells.iter().any(evidence::is_number)
         {
             for column in (0..names.len()).filter(|column| found.iter().all(|it| it.1 != *column)) {
-                let meaning =
-                    composed(&names[column]).filter(|it| !has(&[it.0]) && (is_uncounted || it.0 != Field::Quantity));
+                let meaning = composed(&names[column], kind)
+                    .filter(|it| !has(&[it.0]) && (is_uncounted || it.0 != Field::Quantity));
                 candidates.extend(meaning.map(|(field, rank)| Candidate { field, rank, column }));
             }
         }

@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
+use crate::map::composed::is_composed;
 use crate::notation::vocabulary::{
     DISTRIBUTORS, ESTIMATES, FILLERS, HEADINGS, PACKS, PER, entries, folded, groups, set,
 };
@@ -213,9 +214,8 @@ pub const FALLBACK_RANK: usize = 100;
 
 /// Returns the meanings of a heading in one table of `vocabulary/headings.toml`.
 pub fn lookup(table: &str, heading: &str) -> Option<&'static Vec<Meaning>> {
-    static TABLES: LazyLock<HashMap<&str, HashMap<String, Vec<Meaning>>>> = LazyLock::new(|| {
-        HEADINGS.iter().filter(|it| it.0 != "composed").map(|(name, table)| (name.as_str(), index(table))).collect()
-    });
+    static TABLES: LazyLock<HashMap<&str, HashMap<String, Vec<Meaning>>>> =
+        LazyLock::new(|| HEADINGS.iter().map(|(name, table)| (name.as_str(), index(table))).collect());
     TABLES[table].get(heading)
 }
 
@@ -241,19 +241,15 @@ pub fn hints(heading: &str, kind: Kind) -> Vec<Field> {
     KEYWORDS.iter().filter(|(field, words)| field.applies_to(kind) && mentions(heading, words)).map(|it| it.0).collect()
 }
 
-/// Returns the meaning of a heading that is composed of known words, such as `quantityOnStock` or `kode_produk`.
-pub fn composed(heading: &str) -> Option<Meaning> {
-    static PATTERNS: LazyLock<[(Field, Vec<HashSet<String>>); 4]> = LazyLock::new(|| {
-        let lists = |name: &str| groups(&HEADINGS["composed"][name]).map(set);
-        [Field::Name, Field::Number, Field::Price, Field::Quantity]
-            .map(|it| (it, lists(it.name()).chain(lists("subjects")).collect()))
-    });
-    let words: Vec<String> = words(&split_camel_case(heading)).collect();
-    let (field, _) = PATTERNS.iter().find(|(_, lists)| {
-        words.iter().any(|word| lists[0].contains(word))
-            && words.iter().all(|word| lists.iter().any(|it| it.contains(word)))
-    })?;
-    (!heading.contains(['#', '%'])).then_some((*field, if field.is_text() { FALLBACK_RANK + 1 } else { PARTIAL_RANK }))
+/// Returns the meaning of a part or quantity heading that is composed of known words, such as `kode_produk`.
+pub fn composed(heading: &str, kind: Kind) -> Option<Meaning> {
+    if let Some(field) = [Field::Name, Field::Number].into_iter().find(|it| is_composed("parts", it.name(), heading)) {
+        return Some((field, FALLBACK_RANK + 1));
+    }
+    let table = if kind == Kind::Stock { "stock" } else { "bill" };
+    // `Stock in` is a receipt.
+    let is_receipt = words(&split_camel_case(heading)).last().is_some_and(|word| word == "in");
+    (!is_receipt && is_composed(table, Field::Quantity.name(), heading)).then_some((Field::Quantity, PARTIAL_RANK))
 }
 
 /// Returns the form in which a heading is looked up.
@@ -357,6 +353,8 @@ impl Heading {
                 Field::Price => !is_numbered,
                 Field::LineTotal => !is_numbered && heading.per.is_none() && heading.unit.is_empty() && !is_ratio,
                 _ if heading.per.is_some() || has_currency || is_piece => false,
+                // `Stock days` is the time for which the stock lasts.
+                Field::Quantity if kind == Kind::Stock && units::working_days(&heading.unit).is_some() => false,
                 Field::Quantity | Field::LeadTime => !is_numbered && !is_ratio,
                 Field::Variant => true,
                 _ => heading.unit.is_empty() && (!is_numbered || field.is_text()),

@@ -2,14 +2,15 @@
 
 use std::collections::HashMap;
 
+use crate::map::composed::is_composed;
 use crate::map::evidence::{self, Values};
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::settings::ReadSettings;
-use crate::map::shape::{Shape, is_harmless_heading};
+use crate::map::shape::{Shape, is_harmless_heading, is_site_heading};
 use crate::notation::vocabulary::{
-    HARMLESS, HARMLESS_PARTS, MONEY, NOT_IDENTIFYING, REMARKS, SALES_PRICES, SHORT_PRICES, SITES, TITLES, TOTALS,
-    folded,
+    HARMLESS, HARMLESS_PARTS, MODELS, MONEY, NOT_IDENTIFYING, PRICE_BASES, PURCHASE_PRICES, REMARKS, SALES_PRICES,
+    SHORT_PRICES, SITES, TITLES, TOTALS, folded,
 };
 use crate::notation::{currencies, mentions, words};
 use crate::read::Row;
@@ -46,17 +47,103 @@ pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
         |it: &Values<'_>| it.distinct() * 2 > rows.len() && it.most(|cell| cell.text.contains(char::is_alphabetic));
     let rivals = fields.iter().filter(|it| matches!(it.0, Field::Variant | Field::Footprint | Field::ItemNumber));
     let columns = unread(header, &fields).chain(rivals.map(|it| it.1)).map(|column| Values { rows, column });
-    let [values] = columns.filter(is_varied_text).collect::<Vec<_>>()[..] else { return None };
-    let heading = header.name(values.column);
-    let has_other_meaning = fields.iter().any(|it| it.1 == values.column)
-        || mentions(&heading, &REMARKS)
-        || mentions(&heading, &NOT_IDENTIFYING)
-        || is_harmless_heading(&heading, &[&HARMLESS, &HARMLESS_PARTS]);
-    let is_name = key(&heading).ends_with("name")
-        && hints(&heading, Kind::Stock).is_empty()
-        && !mentions(&words::split_camel_case(&heading), &SITES);
-    (!has_other_meaning && values.distinct() == rows.len() && (is_name || Shape::of(&heading, values) == Shape::Text))
-        .then_some(values.column)
+    let varied: Vec<_> = columns.filter(is_varied_text).collect();
+    let has_other_meaning = |column: usize| {
+        let heading = header.name(column);
+        fields.iter().any(|it| it.1 == column)
+            || mentions(&heading, &REMARKS)
+            || mentions(&heading, &NOT_IDENTIFYING)
+            || is_harmless_heading(&heading, &[&HARMLESS, &HARMLESS_PARTS])
+    };
+    let is_name = |it: &&Values<'_>| {
+        let heading = header.name(it.column);
+        key(&heading).ends_with("name")
+            && hints(&heading, Kind::Stock).is_empty()
+            && !mentions(&words::split_camel_case(&heading), &SITES)
+            && !has_other_meaning(it.column)
+    };
+    let named: Vec<_> = varied.iter().filter(is_name).collect();
+    let values = match (&named[..], &varied[..]) {
+        ([named], _) => **named,
+        (_, [only]) if MODELS.contains(&key(&header.name(only.column))) => *only,
+        (_, [only]) if has_other_meaning(only.column) => return None,
+        (_, [only]) if Shape::of(&header.name(only.column), *only) == Shape::Text => *only,
+        _ => return None,
+    };
+    (values.distinct() == rows.len()).then_some(values.column)
+}
+
+/// Completes the fields that the headings give as a whole.
+pub fn complete(header: &Header, rows: &[&Row], kind: Kind, fields: &mut Vec<(Field, usize)>, settings: &ReadSettings) {
+    use Field::*;
+    fields.extend(price_or_total(header, rows, fields, settings));
+    fields.extend(title(header, rows, fields));
+    if header.program.is_some() {
+        return;
+    }
+    let optional: &[Field] = match kind {
+        Kind::Stock => &[Price, Minimum, SafetyStock, Expiry, Lot, Status, Location],
+        Kind::Bill if column_of(fields, Price).is_none() => &[Price, LineTotal],
+        _ => &[Price],
+    };
+    for &field in optional {
+        if column_of(fields, field).is_none() && !header.is_declined(field, settings) {
+            let column =
+                if field == Location { site(header, rows, fields) } else { composed(header, rows, fields, field) };
+            fields.extend(column.map(|column| (field, column)));
+        }
+    }
+    if let Some(cost) = cost_below_price(header, rows, fields).filter(|_| kind == Kind::Stock) {
+        fields.retain(|it| it.0 != Price);
+        fields.push((Price, cost));
+    }
+}
+
+/// Returns the only unread column whose heading is composed of a field's words, if its values suit the field.
+fn composed(header: &Header, rows: &[&Row], fields: &[(Field, usize)], field: Field) -> Option<usize> {
+    let quantity = column_of(fields, Field::Quantity).and_then(|it| header.headings.get(it));
+    let unit = quantity.filter(|_| matches!(field, Field::Minimum | Field::SafetyStock)).map_or("", |it| &it.unit);
+    let matches = |column: &usize| {
+        let heading = header.names[*column].trim_end_matches([')', ']']);
+        is_composed("parts", field.name(), heading.strip_suffix(unit).unwrap_or(heading))
+    };
+    let [column] = unread(header, fields).filter(matches).collect::<Vec<_>>()[..] else { return None };
+    let values = Values { rows, column };
+    let part = Values { rows, column: IDENTITY.iter().find_map(|it| column_of(fields, *it))? };
+    let shape = Shape::of("", values);
+    let fits = match field {
+        Field::Expiry => shape == Shape::Dates,
+        Field::Lot => matches!(shape, Shape::Codes | Shape::Labels),
+        Field::Status => shape == Shape::Labels,
+        // `Low stock` can be a flag.
+        Field::Minimum => shape == Shape::Numbers && values.all(evidence::is_number) && part.determine(column),
+        // `Cost per` and `Price unit` hold the quantity that a price is for.
+        Field::Price if PRICE_BASES.contains(&key(&header.names[column])) => false,
+        _ => values.most(|cell| cell.has_digit()),
+    };
+    fits.then_some(column)
+}
+
+/// Returns the column of several stores or warehouses. Two such columns must agree, and names are preferred to ids.
+fn site(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usize> {
+    let columns = unread(header, fields).filter(|it| is_site_heading(&header.names[*it]));
+    let sites: Vec<_> = columns.map(|column| Values { rows, column }).filter(|it| it.distinct() > 1).collect();
+    // Numbers under a bare noun such as `Factory` may be that location's stock.
+    let is_count = |it: &&Values<'_>| SITES.contains(&key(&header.names[it.column])) && it.most(evidence::is_number);
+    let finest = sites.iter().filter(|it| !is_count(it) && sites.iter().all(|other| it.determine(other.column)));
+    finest.min_by_key(|it| it.most(|cell| cell.has_digit())).map(|it| it.column)
+}
+
+/// Returns a column of unit costs next to a plain `Price`, which is then the sales price. No cost may exceed its price,
+/// as the cost of a whole line would.
+fn cost_below_price(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usize> {
+    let is_cost = |column: usize| mentions(&words::split_camel_case(&header.name(column)), &PURCHASE_PRICES);
+    let price =
+        column_of(fields, Field::Price).filter(|it| !is_cost(*it) && !header.chosen.contains(&(Field::Price, *it)))?;
+    let cost = composed(header, rows, fields, Field::Price).filter(|it| is_cost(*it))?;
+    let is_below =
+        |row: &&Row| row.cell(cost).has_digit() && evidence::amount(row, cost) <= evidence::amount(row, price);
+    (column_of(fields, Field::LineTotal).is_none() && rows.iter().all(is_below)).then_some(cost)
 }
 
 /// Returns a column such as `Batch Qty` that cannot hold the batch size of a flat list, because it varies, or that
@@ -70,7 +157,7 @@ pub fn batch_quantities(header: &Header, rows: &[&Row], fields: &[(Field, usize)
 }
 
 /// Returns a title as the name, if the parts have numbers but no names.
-pub fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
+fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
     let numbers = Values { rows, column: column_of(fields, Field::Number)? };
     let column =
         unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && numbers.determine(*it))?;
@@ -112,7 +199,7 @@ pub fn local_settings(header: &Header, rows: &[&Row], fields: &[(Field, usize)])
 
 /// Returns the missing one of the price and the line total: an unread column of money with which the quantity times
 /// the price is the total in at least half of the rows.
-pub fn price_or_total(
+fn price_or_total(
     header: &Header,
     rows: &[&Row],
     fields: &[(Field, usize)],

@@ -1,8 +1,10 @@
 //! Stage 2: finds the tables, and accounts for each of their columns.
 
 pub mod advice;
+pub mod attributes;
 pub mod books;
 pub mod columns;
+pub mod composed;
 pub mod evidence;
 pub mod flows;
 pub mod header;

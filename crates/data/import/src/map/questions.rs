@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use crate::base::{Question, list};
+use crate::base::{Question, lines, list};
 use crate::map::advice::{currency, decimal_advice};
+use crate::map::attributes::is_attribute;
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::flows;
@@ -23,8 +24,8 @@ use crate::map::values::{
 };
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
-    HARMLESS_IN_STOCK, HARMLESS_PARTS, LIMITS, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS, SALES_PRICES,
-    STATISTICS, TITLES, TOTALS, Words, folded, groups, text,
+    HARMLESS_IN_STOCK, HARMLESS_PARTS, NOT_PLACED, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS,
+    SALES_PRICES, STATISTICS, TITLES, TOTALS, Words, folded, groups, text,
 };
 use crate::notation::{currencies, mentions, units, words};
 use crate::read::{Cell, Row};
@@ -145,16 +146,6 @@ impl<'a> Audit<'a> {
         self.columns.kind == Kind::Bill && self.rows.iter().all(agrees)
     }
 
-    /// Returns whether a column holds the device next to a value and a footprint, or the prefix of a stocked part's number.
-    fn describes_part(&self, column: usize) -> bool {
-        let (columns, name) = (self.columns, self.header.name(column));
-        let is_prefix = |row: &&Row| {
-            columns.text(row, Field::Number).split_once(['-', '_', '.']).is_some_and(|it| it.0 == row.cell(column).text)
-        };
-        key(&name) == Field::Device.name() && columns.has(Field::Value) && columns.has(Field::Footprint)
-            || columns.kind == Kind::Stock && !is_status_heading(&name) && self.rows.iter().all(is_prefix)
-    }
-
     /// Returns whether line totals state the value or another count of the stock. A bare `Total` names no money.
     fn may_value_stock(&self, column: usize) -> bool {
         let name = self.header.name(column);
@@ -177,14 +168,6 @@ impl<'a> Audit<'a> {
         let question = Question::new("may start another bill of materials of the assembly: keep one with --skip-rows");
         let option = self.header.assign_option(Field::Variant, column);
         Some(question.in_cell(row.line, &name).answer(option, "if it requires all these parts"))
-    }
-
-    /// Returns whether a column holds a rating of electronic components. Their designators confirm the quantities.
-    fn is_rating(&self, values: Values<'_>) -> bool {
-        let is_rating = |cell: &Cell| {
-            cell.has_digit() && cell.text.contains(char::is_alphabetic) && currencies::in_heading(&cell.text).is_none()
-        };
-        self.columns.has(Field::Designators) && self.columns.has(Field::Footprint) && values.most(is_rating)
     }
 
     /// Returns the question about a column that is not read, unless the column is harmless.
@@ -238,7 +221,6 @@ impl<'a> Audit<'a> {
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
             Shape::Numbers if self.is_multiple(column) => false,
-            Shape::Labels | Shape::Codes if self.describes_part(column) => is_hinted,
             _ if columns.kind == Kind::Stock && is_all_zero(&name, values) => is_hinted,
             // Only line totals show which of two prices applies.
             Shape::Numbers if is_cost(&name) && !is_statistic(&name) && !columns.has(Field::LineTotal) => true,
@@ -248,7 +230,7 @@ impl<'a> Audit<'a> {
             // In a flat bill of materials, the categories could be products.
             Shape::Labels if !is_flat && are_categories(&name, values) => is_hinted,
             Shape::Labels if self.status().accepts_all(values) => false,
-            Shape::Numbers | Shape::Labels if self.is_rating(values) => is_hinted,
+            _ if is_attribute(columns, values, shape) => is_hinted,
             Shape::Flags if is_idle_flag(&name, values) && (columns.kind != Kind::Stock || values.all(is_number)) => {
                 is_hinted
             }
@@ -322,9 +304,8 @@ impl<'a> Audit<'a> {
             let is_denied = |row: &&Row| {
                 words::flag(&row.cell(column).text) == Some(false) && self.columns.text(row, Field::Quantity) != "0"
             };
-            let is_attribute = is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS, &LIMITS]);
             return (is_stock || self.columns.kind == Kind::Supplier)
-                && !is_attribute
+                && !is_attribute(self.columns, values, shape)
                 && self.rows.iter().any(is_denied);
         }
         if !self.header.locations.is_empty() && self.meanings(column).contains(&Field::Quantity) {
@@ -515,6 +496,12 @@ impl<'a> Audit<'a> {
         let ignore = self.header.ignore_option(column);
         if suggested.contains(&Field::Unit) && !self.columns.has(Field::Unit) {
             return question.answer(&ignore, "only if all quantities count pieces").assuming(ignore);
+        }
+        let unplaced = self.values(column).lines().filter(|it| NOT_PLACED.contains(&folded(it.1)));
+        let unplaced: Vec<usize> = unplaced.map(|it| it.0).collect();
+        if kind == Kind::Bill && !unplaced.is_empty() {
+            let condition = format!("only with --skip-rows for {}, which it marks as not placed", lines(&unplaced));
+            return question.answer(&ignore, condition).assuming(ignore);
         }
         or_ignore(question, ignore)
     }

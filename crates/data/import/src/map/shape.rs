@@ -7,8 +7,9 @@ use crate::base::{Question, list};
 use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
-    APPROVALS, BLOCKED, CODE_NOUNS, DISTRIBUTORS, EXCLUDED, HARMLESS_NOUNS, INCLUDED, NEGATIONS, PACKS, POSTED,
-    QUALIFIERS, REMARKS, SIGNIFICANT_WORDS, SITES, STATUS_HEADINGS, TEXT_HEADINGS, UNPOSTED, USABLE, Words, folded,
+    APPROVALS, ATTRIBUTE_NOUNS, BLOCKED, CODE_NOUNS, DISTRIBUTORS, EXCLUDED, HARMLESS_NOUNS, INCLUDED, NEGATIONS,
+    PACKS, POSTED, QUALIFIERS, RECORD_WORDS, REMARKS, SIGNIFICANT_WORDS, SITES, STATUS_HEADINGS, TEXT_HEADINGS,
+    UNPOSTED, USABLE, Words, folded,
 };
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
@@ -81,6 +82,16 @@ fn is_prose(cell: &Cell) -> bool {
 /// Returns whether a heading such as `tax_code` calls its numbers identifiers.
 pub fn is_code_heading(heading: &str) -> bool {
     words::words(&split_camel_case(heading)).last().is_some_and(|word| CODE_NOUNS.contains(&word))
+}
+
+/// Returns whether a heading such as `Cabinet ID` or `Fuel type` identifies or classifies something other than the row.
+pub fn is_attribute_heading(heading: &str, shape: Shape) -> bool {
+    let words: Vec<String> = words::words(&split_camel_case(&heading.replace('#', " no"))).collect();
+    let [_, .., noun] = &words[..] else { return false };
+    let is_significant = |word: &String| RECORD_WORDS.contains(word) || SIGNIFICANT_WORDS.contains(word);
+    (CODE_NOUNS.contains(noun) || shape != Shape::Numbers && ATTRIBUTE_NOUNS.contains(noun))
+        && !words.iter().any(is_significant)
+        && !is_status_heading(heading)
 }
 
 /// Returns whether a column gives each row its own numeric id.

@@ -10,6 +10,7 @@ pub type Data = LazyLock<toml::Table>;
 
 pub static WORDS: Data = Data::new(|| parse(include_str!("../../vocabulary/words.toml")));
 pub static HEADINGS: Data = Data::new(|| parse(include_str!("../../vocabulary/headings.toml")));
+pub static COMPOSED: Data = Data::new(|| parse(include_str!("../../vocabulary/composed.toml")));
 pub static LAYOUTS: Data = Data::new(|| parse(include_str!("../../vocabulary/layouts.toml")));
 pub static OFFERS: Data = Data::new(|| parse(include_str!("../../vocabulary/offers.toml")));
 pub static EXPORTS: Data = Data::new(|| parse(include_str!("../../vocabulary/exports.toml")));
@@ -49,7 +50,8 @@ word_lists! {
     PURCHASE_PRICES QUALIFIERS QUANTITY_LABELS RECORD_KEYS REFERENCE_PARTS REMARKS REVISIONS SALES_PRICES SCALES
     SHORT_PRICES SIDE_HEADINGS SIGNIFICANT_WORDS SKUS STATISTICS STATUS_HEADINGS TEXT_HEADINGS TITLES TOTALS
     TYPE_QUALIFIERS UNPOSTED UNUSED USABLE VAGUE_COMPONENTS WEEKS YES
-    CHARGE_NOUNS CODE_NOUNS PREPOSITIONS SITES
+    CHARGE_NOUNS CODE_NOUNS PREPOSITIONS SITES ATTRIBUTE_NOUNS CONTRA_ACCOUNTS EFFECTIVE_DATES FLAG_ATTRIBUTES
+    LATER_STATUSES MODELS PRICE_BASES RECORD_WORDS
 }
 
 /// A set of folded words. It is built from a text that separates them with spaces.

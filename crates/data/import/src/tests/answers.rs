@@ -88,8 +88,8 @@ fn each_location_can_have_a_column() {
 
 #[test]
 fn the_questions_after_a_likely_answer_come_at_once() {
-    let list = "Part,Qty,Avg Cost\nA,4,€2";
-    assert_contains(&stock_error(list, &[]), &["with --columns 'price=Avg Cost'", "--currency EUR"]);
+    let list = "Part,Qty,Old Cost\nA,4,€2";
+    assert_contains(&stock_error(list, &[]), &["with --columns 'price=Old Cost'", "--currency EUR"]);
     assert_contains(&error("Part,Price\nA,€2", &[]), &["--missing-quantity 1", "--currency EUR"]);
 }
 
@@ -120,7 +120,7 @@ fn advice_names_sides_codes_and_both_accounts() {
     assert_contains(&legs("", sides, &[]), &["side=Way", "L=?, R=?", "VALUE=debit"]);
     assert_contains(&legs("", "Date,From,To,Sum\n2024-03-01,a,b,5", &[]), &["debit-account=To,credit-account=From"]);
     let coded = "Date,Debit,Credit,Amount\n2024-03-01,10,20,5";
-    assert_contains(&legs("GL,Name,Group\n10,a,Asset\n20,b,Income", coded, &[]), &["code=GL", "type=Group"]);
+    assert_contains(&legs("GL,Name,Group\n10,a,Asset\n20,b,Income\n30,c,Zork", coded, &[]), &["code=GL", "type=Group"]);
 }
 
 #[test]

@@ -256,9 +256,9 @@ fn invalid_charts_are_errors_with_their_line() {
 
 #[test]
 fn unknown_headings_require_a_mapping() {
-    let journal = "Datum;Konto;Betrag;Id\n31.01.2024;a;5;1\n31.01.2024;b;-5;2\n";
+    let journal = "Datum;Konto;Wert;Id\n31.01.2024;a;5;1\n31.01.2024;b;-5;2\n";
     assert_contains(&read_with("", journal, options()).expect_err("unknown headings"), &["\"Datum\"", "--columns"]);
-    let columns = [("date", "Datum"), ("account", "konto"), ("amount", "Betrag"), ("id", "")];
+    let columns = [("date", "Datum"), ("account", "konto"), ("amount", "Wert"), ("id", "")];
     let columns = columns.map(|(field, heading)| (field.to_owned(), heading.to_owned())).to_vec();
     let transactions = Some(InputFile { columns, ..InputFile::default() });
     let books = read_with("", journal, BooksOptions { transactions, ..options() }).expect("valid books");

@@ -46,7 +46,7 @@ fn stock_is_available_only_if_every_column_allows_it() {
     for (list, (name, value), expected) in [
         ("Part,Qty,Last Use Date\nA,5,2020-01-31", ("columns", "expiry=Last Use Date"), "5 A 2020-01-31"),
         ("Part,Qty,Status\nA,5,To be released", ("value", "To be released=blocked"), "5 A blocked"),
-        ("site_id,sku,on_hand,safety_stock\nN,A,90,45\nS,A,60,30", ("columns", "location=site_id"), "90 A N; 60 A S"),
+        ("yard,sku,on_hand,safety_stock\nN,A,90,45\nS,A,60,30", ("columns", "location=yard"), "90 A N; 60 A S"),
     ] {
         let error = stock(list, &[]).expect_err(list);
         assert!(error.contains(value), "{error}");
@@ -94,7 +94,7 @@ fn doubtful_stock_is_a_question_whose_answer_gives_the_right_stock() {
         ("Part,Qty,Available\nA,1,Yes\nB,5,No", ("columns", "status=Available"), "1 A; 5 B blocked"),
         ("Part,On Hand,Counted\nA,10,8", ("columns", "quantity=Counted"), "8 A"),
         ("Part,Qty,Price,Cost Per\nA,200,5.00,100", ("columns", "price-per=Cost Per"), "200 A"),
-        ("Part,Qty,Avg Cost\nA,10,5.00", ("columns", "price=Avg Cost"), "10 A"),
+        ("Part,Qty,Old Cost\nA,10,5.00", ("columns", "price=Old Cost"), "10 A"),
         ("Part,Qty,Stock Value\nA,10,50.00", ("columns", "line-total=Stock Value"), "10 A"),
         ("Part,Qty,Price,Total\nA,19000,0.01,100.00", ("columns", "line-total=Total"), "19000 A"),
         ("Part,Qty,Packing\nA,2,box of 100", ("ignore-columns", "Packing"), "2 A"),

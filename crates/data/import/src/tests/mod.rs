@@ -5,6 +5,7 @@ mod answers;
 mod assemblies;
 mod books;
 mod columns;
+mod composed;
 mod descriptions;
 mod effects;
 mod general_ledgers;

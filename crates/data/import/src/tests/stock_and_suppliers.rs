@@ -50,7 +50,7 @@ fn ambiguous_stock_names_its_option() {
     for (text, (name, value), expected) in [
         ("Part,Qty,Expiry\nGlue,1,01/02/2030", ("date-order", "dmy"), "1 Glue 2030-02-01"),
         ("Part,Qty,Vendor lot code\nGlue,1,L7", ("columns", "lot=Vendor lot code"), "1 Glue L7"),
-        ("SKU,Qty,Site\nG-1,1,North\nG-1,2,South", ("columns", "location=Site"), "1 G-1 North; 2 G-1 South"),
+        ("SKU,Qty,Yard\nG-1,1,North\nG-1,2,South", ("columns", "location=Yard"), "1 G-1 North; 2 G-1 South"),
         ("Name,Location,Qty,Value\nNut,A,4,2.00\nBolt,B,1,0.50", ("columns", "line-total=Value"), "4 Nut A; 1 Bolt B"),
         ("Part;Qty;Total\nGlue;1;$1.234,50", ("columns", "line-total=Total"), "1 Glue"),
         ("Part;Qty;Total\nGlue;2;24", ("columns", "quantity=Total"), "24 Glue"),
@@ -63,7 +63,7 @@ fn ambiguous_stock_names_its_option() {
             ("value", "Quarantine=blocked;Shop:=include"),
             "1 Tape; 2 Glue blocked; 7 Wax",
         ),
-        ("SKU,warehouse_id,Qty\n1,1,5\n2,2,7\n3,3,4", ("columns", "location=warehouse_id"), "5 1 1; 7 2 2; 4 3 3"),
+        ("SKU,Factory,Qty\n1,1,5\n2,2,7\n3,3,4", ("columns", "location=Factory"), "5 1 1; 7 2 2; 4 3 3"),
         ("Part,Qty\nGlue,-1\nTape,2", ("skip-rows", "2"), "2 Tape"),
     ] {
         assert!(stock(text, &[]).is_err_and(|error| error.contains(&format!("--{name}"))), "{text}");
@@ -154,7 +154,7 @@ fn stock_is_valued_at_its_cost() {
     assert_eq!(price("Part,Qty,Unit Price,Purchase Price\nA,3,25,12").as_deref(), Ok("12/-"));
     assert_eq!(price("Part,Qty,Unit Cost,Total Value\nA,3,,600\nB,2,4,8").as_deref(), Ok("600/3"));
     for (text, advice) in [
-        ("Part,Qty,Price,Cost\nA,3,25,12", "price=Cost"),
+        ("Part,Qty,Price,Cost\nA,3,25,36", "price=Cost"),
         ("Part,Qty,Price,Price Unit\nA,500,4,100", "price-per=Price Unit"),
         ("Part,Qty,Unit,Price,Price Unit\nA,500,g,4,kg", "price-per=Price Unit"),
         ("Prices per 100\nPart,Qty,Price\nA,2,4", "may change all prices"),
@@ -187,7 +187,7 @@ fn no_term_of_a_supplier_is_dropped() {
         ("Price,Quote Expires", "2,2020-01-31", "valid-to=Quote Expires"),
         ("Price,Price Basis", "12,per 100", "price-per=Price Basis"),
         ("Price,Discount", "10,40", "discount=Discount"),
-        ("Supplier Price", "12.00", "price=Supplier Price"),
+        ("Agreed Price", "12.00", "price=Agreed Price"),
         ("Avg Lead Time", "20", "lead-time=Avg Lead Time"),
         ("Price,Valid To", "2,2020-12-31", "may not apply today"),
         ("Price,Status", "2,Discontinued", "Discontinued=exclude"),

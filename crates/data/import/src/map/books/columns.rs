@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout};
+use crate::map::composed::is_composed;
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::missing::ALTERNATIVES_MAX;
 use crate::map::settings::ReadSettings;
@@ -21,6 +22,9 @@ const HEADER_ROWS_MAX: usize = 50;
 const SAMPLE_ROWS: usize = 1_000;
 /// The length of an ISO 4217 currency code.
 const CURRENCY_CODE_LEN: usize = 3;
+
+/// The fields of a file whose `Debit` and `Credit` hold accounts.
+const BARE_MOVEMENT: &[Field] = &[Field::Date, Field::Debit, Field::Credit, Field::Amount];
 
 /// The headings that the user assigned to fields, normalized. An empty heading excludes the field.
 pub type Mapping = Vec<(Field, String)>;
@@ -186,7 +190,7 @@ impl Columns {
         if let Some(column) = (1..headings.len()).find(alternates) {
             let (debited, credited) = (name(column - 1), name(column));
             sentences.push(format!(
-                ". If {debited:?} and {credited:?} both hold accounts, move them into one column named Account"
+                ". If {debited:?} and {credited:?} both hold accounts, assign them as debit-account and credit-account"
             ));
         }
         let mut dates = self.of(Field::Date).flat_map(|column| Values { rows, column }.cells());
@@ -283,7 +287,7 @@ impl Columns {
         let has_both_sides = self.has(Debit) && self.has(Credit);
         let is_amount_mapped = self.has(Amount) && mapping.iter().any(|(field, _)| *field == Amount);
         let unused: &[Field] = if self.has(DebitAccount) && self.has(CreditAccount) {
-            &[Account, Debit, Credit]
+            if has_both_sides && !self.has(Amount) { &[Account, Side] } else { &[Account, Debit, Credit] }
         } else if has_both_sides && self.has(Amount) && !self.has(Account) {
             // In a file with the columns Debit, Credit and Amount, the first two hold accounts.
             self.fields.retain(|(field, _)| ![DebitAccount, CreditAccount].contains(field));
@@ -348,6 +352,17 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
             if fields.len() > before && !field.allows_several() {
                 break;
             }
+        }
+    }
+    let is_complete = |shape: &&[Field]| shape.iter().all(|field| fields.iter().any(|it| it.0 == *field));
+    if layout.shapes.iter().chain([&BARE_MOVEMENT]).any(is_complete) || !may_be_header(row) {
+        return fields;
+    }
+    for (field, name) in layout.fields().filter(|it| mapping.iter().all(|mapped| mapped.0 != it.0)) {
+        let is_free = |column: &usize| !is_mapped(*column) && fields.iter().all(|it| it.0 != field && it.1 != *column);
+        let columns = (0..names.len()).filter(is_free).filter(|it| is_composed(layout.name, name, &row.cell(*it).text));
+        if let [column] = columns.collect::<Vec<_>>()[..] {
+            fields.push((field, column));
         }
     }
     fields

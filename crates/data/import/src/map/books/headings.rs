@@ -81,6 +81,7 @@ pub const JOURNAL: Layout = Layout {
         &[Field::Date, Field::Account, Field::Debit, Field::Credit],
         &[Field::Date, Field::Account, Field::Amount],
         &[Field::Date, Field::DebitAccount, Field::CreditAccount, Field::Amount],
+        &[Field::Date, Field::DebitAccount, Field::CreditAccount, Field::Debit, Field::Credit],
     ],
     requirement: "the columns date, account and amount (or debit and credit), or else date, debit-account, \
                   credit-account and amount. Specify them, as in --columns date=Datum,account=Konto,amount=Betrag",

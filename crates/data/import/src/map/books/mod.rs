@@ -11,6 +11,6 @@ pub mod sheet;
 pub use headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, CHART, Field, JOURNAL};
 pub use normalize::normalize;
 pub use options::{BooksOptions, account_type};
-pub use questions::{keep_or_skip, of_chart, of_journal, of_possible_types};
+pub use questions::{find_types, keep_or_skip, of_chart, of_journal, of_possible_types};
 pub use roles::{classify, entry_rows, has_no_amount};
 pub use sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger, is_total};

@@ -3,9 +3,9 @@
 use std::collections::{HashMap, HashSet};
 
 use crate::base::{ImportError, Question};
-use crate::map::books::headings::{AMOUNT_FIELDS, Field};
+use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::roles::{has_no_amount, title_or_total};
-use crate::map::books::sheet::{RowRole, Sheet};
+use crate::map::books::sheet::{RowRole, Sheet, is_total};
 use crate::map::settings::ReadSettings;
 use crate::map::values::value_option;
 use crate::notation::readings;
@@ -19,10 +19,41 @@ const YEAR: &str = "(year)";
 const LEAP_YEAR: &str = "2024";
 
 pub fn normalize(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
+    split_sides(sheet);
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
     join_subaccounts(sheet);
     add_years(sheet, settings)
+}
+
+/// Converts a journal with an account and an amount for each side into one row per posting.
+fn split_sides(sheet: &mut Sheet) {
+    let fields = [Field::Date, Field::DebitAccount, Field::CreditAccount, Field::Debit, Field::Credit];
+    let columns = fields.map(|field| sheet.columns.of(field).next());
+    let [Some(date), Some(debited), Some(credited), Some(debit), Some(credit)] = columns else { return };
+    let has_account =
+        |row: &Row| [debited, credited].iter().any(|it| !row.cell(*it).is_blank() && !is_total(row.cell(*it)));
+    let dates_start_entries = sheet.rows.iter().any(|row| has_account(row) && row.cell(date).is_blank());
+    for row in std::mem::take(&mut sheet.rows) {
+        let sides = [(debited, debit, credit), (credited, credit, debit)];
+        let sides: Vec<_> =
+            sides.into_iter().filter(|it| has_account(&row) && !has_no_amount(row.cell(it.1))).collect();
+        for (index, &(account, _, other_amount)) in sides.iter().enumerate() {
+            let mut posting = row.clone();
+            posting.set(debited, row.cell(account).clone());
+            posting.set(other_amount, Cell::default());
+            if index > 0 && dates_start_entries {
+                posting.set(date, Cell::default());
+            }
+            sheet.rows.push(posting);
+        }
+        sheet.rows.extend(sides.is_empty().then_some(row));
+    }
+    // A row's account is read from the first of these columns.
+    for (field, _) in sheet.columns.fields.iter_mut().filter(|it| ACCOUNT_FIELDS.contains(&it.0)) {
+        *field = Field::Account;
+    }
+    sheet.columns.fields.sort_by_key(|it| it.1 == credited);
 }
 
 /// Finds the undated rows around each account of a general ledger: a heading with only a balance, and a total that

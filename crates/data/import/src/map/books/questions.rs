@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use crate::base::{Question, lines, ranges};
+use crate::base::{Question, argument, lines, ranges};
 use crate::map::books::columns::{are_sides, find_all};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::options::BooksOptions;
@@ -12,17 +12,17 @@ use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{
-    Shape, are_categories, column_question, has_harmless_noun, is_code_heading, is_harmless_heading, is_idle_flag,
-    is_status_heading, or_ignore,
+    Shape, are_categories, column_question, has_harmless_noun, is_attribute_heading, is_code_heading,
+    is_harmless_heading, is_idle_flag, is_status_heading, or_ignore,
 };
 use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale, value_option};
 use crate::notation::vocabulary::{
-    BOOKS, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS, NON_POSTING, OFFERS, POSTING_KINDS,
-    STATUS_HEADINGS, UNPOSTED, folded, text,
+    BOOKS, CONTRA_ACCOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS,
+    LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STATUS_HEADINGS, UNPOSTED, folded, text,
 };
 use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, mentions, words};
+use crate::notation::{currencies, mentions, readings, words};
 use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts, whose unread columns may hold codes, types or opening balances.
@@ -225,10 +225,59 @@ fn shape_of(name: &str, values: Values<'_>) -> Shape {
     }
 }
 
+/// Returns whether a heading names a step that follows the posting of an entry, such as its reconciliation.
+fn is_later_status(heading: &str) -> bool {
+    LATER_STATUSES.contains(&folded(heading))
+}
+
+/// Returns whether another column of dates cannot change the day on which an entry counts.
+fn is_other_date(sheet: &Sheet, heading: &str, values: Values<'_>) -> bool {
+    let is_same_day = |row: &&Row| {
+        let days = readings(&sheet.cell(row, Field::Date).text, None);
+        readings(&row.cell(values.column).text, None).iter().any(|day| days.contains(day))
+    };
+    let is_settled = EFFECTIVE_DATES.contains(&folded(sheet.heading(Field::Date)));
+    is_settled && values.is_complete() && !is_status_heading(heading) || values.rows.iter().all(is_same_day)
+}
+
+/// Returns whether each row's contra account has a row of its own, whose contra account is this row's account.
+fn are_posted_accounts(sheet: &Sheet, values: Values<'_>) -> bool {
+    sheet.columns.of(Field::Account).chain(sheet.columns.of(Field::Code)).any(|account| {
+        let pairs: HashSet<_> =
+            values.rows.iter().map(|row| (&row.cell(account).text, &row.cell(values.column).text)).collect();
+        pairs.iter().all(|(own, contra)| contra.is_empty() || pairs.contains(&(contra, own)))
+    })
+}
+
+/// Returns the option that reads each row as a movement between its account and its contra account.
+fn contra_option(sheet: &Sheet, contra: usize) -> Option<String> {
+    let headings = sheet.header.texts();
+    headings.get(contra).filter(|it| CONTRA_ACCOUNTS.contains(&folded(it)))?;
+    let account = sheet.columns.of(Field::Account).next().filter(|_| sheet.columns.has(Field::Amount))?;
+    let [account, contra] = [account, contra].map(|column| reference(&headings, column));
+    Some(format!("--columns {}", argument(&format!("debit-account={account},credit-account={contra}"))))
+}
+
+/// Assigns a chart's first unread column that holds only account types, if no heading names them.
+pub fn find_types(sheet: &mut Sheet, options: &BooksOptions, is_type: impl Fn(&str) -> bool) {
+    let is_mapped = options.accounts.iter().flat_map(|file| &file.columns).any(|it| it.0 == "type");
+    if is_mapped || sheet.columns.has(Field::Type) {
+        return;
+    }
+    let rows: Vec<&Row> = sheet.rows.iter().collect();
+    let are_types = |it: &Values<'_>| {
+        it.distinct() > 1
+            && !sheet.metadata.contains(&it.column)
+            && it.all(|cell| cell.text.len() > 1 && is_type(&cell.text))
+    };
+    let column = unread(sheet, &rows, &options.reading).map(|it| it.1).find(are_types).map(|it| it.column);
+    sheet.columns.fields.extend(column.map(|column| (Field::Type, column)));
+}
+
 /// Returns whether a column's heading or values suggest that some entries do not count.
 fn may_exclude_entries(heading: &str, shape: Shape, values: Values<'_>) -> bool {
     let is_kind = KIND_HEADINGS.contains(&folded(heading));
-    let is_status = mentions(heading, &STATUS_HEADINGS) && shape != Shape::Dates;
+    let is_status = mentions(heading, &STATUS_HEADINGS) && shape != Shape::Dates && !is_later_status(heading);
     let is_doubtful = |text: &str| {
         UNPOSTED.contains(&folded(text))
             || NON_POSTING.contains(&folded(text))
@@ -289,6 +338,8 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () if shape == Shape::Currencies && values.rows.iter().any(is_foreign) => &["currency"],
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
         () if sheet.columns.fields.iter().any(|(_, column)| values.equal(*column)) => return None,
+        () if is_later_status(name) => return None,
+        () if CONTRA_ACCOUNTS.contains(&folded(name)) && are_posted_accounts(sheet, values) => return None,
         () if sheet.metadata.contains(&values.column) => return None,
         () if sheet.description == Some(values.column) && shape == Shape::Labels => return None,
         () => match shape {
@@ -296,6 +347,8 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Labels if has_harmless_noun(name) || ENTRY_STATUS.accepts_all(values) => return None,
             Shape::Labels if are_categories(name, values) => return None,
             Shape::Labels if describes_accounts(sheet, values) => return None,
+            Shape::Labels | Shape::Numbers if is_attribute_heading(name, shape) => return None,
+            Shape::Dates if is_other_date(sheet, name, values) => return None,
             Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
@@ -305,6 +358,10 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         },
     };
     let mut question = column_question(&reference(&sheet.header.texts(), values.column), values);
+    if let Some(option) = contra_option(sheet, values.column) {
+        let condition = "if each row is a whole entry, and a positive amount or a debit mark credits this account";
+        question = question.answer(&option, condition).or_assuming([option]);
+    }
     let is_open = |offer: &&&str| {
         offers.len() == 1
             || **offer == "status"

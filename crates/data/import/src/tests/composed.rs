@@ -1,0 +1,91 @@
+//! Headings that are composed of known words, and columns whose values confirm their meaning.
+
+use super::answers::stock_error;
+use super::books::{self, assert_contains};
+use super::journals::legs;
+use super::stock_and_suppliers::stock;
+use super::{error, import, options, read_with};
+
+fn stock_report(list: &str) -> String {
+    let (catalogue, report) = import(&options(&[], &[list.as_bytes()], None));
+    catalogue.map_or_else(|error| error, |_| report)
+}
+
+#[test]
+fn the_days_that_stock_lasts_are_not_its_quantity() {
+    assert_contains(&stock_error("Part,Stock weeks\nA,4", &[]), &["no recognized quantity"]);
+}
+
+#[test]
+fn composed_headings_are_read_if_their_values_fit() {
+    let list = "Part,Products in stock,Batch expiry date,Condition\nA,4,2040-01-31,Damaged\nB,1,,Good";
+    assert_eq!(stock(list, &[]).as_deref(), Ok("4 A 2040-01-31 blocked; 1 B"));
+    assert_eq!(read_with("Part,unit_count\nA,4", &[]).0, "BOARD = 4 A");
+    assert_contains(&stock_report("Part,Qty,Avg Cost\nA,10,5.00"), &["\"Avg Cost\" as price"]);
+    assert_eq!(legs("", "Datum;Konto;Betrag\n31.01.2024;a;5\n31.01.2024;b;-5", &[]), "a > b 500 USD");
+    assert_contains(&stock_report("Part,stock_kg,safety_stock_kg\nA,4,2"), &["as safety-stock"]);
+    assert_contains(&stock_report("Part,stock_g,safety_stock_kg\nA,4,2"), &["is not read"]);
+}
+
+#[test]
+fn a_cost_replaces_a_higher_sales_price() {
+    assert_contains(&stock_report("Part,Qty,Price,Cost\nA,4,3,2"), &["\"Cost\" as price"]);
+    assert_contains(&stock_report("Part,Qty,Price,Cost\nA,4,3,8"), &["is not read"]);
+}
+
+#[test]
+fn the_id_of_a_store_is_a_location_but_no_account() {
+    assert_eq!(stock("site_id,sku,on_hand\nN,A,90\nS,A,60", &[]).as_deref(), Ok("90 A N; 60 A S"));
+    assert_eq!(stock("Part,Qty,Store no\nA,4,20\nA,1,21", &[]).as_deref(), Ok("4 A Store no 20; 1 A Store no 21"));
+    assert_contains(&stock_error("Part,Qty,Factory\nA,4,20\nB,1,21", &[]), &["is not read"]);
+}
+
+#[test]
+fn attributes_are_harmless_unless_they_may_describe_the_stock() {
+    let list = "Part,Qty,Gear type,Low stock,Is active\nA,4,Spur,no,yes\nB,1,Worm,yes,yes";
+    assert_eq!(stock(list, &[]).as_deref(), Ok("4 A; 1 B"));
+    for (old, new) in [("Gear", "Stock"), ("Worm", "Scrap"), ("yes,yes", "yes,no"), ("Low", "Our")] {
+        assert_contains(&stock_error(&list.replace(old, new), &[]), &["is not read"]);
+    }
+    assert_contains(&error("Robot no,Part,Qty\nR1,A,4\nR1,B,1\nR2,C,1", &[]), &["assembly=Robot no"]);
+}
+
+#[test]
+fn the_advice_to_ignore_a_column_keeps_its_marks() {
+    let list = "Part,Qty,Zork\nA,4,Red\nB,1,Red\nC,1,Do not populate";
+    assert_contains(&error(list, &[]), &["only with --skip-rows for line 4"]);
+}
+
+#[test]
+fn a_journal_can_have_an_account_and_an_amount_for_each_side() {
+    let journal = "Date,Acct Dr,Acct Cr,Dr,Cr\n2024-03-01,a,b,5,2\n,,c,,3\n2024-03-02,b,a,1,1\n,Total,,6,6";
+    let postings = "Date,Account,Amount\n2024-03-01,a,5\n,b,-2\n,c,-3\n2024-03-02,b,1\n,a,-1";
+    assert_eq!(legs("", journal, &[]), legs("", postings, &[]));
+    assert_contains(&legs("", journal.replace("b,a,1", "b,,1"), &[]), &["the account is missing"]);
+}
+
+#[test]
+fn a_contra_account_is_harmless_only_if_it_has_its_own_row() {
+    let journal = "Date,Account,Contra,Amount\n2024-03-01,a,b,5\n2024-03-01,b,a,-5";
+    assert_eq!(legs("", journal, &[]), "a > b 500 USD");
+    assert_contains(&legs("", journal.replace("b,a,", "b,c,"), &[]), &["debit-account=Account,credit-account=Contra"]);
+}
+
+#[test]
+fn a_second_date_is_a_question_only_if_it_may_move_an_entry() {
+    let journal = "Date,Zork,Debit,Credit,Amount\n2024-03-01,2024-03-01 10:15,a,b,5";
+    assert_eq!(legs("", journal, &[]), "a > b 500 USD");
+    assert_contains(&legs("", journal.replace("01 10", "02 10"), &[]), &["date=Zork"]);
+}
+
+#[test]
+fn a_column_of_account_types_is_found_by_its_values() {
+    let journal = "Date,Debit,Credit,Amount\n2024-03-01,a,b,5";
+    let books = books::read_with("Name,Group\na,Asset\nb,Income", journal, books::options()).expect("valid books");
+    assert_eq!(books.accounts, ["a Asset false", "b Revenue false"]);
+}
+
+#[test]
+fn a_default_quantity_keeps_a_composed_heading() {
+    assert_eq!(stock("Part,Existing units\nA,4\nB,", &[("missing-quantity", "0")]).as_deref(), Ok("4 A; 0 B"));
+}
