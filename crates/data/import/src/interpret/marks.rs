@@ -38,10 +38,10 @@ pub fn is_optional(reader: &Reader<'_>, row: &Row) -> Result<bool, Question> {
     }
     let is_mark = |clause: &str| words(clause).next().is_some_and(|word| OPTIONAL_MARKS.contains(&word));
     let names = [Field::Name, Field::Value, Field::Description].into_iter().flat_map(|it| columns.cells(row, it));
-    // A remark with only that word is already a question about its column.
-    let remarks =
-        columns.remarks.iter().map(|it| row.cell(*it)).filter(|it| !OPTIONAL_MARKS.contains(&folded(&it.text)));
-    match names.chain(remarks).find(|cell| words::clauses(&cell.text).any(is_mark)) {
+    let remarks = columns.remarks.iter().map(|it| row.cell(*it));
+    let others = columns.ignored.iter().copied().chain(columns.columns(Field::Variant)).map(|it| row.cell(it));
+    let labels = others.filter(|cell| OPTIONAL_MARKS.contains(&folded(&cell.text)));
+    match names.chain(remarks).chain(labels).find(|cell| words::clauses(&cell.text).any(is_mark)) {
         None => Ok(false),
         Some(_) if reader.sheet.settings.meaning(OPTIONAL) == Some("yes") => Ok(true),
         Some(cell) => Err(Question::new(format!(" may be optional, because it contains {:?}", cell.text))

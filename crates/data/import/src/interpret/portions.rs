@@ -30,7 +30,9 @@ pub fn split(reader: &Reader<'_>, entries: &mut Vec<Entry<'_>>, remarks: &mut Li
 
 /// Returns the entry for a row's blocked stock, if the row also has available stock.
 fn split_blocked<'a>(reader: &Reader<'_>, entry: &mut Entry<'a>) -> Result<Option<Entry<'a>>, (Field, &'static str)> {
-    let sum = |field| reader.sum(entry.row, field).ok_or((field, "is not a plain number"));
+    let sum = |field| {
+        reader.sum(entry.row, field).ok_or((field, "is negative or not a number: replace it with --value TEXT=NUMBER"))
+    };
     let included = sum(Field::BlockedQuantity)?;
     let extra = sum(Field::BlockedExtra)?;
     let field = if extra.is_zero() { Field::BlockedQuantity } else { Field::BlockedExtra };

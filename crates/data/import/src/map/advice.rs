@@ -26,6 +26,12 @@ pub fn decimal_advice(values: Values<'_>, settings: &ReadSettings) -> &'static s
     if is_ambiguous && values.most(is_figure) { "; also specify --decimal point or comma" } else { "" }
 }
 
+/// Returns advice if a column has cells that are not quantities.
+pub fn unreadable_advice(values: Values<'_>) -> String {
+    let Some(first) = values.cells().find(|cell| !is_figure(cell)) else { return String::new() };
+    format!("; also replace each negative or unreadable cell, such as {:?}, with --value TEXT=NUMBER", first.text)
+}
+
 /// Returns the sentences to add to the question about an unknown layout.
 pub fn of_layout(headings: &[impl AsRef<str>], rows: &[&Row]) -> String {
     let settings = ReadSettings::default();

@@ -2,7 +2,7 @@
 
 use crate::map::columns::Columns;
 use crate::map::evidence::Values;
-use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, key};
+use crate::map::headings::{Field, Kind, key};
 use crate::map::shape::{Shape, is_attribute_heading, is_harmless_heading, is_site_heading, is_status_heading};
 use crate::notation::vocabulary::{
     BLOCKED, EXCLUDED, FLAG_ATTRIBUTES, HARMLESS, HARMLESS_PARTS, LIMITS, OTHER_DATES, RECORD_WORDS, USABLE,
@@ -27,19 +27,17 @@ pub fn is_attribute(columns: &Columns, values: Values<'_>, shape: Shape) -> bool
                 || columns.has(Field::Expiry) && values.is_complete()
         }
         Shape::Numbers | Shape::Labels | Shape::Codes if !is_stock => {
-            // In a flat bill of materials, a name or an id that groups the rows could be their product.
-            let may_be_product = !columns.has_any(PARENTS)
-                && values.distinct() < values.cells().count()
-                && !key(&name).ends_with("type");
+            // A name or an id that groups the rows could be their product or their recipe.
+            let may_be_product = values.distinct() < values.cells().count();
             describes_electronics(columns, values) || !may_be_product && is_attribute_heading(&name, shape)
         }
         Shape::Numbers => is_attribute_heading(&name, shape),
         Shape::Labels | Shape::Codes => {
-            is_attribute_heading(&name, shape)
+            // Labels in only some rows single them out.
+            is_attribute_heading(&name, shape) && (shape == Shape::Codes || values.is_complete())
                 || is_site_heading(&name) && columns.has(Field::Location)
                 || is_number_prefix(columns, values)
                 || describes_electronics(columns, values)
-                || follows_parts(columns, values)
         }
         _ => false,
     }
@@ -69,12 +67,4 @@ fn is_number_prefix(columns: &Columns, values: Values<'_>) -> bool {
         number.split_once(['-', '_', '.']).is_some_and(|it| it.0 == row.cell(values.column).text)
     };
     values.rows.iter().all(is_prefix)
-}
-
-/// Returns whether the parts have several rows each, and a column tells parts apart but never the rows of one.
-fn follows_parts(columns: &Columns, values: Values<'_>) -> bool {
-    let parts = IDENTITY.iter().find_map(|field| columns.column(*field)).map(|column| Values { column, ..values });
-    values.is_complete()
-        && values.distinct() > 1
-        && parts.is_some_and(|it| it.distinct() * 2 <= values.rows.len() && it.determine(values.column))
 }

@@ -187,6 +187,7 @@ impl Field {
     pub fn is_figure(self) -> bool {
         use Field::*;
         matches!(self, Quantity | Price | PricePer | LineTotal | Minimum | SafetyStock | OrderMinimum | Expiry)
+            || matches!(self, BlockedQuantity | BlockedExtra)
     }
 
     /// Returns whether the field is plain text, so that an addition to its heading cannot change how it is read.
@@ -341,6 +342,8 @@ impl Heading {
                 {
                     break;
                 }
+                // `Inventory No` numbers the items.
+                Err(_) if kind == Kind::Stock && word.eq_ignore_ascii_case("no") && !text.contains('(') => break,
                 Err(_) if FILLERS.contains(&folded(word)) && !is_inch => {}
                 Err(_) if currencies::in_heading(word).is_some() => has_currency = true,
                 Err(_) if units::is_known(word) || units::working_days(word).is_some() => {

@@ -9,7 +9,7 @@ use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, is_harmless_heading, is_site_heading};
 use crate::notation::vocabulary::{
-    HARMLESS, HARMLESS_PARTS, MODELS, MONEY, NOT_IDENTIFYING, PRICE_BASES, PURCHASE_PRICES, REMARKS, SALES_PRICES,
+    DOUBTFUL_PRICES, HARMLESS, HARMLESS_PARTS, MODELS, MONEY, NOT_IDENTIFYING, PURCHASE_PRICES, REMARKS, SALES_PRICES,
     SHORT_PRICES, SITES, TITLES, TOTALS, folded,
 };
 use crate::notation::{currencies, mentions, words};
@@ -88,8 +88,11 @@ pub fn complete(header: &Header, rows: &[&Row], kind: Kind, fields: &mut Vec<(Fi
     };
     for &field in optional {
         if column_of(fields, field).is_none() && !header.is_declined(field, settings) {
-            let column =
-                if field == Location { site(header, rows, fields) } else { composed(header, rows, fields, field) };
+            let column = if field == Location {
+                site(header, rows, fields)
+            } else {
+                composed_column(header, rows, fields, field)
+            };
             fields.extend(column.map(|column| (field, column)));
         }
     }
@@ -100,7 +103,7 @@ pub fn complete(header: &Header, rows: &[&Row], kind: Kind, fields: &mut Vec<(Fi
 }
 
 /// Returns the only unread column whose heading is composed of a field's words, if its values suit the field.
-fn composed(header: &Header, rows: &[&Row], fields: &[(Field, usize)], field: Field) -> Option<usize> {
+fn composed_column(header: &Header, rows: &[&Row], fields: &[(Field, usize)], field: Field) -> Option<usize> {
     let quantity = column_of(fields, Field::Quantity).and_then(|it| header.headings.get(it));
     let unit = quantity.filter(|_| matches!(field, Field::Minimum | Field::SafetyStock)).map_or("", |it| &it.unit);
     let matches = |column: &usize| {
@@ -117,8 +120,7 @@ fn composed(header: &Header, rows: &[&Row], fields: &[(Field, usize)], field: Fi
         Field::Status => shape == Shape::Labels,
         // `Low stock` can be a flag.
         Field::Minimum => shape == Shape::Numbers && values.all(evidence::is_number) && part.determine(column),
-        // `Cost per` and `Price unit` hold the quantity that a price is for.
-        Field::Price if PRICE_BASES.contains(&key(&header.names[column])) => false,
+        Field::Price if DOUBTFUL_PRICES.contains(&key(&header.names[column])) => false,
         _ => values.most(|cell| cell.has_digit()),
     };
     fits.then_some(column)
@@ -134,15 +136,18 @@ fn site(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usi
     finest.min_by_key(|it| it.most(|cell| cell.has_digit())).map(|it| it.column)
 }
 
-/// Returns a column of unit costs next to a plain `Price`, which is then the sales price. No cost may exceed its price,
-/// as the cost of a whole line would.
+/// Returns a column of unit costs next to a price, which is then the sales price. No cost may exceed its price,
+/// as the cost of a whole line would, or be a small fraction of it, as a surcharge would.
 fn cost_below_price(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usize> {
+    const MARKUP_MAX: f64 = 8.0;
     let is_cost = |column: usize| mentions(&words::split_camel_case(&header.name(column)), &PURCHASE_PRICES);
     let price =
         column_of(fields, Field::Price).filter(|it| !is_cost(*it) && !header.chosen.contains(&(Field::Price, *it)))?;
-    let cost = composed(header, rows, fields, Field::Price).filter(|it| is_cost(*it))?;
-    let is_below =
-        |row: &&Row| row.cell(cost).has_digit() && evidence::amount(row, cost) <= evidence::amount(row, price);
+    let cost = composed_column(header, rows, fields, Field::Price).filter(|it| is_cost(*it))?;
+    let is_below = |row: &&Row| {
+        let pair = evidence::amount(row, cost).zip(evidence::amount(row, price));
+        pair.is_some_and(|(cost, price)| (cost..=cost * MARKUP_MAX).contains(&price))
+    };
     (column_of(fields, Field::LineTotal).is_none() && rows.iter().all(is_below)).then_some(cost)
 }
 

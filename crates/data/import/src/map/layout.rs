@@ -34,6 +34,19 @@ fn has_number(row: &Row) -> bool {
     row.cells.iter().any(|cell| cell.text.starts_with(|letter: char| letter.is_ascii_digit()))
 }
 
+/// Returns whether a row with a word that is also a heading is data, in a table whose columns are assigned by position.
+fn is_data(header: &Header, rows: &[Row]) -> bool {
+    let Some(&(_, quantity)) = header.chosen.iter().find(|it| it.0 == Field::Quantity) else { return false };
+    let is_known = |column: usize| header.headings.get(column).is_some_and(|it| !it.meanings.is_empty());
+    let cell = Cell::text(header.names.get(quantity).map_or("", String::as_str));
+    // A number can head a column of quantities: a year, or the size of a batch.
+    let may_be_heading = !is_number(&cell)
+        || matches!(cell.text.parse(), Ok(1900..2100))
+        || header.chosen.iter().filter(|it| it.0.is_text()).all(|it| is_known(it.1));
+    let previous = rows.iter().take_while(|row| row.line < header.line).last();
+    !may_be_heading || !is_known(quantity) && previous.is_some_and(|row| is_number(row.cell(quantity)))
+}
+
 impl Sheet<'_> {
     fn header(&self, row: &Row) -> Header {
         Header::read(row, self.kind, self.settings)
@@ -44,16 +57,8 @@ impl Sheet<'_> {
     pub fn first_header(&self, rows: &[Row]) -> Option<(usize, Header)> {
         let begin = rows.iter().position(|row| row.cell(0).text.starts_with(LISTED_AGAIN)).unwrap_or_default();
         let searched = rows.iter().enumerate().skip(begin).filter(|(_, row)| !self.skipped.contains(row.line));
-        // A row of data can contain a word that is also a heading. Its quantity is a number, but so is a year.
         let is_positional = self.header(&NO_HEADER).is_complete;
-        let is_quantity = |text: String| text.parse::<f64>().is_ok_and(|it| !(1900.0..2100.0).contains(&it));
-        let is_data = |header: &Header| {
-            let is_known = |column: usize| header.headings.get(column).is_some_and(|it| !it.meanings.is_empty());
-            is_positional
-                && !header.chosen.iter().any(|it| is_known(it.1))
-                && header.chosen.iter().any(|it| it.0 == Field::Quantity && is_quantity(header.name(it.1)))
-        };
-        let is_usable = |header: &Header| header.is_complete && header.known > 0 && !is_data(header);
+        let is_usable = |it: &Header| it.is_complete && it.known > 0 && !(is_positional && is_data(it, rows));
         let usable = |(index, row): (usize, &Row)| {
             let header = self.header(row);
             let next = rows.get(index + 1).filter(|next| !self.skipped.contains(next.line));

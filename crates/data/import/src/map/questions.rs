@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::base::{Question, lines, list};
-use crate::map::advice::{currency, decimal_advice};
+use crate::map::advice::{currency, decimal_advice, unreadable_advice};
 use crate::map::attributes::is_attribute;
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, amount, is_number};
@@ -24,8 +24,8 @@ use crate::map::values::{
 };
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
-    HARMLESS_IN_STOCK, HARMLESS_PARTS, NOT_PLACED, OFFERS, OPTIONAL, PRODUCTS, PURCHASE_PRICES, REVISIONS,
-    SALES_PRICES, STATISTICS, TITLES, TOTALS, Words, folded, groups, text,
+    HARMLESS_IN_STOCK, HARMLESS_PARTS, NOT_PLACED, OFFERS, OPTIONAL, OPTIONAL_MARKS, PRODUCTS, PURCHASE_PRICES,
+    REVISIONS, SALES_PRICES, STATISTICS, TITLES, TOTALS, Words, folded, groups, text,
 };
 use crate::notation::{currencies, mentions, units, words};
 use crate::read::{Cell, Row};
@@ -348,6 +348,9 @@ impl<'a> Audit<'a> {
             Field::Status => self.status().preview(values, self.settings),
             Field::Expiry | Field::ValidFrom | Field::ValidTo => date_advice(values, self.settings).to_owned(),
 
+            Field::BlockedQuantity | Field::BlockedExtra => {
+                unreadable_advice(values) + decimal_advice(values, self.settings)
+            }
             Field::Location => "; --unknown-locations add creates the missing ones".to_owned(),
             Field::Unit => {
                 let unknown =
@@ -380,7 +383,9 @@ impl<'a> Audit<'a> {
                 Kind::Bill | Kind::Supplier => {
                     EXCLUDED.contains(&word)
                         || DOUBTFUL.contains(&word)
-                        || OPTIONAL.contains(&word) && !self.columns.has(Field::Optional)
+                        || OPTIONAL.contains(&word)
+                            && !(self.columns.kind == Kind::Bill && OPTIONAL_MARKS.contains(&word))
+                            && !self.columns.has(Field::Optional)
                 }
                 Kind::Item => false,
             }

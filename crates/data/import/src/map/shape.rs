@@ -8,8 +8,8 @@ use crate::map::evidence::Values;
 use crate::map::headings::key;
 use crate::notation::vocabulary::{
     APPROVALS, ATTRIBUTE_NOUNS, BLOCKED, CODE_NOUNS, DISTRIBUTORS, EXCLUDED, HARMLESS_NOUNS, INCLUDED, NEGATIONS,
-    PACKS, POSTED, QUALIFIERS, RECORD_WORDS, REMARKS, SIGNIFICANT_WORDS, SITES, STATUS_HEADINGS, TEXT_HEADINGS,
-    UNPOSTED, USABLE, Words, folded,
+    PACKS, POSTED, QUALIFIERS, RECORD_WORDS, REMARKS, SIGNIFICANT_WORDS, SITE_PREFIXES, SITES, STATUS_HEADINGS,
+    TEXT_HEADINGS, UNPOSTED, USABLE, Words, folded,
 };
 use crate::notation::words::split_camel_case;
 use crate::notation::{currencies, mentions, units, words};
@@ -104,8 +104,10 @@ pub fn are_record_ids(heading: &str, values: Values<'_>) -> bool {
 
 /// Returns whether a heading such as `Store_ID` may identify the locations of stock.
 pub fn is_site_heading(heading: &str) -> bool {
-    let heading = key(heading);
-    ["id", "code", "no", "name", ""].iter().filter_map(|it| heading.strip_suffix(it)).any(|it| SITES.contains(it))
+    let whole = key(heading);
+    let words: Vec<String> = words::words(&split_camel_case(heading)).collect();
+    ["id", "code", "no", "name", ""].iter().filter_map(|it| whole.strip_suffix(it)).any(|it| SITES.contains(it))
+        || matches!(&words[..], [first, last] if SITE_PREFIXES.contains(first) && SITES.contains(last))
 }
 
 impl Shape {

@@ -330,7 +330,7 @@ pub fn format_finest(number: i128) -> String {
 
 /// Rounds a number that has too many decimal places only because of a floating-point error: 58.599999999999994.
 pub fn without_float_error(text: &str) -> Option<String> {
-    const RELATIVE_ERROR_MAX: f64 = 1e-14;
+    const RELATIVE_ERROR_MAX: f64 = 1e-13;
     let mark = if text.contains(',') { "," } else { "." };
     text.split_once(mark).filter(|(_, places)| places.trim_end_matches('0').len() > PLACES_MAX as usize)?;
     let value: f64 = text.replace(mark, ".").parse().ok()?;

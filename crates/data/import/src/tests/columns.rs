@@ -116,7 +116,7 @@ fn a_line_is_neither_dropped_nor_added_by_a_guess() {
     assert_eq!(read_with("Qty,Ref,Value,LibPart\n1,C1,1n,Device:C\n1,C2,1n,Device:C_Small", &[]).0, "BOARD = 2 1n");
     for (list, cause) in [
         ("Part,Qty,Alternate For\nA,4,Z", "may be an alternate"),
-        ("Part,Qty,Category\nA,4,Required\nB,1,Optional", "Optional=?"),
+        ("Part,Qty,Category\nA,4,Required\nB,1,Optional", "line 3 may be optional"),
         ("Part,Qty,Price\nA,4,1\nShipping box,,2", "line 3, Qty"),
         ("BOM ID,Parent,Component,Qty\nB1,K,A,4\nB1,K,B,1\nB2,K,C,4", "several bills of materials"),
         ("Parent,Revision,Component,Qty\nK,A,Bolt,2\nK,B,Bolt,3", "another bill of materials"),

@@ -62,6 +62,7 @@ fn a_journal_can_have_an_account_and_an_amount_for_each_side() {
     let postings = "Date,Account,Amount\n2024-03-01,a,5\n,b,-2\n,c,-3\n2024-03-02,b,1\n,a,-1";
     assert_eq!(legs("", journal, &[]), legs("", postings, &[]));
     assert_contains(&legs("", journal.replace("b,a,1", "b,,1"), &[]), &["the account is missing"]);
+    assert_contains(&legs("", journal.replace("a,1,1", "a,1,"), &[]), &["only one amount"]);
 }
 
 #[test]
@@ -88,4 +89,40 @@ fn a_column_of_account_types_is_found_by_its_values() {
 #[test]
 fn a_default_quantity_keeps_a_composed_heading() {
     assert_eq!(stock("Part,Existing units\nA,4\nB,", &[("missing-quantity", "0")]).as_deref(), Ok("4 A; 0 B"));
+}
+
+#[test]
+fn an_inventory_number_is_no_quantity() {
+    for heading in ["Inventory Number", "Inventory No"] {
+        assert_contains(&stock_error(&format!("Part,{heading}\nLaptop,10234"), &[]), &["no recognized quantity"]);
+    }
+}
+
+#[test]
+fn columns_that_only_resemble_attributes_or_costs_are_questions() {
+    for list in [
+        "Part,Qty,Lot,QC\nA,4,L1,OK\nA,6,L2,OK\nB,1,L3,NG\nB,2,L4,NG",
+        "Part,Qty,Flaw type\nA,4,\nB,6,Cracked\nC,1,Bent",
+        "Part,Qty,Price,Cost\nA,4,10,0\nB,6,20,0",
+        "Part,Qty,Cost of goods\nA,4,40",
+    ] {
+        assert_contains(&stock_error(list, &[]), &["is not read"]);
+    }
+    assert_contains(&error("Bike type,Part,Qty\nRoad,A,4\nRoad,B,1\nCity,C,1", &[]), &["assembly=Bike type"]);
+}
+
+#[test]
+fn a_heading_in_a_row_of_data_does_not_make_it_the_header() {
+    let columns = [("columns", "part=#1,quantity=#2,location=#3")];
+    assert_eq!(stock("A,2,Warehouse\nLabel,2000,Store", &columns).as_deref(), Ok("2 A Warehouse; 2000 Label Store"));
+}
+
+#[test]
+fn an_unreadable_blocked_quantity_can_be_replaced_in_the_first_round() {
+    let list = "Part,Qty,Zork\nA,4,2\nB,1,-3";
+    assert_contains(&stock_error(list, &[]), &["unreadable cell, such as \"-3\""]);
+    assert_eq!(
+        stock(list, &[("columns", "blocked-extra=Zork"), ("value", "-3=0")]).as_deref(),
+        Ok("4 A; 1 B; 2 A blocked")
+    );
 }

@@ -2,13 +2,14 @@
 
 use std::collections::{HashMap, HashSet};
 
-use crate::base::{ImportError, Question};
+use crate::base::{ImportError, Question, lines};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::roles::{has_no_amount, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, is_total};
 use crate::map::settings::ReadSettings;
 use crate::map::values::value_option;
 use crate::notation::readings;
+use crate::notation::words::is_placeholder;
 use crate::read::{Cell, Row};
 
 /// The texts that R, pandas and databases write for a missing value.
@@ -19,7 +20,7 @@ const YEAR: &str = "(year)";
 const LEAP_YEAR: &str = "2024";
 
 pub fn normalize(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
-    split_sides(sheet);
+    split_sides(sheet)?;
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
     join_subaccounts(sheet);
@@ -27,12 +28,21 @@ pub fn normalize(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), Impor
 }
 
 /// Converts a journal with an account and an amount for each side into one row per posting.
-fn split_sides(sheet: &mut Sheet) {
+fn split_sides(sheet: &mut Sheet) -> Result<(), ImportError> {
     let fields = [Field::Date, Field::DebitAccount, Field::CreditAccount, Field::Debit, Field::Credit];
     let columns = fields.map(|field| sheet.columns.of(field).next());
-    let [Some(date), Some(debited), Some(credited), Some(debit), Some(credit)] = columns else { return };
+    let [Some(date), Some(debited), Some(credited), Some(debit), Some(credit)] = columns else { return Ok(()) };
     let has_account =
         |row: &Row| [debited, credited].iter().any(|it| !row.cell(*it).is_blank() && !is_total(row.cell(*it)));
+    let is_incomplete = |row: &&Row| {
+        let has_both = [debited, credited].iter().all(|it| !is_placeholder(&row.cell(*it).text));
+        has_both && has_no_amount(row.cell(debit)) != has_no_amount(row.cell(credit))
+    };
+    let incomplete: Vec<usize> = sheet.rows.iter().filter(is_incomplete).map(|row| row.line).collect();
+    if !incomplete.is_empty() {
+        let question = Question::new("two accounts have only one amount: add the other").at(lines(&incomplete));
+        return Err(ImportError::in_file(&sheet.path, question));
+    }
     let dates_start_entries = sheet.rows.iter().any(|row| has_account(row) && row.cell(date).is_blank());
     for row in std::mem::take(&mut sheet.rows) {
         let sides = [(debited, debit, credit), (credited, credit, debit)];
@@ -54,6 +64,7 @@ fn split_sides(sheet: &mut Sheet) {
         *field = Field::Account;
     }
     sheet.columns.fields.sort_by_key(|it| it.1 == credited);
+    Ok(())
 }
 
 /// Finds the undated rows around each account of a general ledger: a heading with only a balance, and a total that

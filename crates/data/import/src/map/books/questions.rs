@@ -8,6 +8,7 @@ use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL}
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{entry_rows, status_rows, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger};
+use crate::map::composed::is_composed;
 use crate::map::evidence::{Values, whole};
 use crate::map::header::{ignore_option, reference};
 use crate::map::settings::ReadSettings;
@@ -61,6 +62,7 @@ pub fn of_chart(
             && !is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_IN_BOOKS, &HARMLESS_IN_CHARTS])
         {
             let question = question.answer(ignore, "if it holds no opening balances, or the journal has them too");
+            let question = question.answer(assign("balance"), "to check the closing balances against it");
             let may_be_code = is_unique && !sheet.columns.has(Field::Code);
             let code = may_be_code.then(|| assign("code"));
             questions.push(code.into_iter().fold(question, |it, code| it.answer(code, "if it holds account codes")));
@@ -237,7 +239,7 @@ fn is_other_date(sheet: &Sheet, heading: &str, values: Values<'_>) -> bool {
         readings(&row.cell(values.column).text, None).iter().any(|day| days.contains(day))
     };
     let is_settled = EFFECTIVE_DATES.contains(&folded(sheet.heading(Field::Date)));
-    is_settled && values.is_complete() && !is_status_heading(heading) || values.rows.iter().all(is_same_day)
+    is_settled && is_composed(JOURNAL.name, "date", heading) || values.rows.iter().all(is_same_day)
 }
 
 /// Returns whether each row's contra account has a row of its own, whose contra account is this row's account.
