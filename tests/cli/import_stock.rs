@@ -347,4 +347,5 @@ async fn one_error_names_every_conflict() {
     firm.stops("--suppliers", prices, "(line 5)");
     firm.stops("--suppliers", &prices.replace("/20", "/10"), "--skip-rows 3,5");
     firm.stops("--stock", "SKU,store_id,Qty\nOil,S1,1\nOil,S2,2\n", "--unknown-locations");
+    firm.stops("--stock", "SKU,store_id,Qty\nOil,S1,1\nOil,S2,2\n", "in column \"store_id\"");
 }

@@ -43,7 +43,7 @@ pub use crate::apply::work::Counts;
 use crate::apply::{ledger, preflight, preview};
 use crate::base::{Round, after_completion};
 use crate::interpret::merge;
-use crate::map::Kind;
+use crate::map::{Field, Kind};
 
 pub use crate::base::error::ImportError;
 pub use crate::base::question::{Answer, Question, split_option};
@@ -83,7 +83,8 @@ impl PreparedImport {
         let mut counts_key = options.label.clone().into_bytes();
         stocks.for_each(|file| counts_key.extend_from_slice(&file.bytes));
         let catalogue = merge::merge(lists, options.product.as_deref())?;
-        ledger::plan(client, options, catalogue, &counts_key, &mut report.notes).await
+        let plan = ledger::plan(client, options, catalogue, &counts_key, &mut report.notes).await;
+        plan.map_err(|error| with_location_column(error, report))
     }
 
     /// Returns what [`Self::execute`] would report, and what it would create, change and keep.
@@ -107,4 +108,15 @@ impl PreparedImport {
         let counts = self.work.execute(client).await?;
         Ok((counts, self.totals(client).await.map_err(|error| after_completion(&error))?))
     }
+}
+
+/// Adds the heading of the locations to the error about unknown ones.
+fn with_location_column(mut error: ImportError, report: &Report) -> ImportError {
+    let mut columns = report.tables.iter().flat_map(|table| &table.columns);
+    if let ImportError::InvalidOption { option: "--unknown-locations", reason } = &mut error
+        && let Some(column) = columns.find(|it| it.meaning == Some(Field::Location.name()))
+    {
+        *reason += &format!(". The locations are in column {:?}", column.heading);
+    }
+    error
 }

@@ -4,8 +4,8 @@ use std::collections::HashMap;
 
 use crate::map::composed::is_composed;
 use crate::map::evidence::{self, Values};
-use crate::map::header::Header;
-use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
+use crate::map::header::{Candidate, Header};
+use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, is_harmless_heading, is_site_heading};
 use crate::notation::vocabulary::{
@@ -164,8 +164,12 @@ pub fn batch_quantities(header: &Header, rows: &[&Row], fields: &[(Field, usize)
 /// Returns a title as the name, if the parts have numbers but no names.
 fn title(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<(Field, usize)> {
     let numbers = Values { rows, column: column_of(fields, Field::Number)? };
-    let column =
-        unread(header, fields).find(|it| TITLES.contains(&key(&header.names[*it])) && numbers.determine(*it))?;
+    // Assigning the number must not discard the column that named the parts without it.
+    let is_assigned = column_of(&header.chosen, Field::Number).is_some();
+    let was_name =
+        |column| header.candidates.contains(&Candidate { field: Field::Name, rank: FALLBACK_RANK + 1, column });
+    let is_title = |column: &usize| TITLES.contains(&key(&header.names[*column])) || is_assigned && was_name(*column);
+    let column = unread(header, fields).filter(is_title).find(|it| numbers.determine(*it))?;
     fields.iter().all(|it| !matches!(it.0, Field::Name | Field::Value)).then_some((Field::Name, column))
 }
 

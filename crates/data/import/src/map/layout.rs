@@ -132,7 +132,9 @@ impl Sheet<'_> {
     /// Returns the error for rows in which no header was recognized.
     pub fn unrecognized(&self, rows: &[Row]) -> Question {
         let searched = || rows.iter().filter(|row| !self.skipped.contains(row.line)).take(ROWS_BEFORE);
-        let texts = searched().filter(|row| row.filled().nth(1).is_some() && !has_number(row));
+        // A heading such as `0-30 days` starts with a number.
+        let is_text = |row: &Row| !has_number(row) || !row.cells.iter().any(is_number) && self.header(row).known > 1;
+        let texts = searched().filter(|row| row.filled().nth(1).is_some() && is_text(row));
         // If several rows tie, use the first, because the header precedes the data.
         let rank = |row: &&Row| (self.header(row).known, row.filled().count(), std::cmp::Reverse(row.line));
         let is_first =

@@ -216,7 +216,8 @@ impl<'a> Audit<'a> {
                     && !columns.has(Field::Currency)
                     && has_other_currency(values, self.currency)
             }
-            Shape::Units if !columns.has(Field::Unit) => true,
+            // Counted designators have no unit.
+            Shape::Units if !columns.has(Field::Unit) && !(has_no_quantity && columns.has(Field::Designators)) => true,
             Shape::Numbers if has_no_quantity && self.meanings(column).contains(&Field::Quantity) => true,
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,

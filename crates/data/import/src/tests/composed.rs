@@ -126,3 +126,17 @@ fn an_unreadable_blocked_quantity_can_be_replaced_in_the_first_round() {
         Ok("4 A; 1 B; 2 A blocked")
     );
 }
+
+#[test]
+fn numbered_columns_are_the_postings_of_their_row() {
+    let journal = "Booked at,Account 1,Amount 1,Account 2,Amount 2,Account 3,Amount 3\n\
+                   2024-03-01,a,5,b,-2,c,-3\n2024-03-01,b,1,a,-1,,";
+    let postings = "Date,Account,Amount\n2024-03-01,a,5\n,b,-2\n,c,-3\n2024-03-01,b,1\n,a,-1";
+    assert_eq!(legs("", journal, &[]), legs("", postings, &[]));
+    assert_contains(&legs("", journal.replace("a,-1", "a,"), &[]), &["line 3: the transaction does not balance"]);
+}
+
+#[test]
+fn assigning_the_number_keeps_the_name() {
+    assert_eq!(stock("Zork,Drug,Qty\nP-1,Aspirin,4", &[("columns", "number=Zork")]).as_deref(), Ok("4 Aspirin"));
+}

@@ -327,7 +327,7 @@ impl PreparedBooks {
         if !has_debit_side && short.iter().all(|name| untyped.contains(name)) {
             let text = format!(
                 "these new accounts have no type: {}. Specify --accounts or --type NAME=TYPE (NAME can end in *). \
-                 The following accounts require a type, because they have a debit balance",
+                 The following accounts require a type, because they have a debit balance at some point",
                 untyped.join(", ")
             );
             let options = short.iter().map(|name| format!("--type {}", argument(&format!("{name}=asset"))));

@@ -134,6 +134,7 @@ impl Columns {
                 })
                 .collect();
             let shapes = layout.shapes.iter().filter(|shape| assumed.iter().all(|it| shape.contains(&it.0)));
+            let shapes = shapes.filter(|shape| !self.has(Field::DebitAccount) || !shape.contains(&Field::Account));
             shapes.filter_map(|shape| Some([pairs.clone(), columns.suggest(table, layout, shape)?].concat())).collect()
         };
         let option = |pairs: &Vec<String>| format!("{} {}", layout.columns_option, argument(&pairs.join(",")));

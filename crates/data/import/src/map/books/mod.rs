@@ -3,6 +3,7 @@
 pub mod columns;
 pub mod headings;
 mod normalize;
+mod numbered;
 pub mod options;
 pub mod questions;
 pub mod roles;

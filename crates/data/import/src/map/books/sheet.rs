@@ -8,6 +8,7 @@ use crate::map::books::columns::{
     Columns, Mapping, add_missing_header, assign, displaced, find_all, has_positions, normalized,
 };
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
+use crate::map::books::numbered;
 use crate::map::books::options::{BooksOptions, InputFile};
 use crate::map::evidence::Values;
 use crate::map::header::reference;
@@ -106,6 +107,9 @@ impl Sheet {
             delimited::table(&text, delimited::separator(&text, |table| Ok(find(table)?.fields.len())))
         };
         let mut table = table.map_err(in_file)?;
+        if layout.name == JOURNAL.name && find(&table).is_err() {
+            numbered::unfold(&mut table, &mapping).map_err(in_file)?;
+        }
         if has_positions(&mapping) || find(&table).is_err() {
             add_missing_header(&mut table);
         }
