@@ -218,7 +218,7 @@ impl Files {
             find_types(accounts, options, |text| chart.is_type(text));
             Ok(())
         };
-        let prepare = |journal: &mut Sheet| normalize(journal, &options.reading);
+        let prepare = |journal: &mut Sheet| normalize(journal, options);
         let accounts =
             options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes, with_types)).transpose()?;
         let journal = options

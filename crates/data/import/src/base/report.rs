@@ -122,8 +122,11 @@ impl fmt::Display for ControlTotal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let in_files = amounts::format(self.in_files, self.scale);
         let in_ledger = amounts::format(self.in_ledger, self.scale);
-        let verdict =
-            if in_files == in_ledger { "" } else { " (differs, because of entries that are not in the files)" };
+        let verdict = if in_files == in_ledger {
+            ""
+        } else {
+            " (differs, because of entries or prices that are not in the files)"
+        };
         write!(f, "{}: {in_files} in the files, {in_ledger} in the ledger{verdict}", self.subject)
     }
 }

@@ -10,7 +10,7 @@ use crate::interpret::member::Member;
 use crate::interpret::{assemblies, naming};
 use crate::map::{Columns, Field, Kind, SimilarRows};
 use crate::notation::vocabulary::RECORD_KEYS;
-use crate::notation::words;
+use crate::notation::{in_english, words};
 use crate::read::table;
 
 /// Selects the columns of a table that are compared.
@@ -47,8 +47,7 @@ fn unknown(columns: &Columns) -> Vec<usize> {
 /// The ids and categories of a stock list. Rows that differ in them may be different parts with one name.
 fn record_keys(columns: &Columns) -> Vec<usize> {
     let unused = columns.ignored.iter().copied().chain(columns.columns(Field::ItemNumber));
-    let is_key =
-        |column: &usize| words::mentions(&words::split_camel_case(&columns.header.name(*column)), &RECORD_KEYS);
+    let is_key = |column: &usize| words::mentions(&in_english(&columns.header.name(*column)), &RECORD_KEYS);
     unused.filter(|column| columns.kind == Kind::Stock && is_key(column)).collect()
 }
 

@@ -92,6 +92,8 @@ struct Classifier<'a, 'r> {
     totals: BTreeSet<usize>,
     /// The index of the last row that has a quantity.
     last_part: usize,
+    /// The last line of an unrecognized header, or 0.
+    possible_header: usize,
     /// Whether a row has been read as a part, with or without success.
     has_begun: bool,
     section: Section<'a>,
@@ -117,6 +119,7 @@ pub fn read<'a>(
         quantities: Sums::default(),
         totals: BTreeSet::new(),
         last_part: rows.iter().rposition(|row| columns.cell(row, reader.quantity_field()).has_digit()).unwrap_or(0),
+        possible_header: possible_header(columns, rows).map_or(0, |row| row.line),
         has_begun: false,
         section: Section::Plain,
     };
@@ -149,6 +152,13 @@ pub fn read<'a>(
     Ok((classifier.entries, classifier.totals))
 }
 
+/// Returns the last row with a word in place of its quantity above the first quantity, in a table without a header.
+fn possible_header<'a>(columns: &Columns, rows: &'a [Row]) -> Option<&'a Row> {
+    let above =
+        rows.iter().take_while(|row| columns.header.line == 0 && !columns.cell(row, Field::Quantity).has_digit());
+    above.filter(|row| !columns.text(row, Field::Quantity).is_empty()).last()
+}
+
 /// Returns whether the subject of a name is a charge, as in `Express shipping` or `Tax on order 2`, but not in
 /// `Shipping box`.
 fn may_be_charge(name: &str) -> bool {
@@ -176,6 +186,9 @@ impl<'a> Classifier<'a, '_> {
             let quote = text.map(|text| format!(" {:?}", &text[..text.floor_char_boundary(QUOTE_BYTES_MAX)]));
             self.remarks.ignore(row.line, &format!("{reason}{}", quote.unwrap_or_default()));
             return Ok(());
+        }
+        if row.line <= self.possible_header && !is_kept {
+            return Err(doubt("may be a header or a title, because it precedes the first quantity"));
         }
         // Some programs name an assembly in a row of its own.
         let parts = [Field::Number, Field::Name, Field::Quantity];
@@ -277,9 +290,12 @@ impl<'a> Classifier<'a, '_> {
         }
         let is_total = self.is_total(row, quantity, is_named)?;
         let mut labels = row.filled().map(|(_, cell)| cell).filter(|cell| is_text(cell)).peekable();
-        // The unused rows of a template have formulas that give 0.
+        // The unused rows of a template have formulas that give 0, and may be numbered.
+        let mut figures = row.filled().filter(|it| {
+            Some(it.0) != columns.column(Field::ItemNumber) && (it.0 > 0 || !columns.ignored.contains(&0))
+        });
         let is_unlabelled_sum =
-            labels.peek().is_none() && row.cells.iter().any(|it| it.text.contains(|digit| matches!(digit, '1'..='9')));
+            labels.peek().is_none() && figures.any(|it| it.1.text.contains(|digit| matches!(digit, '1'..='9')));
         if (is_total || !is_named) && (is_unlabelled_sum || labels.any(|label| mentions(&label.text, &TOTALS))) {
             self.totals.insert(row.line);
         }

@@ -7,13 +7,13 @@ use crate::map::shape::{Shape, is_attribute_heading, is_harmless_heading, is_sit
 use crate::notation::vocabulary::{
     BLOCKED, EXCLUDED, FLAG_ATTRIBUTES, HARMLESS, HARMLESS_PARTS, LIMITS, OTHER_DATES, RECORD_WORDS, USABLE,
 };
-use crate::notation::words::{flag, split_camel_case};
-use crate::notation::{currencies, mentions};
+use crate::notation::words::flag;
+use crate::notation::{currencies, in_english, mentions};
 use crate::read::{Cell, Row};
 
 /// Returns whether a column cannot change a quantity, an amount, a date or whether a row counts.
 pub fn is_attribute(columns: &Columns, values: Values<'_>, shape: Shape) -> bool {
-    let name = split_camel_case(&columns.header.name(values.column));
+    let name = in_english(&columns.header.name(values.column));
     let is_stock = columns.kind == Kind::Stock;
     match shape {
         Shape::Flags if confirms_all_rows(&name, values) => true,

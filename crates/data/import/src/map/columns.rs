@@ -10,7 +10,7 @@ use crate::map::inference::{batch_quantities, complete, local_settings, possible
 use crate::map::options::Options;
 use crate::map::{flows, products};
 use crate::notation::vocabulary::{COMPONENTS, NOT_IDENTIFYING, PRODUCTS, REMARKS};
-use crate::notation::{currencies, mentions, words};
+use crate::notation::{currencies, in_english, mentions, words};
 use crate::read::{Cell, Row};
 
 /// The fields that must map to exactly one column. If two columns match such a field equally well and their values
@@ -235,7 +235,7 @@ impl<'a> Choice<'a> {
     }
 
     fn key(&self, column: usize) -> String {
-        self.header.names.get(column).map(|name| key(name)).unwrap_or_default()
+        self.header.keys.get(column).cloned().unwrap_or_default()
     }
 
     fn of(&self, field: Field) -> Vec<Candidate> {
@@ -551,6 +551,7 @@ impl<'a> Choice<'a> {
             }
             columns.retain(|column| *column == best.column || !self.values(*column).is_empty());
             if ONE_ONLY.contains(&field) && !columns.iter().all(|column| self.values(*column).equal(best.column)) {
+                let columns: BTreeSet<usize> = self.header.series(best.column).chain(columns).collect();
                 let names = list(columns.iter().map(|column| self.header.name(*column)));
                 let question = Question::new(format!("has several {} columns ({names})", field.name()));
                 let options = columns.iter().map(|column| self.header.assign_option(field, *column));
@@ -587,7 +588,7 @@ impl<'a> Choice<'a> {
             Some(Field::Expiry | Field::Lot | Field::Blocked | Field::ParentName) => Role::Unknown,
             Some(Field::Quantity) if !self.has(&[Field::Quantity]) => Role::Unknown,
             _ if lookup("fallback", &key(name)).is_some() => Role::Unknown,
-            _ if mentions(name, &REMARKS) => Role::Remark,
+            _ if mentions(name, &REMARKS) || mentions(&in_english(name), &REMARKS) => Role::Remark,
             _ if mentions(name, &NOT_IDENTIFYING) || values.is_empty() || values.are_consecutive() => Role::Harmless,
             _ => Role::Unknown,
         }

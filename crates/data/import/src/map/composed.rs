@@ -3,9 +3,8 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::LazyLock;
 
-use crate::notation::currencies;
 use crate::notation::vocabulary::{COMPOSED, entries, folded, groups, set, text};
-use crate::notation::words::split_camel_case;
+use crate::notation::{currencies, in_english};
 
 const SUBJECTS: &str = "subjects";
 
@@ -31,7 +30,7 @@ static PATTERNS: LazyLock<HashMap<(&str, &str), Pattern>> = LazyLock::new(|| {
 /// Returns whether a heading consists of the words that a table has for a field.
 pub fn is_composed(table: &str, field: &str, heading: &str) -> bool {
     let Some(Pattern { required, allowed }) = PATTERNS.get(&(table, field)) else { return false };
-    let spaced = split_camel_case(heading);
+    let spaced = in_english(heading);
     let words = || spaced.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
     !heading.contains(['#', '%'])
         && words().all(|word| allowed.contains(&folded(word)) || currencies::of_label(word).is_some())

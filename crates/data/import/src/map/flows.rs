@@ -4,7 +4,7 @@ use crate::base::Question;
 use crate::map::header::Header;
 use crate::map::headings::Kind;
 use crate::notation::vocabulary::{FLOW_QUALIFIERS, INWARD, OPENING, OUTWARD, Words, folded};
-use crate::notation::words;
+use crate::notation::{translations, words};
 
 /// The kind of quantity in a column or a row of a list of stock movements.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -16,6 +16,10 @@ pub enum Flow {
 
 /// Returns the role that a heading or a cell names, such as `Qty in`, `Sold` or `本期出库数量`.
 pub fn flow(text: &str) -> Option<Flow> {
+    as_written(text).or_else(|| as_written(translations(text).first()?))
+}
+
+fn as_written(text: &str) -> Option<Flow> {
     if folded(text).contains("instock") {
         return None;
     }

@@ -24,6 +24,8 @@ pub struct Header {
     /// The headings as written in the file.
     pub names: Vec<String>,
     pub headings: Vec<Heading>,
+    /// The form in which each heading, or its translation, was looked up.
+    pub keys: Vec<String>,
     pub program: Option<&'static Program>,
     /// The columns that the user assigned.
     pub chosen: Vec<(Field, usize)>,
@@ -95,6 +97,12 @@ impl Header {
         self.dismissed.iter().copied().find(|column| self.headings.get(*column).is_some_and(has_meaning))
     }
 
+    /// Returns the columns whose headings differ from that of `column` only in a number, like `Price 1` and `Price 10`.
+    pub fn series(&self, column: usize) -> impl Iterator<Item = usize> {
+        let stem = |column: usize| self.keys[column].trim_end_matches(char::is_numeric);
+        (0..self.keys.len()).filter(move |other| stem(*other) == stem(column) && !self.dismissed.contains(other))
+    }
+
     /// Returns the headings as a row.
     pub fn row(&self) -> Row {
         Row { line: self.line, cells: self.names.iter().map(|name| Cell::text(name)).collect(), is_hidden: false }
@@ -109,7 +117,8 @@ impl Header {
         let names: Vec<String> =
             unqualified(row, settings).unwrap_or_else(|| row.cells.iter().map(|cell| cell.text.clone()).collect());
         let plain_names: Vec<String> = names.iter().map(|name| plain(name)).collect();
-        let headings: Vec<Heading> = names.iter().map(|name| Heading::parse(name, kind)).collect();
+        let mut keys: Vec<String> = names.iter().map(|name| key(name)).collect();
+        let mut headings: Vec<Heading> = names.iter().map(|name| Heading::parse(name, kind)).collect();
         let mut candidates = Vec::new();
         for (column, name) in plain_names.iter().enumerate() {
             let own = program.iter().flat_map(|program| program.columns.iter().enumerate());
@@ -135,7 +144,7 @@ impl Header {
         let assignments = &settings.columns.0;
         let mut chosen: Vec<(Field, usize)> =
             assignments.iter().filter_map(|(field, wanted)| Some((*field, find(&names, wanted)?))).collect();
-        // A header that is complete without composed headings keeps its reading, and so its parts keep their identity.
+        // A header that is complete without composed or translated headings keeps its reading, and its parts their ids.
         let found: Vec<_> = candidates.iter().map(|it| (it.field, it.column)).chain(chosen.iter().copied()).collect();
         let has = |fields: &[Field]| found.iter().any(|it| fields.contains(&it.0));
         let is_counted = has(&[Field::Quantity]) || kind == Kind::Bill && has(&[Field::Designators]);
@@ -145,9 +154,14 @@ impl Header {
             && !row.cells.iter().any(evidence::is_number)
         {
             for column in (0..names.len()).filter(|column| found.iter().all(|it| it.1 != *column)) {
-                let meaning = composed(&names[column], kind)
-                    .filter(|it| !has(&[it.0]) && (is_uncounted || it.0 != Field::Quantity));
-                candidates.extend(meaning.map(|(field, rank)| Candidate { field, rank, column }));
+                let mut meanings = Vec::from_iter(composed(&names[column], kind));
+                if let Some((heading, english)) = Heading::translate(&names[column], kind) {
+                    meanings.clone_from(&heading.meanings);
+                    headings[column] = heading;
+                    keys[column] = key(&english);
+                }
+                meanings.retain(|it| !has(&[it.0]) && (is_uncounted || it.0 != Field::Quantity));
+                candidates.extend(meanings.into_iter().map(|(field, rank)| Candidate { field, rank, column }));
             }
         }
         let is_unwanted =
@@ -200,6 +214,7 @@ impl Header {
             line: row.line,
             names,
             headings,
+            keys,
             program,
             chosen,
             dismissed,

@@ -8,8 +8,7 @@ use crate::map::composed::is_composed;
 use crate::notation::vocabulary::{
     DISTRIBUTORS, ESTIMATES, FILLERS, HEADINGS, PACKS, PER, entries, folded, groups, set,
 };
-use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, is_east_asian, mentions, units, words};
+use crate::notation::{currencies, in_english, is_east_asian, mentions, translations, units, words};
 
 /// Defines `Field`, and `FIELDS` with the name of each field in options, reports and the vocabulary.
 macro_rules! fields {
@@ -239,7 +238,8 @@ pub fn hints(heading: &str, kind: Kind) -> Vec<Field> {
         let fields = entries(&HEADINGS["keywords"]).iter();
         fields.map(|(name, words)| (Field::of_vocabulary(name), groups(words).flat_map(set).collect())).collect()
     });
-    KEYWORDS.iter().filter(|(field, words)| field.applies_to(kind) && mentions(heading, words)).map(|it| it.0).collect()
+    let both = format!("{heading} {}", translations(heading).first().map_or("", String::as_str));
+    KEYWORDS.iter().filter(|(field, words)| field.applies_to(kind) && mentions(&both, words)).map(|it| it.0).collect()
 }
 
 /// Returns the meaning of a part or quantity heading that is composed of known words, such as `kode_produk`.
@@ -249,7 +249,7 @@ pub fn composed(heading: &str, kind: Kind) -> Option<Meaning> {
     }
     let table = if kind == Kind::Stock { "stock" } else { "bill" };
     // `Stock in` is a receipt.
-    let is_receipt = words(&split_camel_case(heading)).last().is_some_and(|word| word == "in");
+    let is_receipt = words(&in_english(heading)).last().is_some_and(|word| word == "in");
     (!is_receipt && is_composed(table, Field::Quantity.name(), heading)).then_some((Field::Quantity, PARTIAL_RANK))
 }
 
@@ -286,13 +286,18 @@ impl Heading {
         })
     }
 
+    /// Returns the meaning of a heading's translation, and that translation.
+    pub fn translate(text: &str, kind: Kind) -> Option<(Self, String)> {
+        translations(text).into_iter().map(|it| (Self::parse(&it, kind), it)).find(|it| !it.0.meanings.is_empty())
+    }
+
     fn uncached(text: &str, kind: Kind) -> Self {
         let mut heading = Self::qualified(text, kind);
         if heading.meanings.is_empty() {
             heading.meanings = of_parts(text, kind);
         }
         if heading.meanings.is_empty() {
-            let spaced = split_camel_case(text);
+            let spaced = in_english(text);
             let (first, rest) = spaced.split_once([' ', '_', '.']).unwrap_or_default();
             let subject = if ESTIMATES.contains(&folded(first)) { rest } else { &spaced };
             // In a stock list, a shop's price can be a sales price.

@@ -12,7 +12,7 @@ use crate::notation::vocabulary::{
     DOUBTFUL_PRICES, HARMLESS, HARMLESS_PARTS, MODELS, MONEY, NOT_IDENTIFYING, PURCHASE_PRICES, REMARKS, SALES_PRICES,
     SHORT_PRICES, SITES, TITLES, TOTALS, folded,
 };
-use crate::notation::{currencies, mentions, words};
+use crate::notation::{currencies, in_english, mentions, words};
 use crate::read::Row;
 
 /// Returns the rows whose values are evidence for the meaning of the columns: not titles, totals or notes.
@@ -59,7 +59,7 @@ pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
         let heading = header.name(it.column);
         key(&heading).ends_with("name")
             && hints(&heading, Kind::Stock).is_empty()
-            && !mentions(&words::split_camel_case(&heading), &SITES)
+            && !mentions(&in_english(&heading), &SITES)
             && !has_other_meaning(it.column)
     };
     let named: Vec<_> = varied.iter().filter(is_name).collect();
@@ -140,7 +140,7 @@ fn site(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usi
 /// as the cost of a whole line would, or be a small fraction of it, as a surcharge would.
 fn cost_below_price(header: &Header, rows: &[&Row], fields: &[(Field, usize)]) -> Option<usize> {
     const MARKUP_MAX: f64 = 8.0;
-    let is_cost = |column: usize| mentions(&words::split_camel_case(&header.name(column)), &PURCHASE_PRICES);
+    let is_cost = |column: usize| mentions(&in_english(&header.name(column)), &PURCHASE_PRICES);
     let price =
         column_of(fields, Field::Price).filter(|it| !is_cost(*it) && !header.chosen.contains(&(Field::Price, *it)))?;
     let cost = composed_column(header, rows, fields, Field::Price).filter(|it| is_cost(*it))?;

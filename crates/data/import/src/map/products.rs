@@ -5,14 +5,14 @@ use crate::map::evidence::Values;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, key};
 use crate::notation::vocabulary::{ASSEMBLIES, COMPONENTS, PRODUCTS, SKUS, VAGUE_COMPONENTS, Words};
-use crate::notation::words;
+use crate::notation::{translations, words};
 use crate::read::Row;
 
 /// Returns whether a heading is one of `nouns`, and if so, whether it names a number rather than a name.
 pub fn is_number_of(heading: &str, nouns: &Words) -> Option<bool> {
-    let word = key(heading);
-    let ends_in =
-        |suffixes: &[&str]| suffixes.iter().filter_map(|it| word.strip_suffix(it)).any(|it| nouns.contains(it));
+    let forms: Vec<String> = translations(heading).iter().map(|it| key(it)).chain([key(heading)]).collect();
+    let is_noun = |form: &String, suffix| form.strip_suffix(suffix).is_some_and(|it| nouns.contains(it));
+    let ends_in = |suffixes: &[&'static str]| suffixes.iter().any(|it| forms.iter().any(|form| is_noun(form, *it)));
     if ends_in(&["id", "no", "ref", "code", "sku", "编码", "编号"]) {
         Some(true)
     } else {

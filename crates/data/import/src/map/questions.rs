@@ -27,7 +27,7 @@ use crate::notation::vocabulary::{
     HARMLESS_IN_STOCK, HARMLESS_PARTS, NOT_PLACED, OFFERS, OPTIONAL, OPTIONAL_MARKS, PRODUCTS, PURCHASE_PRICES,
     REVISIONS, SALES_PRICES, STATISTICS, TITLES, TOTALS, Words, folded, groups, text,
 };
-use crate::notation::{currencies, mentions, units, words};
+use crate::notation::{currencies, in_english, mentions, units, words};
 use crate::read::{Cell, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
@@ -102,12 +102,12 @@ pub fn of_titles(columns: &Columns, titles: &[Title], currency: &str) -> Vec<Que
 }
 
 fn is_cost(heading: &str) -> bool {
-    let heading = words::split_camel_case(heading);
+    let heading = in_english(heading);
     (mentions(&heading, &COSTS) || currencies::in_heading(&heading).is_some()) && !mentions(&heading, &SALES_PRICES)
 }
 
 fn is_statistic(heading: &str) -> bool {
-    words(&words::split_camel_case(heading)).any(|word| STATISTICS.contains(&word)) && !is_status_heading(heading)
+    words(&in_english(heading)).any(|word| STATISTICS.contains(&word)) && !is_status_heading(heading)
 }
 
 /// Returns the word after a number.
@@ -335,8 +335,8 @@ impl<'a> Audit<'a> {
         let is_better = self.columns.kind != Kind::Bill
             && !self.columns.is_chosen(Field::Price)
             && self.columns.has(Field::Price)
-            && mentions(&words::split_camel_case(&name), &PURCHASE_PRICES)
-            && !mentions(&words::split_camel_case(&self.columns.name(Field::Price)), &PURCHASE_PRICES);
+            && mentions(&in_english(&name), &PURCHASE_PRICES)
+            && !mentions(&in_english(&self.columns.name(Field::Price)), &PURCHASE_PRICES);
         is_unit
             || is_cost && shape == Shape::Units
             || values.most(Cell::has_digit)

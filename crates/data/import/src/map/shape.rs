@@ -11,8 +11,7 @@ use crate::notation::vocabulary::{
     PACKS, POSTED, QUALIFIERS, RECORD_WORDS, REMARKS, SIGNIFICANT_WORDS, SITE_PREFIXES, SITES, STATUS_HEADINGS,
     TEXT_HEADINGS, UNPOSTED, USABLE, Words, folded,
 };
-use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, mentions, units, words};
+use crate::notation::{currencies, in_english, mentions, translations, units, words};
 use crate::read::Cell;
 
 /// The number of values that a question shows, and their maximum length.
@@ -81,12 +80,12 @@ fn is_prose(cell: &Cell) -> bool {
 
 /// Returns whether a heading such as `tax_code` calls its numbers identifiers.
 pub fn is_code_heading(heading: &str) -> bool {
-    words::words(&split_camel_case(heading)).last().is_some_and(|word| CODE_NOUNS.contains(&word))
+    words::words(&in_english(heading)).last().is_some_and(|word| CODE_NOUNS.contains(&word))
 }
 
 /// Returns whether a heading such as `Cabinet ID` or `Fuel type` identifies or classifies something other than the row.
 pub fn is_attribute_heading(heading: &str, shape: Shape) -> bool {
-    let words: Vec<String> = words::words(&split_camel_case(&heading.replace('#', " no"))).collect();
+    let words: Vec<String> = words::words(&in_english(&heading.replace('#', " no"))).collect();
     let [_, .., noun] = &words[..] else { return false };
     let is_significant = |word: &String| RECORD_WORDS.contains(word) || SIGNIFICANT_WORDS.contains(word);
     (CODE_NOUNS.contains(noun) || shape != Shape::Numbers && ATTRIBUTE_NOUNS.contains(noun))
@@ -104,8 +103,8 @@ pub fn are_record_ids(heading: &str, values: Values<'_>) -> bool {
 
 /// Returns whether a heading such as `Store_ID` may identify the locations of stock.
 pub fn is_site_heading(heading: &str) -> bool {
-    let whole = key(heading);
-    let words: Vec<String> = words::words(&split_camel_case(heading)).collect();
+    let whole = key(&in_english(heading));
+    let words: Vec<String> = words::words(&in_english(heading)).collect();
     ["id", "code", "no", "name", ""].iter().filter_map(|it| whole.strip_suffix(it)).any(|it| SITES.contains(it))
         || matches!(&words[..], [first, last] if SITE_PREFIXES.contains(first) && SITES.contains(last))
 }
@@ -114,9 +113,8 @@ impl Shape {
     pub fn of(heading: &str, values: Values<'_>) -> Self {
         let count = values.cells().count();
         let distinct = values.distinct();
-
         let is_varied = distinct * 3 > count * 2;
-
+        let heading = &translations(heading).into_iter().next().unwrap_or_else(|| heading.to_owned());
         let is_note = |cell: &Cell| cell.text.split_whitespace().count() >= NOTE_WORDS_MIN;
         match () {
             () if count == 0 => Self::Inert,
@@ -149,9 +147,10 @@ impl Shape {
 pub fn is_harmless_heading(heading: &str, lists: &[&Words]) -> bool {
     let is_listed = |word: &String| lists.iter().any(|list| list.contains(word));
 
-    let words: Vec<String> = words::words(&split_camel_case(heading)).collect();
+    let words: Vec<String> = words::words(&in_english(heading)).collect();
     is_listed(&key(heading))
         || is_listed(&folded(heading))
+        || translations(heading).iter().any(|it| is_listed(&key(it)))
         || words.iter().any(is_listed) && words.iter().all(|word| is_listed(word) || is_qualifier(word))
 }
 
@@ -165,7 +164,7 @@ fn is_qualifier(word: &String) -> bool {
 /// Returns whether the noun that ends a heading is harmless. A remark in brackets can follow it. In `Qty by weight`,
 /// the last noun is not the subject.
 pub fn has_harmless_noun(heading: &str) -> bool {
-    let words: Vec<String> = words::words(&split_camel_case(heading.split(['(', '[']).next().unwrap_or(""))).collect();
+    let words: Vec<String> = words::words(&in_english(heading.split(['(', '[']).next().unwrap_or(""))).collect();
     let noun = words.iter().rfind(|word| HARMLESS_NOUNS.contains(*word) || !is_qualifier(word));
     noun.is_some_and(|noun| HARMLESS_NOUNS.contains(noun))
         && !words.iter().any(|word| SIGNIFICANT_WORDS.contains(word))
@@ -192,7 +191,7 @@ pub fn has_other_currency(values: Values<'_>, currency: &str) -> bool {
 
 /// Returns whether a heading suggests that its column decides whether a row counts.
 pub fn is_status_heading(heading: &str) -> bool {
-    [&STATUS_HEADINGS, &APPROVALS, &UNPOSTED, &BLOCKED].iter().any(|words| mentions(&split_camel_case(heading), words))
+    [&STATUS_HEADINGS, &APPROVALS, &UNPOSTED, &BLOCKED].iter().any(|words| mentions(&in_english(heading), words))
 }
 
 /// Returns whether a column has too many different words to be a status, and no word that a status, a unit or a
@@ -211,7 +210,7 @@ pub fn are_categories(heading: &str, values: Values<'_>) -> bool {
         && !values.most(|cell| cell.has_digit() || cell.text.len() <= "USD".len())
         && !texts.into_iter().any(is_significant)
         && !is_status_heading(heading)
-        && !mentions(&split_camel_case(heading), &SIGNIFICANT_WORDS)
+        && !mentions(&in_english(heading), &SIGNIFICANT_WORDS)
 }
 
 /// Returns whether all rows have the same flag, so that it singles out none, under a heading that is no status.

@@ -9,8 +9,7 @@ use crate::notation::vocabulary::{
     APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, MINOR_UNITS, POSTED, SCALES, UNPOSTED, USABLE, Words,
     folded,
 };
-use crate::notation::words::split_camel_case;
-use crate::notation::{readings, today, units, words};
+use crate::notation::{in_english, readings, today, units, words};
 use crate::read::Cell;
 
 /// The maximum number of unknown values of one column that are asked about at a time.
@@ -173,7 +172,7 @@ pub fn blocked_locations(heading: &str, values: Values<'_>, settings: &ReadSetti
 
 /// Asks about a heading such as `amount_cents`.
 pub fn of_scale(heading: &str, settings: &ReadSettings) -> Option<Question> {
-    let is_scaled = [&MINOR_UNITS, &SCALES].iter().any(|it| words::mentions(&split_camel_case(heading), it))
+    let is_scaled = [&MINOR_UNITS, &SCALES].iter().any(|it| words::mentions(&in_english(heading), it))
         || words::words(heading).any(|it| it == "000");
     let question = Question::new(format!("the amounts in column {heading:?} may require a factor"))
         .answer(value_option(heading, "0.01"), "if they are hundredths; or give another factor, such as 1000")

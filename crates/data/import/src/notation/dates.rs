@@ -101,15 +101,20 @@ impl DateStyle {
             (4, year @ 1000..) => year,
             _ => return None,
         };
-        let by_name = || {
-            let name = Some(month.to_lowercase()).filter(|name| name.len() >= MONTH_LETTERS_MIN)?;
-            (1..)
-                .zip(vocabulary::text(&WORDS["month_names"]).split(' '))
-                .find_map(|(number, month)| month.starts_with(&name).then_some(number))
-        };
         let day = number(day).filter(|_| day.len() <= 2)?;
-        dates::parse(&format!("{year}-{:02}-{day:02}", number(month).or_else(by_name)?)).ok()
+        dates::parse(&format!("{year}-{:02}-{day:02}", number(month).or_else(|| month_by_name(month))?)).ok()
     }
+}
+
+/// Returns the month that a name or an abbreviation means in all languages that have it.
+fn month_by_name(text: &str) -> Option<u32> {
+    let name = vocabulary::folded(text);
+    if name.len() < MONTH_LETTERS_MIN || !text.chars().all(char::is_alphabetic) {
+        return None;
+    }
+    let months = vocabulary::groups(&WORDS["month_names"]).flat_map(|names| (1..).zip(names.split(' ')));
+    let mut numbers = months.filter(|it| it.1.starts_with(&name)).map(|it| it.0);
+    numbers.next().filter(|first| numbers.all(|other| other == *first))
 }
 
 /// Returns the current UTC date in days since 1970-01-01.
@@ -148,7 +153,7 @@ fn split(text: &str) -> Option<[&str; 3]> {
     if date.len() == "YYYYMMDD".len() && is_number(date) {
         return Some([&date[..4], &date[4..6], &date[6..]]);
     }
-    let mut parts = date.split(['-', '/', '.', ',', ' ']).filter(|part| !part.is_empty());
+    let mut parts = date.split(['-', '/', '.', ',', ' ']).filter(|part| !["", "de"].contains(part));
     let first = [parts.next()?, parts.next()?, parts.next()?];
     parts.next().is_none().then_some(first)
 }

@@ -11,6 +11,7 @@ pub type Data = LazyLock<toml::Table>;
 pub static WORDS: Data = Data::new(|| parse(include_str!("../../vocabulary/words.toml")));
 pub static HEADINGS: Data = Data::new(|| parse(include_str!("../../vocabulary/headings.toml")));
 pub static COMPOSED: Data = Data::new(|| parse(include_str!("../../vocabulary/composed.toml")));
+pub static TRANSLATIONS: Data = Data::new(|| parse(include_str!("../../vocabulary/translations.toml")));
 pub static LAYOUTS: Data = Data::new(|| parse(include_str!("../../vocabulary/layouts.toml")));
 pub static OFFERS: Data = Data::new(|| parse(include_str!("../../vocabulary/offers.toml")));
 pub static EXPORTS: Data = Data::new(|| parse(include_str!("../../vocabulary/exports.toml")));

@@ -112,17 +112,6 @@ pub fn ascii(text: &str) -> String {
     text.chars().map(letter).collect()
 }
 
-pub fn split_camel_case(heading: &str) -> String {
-    let mut text = String::new();
-    for letter in heading.chars() {
-        if letter.is_uppercase() && text.ends_with(char::is_lowercase) {
-            text.push(' ');
-        }
-        text.push(letter);
-    }
-    text
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

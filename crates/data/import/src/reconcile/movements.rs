@@ -7,7 +7,7 @@ use crate::base::{Question, report};
 use crate::map::flows::{Flow, error, flow, flows};
 use crate::map::{Columns, Field, IDENTITY, Kind, Sheet, Values, amount, hints};
 use crate::notation::vocabulary::{COUNT_DATES, OTHER_DATES, PERIODS, folded};
-use crate::notation::{mentions, readings};
+use crate::notation::{in_english, mentions, readings};
 use crate::read::Row;
 
 /// The length of the longest list of lines that an error message suggests.
@@ -110,7 +110,7 @@ impl<'a> StockList<'a> {
     }
 
     fn is_period(&self, column: usize) -> bool {
-        let name = self.name(column);
+        let name = in_english(&self.name(column));
         let is_of_goods = mentions(&name, &OTHER_DATES) && !mentions(&name, &COUNT_DATES)
             || hints(&name, Kind::Stock).contains(&Field::Expiry);
         let is_time = mentions(&name, &PERIODS) || mentions(&name, &COUNT_DATES);

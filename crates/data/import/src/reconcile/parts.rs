@@ -36,6 +36,7 @@ impl PartsTable<'_> {
         let mut questions = Vec::from_iter(self.line_totals(&multipliers));
         questions.extend(self.extended_quantities(&multipliers));
         questions.extend(self.repeated_rows());
+        questions.extend(self.missing_values());
         questions.extend(self.summed_prices());
         questions.extend(self.unread_total(&multipliers));
         let mut differences = BTreeMap::from_iter(self.declared_count());
@@ -68,6 +69,21 @@ impl PartsTable<'_> {
         let doubtful = copies.iter().filter(|row| (is_doubled || is_unique(row)) && !sheet.kept.contains(row.line));
         let lines: Vec<usize> = doubtful.map(|row| row.line).collect();
         Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows")
+    }
+
+    /// Asks about stock without a value that would take the price of its part's other rows, and so exceed the file's value.
+    fn missing_values(&self) -> Option<Question> {
+        let Reader { columns, sheet, .. } = self.reader;
+        columns.column(Field::LineTotal).filter(|_| columns.kind == Kind::Stock)?;
+        let stock = self.entries.iter().filter(|it| it.quantity != Some(Decimal::default()));
+        let (priced, unpriced): (Vec<_>, Vec<_>) =
+            stock.filter_map(|it| it.fact.as_ref()).partition(|it| it.price.is_some());
+        let parts: BTreeSet<_> = priced.iter().map(|it| (&it.part.number, &it.part.name)).collect();
+        let affected = unpriced.iter().filter(|it| parts.contains(&(&it.part.number, &it.part.name)));
+        let lines: Vec<usize> = affected.map(|it| it.line).filter(|line| !sheet.kept.contains(*line)).collect();
+        let reason =
+            "have stock but no value, and would take the part's average price. If they are worth 0, write that";
+        Question::keep_or_skip(&sheet.scope, &ranges(&lines), reason)
     }
 
     /// Returns the line of a count above the header that the rows do not reach, and the reason.

@@ -9,6 +9,7 @@ mod composed;
 mod descriptions;
 mod effects;
 mod general_ledgers;
+mod handwritten;
 mod inferences;
 mod journals;
 mod manual_lists;
@@ -20,6 +21,7 @@ mod rounds;
 mod scope;
 mod stock_and_suppliers;
 mod totals;
+mod translations;
 mod workbooks;
 
 use crate::base::round::Round;

@@ -204,8 +204,8 @@ impl PreparedBooks {
         let legs: Vec<_> = self.transactions.iter().map(|it| &*it.legs).collect();
         let [at_end, at_lowest] = funds.clone().deficits(&legs);
         let (schedule, limits) = self
-            .schedule_with_credit(funds.clone(), &legs, at_end)
-            .or_else(|_| self.schedule_with_credit(funds, &legs, at_lowest))?;
+            .schedule_with_credit(funds.clone(), &legs, &at_end)
+            .or_else(|_| self.schedule_with_credit(funds, &legs, &at_lowest))?;
         for (&(account, asset), limit) in &limits {
             let asset = self.assets.get(asset);
             notes.push(format!(
@@ -244,16 +244,16 @@ impl PreparedBooks {
         &self,
         mut funds: Funds,
         legs: &[&[Leg]],
-        deficits: BTreeMap<BalanceKey, i128>,
+        deficits: &BTreeMap<BalanceKey, i128>,
     ) -> Result<(Schedule, BTreeMap<BalanceKey, u64>), ImportError> {
         let mut limits = BTreeMap::new();
-        for (key, deficit) in deficits.into_iter().filter(|(key, _)| self.may_get_credit(*key)) {
+        for (&key, deficit) in deficits.iter().filter(|(key, _)| self.may_get_credit(**key)) {
             let before = self.balance(key).map_or(0, |balance| balance.credit_limit);
             let Ok(limit) = i64::try_from(deficit + i128::from(before)) else { continue };
             limits.insert(key, limit.unsigned_abs());
             *funds.spendable.entry(key).or_default() += deficit;
         }
-        Ok((funds.schedule(legs).map_err(|shortfalls| self.shortfall_error(&shortfalls))?, limits))
+        Ok((funds.schedule(legs).map_err(|shortfalls| self.shortfall_error(&shortfalls, deficits))?, limits))
     }
 
     /// Fails if a tenant pays more out of its prefixes than their balances cover. The issuers and the asset and expense
@@ -303,7 +303,7 @@ impl PreparedBooks {
         Ok(())
     }
 
-    fn shortfall_error(&self, shortfalls: &[Shortfall]) -> ImportError {
+    fn shortfall_error(&self, shortfalls: &[Shortfall], deficits: &BTreeMap<BalanceKey, i128>) -> ImportError {
         let describe = |shortfall: &Shortfall| {
             let (account, asset) = (shortfall.balance.0, self.assets.get(shortfall.balance.1));
             let missing = decimal::format(shortfall.missing, asset.scale as u8);
@@ -330,7 +330,12 @@ impl PreparedBooks {
                  The following accounts require a type, because they have a debit balance at some point",
                 untyped.join(", ")
             );
-            let options = short.iter().map(|name| format!("--type {}", argument(&format!("{name}=asset"))));
+            // A transaction stops at its first shortfall, which hides those of its other accounts.
+            let overdrawn = deficits
+                .keys()
+                .filter(|it| self.terms(it.0).1 == AccountType::Unspecified && self.existing[it.0].is_none());
+            let overdrawn: BTreeSet<&str> = overdrawn.map(|it| self.chart.name(it.0)).collect();
+            let options = overdrawn.iter().map(|name| format!("--type {}", argument(&format!("{name}=asset"))));
             let condition = "if it is an asset; otherwise expense, liability, equity or revenue";
             let question = options.fold(Question::new(text), |question, option| question.answer(option, condition));
             return ImportError::in_file(&self.path, question.assuming("--type *=asset"));

@@ -8,7 +8,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use counterfoil_client::api::AccountType;
 use counterfoil_core::types::Memo;
 
-use crate::base::{ImportError, LineRemarks, Question, listed, ranges, unless_open};
+use crate::base::{ImportError, LineRemarks, Question, lines, listed, ranges, unless_open};
 use crate::interpret::books::amounts::APPROXIMATE_PLACES;
 use crate::interpret::books::chart::{Account, AccountIndex, Chart};
 use crate::interpret::books::grouping::{DatedPosting, of_date_conflict, regroup};
@@ -119,7 +119,13 @@ pub fn read<'a>(
         by_id: HashMap::new(),
         by_day: HashMap::new(),
         dated: Vec::new(),
-        date_conflict: None,
+        date_conflicts: Vec::new(),
+        dated_rows: rows
+            .iter()
+            .rev()
+            .filter(|row| !sheet.cell(row, Field::Date).is_blank())
+            .map(|row| (identifier(sheet.cell(row, Field::Id)), *row))
+            .collect(),
         current: None,
         resumed: HashMap::new(),
         repetitions: Vec::new(),
@@ -134,13 +140,18 @@ pub fn read<'a>(
     // A few unbalanced transactions with ids are errors in the books, even if they cancel out.
     let unbalanced: usize =
         reader.entries.iter().filter(|it| !Imbalance::of(&it.postings).0.is_empty()).map(|it| it.rows.len()).sum();
-    let is_misgrouped = reader.date_conflict.is_some()
+    let is_misgrouped = !reader.date_conflicts.is_empty()
         || unbalanced > 0 && !(sheet.columns.has(Field::Id) && may_skip(unbalanced, rows.len()));
     if is_misgrouped && let Some(question) = regroup(sheet, &reader.dated) {
         return Err(ImportError::in_file(&sheet.path, question));
     }
-    if let Some(pair) = reader.date_conflict {
-        return Err(sheet.invalid(pair[1], Field::Date, of_date_conflict(sheet, &rows, pair, dates)));
+    if let [pair, others @ ..] = &reader.date_conflicts[..] {
+        let mut question = of_date_conflict(sheet, &rows, *pair, dates);
+        let others: Vec<usize> = others.iter().map(|it| it[1].line).collect();
+        if !others.is_empty() {
+            question.text += &format!(". The date also differs from its transaction's in {}", lines(&others));
+        }
+        return Err(sheet.invalid(pair[1], Field::Date, question));
     }
     if !invalid.is_empty() {
         let id = |row| identifier(sheet.cell(row, Field::Id));
@@ -227,8 +238,10 @@ struct Reader<'a, 'b> {
     /// The entry of each date, if rows are grouped by date.
     by_day: HashMap<i32, usize>,
     dated: Vec<DatedPosting<'a>>,
-    /// The first two rows that have the same id but different dates.
-    date_conflict: Option<[&'a Row; 2]>,
+    /// The pairs of rows that have the same id but different dates.
+    date_conflicts: Vec<[&'a Row; 2]>,
+    /// The first row with a date, by id.
+    dated_rows: HashMap<&'a str, &'a Row>,
     /// The entry of the previous row, and the imbalance of its latest run of rows.
     current: Option<(usize, Imbalance)>,
     /// The entries whose rows are not adjacent, by index.
@@ -321,8 +334,8 @@ impl<'a> Reader<'a, '_> {
         let id = identifier(sheet.cell(row, Field::Id));
         if let Some(&index) = self.by_id.get(id).or_else(|| self.by_day.get(&day?)) {
             let entry = &self.entries[index];
-            if let Some(&first) = entry.rows.first().filter(|_| day.is_some_and(|day| day != entry.day)) {
-                self.date_conflict.get_or_insert([first, row]);
+            if let Some(&first) = self.dated_rows.get(id).filter(|_| day.is_some_and(|day| day != entry.day)) {
+                self.date_conflicts.push([first, row]);
             }
             return Ok(index);
         }
@@ -334,11 +347,18 @@ impl<'a> Reader<'a, '_> {
                 && imbalance.is_exchange()
                 && entry.rows.last().is_some_and(|last| sheet.cell(last, Field::Memo) != sheet.cell(row, Field::Memo))
                 && entry.has_one_memo(sheet);
-            let is_open = !self.has_continuations && !imbalance.0.is_empty() && !ends_exchange;
+            // Even if other entries have only one date, a single posting is no entry.
+            let may_repeat_date = !self.has_continuations || entry.ends_by_balance || entry.rows.len() == 1;
+            let is_open = may_repeat_date && !imbalance.0.is_empty() && !ends_exchange;
             if day.is_none_or(|day| is_open && day == entry.day) {
+                self.entries[*index].ends_by_balance |= self.has_continuations && day.is_some();
                 return Ok(*index);
             }
         }
+        let day = match self.dated_rows.get(id) {
+            Some(other) if day.is_none() && !id.is_empty() => self.day(other)?,
+            _ => day,
+        };
         let day = day.ok_or_else(|| sheet.invalid(row, Field::Date, "the date is missing"))?;
         if !id.is_empty() {
             self.by_id.insert(id, self.entries.len());

@@ -12,12 +12,11 @@ use crate::map::shape::{IF_SUGGESTED, Shape};
 use crate::map::values::SIDE;
 use crate::map::{advice, header};
 use crate::notation::vocabulary::{BOOKS, KIND_HEADINGS, SIDE_HEADINGS, set, text};
-use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, looks_like_date, mentions, plain, readings};
+use crate::notation::{currencies, in_english, looks_like_date, mentions, plain, readings, translations};
 use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
-const HEADER_ROWS_MAX: usize = 50;
+pub const HEADER_ROWS_MAX: usize = 50;
 /// The number of rows from which a layout is inferred.
 const SAMPLE_ROWS: usize = 1_000;
 /// The length of an ISO 4217 currency code.
@@ -207,8 +206,8 @@ impl Columns {
         let header = &table.rows[self.header];
         let is_replaceable =
             |field| !shape.contains(&field) && [Field::Account, Field::Debit, Field::Credit].contains(&field);
-        let mut free: Vec<_> = header
-            .filled()
+        let mut free: Vec<_> = (0..header.cells.len())
+            .map(|column| (column, header.cell(column)))
             .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column || is_replaceable(it.0)))
             .collect();
         free.sort_by_key(|(column, _)| self.fields.iter().any(|it| it.1 == *column));
@@ -222,9 +221,7 @@ impl Columns {
                     let is_dense = values.cells().count() * 2 > rows.len();
                     match evidence {
                         _ if are_sides(values) => false,
-                        Evidence::Heading => {
-                            mentions(&split_camel_case(&cell.text), &keywords) && is_possible(field, values)
-                        }
+                        Evidence::Heading => mentions(&in_english(&cell.text), &keywords) && is_possible(field, values),
                         _ if self.fields.iter().any(|it| it.1 == column) || field == Field::Amount && !is_dense => {
                             false
                         }
@@ -359,7 +356,19 @@ pub fn assign(row: &Row, layout: &Layout, mapping: &Mapping, ignored: &[String])
     if layout.shapes.iter().chain([&BARE_MOVEMENT]).any(is_complete) || !may_be_header(row) {
         return fields;
     }
-    for (field, name) in layout.fields().filter(|it| mapping.iter().all(|mapped| mapped.0 != it.0)) {
+    let unmapped = || layout.fields().filter(|it| mapping.iter().all(|mapped| mapped.0 != it.0));
+    let english: Vec<Vec<String>> =
+        row.cells.iter().map(|cell| translations(&cell.text).iter().map(|it| normalized(it)).collect()).collect();
+    for (field, name) in unmapped() {
+        for heading in text(&BOOKS[layout.name][name]).split_whitespace() {
+            let is_free =
+                |column: &usize| !is_mapped(*column) && fields.iter().all(|it| it.0 != field && it.1 != *column);
+            let columns = (0..names.len()).filter(|column| english[*column].iter().any(|it| it == heading));
+            let found: Vec<_> = columns.filter(is_free).map(|column| (field, column)).collect();
+            fields.extend(found);
+        }
+    }
+    for (field, name) in unmapped() {
         let is_free = |column: &usize| !is_mapped(*column) && fields.iter().all(|it| it.0 != field && it.1 != *column);
         let columns = (0..names.len()).filter(is_free).filter(|it| is_composed(layout.name, name, &row.cell(*it).text));
         if let [column] = columns.collect::<Vec<_>>()[..] {

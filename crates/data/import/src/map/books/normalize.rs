@@ -1,11 +1,12 @@
 //! Converts the notation of general ledger reports and handwritten journals to plain rows.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 
-use crate::base::{ImportError, Question, lines};
+use crate::base::{ImportError, Question, lines, listed};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
+use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{has_no_amount, title_or_total};
-use crate::map::books::sheet::{RowRole, Sheet, is_total};
+use crate::map::books::sheet::{RowRole, Sheet, is_from_hledger, is_total};
 use crate::map::settings::ReadSettings;
 use crate::map::values::value_option;
 use crate::notation::readings;
@@ -18,13 +19,58 @@ const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
 const YEAR: &str = "(year)";
 /// A year in which February 29 is valid.
 const LEAP_YEAR: &str = "2024";
+/// The marks in place of a date in the further rows of an entry.
+const DITTO_MARKS: [&str; 5] = ["-", "*", "\"", "''", "〃"];
+/// The name in `--value` for account names that differ only in case or spacing.
+const SPELLING: &str = "(spelling)";
 
-pub fn normalize(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
+pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
+    clear_ditto_marks(sheet);
     split_sides(sheet)?;
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
     join_subaccounts(sheet);
-    add_years(sheet, settings)
+    unify_spellings(sheet, options)?;
+    add_years(sheet, &options.reading)
+}
+
+fn clear_ditto_marks(sheet: &mut Sheet) {
+    let Some(column) = sheet.columns.of(Field::Date).next() else { return };
+    for row in sheet.rows.iter_mut().filter(|row| DITTO_MARKS.contains(&row.cell(column).text.as_str())) {
+        row.set(column, Cell::default());
+    }
+}
+
+/// Asks about account names that differ only in case or spacing, unless a chart or hledger defines the accounts.
+fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
+    let choice = options.reading.meaning(SPELLING);
+    if choice == Some("separate") || options.accounts.is_some() || is_from_hledger(sheet) {
+        return Ok(());
+    }
+    let columns: Vec<usize> = ACCOUNT_FIELDS.iter().filter_map(|field| sheet.columns.of(*field).next()).collect();
+    let mut spellings = HashMap::new();
+    let mut pairs = BTreeSet::new();
+    for index in 0..sheet.rows.len() {
+        if title_or_total(sheet, &sheet.rows[index]).is_some() {
+            continue;
+        }
+        for &column in &columns {
+            let Some(cell) = sheet.rows[index].cells.get_mut(column) else { continue };
+            let key = cell.text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
+            let first = spellings.entry(key).or_insert_with(|| cell.text.clone());
+            if *first != cell.text {
+                pairs.insert(format!("{first:?} and {:?}", cell.text));
+                cell.text.clone_from(first);
+            }
+        }
+    }
+    if pairs.is_empty() || choice == Some("merge") {
+        return Ok(());
+    }
+    let question = Question::new(format!("some accounts differ only in case or spacing: {}", listed(pairs, "; ")))
+        .answer(value_option(SPELLING, "merge"), "if each pair is one account")
+        .answer(value_option(SPELLING, "separate"), "if they are different accounts, or were imported as such");
+    Err(ImportError::in_file(&sheet.path, question))
 }
 
 /// Converts a journal with an account and an amount for each side into one row per posting.

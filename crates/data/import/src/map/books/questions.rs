@@ -22,8 +22,7 @@ use crate::notation::vocabulary::{
     BOOKS, CONTRA_ACCOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS,
     LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STATUS_HEADINGS, UNPOSTED, folded, text,
 };
-use crate::notation::words::split_camel_case;
-use crate::notation::{currencies, mentions, readings, words};
+use crate::notation::{currencies, in_english, mentions, readings, words};
 use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts, whose unread columns may hold codes, types or opening balances.
@@ -201,6 +200,12 @@ fn describes_accounts(sheet: &Sheet, values: Values<'_>) -> bool {
             && sheet.columns.of(Field::Id).any(|column| !Values { column, ..values }.determine(values.column))
 }
 
+/// Returns whether each account has its own value in a column.
+fn are_account_codes(sheet: &Sheet, values: Values<'_>) -> bool {
+    let mut accounts = sheet.columns.of(Field::Account).map(|column| Values { column, ..values });
+    accounts.any(|it| it.determine(values.column) && values.determine(it.column))
+}
+
 /// Offers the most varied column of labels as the account types, in a chart whose headings are unknown.
 pub fn of_possible_types(sheet: &Sheet, settings: &ReadSettings) -> Option<Question> {
     let heading = folded(sheet.heading(Field::Account));
@@ -291,7 +296,7 @@ fn may_exclude_entries(heading: &str, shape: Shape, values: Values<'_>) -> bool 
 
 fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptions) -> Option<Question> {
     let settings = &options.reading;
-    let heading = split_camel_case(name);
+    let heading = in_english(name);
     // A row index also counts titles and totals.
     if name.is_empty()
         && (Values { rows: &Vec::from_iter(&sheet.rows), ..values }).are_row_numbers()
@@ -352,6 +357,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Labels | Shape::Numbers if is_attribute_heading(name, shape) => return None,
             Shape::Dates if is_other_date(sheet, name, values) => return None,
             Shape::Flags if is_idle_flag(name, values) => return None,
+            Shape::Numbers if is_code_heading(name) && are_account_codes(sheet, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use crate::base::{BOOKS_BYTES_MAX, ImportError, LineRemarks, Question, WorkbookLimits, argument, list, ranges};
 use crate::map::books::columns::{
-    Columns, Mapping, add_missing_header, assign, displaced, find_all, has_positions, normalized,
+    Columns, HEADER_ROWS_MAX, Mapping, add_missing_header, assign, displaced, find_all, has_positions, normalized,
 };
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout, POSITION};
 use crate::map::books::numbered;
@@ -15,7 +15,7 @@ use crate::map::header::reference;
 use crate::map::settings::Numbers;
 use crate::map::shape::{Shape, has_harmless_noun, is_harmless_heading};
 use crate::notation::vocabulary::{DESCRIPTIONS, HARMLESS, HARMLESS_IN_BOOKS, JOURNAL_TOTALS, folded};
-use crate::notation::{currencies, plain};
+use crate::notation::{currencies, in_english, plain};
 use crate::read::{Cell, Row, Table, code_page, delimited, encoding, source, workbook};
 
 /// The name in `--value` for the grouping of rows into transactions.
@@ -197,8 +197,9 @@ impl Sheet {
                 && Shape::of(name, values) == Shape::Text
         };
         let unread = self.unread_columns().into_iter().filter(|it| !excluded.contains(it));
-        let (mut columns, others): (Vec<_>, Vec<_>) =
-            unread.partition(|it| DESCRIPTIONS.contains(&folded(heading(*it))));
+        let (mut columns, others): (Vec<_>, Vec<_>) = unread.partition(|it| {
+            [heading(*it), &in_english(heading(*it))].iter().any(|name| DESCRIPTIONS.contains(&folded(name)))
+        });
         if columns.is_empty() {
             columns.extend(others.into_iter().filter(is_free_text));
         }
@@ -366,7 +367,7 @@ pub fn is_from_hledger(sheet: &Sheet) -> bool {
     plain(sheet.heading(Field::Id)) == POSITION
 }
 
-/// Returns the only worksheet that fits, or the first if none does.
+/// Returns the only worksheet that fits, or else the one with the most known headings.
 fn only_worksheet(
     bytes: &[u8],
     file: &InputFile,
@@ -383,5 +384,8 @@ fn only_worksheet(
             .assuming(format!("{option} {}", usable[0].sheet))
             .or_assuming(usable[1..].iter().map(|table| format!("{option} {}", table.sheet))));
     }
-    usable.into_iter().chain(others).find(|table| !table.rows.is_empty()).ok_or_else(|| "is empty".into())
+    let known = |row: &Row| assign(row, layout, &Mapping::new(), &[]).len();
+    let filled = others.into_iter().rev().filter(|table| !table.rows.is_empty());
+    let closest = || filled.max_by_key(|table| table.rows.iter().take(HEADER_ROWS_MAX).map(known).max());
+    usable.into_iter().next().or_else(closest).ok_or_else(|| "is empty".into())
 }

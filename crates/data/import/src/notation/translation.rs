@@ -1,0 +1,85 @@
+//! Translates headings word by word with `vocabulary/translations.toml`, so that each rule needs only English words.
+
+use std::collections::HashMap;
+use std::sync::LazyLock;
+
+use crate::notation::vocabulary::{TRANSLATIONS, folded, set, text};
+use crate::notation::words::is_east_asian;
+
+/// The length of the shortest word in a compound, in a script with an alphabet. Shorter words match by chance.
+const COMPOUND_LETTERS_MIN: usize = 4;
+/// A longer text is not a heading.
+const HEADING_BYTES_MAX: usize = 120;
+
+static DICTIONARY: LazyLock<HashMap<String, &str>> = LazyLock::new(|| {
+    let mut dictionary = HashMap::new();
+    for (english, words) in TRANSLATIONS.iter() {
+        for word in set(text(words)) {
+            let other = dictionary.insert(word, english.as_str());
+            assert_eq!(other, None, "a word also means {english}");
+        }
+    }
+    dictionary
+});
+
+/// Returns a heading with separate words, and with the known ones in English: `idProveedor` becomes `id supplier`.
+pub fn in_english(heading: &str) -> String {
+    let spaced = separate_words(heading);
+    if heading.len() > HEADING_BYTES_MAX {
+        return spaced;
+    }
+    if let Some(english) = DICTIONARY.get(&folded(heading)).filter(|_| !heading.contains(['#', '%'])) {
+        return (*english).to_owned();
+    }
+    let is_separator = |letter: char| !letter.is_alphanumeric();
+    let mut english = String::new();
+    for piece in spaced.split_inclusive(is_separator) {
+        let word = piece.trim_end_matches(is_separator);
+        english += translate(&folded(word)).as_deref().unwrap_or(word);
+        english += &piece[word.len()..];
+    }
+    english
+}
+
+/// Returns the translation of a heading in both word orders, or nothing if it has no word to translate.
+pub fn translations(heading: &str) -> Vec<String> {
+    let english = in_english(heading);
+    if english == separate_words(heading) {
+        return Vec::new();
+    }
+    let (subject, remark) = english.split_at(english.find(['(', '[']).unwrap_or(english.len()));
+    let mut words: Vec<&str> = subject.split([' ', '_']).filter(|word| !["", "of"].contains(word)).collect();
+    let forwards = words.join(" ") + remark;
+    words.reverse();
+    vec![forwards, words.join(" ") + remark]
+}
+
+/// Translates a word, or a compound of known words.
+fn translate(word: &str) -> Option<String> {
+    let is_word =
+        |it: &&str| *it == word || it.starts_with(is_east_asian) || it.chars().count() >= COMPOUND_LETTERS_MIN;
+    let mut english = Vec::new();
+    let mut rest = word;
+    while !rest.is_empty() && (rest != "nr" || english.is_empty()) {
+        let mut prefixes = (1..=rest.len()).rev().filter_map(|end| rest.get(..end)).filter(is_word);
+        let (foreign, meaning) = prefixes.find_map(|prefix| DICTIONARY.get_key_value(prefix))?;
+        english.push(*meaning);
+        rest = &rest[foreign.len()..];
+    }
+    english.extend((rest == "nr").then_some("no"));
+    Some(english.join(" "))
+}
+
+/// Splits words in camel case, and where East Asian and Latin letters meet.
+fn separate_words(heading: &str) -> String {
+    let mut text = String::new();
+    for letter in heading.replace("N°", "No ").replace("n°", "no ").chars() {
+        if letter.is_uppercase() && text.ends_with(char::is_lowercase)
+            || letter.is_ascii_alphabetic() && text.ends_with(is_east_asian)
+        {
+            text.push(' ');
+        }
+        text.push(letter);
+    }
+    text
+}

@@ -1,0 +1,50 @@
+//! The irregularities of files that people fill in by hand.
+
+use super::answers::stock_error;
+use super::books::assert_contains;
+use super::error;
+use super::journals::legs;
+use super::stock_and_suppliers::stock;
+
+#[test]
+fn two_spellings_of_an_account_are_a_question() {
+    let journal = "Date,Account,Amount\n2024-01-02,Petty Cash,5\n,b,-5\n2024-01-03,c,2\n,Petty cash,-2";
+    assert_contains(&legs("", journal, &[]), &["\"Petty Cash\" and \"Petty cash\"", "(spelling)=merge"]);
+    assert_eq!(legs("", journal, &[("value", "(spelling)=merge")]), "Petty Cash > b 500 USD, c > Petty Cash 200 USD");
+    assert_contains(&legs("", journal, &[("value", "(spelling)=separate")]), &["c > Petty cash"]);
+}
+
+#[test]
+fn an_entry_can_repeat_its_date_or_mark_it_or_give_it_late() {
+    let journal = "Date,Account,Amount\n2024-01-02,a,5\n2024-01-02,b,-5\n2024-01-02,c,2\n*,d,-2";
+    assert_eq!(legs("", journal, &[]), "a > b 500 USD, c > d 200 USD");
+    assert_eq!(legs("", "Id,Date,Account,Amount\n1,,a,5\n1,2024-01-02,b,-5", &[]), "a > b 500 USD");
+}
+
+#[test]
+fn all_conflicting_dates_are_named_at_once() {
+    let journal = "Id,Date,Account,Amount\n1,2024-01-02,a,5\n1,2025-01-02,b,-5\n2,2024-01-03,a,2\n2,2025-01-03,b,-2";
+    assert_contains(&legs("", journal, &[]), &["line 3", "line 5"]);
+}
+
+#[test]
+fn an_unknown_header_does_not_become_a_part() {
+    let settings = [("columns", "part=#1,quantity=#2"), ("missing-quantity", "0")];
+    assert_contains(&stock_error("Wotsit,Howmany\nA,4\nB,", &settings), &["line 1 may be a header", "--skip-rows 1"]);
+}
+
+#[test]
+fn the_numbered_rows_of_a_template_are_not_totals() {
+    assert_eq!(stock("No,Part,Qty\n1,A,4\n2,B,1\n3,,0\n4,,0", &[]).as_deref(), Ok("4 A; 1 B"));
+}
+
+#[test]
+fn stock_without_a_value_does_not_silently_gain_one() {
+    let list = "Part,Qty,Stock value\nA,4,8.00\nA,1,";
+    assert_contains(&stock_error(list, &[("columns", "line-total=Stock value")]), &["no value", "--keep-rows 3"]);
+}
+
+#[test]
+fn every_price_break_is_offered() {
+    assert_contains(&error("Part,Qty,price 1,price 10,price 25\nA,1,5,45,100", &[]), &["'price=price 1'"]);
+}
