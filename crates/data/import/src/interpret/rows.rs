@@ -12,8 +12,8 @@ use crate::interpret::{marks, tree};
 use crate::map::shape::is_harmless_heading;
 use crate::map::{Columns, Field, IDENTITY, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::{
-    CHARGE_NOUNS, CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOTE_LABELS, PREPOSITIONS,
-    QUANTITY_LABELS, REMARKS, TOTALS, folded,
+    CHARGE_NOUNS, CHARGE_QUALIFIERS, CHARGES, COMPONENTS, MONEY, NOT_PLACED, NOTE_LABELS, OPEN_QUANTITIES,
+    PREPOSITIONS, QUANTITY_LABELS, REMARKS, TOTALS, folded,
 };
 use crate::notation::{Decimal, Number, designators, mentions, words};
 use crate::read::{Cell, Row};
@@ -156,7 +156,8 @@ pub fn read<'a>(
 fn possible_header<'a>(columns: &Columns, rows: &'a [Row]) -> Option<&'a Row> {
     let above =
         rows.iter().take_while(|row| columns.header.line == 0 && !columns.cell(row, Field::Quantity).has_digit());
-    above.filter(|row| !columns.text(row, Field::Quantity).is_empty()).last()
+    let is_word = |text: &str| !text.is_empty() && !OPEN_QUANTITIES.contains(&folded(text));
+    above.filter(|row| is_word(columns.text(row, Field::Quantity))).last()
 }
 
 /// Returns whether the subject of a name is a charge, as in `Express shipping` or `Tax on order 2`, but not in

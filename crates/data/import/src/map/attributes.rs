@@ -5,7 +5,7 @@ use crate::map::evidence::Values;
 use crate::map::headings::{Field, Kind, key};
 use crate::map::shape::{Shape, is_attribute_heading, is_harmless_heading, is_site_heading, is_status_heading};
 use crate::notation::vocabulary::{
-    BLOCKED, EXCLUDED, FLAG_ATTRIBUTES, HARMLESS, HARMLESS_PARTS, LIMITS, OTHER_DATES, RECORD_WORDS, USABLE,
+    BLOCKED, DEADLINES, EXCLUDED, FLAG_ATTRIBUTES, HARMLESS, HARMLESS_PARTS, LIMITS, OTHER_DATES, RECORD_WORDS, USABLE,
 };
 use crate::notation::words::flag;
 use crate::notation::{currencies, in_english, mentions};
@@ -41,6 +41,13 @@ pub fn is_attribute(columns: &Columns, values: Values<'_>, shape: Shape) -> bool
         }
         _ => false,
     }
+}
+
+/// Returns whether a column of dates, such as `Last day of sale`, may give the expiry of stock.
+pub fn may_be_deadline(columns: &Columns, heading: &str) -> bool {
+    let english = in_english(heading).to_lowercase();
+    let is_past = mentions(&english.replace("last", ""), &OTHER_DATES);
+    columns.kind == Kind::Stock && !columns.has(Field::Expiry) && mentions(&english, &DEADLINES) && !is_past
 }
 
 /// Returns whether all rows have yes under a heading such as `Active`, or no under one such as `Deleted`.

@@ -292,7 +292,8 @@ impl Heading {
     }
 
     fn uncached(text: &str, kind: Kind) -> Self {
-        let mut heading = Self::qualified(text, kind);
+        // `H.T.` means "before tax", not hours and tonnes.
+        let mut heading = Self::qualified(&text.replace("H.T", "HT"), kind);
         if heading.meanings.is_empty() {
             heading.meanings = of_parts(text, kind);
         }

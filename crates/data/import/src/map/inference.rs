@@ -76,6 +76,7 @@ pub fn only_name(header: &Header, rows: &[&Row]) -> Option<usize> {
 /// Completes the fields that the headings give as a whole.
 pub fn complete(header: &Header, rows: &[&Row], kind: Kind, fields: &mut Vec<(Field, usize)>, settings: &ReadSettings) {
     use Field::*;
+    fields.retain(|it| it.0 != Price || header.chosen.contains(it) || !is_price_basis(header, rows, it.1));
     fields.extend(price_or_total(header, rows, fields, settings));
     fields.extend(title(header, rows, fields));
     if header.program.is_some() {
@@ -100,6 +101,14 @@ pub fn complete(header: &Header, rows: &[&Row], kind: Kind, fields: &mut Vec<(Fi
         fields.retain(|it| it.0 != Price);
         fields.push((Price, cost));
     }
+}
+
+/// Returns whether a column such as `Price unit` holds only powers of ten, the quantities that prices are for.
+fn is_price_basis(header: &Header, rows: &[&Row], column: usize) -> bool {
+    let heading = header.name(column);
+    DOUBTFUL_PRICES.contains(&key(&heading))
+        && !heading.contains('/')
+        && Values { rows, column }.all(|cell| cell.text.trim_end_matches('0') == "1")
 }
 
 /// Returns the only unread column whose heading is composed of a field's words, if its values suit the field.

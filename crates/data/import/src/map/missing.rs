@@ -74,11 +74,15 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let is_numeric =
             |it: &Values<'_>| it.most(|cell| evidence::is_number(&Cell::text(cell.text.trim_matches(['x', 'X']))));
         let has_no_currency = |it: &Values<'_>| advice::currency(&header.name(it.column), *it).is_none();
+        // Under `Number`, small numbers that repeat are neither ids nor positions.
+        let is_count = |it: &Values<'_>| {
+            key(&header.name(it.column)) == "no" && it.are_counts() && it.distinct() < it.cells().count()
+        };
         let numeric = || {
             all()
-                .filter(is_free)
+                .filter(|it| is_free(it) || is_count(it))
                 .filter(has_no_currency)
-                .filter(|it| is_numeric(it) && !it.are_consecutive() && !is_harmless(it))
+                .filter(|it| is_numeric(it) && !it.are_consecutive() && (!is_harmless(it) || is_count(it)))
         };
         let is_balance = |it: &Values<'_>| {
             let name = header.name(it.column);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::base::{Question, lines, list};
 use crate::map::advice::{currency, decimal_advice, unreadable_advice};
-use crate::map::attributes::is_attribute;
+use crate::map::attributes::{is_attribute, may_be_deadline};
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::flows;
@@ -219,6 +219,7 @@ impl<'a> Audit<'a> {
             // Counted designators have no unit.
             Shape::Units if !columns.has(Field::Unit) && !(has_no_quantity && columns.has(Field::Designators)) => true,
             Shape::Numbers if has_no_quantity && self.meanings(column).contains(&Field::Quantity) => true,
+            Shape::Dates if may_be_deadline(columns, &name) => true,
             _ if self.competes(column, shape) => true,
             _ if self.has_harmless_heading(column) => false,
             Shape::Numbers if self.is_multiple(column) => false,

@@ -38,7 +38,9 @@ pub fn in_english(heading: &str) -> String {
         english += translate(&folded(word)).as_deref().unwrap_or(word);
         english += &piece[word.len()..];
     }
-    english
+    // Only the original shows whether it means a price per unit or the unit of a price.
+    let has = |wanted| english.split(is_separator).any(|word| word == wanted);
+    if has("unit") && (has("price") || has("cost")) { spaced } else { english }
 }
 
 /// Returns the translation of a heading in both word orders, or nothing if it has no word to translate.

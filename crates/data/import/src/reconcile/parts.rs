@@ -74,7 +74,7 @@ impl PartsTable<'_> {
     /// Asks about stock without a value that would take the price of its part's other rows, and so exceed the file's value.
     fn missing_values(&self) -> Option<Question> {
         let Reader { columns, sheet, .. } = self.reader;
-        columns.column(Field::LineTotal).filter(|_| columns.kind == Kind::Stock)?;
+        columns.column(Field::LineTotal).filter(|_| columns.kind == Kind::Stock && !columns.has(Field::Price))?;
         let stock = self.entries.iter().filter(|it| it.quantity != Some(Decimal::default()));
         let (priced, unpriced): (Vec<_>, Vec<_>) =
             stock.filter_map(|it| it.fact.as_ref()).partition(|it| it.price.is_some());

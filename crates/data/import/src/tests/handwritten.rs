@@ -9,14 +9,18 @@ use super::stock_and_suppliers::stock;
 #[test]
 fn two_spellings_of_an_account_are_a_question() {
     let journal = "Date,Account,Amount\n2024-01-02,Petty Cash,5\n,b,-5\n2024-01-03,c,2\n,Petty cash,-2";
-    assert_contains(&legs("", journal, &[]), &["\"Petty Cash\" and \"Petty cash\"", "(spelling)=merge"]);
-    assert_eq!(legs("", journal, &[("value", "(spelling)=merge")]), "Petty Cash > b 500 USD, c > Petty Cash 200 USD");
+    assert_contains(&legs("", journal, &[]), &["--value 'Petty cash=Petty Cash'"]);
+    assert_eq!(
+        legs("", journal, &[("value", "Petty cash=Petty Cash")]),
+        "Petty Cash > b 500 USD, c > Petty Cash 200 USD"
+    );
     assert_contains(&legs("", journal, &[("value", "(spelling)=separate")]), &["c > Petty cash"]);
 }
 
 #[test]
 fn an_entry_can_repeat_its_date_or_mark_it_or_give_it_late() {
-    let journal = "Date,Account,Amount\n2024-01-02,a,5\n2024-01-02,b,-5\n2024-01-02,c,2\n*,d,-2";
+    let journal = "Date,Account,Amount\n2024-01-02,a,5\n2024-01-02,b,-5\n2024-01-02,c,2\n,d,-1\n*,d,-1";
+    assert_contains(&legs("", format!("{journal}\n-,e,1\n-,f,-1"), &[]), &["not a valid date"]);
     assert_eq!(legs("", journal, &[]), "a > b 500 USD, c > d 200 USD");
     assert_eq!(legs("", "Id,Date,Account,Amount\n1,,a,5\n1,2024-01-02,b,-5", &[]), "a > b 500 USD");
 }
@@ -31,6 +35,7 @@ fn all_conflicting_dates_are_named_at_once() {
 fn an_unknown_header_does_not_become_a_part() {
     let settings = [("columns", "part=#1,quantity=#2"), ("missing-quantity", "0")];
     assert_contains(&stock_error("Wotsit,Howmany\nA,4\nB,", &settings), &["line 1 may be a header", "--skip-rows 1"]);
+    assert_eq!(stock("A,AR\nB,2", &settings).as_deref(), Ok("0 A; 2 B"));
 }
 
 #[test]
@@ -42,9 +47,20 @@ fn the_numbered_rows_of_a_template_are_not_totals() {
 fn stock_without_a_value_does_not_silently_gain_one() {
     let list = "Part,Qty,Stock value\nA,4,8.00\nA,1,";
     assert_contains(&stock_error(list, &[("columns", "line-total=Stock value")]), &["no value", "--keep-rows 3"]);
+    assert!(stock("Part,Qty,Price,Total\nA,4,2,8\nA,1,,", &[]).is_ok());
 }
 
 #[test]
 fn every_price_break_is_offered() {
     assert_contains(&error("Part,Qty,price 1,price 10,price 25\nA,1,5,45,100", &[]), &["'price=price 1'"]);
+}
+
+#[test]
+fn a_credited_account_can_be_indented_into_the_next_column() {
+    assert_eq!(legs("", "Date,Account,,Debit,Credit\n2024-01-02,a,,5,\n,,b,,5", &[]), "a > b 500 USD");
+}
+
+#[test]
+fn a_number_that_repeats_is_offered_as_the_quantity() {
+    assert_contains(&error("Part,Number,Ref\nA,1,133-16\nB,1,38-80\nC,2,66-56", &[]), &["--columns quantity=Number"]);
 }

@@ -36,3 +36,32 @@ fn months_have_names_in_several_languages() {
     assert_eq!(legs("", "Date,Account,Amount\n1 de junio de 2024,a,5\n1 juin 2024,b,-5", &[]), "a > b 500 USD");
     assert_contains(&legs("", "Date,Account,Amount\n1 jui 2024,a,5\n,b,-5", &[]), &["not a valid date"]);
 }
+
+#[test]
+fn a_price_before_tax_is_not_per_hour() {
+    assert_eq!(stock("Nom,Quantité,Prix unitaire H.T.\nA,4,2", &[]), stock("Nom,Quantité,Prix unitaire\nA,4,2", &[]));
+}
+
+#[test]
+fn a_translation_does_not_hide_a_deadline_a_price_basis_or_a_count() {
+    for (heading, value) in [
+        ("Última fecha de consumo", "2020-01-01"),
+        ("Last day", "2020-01-01"),
+        ("价格单位", "50"),
+        ("Price unit", "100"),
+    ] {
+        assert_contains(&stock_error(&format!("Part,Qty,{heading}\nA,4,{value}"), &[]), &["is not read", heading]);
+    }
+    let list = "Componente,Número de piezas\nA,4\nB,2";
+    assert_contains(&super::error(list, &[("missing-quantity", "1")]), &["quantity=Número de piezas"]);
+}
+
+#[test]
+fn a_translation_does_not_hide_entries_that_may_not_count() {
+    for (heading, value) in [("Tipo de asiento", "Simulado"), ("Auth", "N")] {
+        let journal = format!("Date,Account,Amount,{heading}\n2024-01-02,a,5,Y\n2024-01-02,b,-5,{value}");
+        assert_contains(&legs("", journal, &[]), &["is not read"]);
+    }
+    let journal = "Buchungsdatum,Sachkonto,Betrag,Valuta\n2024-01-02,a,5,2024-01-05\n2024-01-02,b,-5,2024-01-05";
+    assert_contains(&legs("", journal, &[]), &["\"Valuta\" is not read"]);
+}

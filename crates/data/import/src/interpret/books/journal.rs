@@ -26,6 +26,9 @@ use crate::read::{Cell, Row};
 /// In an asset with more decimal places, the tolerances of an entry could add up to its smallest unit.
 const TOLERANT_SCALE_MAX: u32 = 4;
 
+/// The marks in place of a date in the further rows of an entry.
+const DITTO_MARKS: [&str; 5] = ["-", "*", "\"", "''", "〃"];
+
 /// The rows of one transaction.
 #[derive(Debug, Default)]
 pub struct Entry<'a> {
@@ -308,11 +311,13 @@ impl<'a> Reader<'a, '_> {
         }
     }
 
-    /// Returns a row's date, or `None` if its cell is blank.
+    /// Returns a row's date, or `None` if its cell is blank or continues an unbalanced entry.
     fn day(&self, row: &Row) -> Result<Option<i32>, ImportError> {
         let sheet = self.sheet;
         let date = sheet.cell(row, Field::Date);
-        let day = (!date.is_blank()).then(|| self.dates.read(&date.text)).transpose();
+        let is_open = self.current.as_ref().is_some_and(|(_, imbalance)| !imbalance.0.is_empty());
+        let is_ditto = is_open && DITTO_MARKS.contains(&date.text.as_str());
+        let day = (!date.is_blank() && !is_ditto).then(|| self.dates.read(&date.text)).transpose();
         day.map_err(|reason| {
             let question = Question::new(reason);
             let is_open = self.options.reading.date_order.is_none() && !readings(&date.text, None).is_empty();

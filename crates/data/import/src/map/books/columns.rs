@@ -83,7 +83,13 @@ impl Columns {
         {
             best.fields.push((Field::Currency, column));
         }
+        // `Valuta` is a currency in some languages, and a value date in German.
+        let is_currency_mapped = mapping.iter().any(|it| it.0 == Field::Currency);
+        best.fields.retain(|&(field, column)| {
+            field != Field::Currency || is_currency_mapped || !Values { rows: &rows, column }.are_dates()
+        });
         best.settle_shape(mapping);
+        best.settle_indented_credits(header, &rows, &find_all(header, ignored));
         best.settle_postings(header, &rows, mapping, &find_all(header, ignored));
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
             let fields = listed(layout.fields().map(|it| it.1), ", ");
@@ -250,6 +256,22 @@ impl Columns {
     /// Returns the columns of a field.
     pub fn of(&self, field: Field) -> impl Iterator<Item = usize> {
         self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
+    }
+
+    /// Recognizes the textbook layout, in which each credited account is indented into the next column.
+    fn settle_indented_credits(&mut self, header: &Row, rows: &[&Row], ignored: &[usize]) {
+        let Some((account, credit)) = self.of(Field::Account).zip(self.of(Field::Credit)).next() else { return };
+        let next = account + 1;
+        let is_free =
+            header.cell(next).is_blank() && !ignored.contains(&next) && self.fields.iter().all(|it| it.1 != next);
+        let is_debited = |row: &Row| self.of(Field::Debit).any(|debit| amount(row, debit) != Some(0.0));
+        let credits: Vec<&Row> =
+            rows.iter().copied().filter(|row| amount(row, credit) != Some(0.0) && !is_debited(row)).collect();
+        let values = |column| Values { rows: &credits, column };
+        if is_free && values(account).is_empty() && !values(next).is_empty() && values(next).is_complete() {
+            self.fields.retain(|it| it.0 != Field::Account);
+            self.fields.extend([(Field::DebitAccount, account), (Field::CreditAccount, next)]);
+        }
     }
 
     /// Corrects two readings in which no transaction could balance: an id that differs in every posting, and amounts

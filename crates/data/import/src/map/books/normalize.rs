@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use crate::base::{ImportError, Question, lines, listed};
+use crate::base::{ImportError, Question, argument, lines};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{has_no_amount, title_or_total};
@@ -19,13 +19,10 @@ const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
 const YEAR: &str = "(year)";
 /// A year in which February 29 is valid.
 const LEAP_YEAR: &str = "2024";
-/// The marks in place of a date in the further rows of an entry.
-const DITTO_MARKS: [&str; 5] = ["-", "*", "\"", "''", "〃"];
 /// The name in `--value` for account names that differ only in case or spacing.
 const SPELLING: &str = "(spelling)";
 
 pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
-    clear_ditto_marks(sheet);
     split_sides(sheet)?;
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
@@ -34,19 +31,12 @@ pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Import
     add_years(sheet, &options.reading)
 }
 
-fn clear_ditto_marks(sheet: &mut Sheet) {
-    let Some(column) = sheet.columns.of(Field::Date).next() else { return };
-    for row in sheet.rows.iter_mut().filter(|row| DITTO_MARKS.contains(&row.cell(column).text.as_str())) {
-        row.set(column, Cell::default());
-    }
-}
-
 /// Asks about account names that differ only in case or spacing, unless a chart or hledger defines the accounts.
 fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
-    let choice = options.reading.meaning(SPELLING);
-    if choice == Some("separate") || options.accounts.is_some() || is_from_hledger(sheet) {
+    if options.reading.meaning(SPELLING) == Some("separate") || options.accounts.is_some() || is_from_hledger(sheet) {
         return Ok(());
     }
+    let key = |name: &str| name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
     let columns: Vec<usize> = ACCOUNT_FIELDS.iter().filter_map(|field| sheet.columns.of(*field).next()).collect();
     let mut spellings = HashMap::new();
     let mut pairs = BTreeSet::new();
@@ -56,19 +46,19 @@ fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Impo
         }
         for &column in &columns {
             let Some(cell) = sheet.rows[index].cells.get_mut(column) else { continue };
-            let key = cell.text.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
-            let first = spellings.entry(key).or_insert_with(|| cell.text.clone());
-            if *first != cell.text {
-                pairs.insert(format!("{first:?} and {:?}", cell.text));
-                cell.text.clone_from(first);
+            if let Some(chosen) = options.reading.meaning(&cell.text).filter(|it| key(it) == key(&cell.text)) {
+                chosen.clone_into(&mut cell.text);
             }
+            let first = spellings.entry(key(&cell.text)).or_insert_with(|| cell.text.clone());
+            pairs.extend((*first != cell.text).then(|| format!("{}={first}", cell.text)));
         }
     }
-    if pairs.is_empty() || choice == Some("merge") {
+    if pairs.is_empty() {
         return Ok(());
     }
-    let question = Question::new(format!("some accounts differ only in case or spacing: {}", listed(pairs, "; ")))
-        .answer(value_option(SPELLING, "merge"), "if each pair is one account")
+    let merge = format!("--value {}", argument(&Vec::from_iter(pairs).join(";")));
+    let question = Question::new("some accounts differ only in case or spacing")
+        .answer(merge, "if each pair is one account; put the spelling that the ledger has or should get last")
         .answer(value_option(SPELLING, "separate"), "if they are different accounts, or were imported as such");
     Err(ImportError::in_file(&sheet.path, question))
 }

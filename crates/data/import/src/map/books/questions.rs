@@ -22,7 +22,7 @@ use crate::notation::vocabulary::{
     BOOKS, CONTRA_ACCOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS,
     LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STATUS_HEADINGS, UNPOSTED, folded, text,
 };
-use crate::notation::{currencies, in_english, mentions, readings, words};
+use crate::notation::{currencies, in_english, mentions, readings, translations, words};
 use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts, whose unread columns may hold codes, types or opening balances.
@@ -282,8 +282,9 @@ pub fn find_types(sheet: &mut Sheet, options: &BooksOptions, is_type: impl Fn(&s
 }
 
 /// Returns whether a column's heading or values suggest that some entries do not count.
-fn may_exclude_entries(heading: &str, shape: Shape, values: Values<'_>) -> bool {
-    let is_kind = KIND_HEADINGS.contains(&folded(heading));
+fn may_exclude_entries(name: &str, shape: Shape, values: Values<'_>) -> bool {
+    let heading = &in_english(name);
+    let is_kind = translations(name).iter().chain([heading]).any(|it| KIND_HEADINGS.contains(&folded(it)));
     let is_status = mentions(heading, &STATUS_HEADINGS) && shape != Shape::Dates && !is_later_status(heading);
     let is_doubtful = |text: &str| {
         UNPOSTED.contains(&folded(text))
@@ -341,7 +342,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () if has_subaccounts => &["subaccount"],
         () if has_sides && !is_signed() => &["side"],
         () if may_have_sides && !is_signed() => &["side", "status"],
-        () if may_exclude_entries(&heading, shape, values) => &["status"],
+        () if may_exclude_entries(name, shape, values) => &["status"],
         () if shape == Shape::Currencies && values.rows.iter().any(is_foreign) => &["currency"],
         () if is_harmless_heading(name, &[&HARMLESS, &HARMLESS_IN_BOOKS]) => return None,
         () if sheet.columns.fields.iter().any(|(_, column)| values.equal(*column)) => return None,
