@@ -12,7 +12,7 @@ use crate::interpret::subassemblies::Subassemblies;
 use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
-use crate::map::{Block, Columns, Field, Kind, Options, Sheet, inference};
+use crate::map::{Block, Columns, Field, Kind, Options, Sheet, ids, inference};
 use crate::notation::vocabulary::{DECLARED_COUNTS, folded};
 use crate::read::{InputFile, Row, Table, delimited, encoding, workbook};
 use crate::reconcile::movements;
@@ -301,6 +301,7 @@ impl<'a> FileReader<'a, '_> {
             if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
                 self.questions.extend(of_titles(&columns, &sheet.titles, &self.options.currency));
             }
+            ids::align(&columns, &mut block.rows);
             sections.push(Section { sheet, columns, rows: block.rows, report: self.report.tables.len() - 1 });
             remarks.push(block.remarks);
         }
@@ -406,7 +407,7 @@ fn interpret(
         let mut problems = Vec::new();
         let (mut table, totals) = rows::read(reader, &section.rows, &mut remarks[index], &mut problems)?;
         questions.extend(row_questions(&problems, &section.sheet.scope));
-        bills::arrange(&section.columns, &mut table, index, &mut remarks[index])?;
+        bills::arrange(reader, &mut table, index, &mut remarks[index])?;
         bills::divide_totals(reader, &mut table)?;
         questions.extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
         questions.extend(portions::split(reader, &mut table, &mut remarks[index]));

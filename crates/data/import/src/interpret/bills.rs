@@ -10,10 +10,13 @@ use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
 use crate::interpret::tree;
-use crate::map::{Columns, Field, Kind, PARENTS};
+use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::vocabulary::KITS;
 use crate::notation::{Decimal, plain};
 use crate::read::Row;
+
+/// The name in `--value` for the meaning of levels next to an assembly column.
+const LEVEL: &str = "(level)";
 
 pub fn hash(value: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
@@ -21,11 +24,12 @@ pub fn hash(value: impl Hash) -> u64 {
 
 /// Sets each entry's parent and group. `table` distinguishes the groups of this table from those of other tables.
 pub fn arrange(
-    columns: &Columns,
+    reader: &Reader<'_>,
     entries: &mut [Entry<'_>],
     table: usize,
     remarks: &mut LineRemarks,
 ) -> Result<(), Question> {
+    let columns = reader.columns;
     if columns.kind != Kind::Bill {
         for entry in entries {
             let fact = entry.fact.as_ref().filter(|_| columns.kind == Kind::Stock);
@@ -34,20 +38,53 @@ pub fn arrange(
         return Ok(());
     }
     let parents = tree::parents(columns, &entries.iter().map(|entry| entry.row).collect::<Vec<_>>());
-    if columns.has_any(PARENTS) {
+    if columns.has_any(PARENTS) && !names_top_products(reader, entries)? {
         arrange_by_assembly(columns, entries, &parents.unwrap_or_default(), remarks);
         return Ok(());
     }
     for (index, parent) in parents?.into_iter().enumerate() {
+        let product = assembly_of(columns, entries[index].row);
+        let is_enclosing = |row: &Row| assembly_of(columns, row) == product && !is_own_assembly(columns, row);
+        let parent = parent.filter(|parent| is_enclosing(entries[*parent].row));
         let is_orphan = parent.is_some_and(|parent| entries[parent].fact.is_none());
         let entry = &mut entries[index];
         if is_orphan && entry.fact.take().is_some() {
             remarks.ignore(entry.row.line, "part of an assembly that is ignored");
         }
-        let assembly = parent.map(|parent| (table, parent));
+        let assembly = (product, parent.map(|parent| (table, parent)));
         (entry.parent, entry.group) = (parent, entry.quantity.map(|_| hash((assembly, entry.optional))));
     }
     Ok(())
+}
+
+/// Returns the texts in a row's assembly columns.
+fn assembly_of<'a>(columns: &Columns, row: &'a Row) -> Vec<&'a str> {
+    PARENTS.iter().map(|field| columns.text(row, *field)).filter(|text| !text.is_empty()).collect()
+}
+
+fn is_own_assembly(columns: &Columns, row: &Row) -> bool {
+    [Field::Number, Field::Name].iter().any(|field| assembly_of(columns, row).contains(&columns.text(row, *field)))
+}
+
+/// Returns whether the assembly column names the top-level product, and the levels give the structure below it. Asks if
+/// the rows of one assembly have several levels.
+fn names_top_products(reader: &Reader<'_>, entries: &[Entry<'_>]) -> Result<bool, Question> {
+    let columns = reader.columns;
+    let nested = entries.windows(2).find_map(|pair| {
+        let (upper, lower) = (pair[0].row, pair[1].row);
+        let assembly = assembly_of(columns, upper);
+        let is_shared =
+            !assembly.is_empty() && assembly == assembly_of(columns, lower) && !is_own_assembly(columns, upper);
+        Some((tree::nesting_field(columns, upper, lower).filter(|_| is_shared)?, lower))
+    });
+    let Some((field, row)) = nested else { return Ok(false) };
+    if reader.sheet.settings.meaning(LEVEL) == Some("nested") {
+        return Ok(true);
+    }
+    Err(columns
+        .invalid(row, field, "is below the previous row, but both have the same assembly")
+        .answer(value_option(LEVEL, "nested"), "if such a row is a part of the row above it")
+        .answer(columns.ignore_option(field), "if each row is directly a part of its assembly"))
 }
 
 /// Groups the entries by their assembly column, and ignores repeated rows. A multi-level export lists an assembly's
@@ -95,6 +132,14 @@ pub fn usage(entry: &Entry<'_>) -> Option<Usage> {
     })
 }
 
+fn by_parent<'a>(entries: impl Iterator<Item = &'a Entry<'a>>) -> BTreeMap<Option<usize>, Vec<Usage>> {
+    let mut needs: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for entry in entries {
+        usage(entry).into_iter().for_each(|usage| needs.entry(entry.parent).or_default().push(usage));
+    }
+    needs
+}
+
 /// The bills of materials of one file.
 #[derive(Debug, Default)]
 pub struct Bills {
@@ -122,7 +167,9 @@ impl Bills {
         remarks: &mut LineRemarks,
     ) -> Result<(), Question> {
         if reader.columns.has_any(PARENTS) {
-            return self.add_by_assembly(reader, entries, remarks);
+            self.add_by_assembly(reader, entries, remarks)?;
+            self.add_nested(entries, by_parent(entries.iter().filter(|entry| entry.parent.is_some())));
+            return Ok(());
         }
         if reader.columns.has(Field::Output) {
             let (name, ignore) = (reader.columns.name(Field::Output), reader.columns.ignore_option(Field::Output));
@@ -132,10 +179,7 @@ impl Bills {
             ))
             .assuming(ignore));
         }
-        let mut needs: BTreeMap<Option<usize>, Vec<Usage>> = BTreeMap::new();
-        for entry in entries.iter() {
-            usage(entry).into_iter().for_each(|usage| needs.entry(entry.parent).or_default().push(usage));
-        }
+        let mut needs = by_parent(entries.iter());
         // A single top-level part is the product itself, unless the user named another product.
         let mut tops =
             (0..entries.len()).filter(|index| entries[*index].parent.is_none() && entries[*index].fact.is_some());
@@ -152,6 +196,11 @@ impl Bills {
                 remarks.add(entry.row.line, "is the product, which gets its name from --product");
             }
         }
+        self.add_nested(entries, needs);
+        Ok(())
+    }
+
+    fn add_nested(&mut self, entries: &[Entry<'_>], needs: BTreeMap<Option<usize>, Vec<Usage>>) {
         for (parent, needs) in needs {
             match parent.and_then(|parent| entries[parent].fact.as_ref()) {
                 Some(fact) => {
@@ -160,7 +209,6 @@ impl Bills {
                 None => self.top.extend(needs),
             }
         }
-        Ok(())
     }
 
     /// Groups rows that have an assembly column.
@@ -172,8 +220,10 @@ impl Bills {
     ) -> Result<(), Question> {
         let columns = reader.columns;
         let field = PARENTS.iter().copied().find(|field| columns.has(*field)).unwrap_or(Field::ParentName);
-        let entries: Vec<&Entry<'_>> =
-            entries.iter().filter(|entry| entry.fact.is_some() || columns.continues).collect();
+        let entries: Vec<&Entry<'_>> = entries
+            .iter()
+            .filter(|entry| entry.parent.is_none() && (entry.fact.is_some() || columns.continues))
+            .collect();
         let parent = |entry: &&Entry<'_>| {
             naming::parent(columns, entry.row).map_err(|(field, reason)| columns.invalid(entry.row, field, reason))
         };

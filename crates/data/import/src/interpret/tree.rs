@@ -33,6 +33,16 @@ pub fn is_root(columns: &Columns, rows: &[Row]) -> bool {
     rows.len() > 1 && parents(columns, &rows).is_ok_and(|parents| parents[1..].iter().all(Option::is_some))
 }
 
+/// Returns the field that places a row below the previous one.
+pub fn nesting_field(columns: &Columns, upper: &Row, lower: &Row) -> Option<Field> {
+    let depth = |row| level(&columns.cell(row, Field::Level).text);
+    if depth(upper).is_some() && depth(upper) < depth(lower) {
+        return Some(Field::Level);
+    }
+    let is_child = |field: &Field| item(columns, lower, *field) == item(columns, upper, *field) + ".1";
+    [Field::Level, Field::ItemNumber].into_iter().find(is_child).filter(|_| has_position(columns, upper))
+}
+
 /// Returns the index of each row's parent row.
 pub fn parents(columns: &Columns, rows: &[&Row]) -> Result<Vec<Option<usize>>, Question> {
     let invalid = |field: Field| {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::base::{CELLS_MAX, ColumnReport, Question, list, too_many_cells};
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
-use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
+use crate::map::headings::{FALLBACK_RANK, Field, Heading, IDENTITY, Kind, PARENTS, STOCK_RANKS, hints, key, lookup};
 use crate::map::inference::{batch_quantities, complete, local_settings, possible_names};
 use crate::map::options::Options;
 use crate::map::{flows, products};
@@ -578,7 +578,8 @@ impl<'a> Choice<'a> {
             Field::Designators => values.are_designators() || self.has(&[Field::Designators]),
             field => !field.applies_to(self.kind),
         };
-        if flows::is_term(self.header, self.kind, column) {
+        let is_count = Heading::translate(name, self.kind).is_some_and(|it| it.0.meanings[0].0 == Field::Quantity);
+        if is_count && self.has(&[Field::Quantity]) || flows::is_term(self.header, self.kind, column) {
             return Role::Harmless;
         }
         if !meanings.is_empty() {

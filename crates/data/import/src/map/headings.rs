@@ -337,6 +337,10 @@ impl Heading {
             let is_inch =
                 word == "in" && words.len() + 1 == count && text.trim_end_matches([')', ']', '.', ' ']).ends_with(word);
             match word.parse::<u64>() {
+                // `Price (qty 100)` is the unit price in an order of 100.
+                Ok(_) if !is_ratio && words.last().is_some_and(|it| it.eq_ignore_ascii_case("qty")) => {
+                    is_numbered = true
+                }
                 Ok(number) if number >= PRICE_PER_MIN && !is_in_date(word, text) => heading.per = Some(number),
                 Ok(_) => is_numbered = true,
                 // `Stock in` is a receipt, not a length.

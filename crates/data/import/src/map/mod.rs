@@ -9,6 +9,7 @@ pub mod evidence;
 pub mod flows;
 pub mod header;
 pub mod headings;
+pub mod ids;
 pub mod inference;
 pub mod layout;
 pub mod mapping;

@@ -95,3 +95,15 @@ fn translated_solidworks_headings_give_the_structure() {
         assert_eq!(read_with(format!("{header}\n1,Axle,2\n1.1,Tube,1"), &[]).0, "Axle = 1 Tube; BOARD = 2 Axle");
     }
 }
+
+#[test]
+fn levels_below_a_product_column_are_not_dropped() {
+    let list = "Parent,Level,Part,Qty\nFan,1,Motor,2\nFan,2,Wire,20\nFan,1,Wire,3\nToy,1,Motor,1\nToy,2,Wire,20";
+    super::assert_settled(list, ("value", "(level)=nested"), "Fan = 2 Motor + 3 Wire; Motor = 20 Wire; Toy = 1 Motor");
+    super::assert_settled(list, ("ignore-columns", "Level"), "Fan = 2 Motor + 23 Wire; Toy = 1 Motor + 20 Wire");
+}
+
+#[test]
+fn an_id_is_the_same_part_with_and_without_decimals() {
+    assert_eq!(super::read("Parent,Part,Qty\n749.0,717,1\n717.0,324,2"), ["717 = 2 324", "749 = 1 717"]);
+}

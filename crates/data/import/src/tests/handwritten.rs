@@ -64,3 +64,8 @@ fn a_credited_account_can_be_indented_into_the_next_column() {
 fn a_number_that_repeats_is_offered_as_the_quantity() {
     assert_contains(&error("Part,Number,Ref\nA,1,133-16\nB,1,38-80\nC,2,66-56", &[]), &["--columns quantity=Number"]);
 }
+
+#[test]
+fn the_price_at_a_quantity_is_a_unit_price() {
+    assert_eq!(super::read("Part,Qty,Price (qty 100),Total\nA,6,0.5,3"), ["BOARD = 6 A"]);
+}

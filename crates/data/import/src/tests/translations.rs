@@ -65,3 +65,9 @@ fn a_translation_does_not_hide_entries_that_may_not_count() {
     let journal = "Buchungsdatum,Sachkonto,Betrag,Valuta\n2024-01-02,a,5,2024-01-05\n2024-01-02,b,-5,2024-01-05";
     assert_contains(&legs("", journal, &[]), &["\"Valuta\" is not read"]);
 }
+
+#[test]
+fn another_quantity_does_not_tell_parts_apart() {
+    let list = "Артикул,Остаток,Доступно\nA-1,3,2\nA-1,24,20";
+    assert_eq!(stock(list, &[("similar-rows", "separate")]).as_deref(), Ok("3 A-1; 24 A-1"));
+}
