@@ -22,7 +22,9 @@ use crate::map::books::{CHART, JOURNAL, Sheet, find_types, normalize, of_chart, 
 pub use crate::notation::dates::DateOrder;
 use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
-use crate::reconcile::journal::{Opening, check_balances, check_chart, check_duplicates, check_overlap, check_totals};
+use crate::reconcile::journal::{
+    Opening, check_balances, check_chart, check_duplicates, check_effect, check_overlap, check_totals,
+};
 
 /// What an import adds to the ledger, and what the ledger already has.
 #[derive(Debug)]
@@ -264,6 +266,7 @@ impl Files {
         let result = journal::read(&money, &mut self.chart, options, today, &mut lines).and_then(|journal| {
             self.unposted = UnpostedEntries::of(sheet, &journal.roles, options.reading.date_order);
             self.questions.extend(check_totals(&money, &journal.roles));
+            self.questions.extend(check_effect(sheet, &journal.entries));
             self.questions.extend(check_duplicates(sheet, &journal.entries));
             match check_balances(&money, &journal, &self.chart) {
                 Ok(openings) => self.openings = openings,

@@ -217,3 +217,16 @@ pub fn check_overlap(sheet: &Sheet, transactions: &[Transaction]) -> Option<Ques
     });
     keep_or_skip(sheet, &lines_of(repeated), "also appear above, as they do if two exports overlap")
 }
+
+/// Asks if most rows debit and credit one account by the same amount, because another column then has the other account.
+pub fn check_effect(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question> {
+    let cancels_out = |row: &&Row| {
+        let debit = &sheet.cell(row, Field::Debit).text;
+        debit.contains(|digit| matches!(digit, '1'..='9')) && *debit == sheet.cell(row, Field::Credit).text
+    };
+    let rows = || entries.iter().flat_map(|entry| entry.rows.iter().copied());
+    let is_void = rows().filter(cancels_out).count() * 2 > rows().count();
+    let text =
+        "most rows debit and credit the same account: specify --columns debit-account=HEADING,credit-account=HEADING";
+    is_void.then(|| Question::new(text).at(sheet.path.display()))
+}

@@ -69,3 +69,11 @@ fn a_number_that_repeats_is_offered_as_the_quantity() {
 fn the_price_at_a_quantity_is_a_unit_price() {
     assert_eq!(super::read("Part,Qty,Price (qty 100),Total\nA,6,0.5,3"), ["BOARD = 6 A"]);
 }
+
+#[test]
+fn each_side_can_have_its_own_account_column() {
+    let journal = "Date,Account,Debit,Account,Credit\n2024-01-02,a,5,b,5";
+    assert_eq!(legs("", journal, &[]), "a > b 500 USD");
+    let settings = [("columns", "account=#2"), ("ignore-columns", "#4")];
+    assert_contains(&legs("", journal, &settings), &["debit and credit the same account"]);
+}

@@ -88,13 +88,18 @@ impl Columns {
         best.fields.retain(|&(field, column)| {
             field != Field::Currency || is_currency_mapped || !Values { rows: &rows, column }.are_dates()
         });
+        best.settle_paired_accounts();
         best.settle_shape(mapping);
         best.settle_indented_credits(header, &rows, &find_all(header, ignored));
         best.settle_postings(header, &rows, mapping, &find_all(header, ignored));
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
             let fields = listed(layout.fields().map(|it| it.1), ", ");
+            let place = match table.separator {
+                Some(_) => String::new(),
+                None => format!(" in worksheet {:?} ({} selects another)", table.sheet, layout.sheet_option),
+            };
             let question = Question::new(format!(
-                "has the headings {}, but requires {}. The fields are {fields}",
+                "has the headings {}{place}, but requires {}. The fields are {fields}",
                 headings(),
                 layout.requirement
             ));
@@ -258,6 +263,19 @@ impl Columns {
         self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
     }
 
+    /// Recognizes the layout `Account, Debit, Account, Credit`.
+    fn settle_paired_accounts(&mut self) {
+        let [debited, credited] = self.of(Field::Account).collect::<Vec<_>>()[..] else { return };
+        if self.of(Field::Debit).eq([debited + 1]) && self.of(Field::Credit).eq([credited + 1]) {
+            self.assign_sides(debited, credited);
+        }
+    }
+
+    fn assign_sides(&mut self, debited: usize, credited: usize) {
+        self.fields.retain(|it| it.0 != Field::Account);
+        self.fields.extend([(Field::DebitAccount, debited), (Field::CreditAccount, credited)]);
+    }
+
     /// Recognizes the textbook layout, in which each credited account is indented into the next column.
     fn settle_indented_credits(&mut self, header: &Row, rows: &[&Row], ignored: &[usize]) {
         let Some((account, credit)) = self.of(Field::Account).zip(self.of(Field::Credit)).next() else { return };
@@ -269,8 +287,7 @@ impl Columns {
             rows.iter().copied().filter(|row| amount(row, credit) != Some(0.0) && !is_debited(row)).collect();
         let values = |column| Values { rows: &credits, column };
         if is_free && values(account).is_empty() && !values(next).is_empty() && values(next).is_complete() {
-            self.fields.retain(|it| it.0 != Field::Account);
-            self.fields.extend([(Field::DebitAccount, account), (Field::CreditAccount, next)]);
+            self.assign_sides(account, next);
         }
     }
 
