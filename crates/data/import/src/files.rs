@@ -208,11 +208,17 @@ impl<'a> FileReader<'a, '_> {
         if usable.len() > 1 && self.options.reading.sheet.is_none() {
             let names: Vec<String> = usable.iter().map(|(table, ..)| report::argument(&table.sheet)).collect();
             let names = names.join(", ");
-            let question = Question::new(format!(
+            let mut question = Question::new(format!(
                 "has parts on several worksheets ({names}): choose one with --sheet, or add them up with \
                  --sheet '{ALL_SHEETS}'"
             ));
             let option = |sheet: &str| format!("--sheet {}", report::argument(sheet));
+            if !others.is_empty() {
+                question.text += &format!(
+                    ". The columns of the others are unknown: {}",
+                    report::list(others.iter().map(|it| &it.0.sheet))
+                );
+            }
             let others = usable[1..].iter().map(|it| &*it.0.sheet).chain([ALL_SHEETS]);
             return Err(question.assuming(option(&usable[0].0.sheet)).or_assuming(others.map(option)));
         }

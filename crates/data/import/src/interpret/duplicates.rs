@@ -51,6 +51,14 @@ fn record_keys(columns: &Columns) -> Vec<usize> {
     unused.filter(|column| columns.kind == Kind::Stock && is_key(column)).collect()
 }
 
+/// The record keys that describe the part. An id may just number the part's record in one location.
+fn categories(columns: &Columns) -> Vec<usize> {
+    record_keys(columns)
+        .into_iter()
+        .filter(|column| in_english(&columns.header.name(*column)).eq_ignore_ascii_case("category"))
+        .collect()
+}
+
 impl Member<'_> {
     /// Returns the headings and texts of the selected cells, without empty cells and dates.
     fn cells(&self, select: Selector) -> impl Iterator<Item = (String, &str)> {
@@ -115,6 +123,12 @@ pub fn resolve(
         }
         for same in resolver.same_parts() {
             resolver.check_identity(&same);
+        }
+        for same in resolver.same_parts().into_iter().filter(|_| choice == Some(SimilarRows::Separate)) {
+            let part = &resolver.members[same[0]].fact.part;
+            if part.id.is_empty() && part.number.is_empty() {
+                resolver.settle(&same, categories);
+            }
         }
         resolver.require_choice()?;
     }

@@ -552,6 +552,9 @@ impl<'a> Classifier<'a, '_> {
         {
             return Err(doubt("has a price but no supplier, unless you specify --fill-down"));
         }
+        if self.columns.text(row, Field::Footprint).split(',').filter(|it| it.contains(':')).count() > 1 {
+            return Err(doubt("has several footprints: give each its own row, or all get the last one"));
+        }
         if row.is_hidden {
             return Err(doubt("is hidden"));
         }

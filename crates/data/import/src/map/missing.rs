@@ -8,10 +8,10 @@ use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::shape::{IF_SUGGESTED, has_harmless_noun, is_harmless_heading};
 use crate::map::{advice, flows, products, side_by_side};
-use crate::notation::mentions;
 use crate::notation::vocabulary::{
-    BALANCES, BILL_IDS, COMPONENTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS,
+    BALANCES, BILL_IDS, COMPONENTS, COSTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS,
 };
+use crate::notation::{in_english, mentions};
 use crate::read::{Cell, Row};
 
 /// The number of other columns that are tried for a missing field, to find the questions that each would raise.
@@ -36,6 +36,7 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     let is_harmless = |it: &Values<'_>| {
         let name = header.name(it.column);
         mentions(&name, &NOT_IDENTIFYING)
+            || mentions(&in_english(&name), &COSTS)
             || is_harmless_heading(&name, &[&HARMLESS, &HARMLESS_PARTS])
             || has_harmless_noun(&name)
     };
@@ -47,7 +48,10 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             |it: &Values<'_>| it.most(|cell| cell.text.contains(char::is_alphabetic) && !cell.text.contains("://"));
         let distinct = |it: &Values<'_>| it.cells().map(|cell| &cell.text).collect::<BTreeSet<_>>().len();
         let is_component = |it: &Values<'_>| products::is_number_of(&header.name(it.column), &COMPONENTS).is_some();
-        let rank = |it: &Values<'_>| (is_component(it), !mentions(&header.name(it.column), &REMARKS), distinct(it));
+        let has_lists = |it: &Values<'_>| it.are_designators() && it.cells().any(|cell| cell.text.contains(','));
+        let rank = |it: &Values<'_>| {
+            (is_component(it), !has_lists(it), !mentions(&header.name(it.column), &REMARKS), distinct(it))
+        };
         let best = all().filter(|it| is_free(it) || is_component(it)).filter(is_name).rev().max_by_key(rank);
         // A type or a model can name a part, but a lot, a location or a price cannot.
         let may_name = |it: &Values<'_>| {

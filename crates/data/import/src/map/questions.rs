@@ -217,7 +217,7 @@ impl<'a> Audit<'a> {
                     && has_other_currency(values, self.currency)
             }
             // Counted designators have no unit.
-            Shape::Units if !columns.has(Field::Unit) && !(has_no_quantity && columns.has(Field::Designators)) => true,
+            Shape::Units if !(columns.has(Field::Unit) || has_no_quantity && columns.has(Field::Designators)) => true,
             Shape::Numbers if has_no_quantity && self.meanings(column).contains(&Field::Quantity) => true,
             Shape::Dates if may_be_deadline(columns, &name) => true,
             _ if self.competes(column, shape) => true,

@@ -77,3 +77,27 @@ fn each_side_can_have_its_own_account_column() {
     let settings = [("columns", "account=#2"), ("ignore-columns", "#4")];
     assert_contains(&legs("", journal, &settings), &["debit and credit the same account"]);
 }
+
+#[test]
+fn a_category_separates_parts_in_different_locations() {
+    let list = "Part,Qty,Category,Location\nDriver,1,Phillips,N\nDriver,2,Flat,S";
+    assert_eq!(stock(list, &[("similar-rows", "separate")]).as_deref(), Ok("1 Driver Phillips N; 2 Driver Flat S"));
+}
+
+#[test]
+fn a_row_with_several_footprints_is_a_question() {
+    let list = "Reference,Value,Footprint,Qty\n\"R1,RN1\",1k,\"R:0603,R:Array\",2";
+    assert_contains(&error(list, &[]), &["several footprints"]);
+}
+
+#[test]
+fn neither_a_price_nor_designators_are_suggested_for_a_missing_column() {
+    assert_contains(
+        &stock_error("Part,PF (Precio Final),Inical\nA,5,3\nB,7,2", &[]),
+        &["\n    --columns quantity=Inical  if that"],
+    );
+    assert_contains(
+        &error("Wo,Was,Qty\n\"R1, R4\",Resistor,2\nR2,Resistor,1\nC1,Capacitor,1", &[]),
+        &["--columns part=Was  if that"],
+    );
+}

@@ -39,7 +39,8 @@ fn months_have_names_in_several_languages() {
 
 #[test]
 fn a_price_before_tax_is_not_per_hour() {
-    assert_eq!(stock("Nom,Quantité,Prix unitaire H.T.\nA,4,2", &[]), stock("Nom,Quantité,Prix unitaire\nA,4,2", &[]));
+    let unit = |heading| crate::map::headings::Heading::parse(heading, crate::map::Kind::Bill).unit;
+    assert_eq!([unit("Prix unitaire H.T."), unit("Prix unitaire H")], ["", "H"]);
 }
 
 #[test]
