@@ -1,7 +1,7 @@
 //! Reads the rows of a transactions file, and groups them into journal entries.
 //!
 //! Rows with the same id form one entry, wherever they are. A row without an id and a date continues the previous row's
-//! entry. In a file that has a date on every row but no ids, an entry ends as soon as it balances.
+//! entry. An entry that has a date on every row but no id ends as soon as it balances.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -233,7 +233,7 @@ struct Reader<'a, 'b> {
     money: &'b MoneyReader<'a>,
     changes: Vec<(&'a Row, Posting)>,
     previous_line: usize,
-    /// Whether some rows have no date. A row that has one then starts an entry.
+    /// Whether some rows have no date. A row that has one then starts an entry, unless an open one repeats it.
     has_continuations: bool,
     is_from_hledger: bool,
     entries: Vec<Entry<'a>>,
