@@ -158,6 +158,23 @@ async fn stock_is_not_doubled_by_other_options_or_revived_by_another_spelling() 
     firm.stops("--unknown-locations add --stock", list, "already counted from these files");
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn new_locations_do_not_double_the_stock_of_an_earlier_list() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let list = "Part,Qty,Location,Lot\nOIL,5,North,L1\nOIL,7,South,L2\nWAX,7,South,\n";
+    firm.import("--unknown-locations merge --stock", list);
+    let later = list.replace('7', "6");
+    firm.stops("--unknown-locations add --stock", &later, "(default-location)=zero");
+    for _ in 0..2 {
+        firm.import("--unknown-locations add --value (default-location)=zero --stock", &later);
+        assert_eq!([firm.level("OIL", "on_hand"), firm.level("WAX", "on_hand")], [11, 6]);
+    }
+
+    firm.import("--stock", "Part,Qty\nWAX,2\n");
+    firm.import("--unknown-locations add --value (default-location)=keep --stock", "Part,Qty,Location\nWAX,1,East\n");
+    assert_eq!(firm.level("WAX", "on_hand"), 9);
+}
+
 const SUPPLIERS: &str = "Part number,Name,Supplier,Supplier part number,Lead time,MOQ,Order multiple,Price\n\
     R-1,Resistor,North,N-17,5,5000,5000,21.00/5000\nR-1,Resistor,North,N-17,5,50000,5000,0.0031\n\
     R-1,Resistor,South,\"S,9\",10,100,,0.02\n";

@@ -9,7 +9,7 @@ use crate::base::{
 use crate::interpret::bills::{self, Bills};
 use crate::interpret::member::Member;
 use crate::interpret::subassemblies::Subassemblies;
-use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows};
+use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows, spellings};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
 use crate::map::{Block, Columns, Field, Kind, Options, Sheet, ids, inference};
@@ -308,6 +308,7 @@ impl<'a> FileReader<'a, '_> {
                 self.questions.extend(of_titles(&columns, &sheet.titles, &self.options.currency));
             }
             ids::align(&columns, &mut block.rows);
+            ids::separate(&columns, &mut block.rows, sheet.settings)?;
             sections.push(Section { sheet, columns, rows: block.rows, report: self.report.tables.len() - 1 });
             remarks.push(block.remarks);
         }
@@ -441,6 +442,7 @@ fn interpret(
             }));
         }
     }
+    spellings::unify(&mut members, remarks)?;
     duplicates::resolve(&mut members, remarks, options.reading.similar_rows, are_chosen)?;
     let mut subassemblies = subassemblies.extract(&mut entries);
 

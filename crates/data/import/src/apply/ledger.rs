@@ -13,7 +13,7 @@ use crate::apply::items::Item;
 use crate::apply::known::LedgerState;
 use crate::apply::locations::Site;
 use crate::apply::prepared::PreparedImport;
-use crate::apply::stock::Counter;
+use crate::apply::stock::{Counter, DEFAULT_LOCATION};
 use crate::apply::suppliers::Suppliers;
 use crate::apply::work::{Counts, Step, Work};
 use crate::apply::{check, recipe, stock_units, unknown};
@@ -60,7 +60,8 @@ pub async fn plan(
         .and_then(|boms| check::bills(&catalogue, &parts, &known, &boms).map(|()| boms));
     // Hash the files once, not once per part.
     let ids = DerivedIds::after(&[b"count", counts_key]);
-    let counter = Counter { client, known: &known, site: &site, ids, unlisted: options.unlisted_lots };
+    let default_stock = options.reading.meaning(DEFAULT_LOCATION);
+    let counter = Counter { client, known: &known, site: &site, ids, unlisted: options.unlisted_lots, default_stock };
     let ((changes, boms), stock) = both(both(changes, boms), counter.plan(&items, notes).await)?;
     let changes: Vec<_> = changes.into_iter().flatten().collect();
     let define = |(about, bom)| Step::new(format!("the bill of materials of {about}"), Body::DefineBom(bom));

@@ -90,16 +90,11 @@ impl Site {
                 return Err(ImportError::option("--map-location", reason));
             }
             None => {
-                let warning = if site.is_new() {
-                    ""
-                } else {
-                    ". If an earlier import counted these rows at another location, \"add\" counts them twice"
-                };
                 let fits = site.plant.location_ids.len() + unknown.len() <= DefinePlant::LOCATIONS_MAX;
                 let add = if fits { "Use \"add\" to create them, or" } else { "They are too many for one plant. Use" };
                 let reason = format!(
                     "plant {} does not have these locations: {names}. {add} \"merge\" to count \
-                     their stock at --location; or assign each with --map-location NAME=ACCOUNT{warning}",
+                     their stock at --location; or assign each with --map-location NAME=ACCOUNT",
                     site.plant.name
                 );
                 return Err(ImportError::option("--unknown-locations", reason));

@@ -19,10 +19,12 @@ use crate::apply::items::Item;
 use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 use crate::apply::locations::Site;
 use crate::apply::work::{Count, Step};
-use crate::base::{ImportError, collect_all, list};
+use crate::base::{ImportError, Question, collect_all, list};
 use crate::interpret::{Holding, prices};
-use crate::map::UnlistedLots;
+use crate::map::{UnlistedLots, value_option};
 
+/// The name in `--value` for the stock at the default location, if the files name only other locations.
+pub const DEFAULT_LOCATION: &str = "(default-location)";
 /// The reason code of counts and quarantines.
 const REASON: &str = "IMPORT";
 /// The number of lots that the ledger keeps apart in one location's balance, below feature level 4.
@@ -56,6 +58,8 @@ pub struct Counter<'a> {
     /// The source of the counts' idempotency keys.
     pub ids: DerivedIds,
     pub unlisted: Option<UnlistedLots>,
+    /// The meaning that the user gave to [`DEFAULT_LOCATION`].
+    pub default_stock: Option<&'a str>,
 }
 
 /// A plant's stock by item and location.
@@ -75,6 +79,7 @@ impl Counter<'_> {
             levels = load_levels(self.client, self.site.plant.plant_id).await?;
         }
         notes.extend(self.notes(&items, &levels));
+        let default_location = self.check_default_location(&items, &levels);
         let mut counts =
             futures::stream::iter(items).map(|item| self.of_item(item, &levels)).buffered(QUERIES_IN_FLIGHT);
         let mut results = Vec::new();
@@ -84,7 +89,31 @@ impl Counter<'_> {
             }
             results.push(result);
         }
-        Ok(collect_all(results)?.into_iter().flatten().collect())
+        let counts = collect_all(results)?.into_iter().flatten().collect();
+        default_location.map(|()| counts)
+    }
+
+    /// Asks if items with stock at the default location are counted at new locations. An earlier list may have put the
+    /// same stock at the default location.
+    fn check_default_location(&self, items: &[&Item<'_>], levels: &Levels) -> Result<(), ImportError> {
+        let default_id = self.site.default_id;
+        let may_double = |item: &&&Item<'_>| {
+            let locations = || item.part.stock.iter().map(|it| self.site.location_of(&it.location));
+            levels.get(&(item.asset.asset_id, default_id)).is_some_and(|level| level.on_hand > 0)
+                && locations().all(|id| id != default_id)
+                && locations().any(|id| !self.site.has(id))
+        };
+        let names = list(items.iter().filter(may_double).map(|item| &item.part.name));
+        if names.is_empty() || matches!(self.default_stock, Some("keep" | "zero")) {
+            return Ok(());
+        }
+        let location = self.site.locations.label(default_id);
+        let question = Question::new(format!(
+            "location {location} has stock of items that the files list at new locations: {names}"
+        ))
+        .answer(value_option(DEFAULT_LOCATION, "keep"), "if that stock is additional")
+        .answer(value_option(DEFAULT_LOCATION, "zero"), "if the files include it, to count it as 0");
+        Err(ImportError::Questions(vec![question]))
     }
 
     /// Returns notes on what the counts merge or leave out.
@@ -130,7 +159,7 @@ impl Counter<'_> {
 
     async fn of_item(&self, item: &Item<'_>, levels: &Levels) -> Result<Vec<Count>, ImportError> {
         let mut checks = Vec::new();
-        let Listed { totals, mut lots, .. } = self.add_up(item, &mut checks);
+        let Listed { mut totals, mut lots, .. } = self.add_up(item, &mut checks);
         let (asset_id, mut counts) = (item.asset.asset_id, Vec::new());
         let stocked = levels.range((asset_id, 0)..=(asset_id, u64::MAX)).filter(|(_, level)| level.on_hand > 0);
         let stocked: BTreeMap<u64, u64> = stocked.map(|((_, id), level)| (*id, level.on_hand.unsigned_abs())).collect();
@@ -147,6 +176,11 @@ impl Counter<'_> {
             checks.extend(misspelled(lots.keys().collect(), &known).iter().map(|reason| Err(item.invalid(reason))));
         }
         checks.push(self.check_counted_elsewhere(item, &totals, &stocked).await);
+        if self.default_stock == Some("zero") && !totals.contains_key(&self.site.default_id) {
+            let held_lots = held.get(&self.site.default_id).into_iter().flat_map(BTreeMap::keys).cloned();
+            let zeros = held_lots.chain(lots.is_empty().then(String::new)).map(|lot| (lot, Total::default()));
+            totals.insert(self.site.default_id, zeros.collect());
+        }
         for (location_id, totals) in totals {
             let level = levels.get(&(asset_id, location_id)).copied().unwrap_or_default();
             let mut held = held.remove(&location_id).unwrap_or_default();

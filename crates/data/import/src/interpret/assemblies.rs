@@ -95,6 +95,7 @@ impl Renamer<'_, '_> {
         for rows in assemblies.into_values() {
             let suffixes = std::iter::once("assembly".to_owned()).chain((2..).map(|n: u64| format!("assembly {n}")));
             self.rename(&rows, suffixes, "it has a component with the same name");
+            rows.iter().for_each(|index| self.members[*index].fact.own_number.clear());
         }
         Ok(())
     }

@@ -21,6 +21,7 @@ pub mod prices;
 pub mod problems;
 pub mod rows;
 pub mod sections;
+pub mod spellings;
 pub mod subassemblies;
 pub mod tree;
 

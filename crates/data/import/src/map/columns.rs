@@ -501,7 +501,7 @@ impl<'a> Choice<'a> {
             let is_money = currencies::in_heading(&self.header.name(candidate.column)).is_some()
                 || values.all(|cell| cell.has_digit() && currencies::in_heading(&cell.text).is_some())
                 || self.kind != Kind::Bill && !is_electronic && key.is_ascii() && values.all(evidence::is_number);
-            if key == "comment" && !is_value || is_money && !is_alone(IDENTITY) {
+            if key == "comment" && !is_value || is_money && (!is_alone(IDENTITY) || self.has(&[Field::Price])) {
                 self.remove(candidate);
                 let is_valued = self.has(&[Field::Price]) || self.kind == Kind::Stock;
                 if is_money && key != "comment" && is_valued && !self.has(&[Field::LineTotal]) {

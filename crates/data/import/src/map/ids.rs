@@ -1,14 +1,22 @@
-//! Numeric ids that a data tool wrote as decimals. It does so in a column with empty cells, so one file can have both
-//! `717` and `717.0` for a part.
+//! The numeric ids of assemblies and components in the exports of databases.
 
 use std::collections::HashSet;
 
+use crate::base::Question;
 use crate::map::columns::Columns;
 use crate::map::evidence::whole;
 use crate::map::headings::{Field, PARENTS};
-use crate::read::Row;
+use crate::map::products::is_number_of;
+use crate::map::settings::ReadSettings;
+use crate::map::values::value_option;
+use crate::notation::vocabulary::PRODUCTS;
+use crate::read::{Cell, Row};
 
-/// Removes the `.0` from a column in which all ids have it, if another column has some of them without it.
+/// The name in `--value` for the numbering of products and components.
+const IDS: &str = "(ids)";
+
+/// Removes the `.0` from a column in which all ids have it, if another column has some of them without it. Data
+/// tools write `717.0` in a column that has empty cells.
 pub fn align(columns: &Columns, rows: &mut [Row]) {
     let fields = PARENTS.iter().chain(&[Field::Number, Field::Name]).filter(|_| columns.has_any(PARENTS));
     let named: Vec<usize> = fields.filter_map(|field| columns.column(*field)).collect();
@@ -21,4 +29,31 @@ pub fn align(columns: &Columns, rows: &mut [Row]) {
             ids.into_iter().for_each(|id| id.truncate(id.len() - ".0".len()));
         }
     }
+}
+
+/// Asks if a product and a component have the same id, because a database can number the two in separate tables.
+pub fn separate(columns: &Columns, rows: &mut [Row], settings: &ReadSettings) -> Result<(), Question> {
+    let Some((product, component)) = columns.column(Field::ParentNumber).zip(columns.column(Field::Number)) else {
+        return Ok(());
+    };
+    let heading = columns.header.name(product);
+    if settings.meaning(IDS) == Some("separate") {
+        for row in rows.iter_mut().filter(|row| whole(&row.cell(product).text).is_some()) {
+            row.set(product, Cell::text(&format!("{heading} {}", row.cell(product).text)));
+        }
+    }
+    if settings.meaning(IDS) == Some("shared")
+        || is_number_of(&heading, &PRODUCTS).is_none()
+        || !heading.to_lowercase().contains("id")
+    {
+        return Ok(());
+    }
+    let ids = |column| rows.iter().filter_map(move |row| whole(&row.cell(column).text));
+    let products: HashSet<u64> = ids(product).collect();
+    let Some(id) = ids(component).find(|id| products.contains(id)) else { return Ok(()) };
+    let shared = value_option(IDS, "shared");
+    Err(Question::new(format!("{id} is an id in both {heading:?} and {:?}", columns.header.name(component)))
+        .answer(value_option(IDS, "separate"), "if products and components are numbered separately")
+        .answer(&shared, "if such a product is a component of another one")
+        .or_assuming([shared]))
 }

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use crate::map::composed::is_composed;
 use crate::map::evidence::{self, Values};
 use crate::map::header::{Candidate, Header};
-use crate::map::headings::{FALLBACK_RANK, Field, IDENTITY, Kind, PARENTS, hints, key};
+use crate::map::headings::{FALLBACK_RANK, Field, Heading, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::settings::ReadSettings;
 use crate::map::shape::{Shape, is_harmless_heading, is_site_heading};
 use crate::notation::vocabulary::{
@@ -82,6 +82,7 @@ pub fn complete(header: &Header, rows: &[&Row], kind: Kind, fields: &mut Vec<(Fi
     if header.program.is_some() {
         return;
     }
+    fields.extend(translated_description(header, fields, kind).filter(|it| !header.is_declined(it.0, settings)));
     let optional: &[Field] = match kind {
         Kind::Stock => &[Price, Minimum, SafetyStock, Expiry, Lot, Status, Location],
         Kind::Bill if column_of(fields, Price).is_none() => &[Price, LineTotal],
@@ -168,6 +169,17 @@ pub fn batch_quantities(header: &Header, rows: &[&Row], fields: &[(Field, usize)
     Some((Field::Output, values.column)).filter(|it| {
         is_flat && !header.chosen.contains(it) && (values.distinct() > 1 || values.all(|cell| cell.text == "1"))
     })
+}
+
+/// Names parts that would have only their numbers, by a column whose translated heading is a name or a description.
+fn translated_description(header: &Header, fields: &[(Field, usize)], kind: Kind) -> Option<(Field, usize)> {
+    let mut identifiers = fields.iter().filter(|it| IDENTITY.contains(&it.0));
+    let is_unnamed = identifiers.all(|it| it.0 == Field::Number && !header.chosen.contains(it));
+    let is_description = |column: &usize| {
+        let translated = Heading::translate(&header.names[*column], kind);
+        translated.is_some_and(|it| matches!(it.0.meanings[0].0, Field::Description | Field::Name))
+    };
+    unread(header, fields).filter(|_| is_unnamed).find(is_description).map(|column| (Field::Name, column))
 }
 
 /// Returns a title as the name, if the parts have numbers but no names.

@@ -9,7 +9,7 @@ use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::shape::{IF_SUGGESTED, has_harmless_noun, is_harmless_heading};
 use crate::map::{advice, flows, products, side_by_side};
 use crate::notation::vocabulary::{
-    BALANCES, BILL_IDS, COMPONENTS, COSTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS,
+    BALANCES, BILL_IDS, COMPONENTS, COSTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS, VAGUE_QUANTITIES,
 };
 use crate::notation::{in_english, mentions};
 use crate::read::{Cell, Row};
@@ -98,8 +98,13 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
             return flows::error(&evidence, ", or name its column with --columns quantity=HEADING");
         }
         let quantity = named.or_else(|| {
-            numeric().min_by_key(|it| (may_be_ids(*it), !it.are_counts(), it.most(|cell| cell.text.contains('.'))))
+            numeric().min_by_key(|it| {
+                (may_be_ids(*it), !it.all(Cell::has_digit), !it.are_counts(), it.most(|cell| cell.text.contains('.')))
+            })
         });
+        let is_vague =
+            |it: &Values<'_>| mentions(&header.name(it.column), &VAGUE_QUANTITIES) && it.most(Cell::has_digit);
+        let quantity = quantity.or_else(|| all().filter(has_no_currency).find(is_vague));
         let is_other = |it: &Values<'_>| {
             is_free(it) && is_numeric(it) && !is_harmless(it) && quantity.is_none_or(|best| best.column != it.column)
         };

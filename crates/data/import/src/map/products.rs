@@ -30,7 +30,11 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     let mut products = if is_explicit { assemblies } else { find(header, rows, &PRODUCTS) };
     let mut components = find(header, rows, &COMPONENTS);
     components.retain(|it| key(&header.name(it.0)).ends_with("id") || !values(it.0).are_positions());
-    let is_vague = |it: &(usize, bool)| is_number_of(&header.name(it.0), &VAGUE_COMPONENTS).is_some();
+    let is_vague = |it: &(usize, bool)| {
+        let heading = header.name(it.0);
+        let is_specific = COMPONENTS.contains(&key(&heading)) && !VAGUE_COMPONENTS.contains(&key(&heading));
+        !is_specific && is_number_of(&heading, &VAGUE_COMPONENTS).is_some()
+    };
     // SAP calls the product "Material" if the list also has a component.
     let is_material = |it: &(usize, bool)| key(&header.name(it.0)).starts_with("material");
     let is_sap =

@@ -207,7 +207,8 @@ impl<'a> Audit<'a> {
             return Some(self.question(column, Shape::References));
         }
         let mut parts = [Field::Number, Field::Name].into_iter().filter_map(|field| columns.column(field));
-        let is_reference = columns.kind == Kind::Bill && parts.any(|part| values.refer_to(part));
+        let is_reference =
+            columns.kind == Kind::Bill && !values.are_consecutive() && parts.any(|part| values.refer_to(part));
         let shape = if is_reference { Shape::References } else { Shape::of(&name, values) };
         let has_no_quantity = columns.kind.has_quantities() && !columns.has(Field::Quantity);
         let matters = match shape {
@@ -450,6 +451,9 @@ impl<'a> Audit<'a> {
             _ => "labels",
         };
         let mut suggested = [self.meanings(column), hints(&name, kind)].concat();
+        if self.columns.column(Field::LineTotal) == Some(column) {
+            suggested = vec![Field::LineTotal, Field::Price];
+        }
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
         suggested.extend(is_site_heading(&name).then_some(Field::Location));
         suggested.extend(TITLES.contains(&key(&name)).then_some(Field::Name));

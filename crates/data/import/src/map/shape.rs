@@ -86,7 +86,10 @@ pub fn is_code_heading(heading: &str) -> bool {
 /// Returns whether a heading such as `Cabinet ID` or `Fuel type` identifies or classifies something other than the row.
 pub fn is_attribute_heading(heading: &str, shape: Shape) -> bool {
     let words: Vec<String> = words::words(&in_english(&heading.replace('#', " no"))).collect();
-    let [_, .., noun] = &words[..] else { return false };
+    let [first, .., last] = &words[..] else { return false };
+    // The noun can come first, as in `Type of fuel` or `Código de acesso`.
+    let is_noun_first = ["code", "id", "type"].contains(&first.as_str());
+    let noun = if is_noun_first { first } else { last };
     let is_significant = |word: &String| RECORD_WORDS.contains(word) || SIGNIFICANT_WORDS.contains(word);
     (CODE_NOUNS.contains(noun) || shape != Shape::Numbers && ATTRIBUTE_NOUNS.contains(noun))
         && !words.iter().any(is_significant)

@@ -16,6 +16,8 @@ use crate::read::Cell;
 const VALUES_MAX: usize = 40;
 /// The name of an empty cell in `--value`.
 const EMPTY: &str = "(empty)";
+/// The name in `--value` for names that differ only in case or spacing.
+pub const SPELLING: &str = "(spelling)";
 
 /// A column whose values each have one of two meanings.
 pub struct Binary {

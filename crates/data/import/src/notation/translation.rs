@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use crate::notation::vocabulary::{TRANSLATIONS, folded, set, text};
+use crate::notation::vocabulary::{CORRECTED, TRANSLATIONS, folded, set, text};
 use crate::notation::words::is_east_asian;
 
 /// The length of the shortest word in a compound, in a script with an alphabet. Shorter words match by chance.
@@ -35,7 +35,8 @@ pub fn in_english(heading: &str) -> String {
     let mut english = String::new();
     for piece in spaced.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
-        english += translate(&folded(word)).as_deref().unwrap_or(word);
+        let key = folded(word);
+        english += translate(&key).as_deref().or_else(|| correct(&key)).unwrap_or(word);
         english += &piece[word.len()..];
     }
     // Only the original shows whether it means a price per unit or the unit of a price.
@@ -54,6 +55,12 @@ pub fn translations(heading: &str) -> Vec<String> {
     let forwards = words.join(" ") + remark;
     words.reverse();
     vec![forwards, words.join(" ") + remark]
+}
+
+/// Returns the word that a typing error has changed. A suffix, as in `quantity2`, is no such error.
+fn correct(word: &str) -> Option<&'static str> {
+    let mut similar = CORRECTED.iter().filter(|it| it.len().abs_diff(word.len()) <= 1 && !word.contains(*it));
+    similar.find(|it| strsim::osa_distance(it, word) == 1).map(String::as_str)
 }
 
 /// Translates a word, or a compound of known words.

@@ -174,7 +174,12 @@ pub fn check_chart(
         let agrees = results.iter().any(|[own, below]| [own.abs(), (own + below).abs()].contains(&stated.abs()));
 
         if !agrees && (stated != 0 || !results.is_empty()) {
-            differences.push(format!("{name} (line {})", row.line));
+            let result = format_finest(results.first().map_or(0, |it| it[0].abs()));
+            differences.push(format!(
+                "{name} (line {}): {result} instead of {}",
+                row.line,
+                format_finest(stated.abs())
+            ));
         }
     }
     if differences.is_empty() {

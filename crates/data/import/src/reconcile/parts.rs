@@ -32,6 +32,9 @@ fn rounding_error(number: Decimal) -> f64 {
 impl PartsTable<'_> {
     /// Returns a question for each figure that the rows do not explain.
     pub fn differences(&self) -> Vec<Question> {
+        if let Some(question) = self.leading_subtotals() {
+            return vec![question];
+        }
         let multipliers = self.multipliers();
         let mut questions = Vec::from_iter(self.line_totals(&multipliers));
         questions.extend(self.extended_quantities(&multipliers));
@@ -51,6 +54,32 @@ impl PartsTable<'_> {
         }
         questions.extend(wrong_totals(&differences, |lines| self.reader.sheet.option("--skip-rows", lines)));
         questions
+    }
+
+    /// Asks if a flat list consists of sections, each below a row whose line total is that of the section.
+    fn leading_subtotals(&self) -> Option<Question> {
+        /// Fewer different amounts can add up by chance.
+        const AMOUNTS_MIN: usize = 4;
+        let Reader { columns, sheet, .. } = self.reader;
+        if columns.has_any(PARENTS) || self.entries.iter().any(|it| it.parent.is_some()) {
+            return None;
+        }
+        let (mut headings, mut amounts) = (Vec::new(), BTreeSet::new());
+        let (mut rest, mut tolerance) = (0.0, 0.0);
+        for Entry { row, .. } in self.entries.iter().filter(|it| it.fact.is_some()) {
+            let Some(total) = self.reader.figure(row, Field::LineTotal).filter(|it| !it.is_zero()) else { continue };
+            amounts.insert(total.at_finest_scale());
+            if f64::abs(rest) <= tolerance {
+                headings.push(row.line);
+                (rest, tolerance) = (total.approximate(), rounding_error(total));
+            } else {
+                rest -= total.approximate();
+            }
+        }
+        let is_sectioned = f64::abs(rest) <= tolerance && amounts.len() >= AMOUNTS_MIN.max(headings.len() + 1);
+        headings.retain(|line| is_sectioned && !sheet.kept.contains(*line));
+        let reason = "add up the line totals below them. If they are assemblies, add a column of levels";
+        Question::keep_or_skip(&sheet.scope, &ranges(&headings), reason)
     }
 
     /// Asks about rows that repeat another in every cell, unless a bill of materials may just use the part again.

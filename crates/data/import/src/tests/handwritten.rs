@@ -2,9 +2,9 @@
 
 use super::answers::stock_error;
 use super::books::assert_contains;
-use super::error;
 use super::journals::legs;
 use super::stock_and_suppliers::stock;
+use super::{assert_settled, error, read_with};
 
 #[test]
 fn two_spellings_of_an_account_are_a_question() {
@@ -100,4 +100,51 @@ fn neither_a_price_nor_designators_are_suggested_for_a_missing_column() {
         &error("Wo,Was,Qty\n\"R1, R4\",Resistor,2\nR2,Resistor,1\nC1,Capacitor,1", &[]),
         &["--columns part=Was  if that"],
     );
+}
+
+#[test]
+fn two_spellings_of_a_part_are_a_question() {
+    let list = "Part,Qty\nM3 nut,4\nM3  Nut,2\nR 10m,1\nR 10M,1";
+    assert_settled(list, ("value", "(spelling)=merge"), "BOARD = 6 M3 nut + 1 R 10m + 1 R 10M");
+    assert_contains(&read_with(list, &[("value", "(spelling)=separate")]).0, &["4 M3 nut + 2 M3  Nut"]);
+    assert_eq!(super::read("Part,Qty\nPipe 1 1/2,1\nPipe 11/2,1"), ["BOARD = 1 Pipe 1 1/2 + 1 Pipe 11/2"]);
+}
+
+#[test]
+fn headings_with_subtotals_are_not_parts() {
+    let list = "Part,Qty,Price,Total\nFrame,1,7,7\nTube,2,2,4\nLug,1,3,3\nWheel,1,6,6\nRim,1,5,5\nHub,1,1,1";
+    assert_settled(list, ("skip-rows", "2,5"), "BOARD = 2 Tube + 1 Lug + 1 Rim + 1 Hub");
+}
+
+#[test]
+fn a_misspelled_heading_is_recognized() {
+    assert_eq!(super::read("Part,Qunatity\nA,2"), ["BOARD = 2 A"]);
+    assert_contains(&error("Part,Quality\nA,2", &[]), &["no recognized quantity column"]);
+}
+
+#[test]
+fn products_and_ingredients_can_be_numbered_separately() {
+    let list = "recipe_id,ingredient_id,quantity\n1,2,5\n1,3,1\n2,3,4";
+    assert_settled(list, ("value", "(ids)=separate"), "recipe_id 1 = 5 2 + 1 3; recipe_id 2 = 4 3");
+    assert_settled(list, ("value", "(ids)=shared"), "1 = 5 2 + 1 3; 2 = 4 3");
+}
+
+#[test]
+fn a_rate_is_offered_as_the_missing_quantity() {
+    assert_contains(&error("Parent,Child,Rate\nA,B,2\nC,B,5", &[]), &["--columns quantity=Rate"]);
+}
+
+#[test]
+fn the_value_of_stock_does_not_name_it() {
+    assert_contains(&stock_error(",Quantity,Rate,Value\nFan,2,3,6\nHub,1,4,4", &[]), &["no recognized part column"]);
+}
+
+#[test]
+fn a_translated_description_names_numbered_parts() {
+    assert_eq!(stock("Codigo do produto;Descricao do produto;Quantidade\n1;Pao;5", &[]).as_deref(), Ok("5 Pao"));
+}
+
+#[test]
+fn the_value_of_stock_is_offered_as_its_line_total() {
+    assert_contains(&stock_error("Name,Qty,Value\nNut,4,2.00\nBolt,1,0.50", &[]), &["--columns line-total=Value"]);
 }

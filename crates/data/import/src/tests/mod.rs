@@ -20,6 +20,7 @@ mod programs;
 mod rounds;
 mod scope;
 mod stock_and_suppliers;
+mod textbooks;
 mod totals;
 mod translations;
 mod workbooks;

@@ -155,3 +155,11 @@ fn the_total_of_unread_costs_is_checked() {
     assert_eq!(costs(list, &[("ignore-columns", "Cost")]), "300");
     assert_eq!(costs("Part,Qty,Cost,Unit Price\nA,1,3,3\nB,1,5,5\nTotal,,8,", &[]), "300, 500");
 }
+
+#[test]
+fn a_component_keeps_the_number_that_its_assembly_repeats() {
+    let list = b"Level,Part number,Qty\n1,K,4\n2,K,1\n2,A,1";
+    let parts =
+        import(&with(options(&[list], &[], Some("P")), &[("similar-rows", "separate")])).0.expect("parts").parts;
+    assert_eq!(Vec::from_iter(parts.values().filter(|it| it.own_number == "K").map(|it| &it.name)), ["K"]);
+}

@@ -4,12 +4,11 @@ use std::collections::BTreeMap;
 
 use crate::base::{Question, argument, listed};
 use crate::map::books::headings::{AMOUNT_FIELDS, Field, JOURNAL, Layout};
+use crate::map::books::inference::{PartialJournal, are_sides, is_nonzero};
 use crate::map::composed::is_composed;
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::missing::ALTERNATIVES_MAX;
-use crate::map::settings::ReadSettings;
 use crate::map::shape::{IF_SUGGESTED, Shape};
-use crate::map::values::SIDE;
 use crate::map::{advice, header};
 use crate::notation::vocabulary::{BOOKS, KIND_HEADINGS, SIDE_HEADINGS, set, text};
 use crate::notation::{currencies, in_english, looks_like_date, mentions, plain, readings, translations};
@@ -42,13 +41,19 @@ pub struct Columns {
     pub header: usize,
     /// The fields and their columns.
     pub fields: Vec<(Field, usize)>,
+    /// The fields that only their values identify.
+    pub inferred: Vec<(Field, usize)>,
 }
 
 impl Columns {
+    fn new(header: usize, fields: Vec<(Field, usize)>) -> Self {
+        Self { header, fields, inferred: Vec::new() }
+    }
+
     /// Uses the row with the most recognized headings as the header.
     pub fn find(table: &Table, layout: &Layout, mapping: &Mapping, ignored: &[String]) -> Result<Self, Question> {
         let rows = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().rev();
-        let candidates = rows.map(|(header, row)| Self { header, fields: assign(row, layout, mapping, ignored) });
+        let candidates = rows.map(|(header, row)| Self::new(header, assign(row, layout, mapping, ignored)));
         // Every row has the columns that are assigned by position.
         let rank = |it: &Self| {
             let row = &table.rows[it.header];
@@ -90,6 +95,9 @@ impl Columns {
         });
         best.settle_paired_accounts();
         best.settle_shape(mapping);
+        if layout.name == JOURNAL.name && header.line > 0 && may_be_header(header) {
+            best.infer(header, &rows, mapping, &find_all(header, ignored));
+        }
         best.settle_indented_credits(header, &rows, &find_all(header, ignored));
         best.settle_postings(header, &rows, mapping, &find_all(header, ignored));
         if !layout.shapes.iter().any(|shape| shape.iter().all(|field| best.has(*field))) {
@@ -135,7 +143,7 @@ impl Columns {
         accounts.truncate(ALTERNATIVES_MAX * 2);
         // Returns the suggestions that complete some assumed columns.
         let complete = |assumed: &[(Field, usize)]| -> Vec<Vec<String>> {
-            let columns = Self { header: self.header, fields: [&self.fields, assumed].concat() };
+            let columns = Self::new(self.header, [&self.fields, assumed].concat());
             let pairs: Vec<String> = assumed
                 .iter()
                 .filter_map(|(field, column)| {
@@ -213,10 +221,12 @@ impl Columns {
 
     /// Returns an assignment for each missing field of `shape`, if headings or values suggest columns for all of them.
     fn suggest(&self, table: &Table, layout: &Layout, shape: &[Field]) -> Option<Vec<String>> {
-        let rows: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(HEADER_ROWS_MAX).collect();
+        let all: Vec<&Row> = table.rows.iter().skip(self.header + 1).take(HEADER_ROWS_MAX).collect();
+        let postings = self.postings(&all);
         let header = &table.rows[self.header];
-        let is_replaceable =
-            |field| !shape.contains(&field) && [Field::Account, Field::Debit, Field::Credit].contains(&field);
+        let is_replaceable = |field| {
+            !shape.contains(&field) && [Field::Account, Field::Debit, Field::Credit, Field::Memo].contains(&field)
+        };
         let mut free: Vec<_> = (0..header.cells.len())
             .map(|column| (column, header.cell(column)))
             .filter(|(column, _)| self.fields.iter().all(|it| it.1 != *column || is_replaceable(it.0)))
@@ -227,13 +237,16 @@ impl Columns {
         for evidence in [Evidence::Heading, Evidence::Values, Evidence::Numbers] {
             missing.retain(|&(field, name)| {
                 let keywords = set(text(&BOOKS["keywords"][name]));
+                let rows = if field == Field::Account { &postings } else { &all };
                 let found = free.iter().position(|&(column, cell)| {
-                    let values = Values { rows: &rows, column };
+                    let values = Values { rows, column };
                     let is_dense = values.cells().count() * 2 > rows.len();
                     match evidence {
                         _ if are_sides(values) => false,
                         Evidence::Heading => mentions(&in_english(&cell.text), &keywords) && is_possible(field, values),
-                        _ if self.fields.iter().any(|it| it.1 == column) || field == Field::Amount && !is_dense => {
+                        _ if self.fields.iter().any(|it| it.1 == column && it.0 != Field::Memo)
+                            || field == Field::Amount && !is_dense =>
+                        {
                             false
                         }
                         Evidence::Values => fits(field, values),
@@ -254,6 +267,14 @@ impl Columns {
         missing.is_empty().then(|| pairs.into_values().collect())
     }
 
+    /// Returns the rows with either a debit or a credit, or all rows if there are none.
+    fn postings<'a>(&self, rows: &[&'a Row]) -> Vec<&'a Row> {
+        let has = |row: &Row, field| self.of(field).any(|column| is_nonzero(row.cell(column)));
+        let postings: Vec<&Row> =
+            rows.iter().copied().filter(|row| has(row, Field::Debit) != has(row, Field::Credit)).collect();
+        if postings.is_empty() { rows.to_vec() } else { postings }
+    }
+
     pub fn has(&self, field: Field) -> bool {
         self.of(field).next().is_some()
     }
@@ -261,6 +282,25 @@ impl Columns {
     /// Returns the columns of a field.
     pub fn of(&self, field: Field) -> impl Iterator<Item = usize> {
         self.fields.iter().filter(move |(other, _)| *other == field).map(|(_, column)| *column)
+    }
+
+    /// Adds the date and the account if they are missing, and the values leave no choice.
+    fn infer(&mut self, header: &Row, rows: &[&Row], mapping: &Mapping, ignored: &[usize]) {
+        let is_mapped = |field| mapping.iter().any(|it| it.0 == field);
+        let mapped = self.fields.iter().filter(|it| is_mapped(it.0)).map(|it| it.1);
+        let decided: Vec<usize> = mapped.chain(ignored.iter().copied()).collect();
+        let journal = PartialJournal { header, rows, fields: &self.fields, decided: &decided };
+        let mut inferred = Vec::new();
+        if !self.has(Field::Date) && AMOUNT_FIELDS.iter().any(|field| self.has(*field)) {
+            inferred.extend(journal.date().map(|column| (Field::Date, column)));
+        }
+        if !self.has(Field::Account) && !self.has(Field::DebitAccount) {
+            inferred.extend(journal.accounts());
+        }
+        inferred.retain(|it| !is_mapped(it.0) && !self.has(it.0));
+        self.fields.retain(|old| inferred.iter().all(|it| it.1 != old.1));
+        self.fields.extend(&inferred);
+        self.inferred = inferred;
     }
 
     /// Recognizes the layout `Account, Debit, Account, Credit`.
@@ -489,8 +529,4 @@ pub fn add_missing_header(table: &mut Table) {
         let cells = (1..=width).map(|number| Cell::text(&format!("#{number}"))).collect();
         table.rows.insert(0, Row { line: 0, cells, is_hidden: false });
     }
-}
-
-pub fn are_sides(values: Values<'_>) -> bool {
-    values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some())
 }

@@ -2,6 +2,7 @@
 
 pub mod columns;
 pub mod headings;
+mod inference;
 mod normalize;
 mod numbered;
 pub mod options;

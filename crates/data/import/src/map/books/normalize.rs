@@ -4,12 +4,14 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use crate::base::{ImportError, Question, argument, lines};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
+use crate::map::books::inference::is_nonzero;
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{has_no_amount, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, is_from_hledger, is_total};
 use crate::map::settings::ReadSettings;
-use crate::map::values::value_option;
+use crate::map::values::{SPELLING, value_option};
 use crate::notation::readings;
+use crate::notation::vocabulary::{CREDIT_MARKS, DAY_AND_MONTH_HEADINGS, DEBIT_MARKS, Words, folded};
 use crate::notation::words::is_placeholder;
 use crate::read::{Cell, Row};
 
@@ -19,13 +21,12 @@ const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
 const YEAR: &str = "(year)";
 /// A year in which February 29 is valid.
 const LEAP_YEAR: &str = "2024";
-/// The name in `--value` for account names that differ only in case or spacing.
-const SPELLING: &str = "(spelling)";
 
 pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
     split_sides(sheet)?;
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
+    strip_side_marks(sheet);
     join_subaccounts(sheet);
     unify_spellings(sheet, options)?;
     add_years(sheet, &options.reading)
@@ -143,6 +144,38 @@ fn clear_nulls(sheet: &mut Sheet) {
     }
 }
 
+/// Removes the marks of the sides in `Cash Dr.` and `To Sales`, if most accounts of a side have them, and none of the
+/// other side does.
+fn strip_side_marks(sheet: &mut Sheet) {
+    let Some(account) = sheet.columns.of(Field::Account).next() else { return };
+    let Some((debit, credit)) = sheet.columns.of(Field::Debit).zip(sheet.columns.of(Field::Credit)).next() else {
+        return;
+    };
+    for (side, other, marks) in [(debit, credit, &DEBIT_MARKS), (credit, debit, &CREDIT_MARKS)] {
+        let name = |row: &Row| without_mark(&row.cell(account).text, marks).map(Cell::text);
+        let postings = || sheet.rows.iter().filter(|row| is_nonzero(row.cell(side)) && !is_nonzero(row.cell(other)));
+        let is_usual = postings().filter_map(name).count() * 2 > postings().count();
+        let names: HashSet<String> = postings().filter_map(name).map(|cell| cell.text).collect();
+        if is_usual
+            && names.len() > 1
+            && !sheet.rows.iter().any(|row| is_nonzero(row.cell(other)) && name(row).is_some())
+        {
+            for row in sheet.rows.iter_mut().filter(|row| is_nonzero(row.cell(side))) {
+                name(row).into_iter().for_each(|cell| row.set(account, cell));
+            }
+        }
+    }
+}
+
+/// Returns a name without its first or last word, if that word is a mark. A single letter only precedes the name.
+fn without_mark<'a>(name: &'a str, marks: &Words) -> Option<&'a str> {
+    const SEPARATORS: [char; 3] = [' ', '.', '…'];
+    let after = name.split_once(' ').filter(|it| marks.contains(&folded(it.0))).map(|it| it.1);
+    let last = name.trim_end_matches('.').rsplit_once(SEPARATORS);
+    let before = last.filter(|it| it.1.len() > 1 && marks.contains(&folded(it.1)));
+    after.or(before.map(|it| it.0.trim_end_matches(SEPARATORS)))
+}
+
 fn join_subaccounts(sheet: &mut Sheet) {
     let Some((parent, child)) = sheet.columns.of(Field::Account).zip(sheet.columns.of(Field::Subaccount)).next() else {
         return;
@@ -156,17 +189,22 @@ fn join_subaccounts(sheet: &mut Sheet) {
     }
 }
 
-/// Completes dates such as `Sep 01`. Dates that run backwards may span several years, so they are an error.
+/// Completes dates such as `Sep 01`. Dates that run backwards may span several years, so they are an error, except in
+/// DATEV's unsorted batches, which write 31 January as `3101`.
 fn add_years(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
     let Some(column) = sheet.columns.of(Field::Date).next() else { return Ok(()) };
+    let is_datev = DAY_AND_MONTH_HEADINGS.contains(&folded(sheet.heading(Field::Date)));
+    let with_year = |text: &str, year: &str| match text.parse::<u16>() {
+        Ok(digits) if is_datev => Some(format!("{year}-{:02}-{:02}", digits % 100, digits / 100)),
+        _ => (text.contains(char::is_alphabetic) && !text.contains(':')).then(|| format!("{text} {year}")),
+    };
     let day = |(index, row): (usize, &Row)| {
-        let text = Some(&row.cell(column).text).filter(|it| it.contains(char::is_alphabetic) && !it.contains(':'))?;
-        let day = *readings(&format!("{text} {LEAP_YEAR}"), None).first()?;
+        let day = *readings(&with_year(&row.cell(column).text, LEAP_YEAR)?, None).first()?;
         title_or_total(sheet, row).is_none().then_some((index, day))
     };
     let days: Vec<(usize, i32)> = sheet.rows.iter().enumerate().filter_map(day).collect();
     let Some(&(first, _)) = days.first() else { return Ok(()) };
-    if let Some(pair) = days.windows(2).find(|pair| pair[1].1 < pair[0].1) {
+    if let Some(pair) = days.windows(2).find(|pair| pair[1].1 < pair[0].1 && !is_datev) {
         let reason = "the dates have no year and run backwards here: write them with their year, as in 2024-01-31";
         return Err(sheet.invalid(&sheet.rows[pair[1].0], Field::Date, reason));
     }
@@ -177,7 +215,8 @@ fn add_years(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportErr
         return Err(sheet.invalid(row, Field::Date, Question::new(text).assuming(value_option(YEAR, LEAP_YEAR))));
     };
     for (index, _) in days {
-        sheet.rows[index].cells[column].text.extend([" ", year]);
+        let text = &mut sheet.rows[index].cells[column].text;
+        *text = with_year(text, year).expect("the row has a day and a month");
     }
     Ok(())
 }

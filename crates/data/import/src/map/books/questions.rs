@@ -3,8 +3,9 @@
 use std::collections::HashSet;
 
 use crate::base::{Question, argument, lines, ranges};
-use crate::map::books::columns::{are_sides, find_all};
+use crate::map::books::columns::find_all;
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL};
+use crate::map::books::inference::are_sides;
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{entry_rows, status_rows, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger};

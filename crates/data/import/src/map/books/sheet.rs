@@ -101,7 +101,7 @@ impl Sheet {
         let encoding = code_page::choose(&bytes, options.reading.encoding, &file.path, notes).map_err(in_file)?;
         let find = |table: &Table| Columns::find(table, layout, &mapping, &options.reading.ignored_columns);
         let table = if workbook::is_workbook(&bytes) {
-            only_worksheet(&bytes, file, layout, |table| find(table).is_ok())
+            only_worksheet(&bytes, file, layout, find)
         } else {
             let text = encoding::text(&bytes, encoding).map_err(in_file)?;
             delimited::table(&text, delimited::separator(&text, |table| Ok(find(table)?.fields.len())))
@@ -123,6 +123,12 @@ impl Sheet {
             skipped.add(*line, "skipped as a repeated header");
         }
         let name = file.path.display().to_string();
+        for (field, meaning) in layout.fields() {
+            for (_, column) in columns.inferred.iter().filter(|it| it.0 == field) {
+                let heading = reference(&header.texts(), *column);
+                notes.push(format!("{name}: column {heading:?} is read as the {meaning}, because of its values"));
+            }
+        }
         // Line numbers without a prefix refer to the journal, if there is one.
         let selection = &options.reading.skipped_rows;
         let is_main = layout.name == JOURNAL.name || options.transactions.is_none();
@@ -372,9 +378,12 @@ fn only_worksheet(
     bytes: &[u8],
     file: &InputFile,
     layout: &Layout,
-    fits: impl Fn(&Table) -> bool,
+    find: impl Fn(&Table) -> Result<Columns, Question>,
 ) -> Result<Table, Question> {
     let sheets = workbook::read(bytes, file.sheet.as_deref(), WorkbookLimits::LOCAL)?.sheets;
+    let has_headings = |table: &Table| find(table).is_ok_and(|columns| columns.inferred.is_empty());
+    let requires_headings = sheets.iter().any(has_headings);
+    let fits = |table: &Table| if requires_headings { has_headings(table) } else { find(table).is_ok() };
     let (usable, others): (Vec<_>, Vec<_>) = sheets.into_iter().partition(fits);
     if usable.len() > 1 {
         let names = list(usable.iter().map(|table| &table.sheet));

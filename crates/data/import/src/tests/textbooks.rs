@@ -1,0 +1,53 @@
+//! Journals in which only the values show the date or the account.
+
+use super::books::assert_contains;
+use super::journals::legs;
+
+const SALE_AND_RENT: &str = "Cash > Sales 500 USD, Rent > Cash 200 USD";
+
+#[test]
+fn the_quickbooks_journal_names_its_accounts_under_full_name() {
+    let journal = "Journal,,,,,\n,Transaction date,Memo/Description,Full name,Debit,Credit\n4,,,,,\n\
+        ,02/15/2025,Till,Cash,5.00,\n,02/15/2025,Hat,Sales,,5.00\nTotal for 4,,,,$5.00,$5.00";
+    assert_eq!(legs("", journal, &[]), "Cash > Sales 500 USD");
+}
+
+#[test]
+fn the_only_column_that_differs_between_the_sides_holds_the_accounts() {
+    let journal = "Date,Codes,Description,Debit,Credit\n2024-01-02,10,Cash,5,\n,40,Sales,,5\n\
+        2024-01-03,60,Rent,2,\n,10,Cash,,2";
+    assert_eq!(legs("", journal, &[]), SALE_AND_RENT);
+    for doubtful in [journal.replace("10,Cash,,2", "10,Rent,,2"), journal.replace(",,2", ",,3")] {
+        assert_contains(&legs("", doubtful, &[]), &["requires the columns"]);
+    }
+}
+
+#[test]
+fn explanations_can_share_the_column_of_the_accounts() {
+    let journal = "Date,Account Titles and Explanations,,Debit,Credit\n2024-01-02,Cash,,5,\n,,Sales,,5\n,Sold a hat,,,";
+    assert_eq!(legs("", journal, &[]), "Cash > Sales 500 USD");
+}
+
+#[test]
+fn the_marks_of_the_sides_are_not_part_of_an_account() {
+    let journal =
+        "Date,Account,Debit,Credit\n2024-01-02,Cash ... Dr.,5,\n,To Sales,,5\n2024-01-03,Rent Dr,2,\n,to Cash,,2";
+    assert_eq!(legs("", journal, &[]), SALE_AND_RENT);
+    let journal = "Date,Account,Debit,Credit\n2024-01-02,Dr Lee,5,\n,To Do,,5\n2024-01-03,Cash,2,\n,Dr Lee,,2";
+    assert_eq!(legs("", journal, &[]), "Dr Lee > To Do 500 USD, Cash > Dr Lee 200 USD");
+}
+
+#[test]
+fn the_only_column_of_dates_needs_no_heading() {
+    assert_eq!(legs("", ",Account,Debits,Credits\n2024-01-02,a,5,-\n,b,-,5", &[]), "a > b 500 USD");
+    let journal = "When,Until,Account,Amount\n2024-01-02,2024-02-02,a,5\n,,b,-5";
+    assert_contains(&legs("", journal, &[]), &["requires the columns"]);
+}
+
+#[test]
+fn a_day_and_a_month_in_digits_take_the_given_year() {
+    let journal = "Belegdatum,Konto,Amount\n3101,a,5\n3101,b,-5\n0901,c,2\n0901,d,-2";
+    let columns = ("columns", "date=Belegdatum");
+    assert_contains(&legs("", journal, &[columns]), &["(year)=YYYY"]);
+    assert_eq!(legs("", journal, &[columns, ("value", "(year)=2024")]), "c > d 200 USD, a > b 500 USD");
+}
