@@ -171,9 +171,10 @@ impl PreparedBooks {
             let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
             notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
         };
-        note("new accounts found only in transactions, with the type from their rows or their first segment", |it| {
-            it.line.is_none() && it.open.r#type() != Unspecified
-        });
+        note(
+            "new accounts found only in transactions, with the type from their rows, --type or their first segment",
+            |it| it.line.is_none() && it.open.r#type() != Unspecified,
+        );
         note("new accounts without a type (--type SEGMENT=TYPE sets one)", |it| it.open.r#type() == Unspecified);
         note("new issuers, which may permanently go below zero", |it| it.open.issuer);
     }

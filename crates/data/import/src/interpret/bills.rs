@@ -17,6 +17,8 @@ use crate::read::Row;
 
 /// The name in `--value` for the meaning of levels next to an assembly column.
 const LEVEL: &str = "(level)";
+/// The name in `--value` for the relation between the top-level assemblies and `--product`.
+const ASSEMBLIES: &str = "(assemblies)";
 
 pub fn hash(value: impl Hash) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one(value)
@@ -140,6 +142,10 @@ fn by_parent<'a>(entries: impl Iterator<Item = &'a Entry<'a>>) -> BTreeMap<Optio
     needs
 }
 
+fn includes_assemblies(reader: &Reader<'_>) -> bool {
+    reader.sheet.settings.meaning(ASSEMBLIES) == Some("parts")
+}
+
 /// The bills of materials of one file.
 #[derive(Debug, Default)]
 pub struct Bills {
@@ -148,6 +154,8 @@ pub struct Bills {
     /// Whether the file has an assembly multiplier column (`Field::Times`), in which case the product may have the
     /// default name.
     has_times: bool,
+    /// Whether the product requires one of each assembly that no other assembly uses.
+    includes_assemblies: bool,
     bills: Vec<Bill>,
     /// The indexes of the bills whose assemblies are named in a column.
     named: BTreeMap<PartName, usize>,
@@ -169,6 +177,14 @@ impl Bills {
         if reader.columns.has_any(PARENTS) {
             self.add_by_assembly(reader, entries, remarks)?;
             self.add_nested(entries, by_parent(entries.iter().filter(|entry| entry.parent.is_some())));
+            self.includes_assemblies = includes_assemblies(reader);
+            let is_unused = product.is_some_and(|name| self.bills.iter().all(|bill| !bill.product.is_called(name)));
+            if is_unused && !self.includes_assemblies && !self.has_times {
+                let option = value_option(ASSEMBLIES, "parts");
+                let remark =
+                    format!("--product has no effect on this table; {option} gives it one of each top-level assembly");
+                remarks.add(reader.columns.header.line.max(1), remark);
+            }
             return Ok(());
         }
         if reader.columns.has(Field::Output) {
@@ -198,6 +214,20 @@ impl Bills {
         }
         self.add_nested(entries, needs);
         Ok(())
+    }
+
+    /// Returns one unit of each assembly that is no component.
+    fn unused_assemblies(&self) -> Vec<Usage> {
+        let usages = self.top.iter().chain(self.bills.iter().flat_map(|bill| &bill.needs));
+        let used: BTreeSet<&String> = usages.flat_map(|it| [&it.part.id, &it.part.number, &it.part.name]).collect();
+        let is_unused = |it: &&PartName| {
+            [&it.id, &it.number, &it.name]
+                .into_iter()
+                .find(|text| !text.is_empty())
+                .is_some_and(|text| !used.contains(text))
+        };
+        let assemblies = self.bills.iter().map(|bill| &bill.product).filter(is_unused);
+        assemblies.map(|part| Usage { part: part.clone(), quantity: Decimal::ONE, ..Usage::default() }).collect()
     }
 
     fn add_nested(&mut self, entries: &[Entry<'_>], needs: BTreeMap<Option<usize>, Vec<Usage>>) {
@@ -251,6 +281,7 @@ impl Bills {
                 });
                 match self.bills.last_mut().filter(|_| begins) {
                     Some(bill) => bill.needs.extend(usage(entry)),
+                    None if includes_assemblies(reader) => self.top.extend(usage(entry)),
                     None if is_assembly => {
                         let batch = if columns.text(row, Field::Output).is_empty() { "unit" } else { "batch" };
                         remarks.add(row.line, format!("is a product; the quantities of its parts are for one {batch}"))
@@ -259,7 +290,10 @@ impl Bills {
                         let orphans = entries.iter().zip(&products).filter(|(_, product)| product.is_none());
                         let lines: Vec<usize> = orphans.map(|(entry, _)| entry.row.line).collect();
                         let skip = reader.sheet.option("--skip-rows", &ranges(&lines));
-                        return Err(no_assembly(columns, row, field).answer(skip, "if no product requires these rows"));
+                        let condition = "if --product requires these rows, and one of each top-level assembly";
+                        let question =
+                            no_assembly(columns, row, field).answer(value_option(ASSEMBLIES, "parts"), condition);
+                        return Err(question.answer(skip, "if no product requires these rows"));
                     }
                 }
                 continue;
@@ -304,6 +338,9 @@ impl Bills {
     /// Returns the bills of materials: first the product's, and then the others in file order.
     pub fn finish(mut self, product: Option<&str>) -> Result<Vec<Bill>, Question> {
         self.bills.retain(|bill| !bill.needs.is_empty());
+        if self.includes_assemblies {
+            self.top.extend(self.unused_assemblies());
+        }
         if !self.top.is_empty() {
             let name = product.or(self.has_times.then_some(DEFAULT_PRODUCT));
             let unnamed = Question::new("does not name the product that its parts belong to: specify --product");

@@ -87,6 +87,17 @@ fn comparable(text: &str) -> String {
     text.chars().filter(|letter| !letter.is_whitespace()).flat_map(char::to_lowercase).collect()
 }
 
+/// Returns whether a name contains a text other than within a word or a number. `M4x10` contains `M4`, but not `1`.
+fn contains_whole(name: &str, text: &str) -> bool {
+    let is_boundary = |index: usize| {
+        let (before, after) = name.split_at(index);
+        [char::is_alphabetic, char::is_numeric]
+            .iter()
+            .all(|class| !(before.ends_with(class) && after.starts_with(class)))
+    };
+    name.match_indices(text).any(|(start, _)| is_boundary(start) && is_boundary(start + text.len()))
+}
+
 struct Resolver<'a, 'r> {
     members: &'r mut [Member<'a>],
     /// The remarks of each table.
@@ -216,7 +227,7 @@ impl Resolver<'_, '_> {
                 continue;
             }
             part.number = format!("{} {addition}", part.number).trim_end().to_owned();
-            if !part.name.contains(addition.as_str()) {
+            if !contains_whole(&part.name, addition) {
                 part.name.push_str(suffix.trim_end());
             }
         }

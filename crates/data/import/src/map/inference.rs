@@ -228,7 +228,7 @@ pub fn local_settings(header: &Header, rows: &[&Row], fields: &[(Field, usize)])
 }
 
 /// Returns the missing one of the price and the line total: an unread column of money with which the quantity times
-/// the price is the total in at least half of the rows.
+/// the price is the total in at least half of the rows. A total that agrees in all rows can have any heading.
 fn price_or_total(
     header: &Header,
     rows: &[&Row],
@@ -236,6 +236,7 @@ fn price_or_total(
     settings: &ReadSettings,
 ) -> Option<(Field, usize)> {
     const HALF_CENT: f64 = 0.005;
+    const EXACT_ROWS_MIN: usize = 3;
     let quantity = column_of(fields, Field::Quantity)?;
     let (field, known) = match (column_of(fields, Field::Price), column_of(fields, Field::LineTotal)) {
         (Some(price), None) => (Field::LineTotal, price),
@@ -251,11 +252,15 @@ fn price_or_total(
         Some((evidence::amount(row, quantity)? * evidence::amount(row, price)? - total).abs() < HALF_CENT)
     };
     unread(header, fields)
-        .filter(|it| is_money(&header.names[*it]))
         .find(|column| {
             let multiples = rows.iter().filter(|row| evidence::whole(&row.cell(quantity).text) != Some(1));
             let results: Vec<bool> = multiples.filter_map(|row| agrees(row, *column)).collect();
-            results.contains(&true) && results.iter().filter(|it| **it).count() * 2 >= results.len()
+            let count = results.iter().filter(|it| **it).count();
+            let is_exact = field == Field::LineTotal
+                && count == results.len()
+                && count >= EXACT_ROWS_MIN
+                && !Values { rows, column: known }.is_constant();
+            is_exact || is_money(&header.names[*column]) && count > 0 && count * 2 >= results.len()
         })
         .map(|column| (field, column))
 }

@@ -59,7 +59,9 @@ pub fn translations(heading: &str) -> Vec<String> {
 
 /// Returns the word that a typing error has changed. A suffix, as in `quantity2`, is no such error.
 fn correct(word: &str) -> Option<&'static str> {
-    let mut similar = CORRECTED.iter().filter(|it| it.len().abs_diff(word.len()) <= 1 && !word.contains(*it));
+    let mut similar = CORRECTED
+        .iter()
+        .filter(|it| it.len().abs_diff(word.len()) <= 1 && !word.contains(*it) && !it.starts_with(word));
     similar.find(|it| strsim::osa_distance(it, word) == 1).map(String::as_str)
 }
 

@@ -148,3 +148,24 @@ fn a_translated_description_names_numbered_parts() {
 fn the_value_of_stock_is_offered_as_its_line_total() {
     assert_contains(&stock_error("Name,Qty,Value\nNut,4,2.00\nBolt,1,0.50", &[]), &["--columns line-total=Value"]);
 }
+
+#[test]
+fn a_size_is_added_to_a_name_that_has_its_letter() {
+    let list = "sku,size,on_hand\nSKU1,S,1\nSKU1,M,4";
+    assert_eq!(stock(list, &[("similar-rows", "separate")]).as_deref(), Ok("1 SKU1 S; 4 SKU1 M"));
+}
+
+#[test]
+fn assemblies_can_be_the_parts_of_the_product() {
+    let list = "Assembly,Part,Qty\nPump,Valve,2\nValve,Ball,1";
+    assert_contains(&read_with(list, &[]).1, &["--product has no effect"]);
+    let expected = "BOARD = 5 Fuse + 1 Pump; Pump = 2 Valve; Valve = 1 Ball";
+    assert_settled(format!("{list}\n,Fuse,5"), ("value", "(assemblies)=parts"), expected);
+}
+
+#[test]
+fn a_column_that_is_always_the_quantity_times_the_price_is_the_line_total() {
+    let list = "Part,Qty,Price,Outlay\nA,2,1.50,3.00\nB,3,2.00,6.00\nC,4,2.50,10.00";
+    assert_eq!(stock(list, &[]).as_deref(), Ok("2 A; 3 B; 4 C"));
+    assert_contains(&stock_error(&list.replace("10.00", "11.00"), &[]), &["\"Outlay\" is not read"]);
+}

@@ -51,3 +51,27 @@ fn a_day_and_a_month_in_digits_take_the_given_year() {
     assert_contains(&legs("", journal, &[columns]), &["(year)=YYYY"]);
     assert_eq!(legs("", journal, &[columns, ("value", "(year)=2024")]), "c > d 200 USD, a > b 500 USD");
 }
+
+#[test]
+fn days_take_the_given_month() {
+    let journal = "Tanggal,Keterangan,,Debit,Kredit\n1,Cash,,5,\n,,Sales,,5\n2,Rent,,2,\n,,Cash,,2";
+    assert_contains(&legs("", journal, &[]), &["(month)=YYYY-MM"]);
+    let month = [("value", "(month)=2023-02")];
+    assert_eq!(legs("", journal, &month), SALE_AND_RENT);
+    assert_contains(&legs("", journal.replace("\n2,", "\n30,"), &month), &["not a valid date"]);
+    assert_contains(&legs("", journal.replace("\n1,", "\n3,"), &month), &["run backwards"]);
+}
+
+#[test]
+fn an_account_with_and_without_its_name_or_punctuation_is_a_question() {
+    let journal = "Date,Account,Amount\n2024-01-02,5-5000 - Goods,5\n,Owner's,-5\n2024-01-03,Owners,2\n,5-5000,-2";
+    let merge = "5-5000=5-5000 - Goods;Owners=Owner's";
+    assert_contains(&legs("", journal, &[]), &["5-5000=5-5000 - Goods;Owners=Owner"]);
+    assert_contains(&legs("", journal, &[("value", merge)]), &["Owner's > 5-5000 - Goods 200 USD"]);
+}
+
+#[test]
+fn the_rupiah_has_a_symbol() {
+    let settings = [("currency", "IDR"), ("new-asset", "IDR=0")];
+    assert_eq!(legs("", "Date,Account,Amount\n2024-01-02,a,Rp 5\n,b,Rp -5", &settings), "a > b 5 IDR");
+}

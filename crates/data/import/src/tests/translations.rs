@@ -54,7 +54,7 @@ fn a_translation_does_not_hide_a_deadline_a_price_basis_or_a_count() {
         assert_contains(&stock_error(&format!("Part,Qty,{heading}\nA,4,{value}"), &[]), &["is not read", heading]);
     }
     let list = "Componente,Número de piezas\nA,4\nB,2";
-    assert_contains(&super::error(list, &[("missing-quantity", "1")]), &["quantity=Número de piezas"]);
+    assert_eq!(super::read_with(list, &[("missing-quantity", "1")]).0, "BOARD = 4 A + 2 B");
 }
 
 #[test]

@@ -96,7 +96,9 @@ impl Assets {
     /// Looks up a code or a symbol. A symbol that several currencies share means `likely`, if that is one of them.
     fn find(&self, text: &str, likely: &str) -> Result<&api::Asset, Question> {
         let common = || {
-            let (_, codes) = SIGNS.iter().find(|(symbol, _)| *symbol == text)?;
+            let Some((_, codes)) = SIGNS.iter().find(|(symbol, _)| *symbol == text) else {
+                return currencies::of_label(text).filter(|code| code.eq_ignore_ascii_case(likely) && text.is_ascii());
+            };
             codes.split(' ').find(|code| code == codes || code.eq_ignore_ascii_case(likely))
         };
         let own_code = || self.id_of(text).map(|_| text);

@@ -1,5 +1,7 @@
 //! Finds a journal's date and account by their values, if no heading names them and only one column can hold them.
 
+use std::collections::HashSet;
+
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::settings::ReadSettings;
@@ -59,8 +61,11 @@ impl<'a> PartialJournal<'a> {
         let rows: Vec<&Row> = postings.iter().map(|it| it.0).collect();
         let free = self.free(&[Field::Memo, Field::Reference]).map(|column| Values { rows: &rows, column });
         let candidates: Vec<_> =
-            free.filter(|it| differs_between_sides(&postings, it.column) && !are_sides(*it)).collect();
-        let are_accounts = |it: Values<'_>| it.is_complete() && it.distinct() < rows.len();
+            free.filter(|it| self.differs_between_sides(&postings, it.column) && !are_sides(*it)).collect();
+        let are_accounts = |it: Values<'_>| {
+            let names: HashSet<&str> = rows.iter().map(|row| self.name(row, it.column)).collect();
+            !names.contains("") && names.len() < rows.len()
+        };
         let is_title = |it: &&Values<'_>| ACCOUNT_TITLES.contains(&folded(&self.header.cell(it.column).text));
         if let Some(title) = candidates.iter().find(is_title) {
             return vec![(Field::Account, title.column)];
@@ -74,19 +79,20 @@ impl<'a> PartialJournal<'a> {
             _ => Vec::new(),
         }
     }
-}
 
-/// Returns whether a column usually changes where an entry's first side ends. Credits can be indented by one column.
-fn differs_between_sides(postings: &[(&Row, f64)], column: usize) -> bool {
-    let first_side = postings[0].1.signum();
-    let changes = postings.windows(2).filter(|pair| pair[0].1 * first_side > 0.0 && pair[1].1 * first_side < 0.0);
-    let differs = |pair: &&[(&Row, f64)]| {
-        let (first, second) = (pair[0].0, pair[1].0);
-        let is_indented =
-            first.cell(column + 1).is_blank() && second.cell(column + 1).text.starts_with(char::is_alphabetic);
-        !first.cell(column).is_blank()
-            && first.cell(column).text != second.cell(column).text
-            && (!second.cell(column).is_blank() || is_indented)
-    };
-    changes.clone().filter(differs).count() * 2 > changes.count()
+    /// Returns the text in a column, which can be indented into a next column without a heading.
+    fn name(&self, row: &'a Row, column: usize) -> &'a str {
+        let is_indented = row.cell(column).is_blank() && self.header.cell(column + 1).is_blank();
+        &row.cell(column + usize::from(is_indented)).text
+    }
+
+    /// Returns whether a column usually changes where an entry's first side ends.
+    fn differs_between_sides(&self, postings: &[(&'a Row, f64)], column: usize) -> bool {
+        let first_side = postings[0].1.signum();
+        let changes = postings.windows(2).filter(|pair| pair[0].1 * first_side > 0.0 && pair[1].1 * first_side < 0.0);
+        let names = changes.map(|pair| (pair[0].0.cell(column).text.as_str(), self.name(pair[1].0, column)));
+        let different =
+            names.clone().filter(|(first, second)| !first.is_empty() && !second.is_empty() && first != second);
+        different.count() * 2 > names.count()
+    }
 }

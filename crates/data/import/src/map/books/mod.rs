@@ -6,6 +6,7 @@ mod inference;
 mod normalize;
 mod numbered;
 pub mod options;
+mod partial_dates;
 pub mod questions;
 pub mod roles;
 pub mod sheet;

@@ -6,21 +6,17 @@ use crate::base::{ImportError, Question, argument, lines};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::inference::is_nonzero;
 use crate::map::books::options::BooksOptions;
+use crate::map::books::partial_dates;
 use crate::map::books::roles::{has_no_amount, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, is_from_hledger, is_total};
-use crate::map::settings::ReadSettings;
+use crate::map::evidence::is_number;
 use crate::map::values::{SPELLING, value_option};
-use crate::notation::readings;
-use crate::notation::vocabulary::{CREDIT_MARKS, DAY_AND_MONTH_HEADINGS, DEBIT_MARKS, Words, folded};
+use crate::notation::vocabulary::{CREDIT_MARKS, DEBIT_MARKS, Words, folded};
 use crate::notation::words::is_placeholder;
 use crate::read::{Cell, Row};
 
 /// The texts that R, pandas and databases write for a missing value.
 const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
-/// The name in `--value` for the year of dates that have none.
-const YEAR: &str = "(year)";
-/// A year in which February 29 is valid.
-const LEAP_YEAR: &str = "2024";
 
 pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
     split_sides(sheet)?;
@@ -29,16 +25,26 @@ pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Import
     strip_side_marks(sheet);
     join_subaccounts(sheet);
     unify_spellings(sheet, options)?;
-    add_years(sheet, &options.reading)
+    partial_dates::complete(sheet, &options.reading)
 }
 
-/// Asks about account names that differ only in case or spacing, unless a chart or hledger defines the accounts.
+/// Normalizes an account. If it starts with one of `codes`, which appear without a name, only that code counts.
+fn spelling_key(name: &str, codes: &HashSet<String>) -> String {
+    match name.split(' ').next().filter(|word| codes.contains(*word)) {
+        Some(code) => code.to_owned(),
+        None => name.trim_end_matches('.').replace([' ', '\'', '’'], "").to_lowercase(),
+    }
+}
+
+/// Asks about different spellings of an account, unless a chart or hledger defines the accounts.
 fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
     if options.reading.meaning(SPELLING) == Some("separate") || options.accounts.is_some() || is_from_hledger(sheet) {
         return Ok(());
     }
-    let key = |name: &str| name.split_whitespace().collect::<Vec<_>>().join(" ").to_lowercase();
     let columns: Vec<usize> = ACCOUNT_FIELDS.iter().filter_map(|field| sheet.columns.of(*field).next()).collect();
+    let cells = sheet.rows.iter().flat_map(|row| columns.iter().map(|column| row.cell(*column)));
+    let codes: HashSet<String> = cells.filter(|cell| is_number(cell)).map(|cell| cell.text.clone()).collect();
+    let key = |name: &str| spelling_key(name, &codes);
     let mut spellings = HashMap::new();
     let mut pairs = BTreeSet::new();
     for index in 0..sheet.rows.len() {
@@ -58,7 +64,7 @@ fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Impo
         return Ok(());
     }
     let merge = format!("--value {}", argument(&Vec::from_iter(pairs).join(";")));
-    let question = Question::new("some accounts differ only in case or spacing")
+    let question = Question::new("some accounts differ only in their spelling")
         .answer(merge, "if each pair is one account; put the spelling that the ledger has or should get last")
         .answer(value_option(SPELLING, "separate"), "if they are different accounts, or were imported as such");
     Err(ImportError::in_file(&sheet.path, question))
@@ -187,36 +193,4 @@ fn join_subaccounts(sheet: &mut Sheet) {
             row.set(parent, joined);
         }
     }
-}
-
-/// Completes dates such as `Sep 01`. Dates that run backwards may span several years, so they are an error, except in
-/// DATEV's unsorted batches, which write 31 January as `3101`.
-fn add_years(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), ImportError> {
-    let Some(column) = sheet.columns.of(Field::Date).next() else { return Ok(()) };
-    let is_datev = DAY_AND_MONTH_HEADINGS.contains(&folded(sheet.heading(Field::Date)));
-    let with_year = |text: &str, year: &str| match text.parse::<u16>() {
-        Ok(digits) if is_datev => Some(format!("{year}-{:02}-{:02}", digits % 100, digits / 100)),
-        _ => (text.contains(char::is_alphabetic) && !text.contains(':')).then(|| format!("{text} {year}")),
-    };
-    let day = |(index, row): (usize, &Row)| {
-        let day = *readings(&with_year(&row.cell(column).text, LEAP_YEAR)?, None).first()?;
-        title_or_total(sheet, row).is_none().then_some((index, day))
-    };
-    let days: Vec<(usize, i32)> = sheet.rows.iter().enumerate().filter_map(day).collect();
-    let Some(&(first, _)) = days.first() else { return Ok(()) };
-    if let Some(pair) = days.windows(2).find(|pair| pair[1].1 < pair[0].1 && !is_datev) {
-        let reason = "the dates have no year and run backwards here: write them with their year, as in 2024-01-31";
-        return Err(sheet.invalid(&sheet.rows[pair[1].0], Field::Date, reason));
-    }
-    let Some(year) = settings.meaning(YEAR).filter(|year| matches!(year.parse::<u16>(), Ok(1000..=9999))) else {
-        let (row, option) = (&sheet.rows[first], value_option(YEAR, "YYYY"));
-        let text =
-            format!("{:?} has no year: if all such dates are in one year, specify {option}", row.cell(column).text);
-        return Err(sheet.invalid(row, Field::Date, Question::new(text).assuming(value_option(YEAR, LEAP_YEAR))));
-    };
-    for (index, _) in days {
-        let text = &mut sheet.rows[index].cells[column].text;
-        *text = with_year(text, year).expect("the row has a day and a month");
-    }
-    Ok(())
 }
