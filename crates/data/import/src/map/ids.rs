@@ -33,7 +33,8 @@ pub fn align(columns: &Columns, rows: &mut [Row]) {
 
 /// Asks if a product and a component have the same id, because a database can number the two in separate tables.
 pub fn separate(columns: &Columns, rows: &mut [Row], settings: &ReadSettings) -> Result<(), Question> {
-    let Some((product, component)) = columns.column(Field::ParentNumber).zip(columns.column(Field::Number)) else {
+    let product = columns.column(Field::ParentNumber).or(columns.column(Field::ParentName));
+    let Some((product, component)) = product.zip(columns.column(Field::Number).or(columns.column(Field::Name))) else {
         return Ok(());
     };
     let heading = columns.header.name(product);

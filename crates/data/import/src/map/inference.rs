@@ -118,7 +118,11 @@ fn composed_column(header: &Header, rows: &[&Row], fields: &[(Field, usize)], fi
     let unit = quantity.filter(|_| matches!(field, Field::Minimum | Field::SafetyStock)).map_or("", |it| &it.unit);
     let matches = |column: &usize| {
         let heading = header.names[*column].trim_end_matches([')', ']']);
+        let is_translated =
+            |(it, _): (Heading, String)| it.meanings[0].0 == field && it.unit.is_empty() && it.per.is_none();
         is_composed("parts", field.name(), heading.strip_suffix(unit).unwrap_or(heading))
+            || matches!(field, Field::Minimum | Field::SafetyStock)
+                && Heading::translate(heading, Kind::Stock).is_some_and(is_translated)
     };
     let [column] = unread(header, fields).filter(matches).collect::<Vec<_>>()[..] else { return None };
     let values = Values { rows, column };

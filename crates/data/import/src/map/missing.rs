@@ -174,10 +174,13 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     others.into_iter().fold(question, |question, (option, condition)| question.answer(option, condition))
 }
 
-/// Returns whether a column is the first, and has long, distinct numbers.
+/// Returns whether a column is the first, and has distinct numbers that are long or ascending.
 fn may_be_ids(values: Values<'_>) -> bool {
     const DIGITS_MIN: usize = 3;
-    values.column == 0 && values.distinct() == values.rows.len() && values.all(|cell| cell.text.len() >= DIGITS_MIN)
+    values.column == 0
+        && values.distinct() == values.rows.len()
+        && (values.all(|cell| cell.text.len() >= DIGITS_MIN)
+            || values.cells().map(|cell| evidence::whole(&cell.text)).is_sorted())
 }
 
 /// Returns the layouts in which adjacent unknown columns hold an assembly and its part, followed by the quantity.

@@ -58,8 +58,10 @@ pub fn roles(header: &Header, rows: &[&Row], has_product: bool) -> Result<Vec<(F
     let are_both_numbered = is_numbered(&products) && is_numbered(&components);
     let repeats = if is_sap || is_sku || are_both_numbered { count < rows.len() } else { count * 2 <= rows.len() };
     let groups_rows = repeats && components.iter().any(|it| values(it.0).distinct() > 1);
-    // A product's number cannot be matched with a component that has only a name.
-    let is_comparable = is_numbered(&components) || products.iter().any(|it| !it.1);
+    // A product's number cannot be matched with a component that has only a name, but an ingredient is rarely a product.
+    let is_comparable = is_numbered(&components)
+        || products.iter().any(|it| !it.1)
+        || key(&header.name(component.0)).starts_with("ingredient");
     let is_distinct = !is_vague(component) && (count < rows.len() || product < component.0);
     // A part has one name, so a number that appears with several products belongs to their shared component.
     let is_shared = component.1 && !values(component.0).determine(product);

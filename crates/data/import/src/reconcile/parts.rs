@@ -95,9 +95,29 @@ impl PartsTable<'_> {
                 || [Field::Designators, Field::ItemNumber].iter().any(|it| columns.cell(row, *it).has_digit())
         };
         let is_doubled = copies.len() > 1 && copies.len() * 2 == counted.len();
-        let doubtful = copies.iter().filter(|row| (is_doubled || is_unique(row)) && !sheet.kept.contains(row.line));
-        let lines: Vec<usize> = doubtful.map(|row| row.line).collect();
+        let doubtful = copies.iter().filter(|row| is_doubled || is_unique(row)).map(|row| row.line);
+        let all: BTreeSet<usize> = doubtful.chain(self.repeated_assemblies(&counted)).collect();
+        let lines: Vec<usize> = all.into_iter().filter(|line| !sheet.kept.contains(*line)).collect();
         Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows")
+    }
+
+    /// Returns the lines that list all parts of a named assembly again, with the same quantities.
+    fn repeated_assemblies(&self, entries: &[&Entry<'_>]) -> Vec<usize> {
+        let columns = self.reader.columns;
+        let mut assemblies: BTreeMap<_, BTreeMap<_, Vec<usize>>> = BTreeMap::new();
+        for Entry { row, fact, group, .. } in entries.iter().filter(|_| columns.has_any(PARENTS)) {
+            let usage = (
+                fact.as_ref().map(|it| &it.part),
+                [Field::Quantity, Field::Designators].map(|it| columns.text(row, it)),
+            );
+            assemblies.entry(group).or_default().entry(usage).or_default().push(row.line);
+        }
+        let mut copies = Vec::new();
+        for usages in assemblies.values().filter(|usages| usages.len() > 1) {
+            let times = usages.values().map(Vec::len).min().expect("an assembly has parts");
+            copies.extend(usages.values().flat_map(|lines| &lines[lines.len() / times..]));
+        }
+        copies
     }
 
     /// Asks about stock without a value that would take the price of its part's other rows, and so exceed the file's value.

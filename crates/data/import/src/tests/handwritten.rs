@@ -169,3 +169,29 @@ fn a_column_that_is_always_the_quantity_times_the_price_is_the_line_total() {
     assert_eq!(stock(list, &[]).as_deref(), Ok("2 A; 3 B; 4 C"));
     assert_contains(&stock_error(&list.replace("10.00", "11.00"), &[]), &["\"Outlay\" is not read"]);
 }
+
+#[test]
+fn an_assembly_that_is_listed_twice_is_a_question() {
+    let list = "Parent,Part,Qty,Notes\nP,A,1,\nP,B,2,\nQ,A,7,\nP,A,1,new\nP,B,2,";
+    assert_settled(list, ("skip-rows", "5-6"), "P = 1 A + 2 B; Q = 7 A");
+}
+
+#[test]
+fn ascending_ids_are_not_suggested_as_the_quantity() {
+    assert_contains(&stock_error("1,Cable,444\n7,Lamp,40\n39,Diary,12", &[]), &["'part=#2,quantity=#3'  if that"]);
+}
+
+#[test]
+fn a_translated_reorder_point_is_read_next_to_known_headings() {
+    let list = "Nome;Quantidade;Quantidade mínima\nPão;8;100\nBatata;6;15";
+    let (_, report) = super::import(&super::options(&[], &[list.as_bytes()], None));
+    assert_contains(&report, &["\"Quantidade mínima\" as minimum"]);
+}
+
+#[test]
+fn a_numbered_recipe_can_have_named_ingredients() {
+    assert_eq!(
+        super::read("recipe_id,ingredient_name,amount\n7,Egg,2\n7,Ham,1\n8,Egg,4"),
+        ["7 = 2 Egg + 1 Ham", "8 = 4 Egg"]
+    );
+}

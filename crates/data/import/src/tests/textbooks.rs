@@ -1,6 +1,6 @@
 //! Journals in which only the values show the date or the account.
 
-use super::books::assert_contains;
+use super::books::{assert_contains, options, read_with};
 use super::journals::legs;
 
 const SALE_AND_RENT: &str = "Cash > Sales 500 USD, Rent > Cash 200 USD";
@@ -74,4 +74,19 @@ fn an_account_with_and_without_its_name_or_punctuation_is_a_question() {
 fn the_rupiah_has_a_symbol() {
     let settings = [("currency", "IDR"), ("new-asset", "IDR=0")];
     assert_eq!(legs("", "Date,Account,Amount\n2024-01-02,a,Rp 5\n,b,Rp -5", &settings), "a > b 5 IDR");
+}
+
+#[test]
+fn an_explanation_below_an_entry_is_its_memo_but_not_part_of_its_key() {
+    let journal = "Date,Account,Debit,Credit\n2024-01-02,a,5,\n,b,,5";
+    let [plain, explained] =
+        ["", "\n,Sold a hat,,"].map(|row| read_with("", &format!("{journal}{row}"), options()).expect("books"));
+    assert_eq!(explained.transactions, ["2024-01-02 [] [Sold a hat] a > b 500 USD"]);
+    assert_eq!(explained.keys, plain.keys);
+}
+
+#[test]
+fn a_row_that_is_joined_to_the_header_is_a_question() {
+    let journal = "Date,Debit account,Credit account,Amount,2024-01-01,c,d,9\n2024-01-02,a,b,5";
+    assert_contains(&legs("", journal, &[]), &["missing line break"]);
 }

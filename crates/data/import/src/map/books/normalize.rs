@@ -7,7 +7,7 @@ use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::inference::is_nonzero;
 use crate::map::books::options::BooksOptions;
 use crate::map::books::partial_dates;
-use crate::map::books::roles::{has_no_amount, title_or_total};
+use crate::map::books::roles::{entry_rows, has_no_amount, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, is_from_hledger, is_total};
 use crate::map::evidence::is_number;
 use crate::map::values::{SPELLING, value_option};
@@ -23,6 +23,9 @@ pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Import
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
     strip_side_marks(sheet);
+    if options.transactions.iter().flat_map(|file| &file.columns).all(|it| it.0 != "memo" || !it.1.is_empty()) {
+        attach_explanations(sheet);
+    }
     join_subaccounts(sheet);
     unify_spellings(sheet, options)?;
     partial_dates::complete(sheet, &options.reading)
@@ -148,6 +151,43 @@ fn clear_nulls(sheet: &mut Sheet) {
             }
         }
     }
+}
+
+/// Moves the explanations below the entries into a new column of descriptions, if the entries have no memos.
+fn attach_explanations(sheet: &mut Sheet) {
+    let entries = entry_rows(sheet);
+    let is_explanation = |pair: &[Row]| {
+        let [last, row] = pair else { return false };
+        let has_text = [Field::Account, Field::Memo]
+            .iter()
+            .flat_map(|it| sheet.columns.of(*it))
+            .any(|it| !row.cell(it).is_blank());
+        has_text
+            && row.line == last.line + 1
+            && title_or_total(sheet, row) == Some(RowRole::Title)
+            && title_or_total(sheet, last).is_none()
+    };
+    let explained: Vec<usize> =
+        sheet.rows.windows(2).enumerate().filter(|it| is_explanation(it.1)).map(|it| it.0).collect();
+    let dated = entries.iter().filter(|row| sheet.cell(row, Field::Date).has_digit()).count();
+    let has_memos = sheet.columns.of(Field::Memo).any(|column| entries.iter().any(|row| !row.cell(column).is_blank()));
+    // Otherwise the texts may be above their entries.
+    let is_last_explained = explained.last().map(|it| sheet.rows[*it].line) == entries.last().map(|row| row.line);
+    if has_memos || explained.len() * 2 <= dated || !is_last_explained {
+        return;
+    }
+    let column = sheet.rows.iter().map(|row| row.cells.len()).fold(sheet.header.cells.len(), usize::max);
+    for index in explained {
+        let row = &sheet.rows[index + 1];
+        let text = [sheet.cell(row, Field::Memo)]
+            .into_iter()
+            .chain(sheet.columns.of(Field::Account).map(|it| row.cell(it)))
+            .find(|it| !it.is_blank())
+            .cloned();
+        sheet.rows[index].set(column, text.unwrap_or_default());
+    }
+    sheet.header.set(column, Cell::text("Notes"));
+    sheet.description = Some(column);
 }
 
 /// Removes the marks of the sides in `Cash Dr.` and `To Sales`, if most accounts of a side have them, and none of the

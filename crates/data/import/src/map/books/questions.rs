@@ -23,7 +23,7 @@ use crate::notation::vocabulary::{
     BOOKS, CONTRA_ACCOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS, KIND_HEADINGS,
     LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STATUS_HEADINGS, UNPOSTED, folded, text,
 };
-use crate::notation::{currencies, in_english, mentions, readings, translations, words};
+use crate::notation::{currencies, in_english, looks_like_date, mentions, readings, translations, words};
 use crate::read::{Cell, Row};
 
 /// Returns the questions about a chart of accounts, whose unread columns may hold codes, types or opening balances.
@@ -299,6 +299,10 @@ fn may_exclude_entries(name: &str, shape: Shape, values: Values<'_>) -> bool {
 fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptions) -> Option<Question> {
     let settings = &options.reading;
     let heading = in_english(name);
+    if values.is_empty() && looks_like_date(name) && sheet.rows.iter().all(|row| row.cells.len() <= values.column) {
+        let question = Question::new(format!("the header contains the date {name:?}: check for a missing line break"));
+        return Some(question.answer(ignore_option(&sheet.header.texts(), values.column), "if it belongs to no entry"));
+    }
     // A row index also counts titles and totals.
     if name.is_empty()
         && (Values { rows: &Vec::from_iter(&sheet.rows), ..values }).are_row_numbers()
@@ -367,7 +371,8 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Labels | Shape::Units | Shape::References => &["status", "currency", "id", "memo", "account-type"],
         },
     };
-    let mut question = column_question(&reference(&sheet.header.texts(), values.column), values);
+    let position = reference(&sheet.header.texts(), values.column);
+    let mut question = column_question(if name.contains([',', '=']) { name } else { &position }, values);
     if let Some(option) = contra_option(sheet, values.column) {
         let condition = "if each row is a whole entry, and a positive amount or a debit mark credits this account";
         question = question.answer(&option, condition).or_assuming([option]);

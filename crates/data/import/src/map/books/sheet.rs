@@ -178,6 +178,7 @@ impl Sheet {
         prepare(&mut sheet)?;
         sheet.inherit_currencies();
         if layout.name == JOURNAL.name
+            && sheet.description.is_none()
             && !sheet.columns.has(Field::Memo)
             && mapping.iter().all(|it| it.0 != Field::Memo)
         {
