@@ -180,14 +180,15 @@ impl PreparedBooks {
     }
 }
 
-/// Adds the new accounts without a type to an error that no assumed answer gets past. Otherwise the check of the funds
-/// names them.
+/// Adds the new accounts without a type to an error, unless an assumed answer gets past it with all rows. The check of
+/// the funds then names them.
 fn with_missing_types(error: ImportError, chart: &Chart, existing: &[Option<ExistingAccount>]) -> ImportError {
     let mut questions = error.questions();
     let new = chart.accounts.iter().zip(existing).filter(|it| it.1.is_none()).map(|it| &it.0.open);
     let names: Vec<&str> =
         new.filter(|it| it.r#type() == api::AccountType::Unspecified && !it.issuer).map(|it| &*it.name).collect();
-    if names.is_empty() || questions.iter().any(|question| question.assumption.is_some()) {
+    let mut assumptions = questions.iter().filter_map(|question| question.assumption.as_ref());
+    if names.is_empty() || assumptions.any(|option| !option.starts_with("--skip-rows")) {
         return error;
     }
     let advice = "If one has a debit balance, specify --accounts or --type NAME=TYPE (NAME can end in *)";

@@ -22,7 +22,8 @@ pub fn may_be_unplaced(columns: &Columns, row: &Row, column: usize) -> bool {
                 .iter()
                 .all(|it| columns.text(row, *it).is_empty())
     };
-    let is_abbreviated = text == "NC" || text.starts_with(char::is_numeric) && text.ends_with("/NC");
+    let is_abbreviated =
+        text.replace(['.', '/'], "") == "NC" || text.starts_with(char::is_numeric) && text.ends_with("/NC");
     mentions(text, &NOT_PLACED_IN_TEXT)
         || is_in(Field::Value)
             && (is_abbreviated || words::is_placeholder(text) && text.contains(char::is_alphabetic) && requires_value())

@@ -143,6 +143,16 @@ impl<'a> Values<'a> {
         self.most(|cell| designators::is_list(&cell.text))
     }
 
+    /// Returns whether the values are designators that include a resistor and a capacitor, unlike most part numbers.
+    pub fn are_circuit_designators(self) -> bool {
+        let has = |prefix| {
+            self.texts().any(|text| {
+                text.strip_prefix(prefix).is_some_and(|it| it.starts_with(|digit| matches!(digit, '1'..='9')))
+            })
+        };
+        self.are_designators() && has('R') && has('C')
+    }
+
     /// Returns whether the values are lists of designators whose lengths match the quantities in the column `quantity`.
     pub fn are_designators_of(self, quantity: usize) -> bool {
         let counts = |row: &&Row| designators::count(&row.cell(self.column).text).zip(whole(&row.cell(quantity).text));

@@ -123,7 +123,12 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         if named.is_none() {
             others.push(("--missing-quantity 1".to_owned(), "instead of quantity=, if each row is one piece"));
         }
-        match (quantity, all().find(|it| is_free(it) && it.are_designators())) {
+        let circuit =
+            all().find(|it| kind == Kind::Bill && named.is_none() && has(Field::Value) && it.are_circuit_designators());
+        match (
+            quantity.filter(|_| circuit.is_none()),
+            circuit.or_else(|| all().find(|it| is_free(it) && it.are_designators())),
+        ) {
             (Some(it), _) => pairs.push(format!("quantity={}", header.reference(it.column))),
             (None, Some(it)) if kind == Kind::Bill => {
                 pairs.push(format!("designators={}", header.reference(it.column)))

@@ -3,6 +3,7 @@
 pub mod advice;
 pub mod attributes;
 pub mod books;
+mod choice;
 pub mod columns;
 pub mod composed;
 pub mod evidence;

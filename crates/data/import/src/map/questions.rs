@@ -455,6 +455,9 @@ impl<'a> Audit<'a> {
             suggested = vec![Field::LineTotal, Field::Price];
         }
         suggested.extend((kind == Kind::Stock && words::mentions_blocked(&name)).then_some(Field::Blocked));
+        suggested.extend(
+            words(&in_english(&name)).any(|word| word == "date" && shape != Shape::Dates).then_some(Field::Expiry),
+        );
         suggested.extend(is_site_heading(&name).then_some(Field::Location));
         suggested.extend(TITLES.contains(&key(&name)).then_some(Field::Name));
         suggested

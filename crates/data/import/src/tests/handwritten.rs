@@ -195,3 +195,24 @@ fn a_numbered_recipe_can_have_named_ingredients() {
         ["7 = 2 Egg + 1 Ham", "8 = 4 Egg"]
     );
 }
+
+#[test]
+fn designators_next_to_values_are_not_names() {
+    let list = "Part,Value\nC1,47p\nC2,47p\nR1,10k";
+    assert_settled(list, ("columns", "designators=Part"), "BOARD = 2 47p + 1 10k");
+    assert_eq!(read_with(list, &[("missing-quantity", "1")]).0, "BOARD = 2 47p + 1 10k");
+    assert_eq!(super::read("Name,Value,Count\n\"C1, C2\",47p,2\nR1,10k,1"), ["BOARD = 2 47p + 1 10k"]);
+}
+
+#[test]
+fn a_component_that_is_not_connected_is_a_question() {
+    assert_settled("Designator,Value\nC1,47p\nR1,N.C", ("skip-rows", "3"), "BOARD = 1 47p");
+}
+
+#[test]
+fn any_heading_of_dates_is_offered_as_the_expiry() {
+    assert_contains(
+        &stock_error("Part,Qty,Håller till datum\nA,4,2019\nB,1,2021", &[]),
+        &["'expiry=Håller till datum'"],
+    );
+}

@@ -90,3 +90,9 @@ fn a_row_that_is_joined_to_the_header_is_a_question() {
     let journal = "Date,Debit account,Credit account,Amount,2024-01-01,c,d,9\n2024-01-02,a,b,5";
     assert_contains(&legs("", journal, &[]), &["missing line break"]);
 }
+
+#[test]
+fn an_empty_memo_column_does_not_hide_the_descriptions() {
+    let books = read_with("", "Date,Account,Amount,Label,Notes\n2024-01-02,a,5,Hat,\n,b,-5,,", options());
+    assert_eq!(books.expect("books").transactions, ["2024-01-02 [] [Hat] a > b 500 USD"]);
+}

@@ -10,6 +10,7 @@ mod partial_dates;
 pub mod questions;
 pub mod roles;
 pub mod sheet;
+mod swapped_dates;
 
 pub use headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, CHART, Field, JOURNAL};
 pub use normalize::normalize;

@@ -179,7 +179,7 @@ impl Sheet {
         sheet.inherit_currencies();
         if layout.name == JOURNAL.name
             && sheet.description.is_none()
-            && !sheet.columns.has(Field::Memo)
+            && sheet.columns.of(Field::Memo).all(|column| sheet.rows.iter().all(|row| row.cell(column).is_blank()))
             && mapping.iter().all(|it| it.0 != Field::Memo)
         {
             sheet.description = sheet.find_description(&options.reading.ignored_columns);
