@@ -173,6 +173,8 @@ async fn new_locations_do_not_double_the_stock_of_an_earlier_list() {
     firm.import("--stock", "Part,Qty\nWAX,2\n");
     firm.import("--unknown-locations add --value (default-location)=keep --stock", "Part,Qty,Location\nWAX,1,East\n");
     assert_eq!(firm.level("WAX", "on_hand"), 9);
+    firm.import("--unknown-parts add --stock", "Part,Qty\nTAR,3\n");
+    firm.stops("--stock", "Part,Qty,Location\nWAX,1,East\nTAR,3,East\n", "elsewhere: TAR, WAX");
 }
 
 const SUPPLIERS: &str = "Part number,Name,Supplier,Supplier part number,Lead time,MOQ,Order multiple,Price\n\

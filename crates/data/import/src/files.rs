@@ -290,6 +290,7 @@ impl<'a> FileReader<'a, '_> {
         let (mut sections, mut remarks) = (Vec::new(), Vec::new());
         for (number, (sheet, mut block)) in (1..).zip(blocks) {
             block.replace_values(sheet.settings);
+            block.unmerge_below(&sheet.skipped);
             let (first, last) = (block.header.line.max(1), block.rows.last().map_or(block.header.line, |row| row.line));
             let table = if count > 1 { format!(", table {number}") } else { String::new() };
             let title = format!("{}{table}, lines {first}-{last}", self.source_label(sheet));
@@ -309,6 +310,7 @@ impl<'a> FileReader<'a, '_> {
             }
             ids::align(&columns, &mut block.rows);
             ids::separate(&columns, &mut block.rows, sheet.settings)?;
+            spellings::unify_assemblies(&columns, &mut block.rows, sheet.settings, &mut block.remarks)?;
             sections.push(Section { sheet, columns, rows: block.rows, report: self.report.tables.len() - 1 });
             remarks.push(block.remarks);
         }
@@ -442,7 +444,7 @@ fn interpret(
             }));
         }
     }
-    spellings::unify(&mut members, remarks)?;
+    spellings::unify_parts(&mut members, remarks)?;
     duplicates::resolve(&mut members, remarks, options.reading.similar_rows, are_chosen)?;
     let mut subassemblies = subassemblies.extract(&mut entries);
 

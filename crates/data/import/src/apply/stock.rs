@@ -19,6 +19,7 @@ use crate::apply::items::Item;
 use crate::apply::known::{LedgerState, QUERIES_IN_FLIGHT, found};
 use crate::apply::locations::Site;
 use crate::apply::work::{Count, Step};
+use crate::base::ids::DERIVED;
 use crate::base::{ImportError, Question, collect_all, list};
 use crate::interpret::{Holding, prices};
 use crate::map::{UnlistedLots, value_option};
@@ -93,26 +94,31 @@ impl Counter<'_> {
         default_location.map(|()| counts)
     }
 
-    /// Asks if items with stock at the default location are counted at new locations. An earlier list may have put the
-    /// same stock at the default location.
+    /// Asks if items with stock at the default location are counted at another one for the first time. An earlier list
+    /// may have put the same stock at the default location, if that location has no name or the other one is new.
     fn check_default_location(&self, items: &[&Item<'_>], levels: &Levels) -> Result<(), ImportError> {
         let default_id = self.site.default_id;
-        let may_double = |item: &&&Item<'_>| {
+        let is_unnamed =
+            self.site.locations.label(default_id) == default_id.to_string() && default_id >= DERIVED.into();
+        let mut names = Vec::new();
+        let mut may_double = false;
+        for item in items {
+            let holds = |id| levels.get(&(item.asset.asset_id, id)).is_some_and(|level| level.on_hand > 0);
             let locations = || item.part.stock.iter().map(|it| self.site.location_of(&it.location));
-            levels.get(&(item.asset.asset_id, default_id)).is_some_and(|level| level.on_hand > 0)
-                && locations().all(|id| id != default_id)
-                && locations().any(|id| !self.site.has(id))
-        };
-        let names = list(items.iter().filter(may_double).map(|item| &item.part.name));
-        if names.is_empty() || matches!(self.default_stock, Some("keep" | "zero")) {
+            if holds(default_id) && locations().all(|id| id != default_id) {
+                names.push(&item.part.name);
+                may_double |= locations().any(|id| !self.site.has(id) || is_unnamed && !holds(id));
+            }
+        }
+        if !may_double || matches!(self.default_stock, Some("keep" | "zero")) {
             return Ok(());
         }
+        let names = list(names);
         let location = self.site.locations.label(default_id);
-        let question = Question::new(format!(
-            "location {location} has stock of items that the files list at new locations: {names}"
-        ))
-        .answer(value_option(DEFAULT_LOCATION, "keep"), "if that stock is additional")
-        .answer(value_option(DEFAULT_LOCATION, "zero"), "if the files include it, to count it as 0");
+        let question =
+            Question::new(format!("location {location} has stock of items that the files list elsewhere: {names}"))
+                .answer(value_option(DEFAULT_LOCATION, "keep"), "if that stock is additional")
+                .answer(value_option(DEFAULT_LOCATION, "zero"), "if the files include it, to count it as 0");
         Err(ImportError::Questions(vec![question]))
     }
 
@@ -136,7 +142,9 @@ impl Counter<'_> {
         };
         note("added up rows from different files, or with different names for one location", &is_merged);
         let is_elsewhere = |item: &Item<'_>| {
-            let listed: BTreeSet<u64> = item.part.stock.iter().map(|it| self.site.location_of(&it.location)).collect();
+            let mut listed: BTreeSet<u64> =
+                item.part.stock.iter().map(|it| self.site.location_of(&it.location)).collect();
+            listed.extend((self.default_stock == Some("zero")).then_some(self.site.default_id));
             let mut held = levels.range((item.asset.asset_id, 0)..=(item.asset.asset_id, u64::MAX));
             self.site.is_by_location() && held.any(|((_, id), level)| level.on_hand != 0 && !listed.contains(id))
         };

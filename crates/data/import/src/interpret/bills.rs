@@ -339,6 +339,10 @@ impl Bills {
     pub fn finish(mut self, product: Option<&str>) -> Result<Vec<Bill>, Question> {
         self.bills.retain(|bill| !bill.needs.is_empty());
         if self.includes_assemblies {
+            let own = self.bills.extract_if(.., |bill| {
+                product.is_some_and(|name| bill.product == PartName::of(name)) && bill.output == Decimal::ONE
+            });
+            self.top.extend(own.flat_map(|bill| bill.needs));
             self.top.extend(self.unused_assemblies());
         }
         if !self.top.is_empty() {

@@ -39,12 +39,15 @@ pub fn is_optional(reader: &Reader<'_>, row: &Row) -> Result<bool, Question> {
     }
     let is_mark = |clause: &str| words(clause).next().is_some_and(|word| OPTIONAL_MARKS.contains(&word));
     let names = [Field::Name, Field::Value, Field::Description].into_iter().flat_map(|it| columns.cells(row, it));
-    let remarks = columns.remarks.iter().map(|it| row.cell(*it));
+    // The user may have ignored the column to answer another question about it.
+    let is_confirmed = reader.sheet.settings.meaning(OPTIONAL) == Some("yes");
+    let remarks =
+        columns.remarks.iter().chain(columns.header.dismissed.iter().filter(|_| is_confirmed)).map(|it| row.cell(*it));
     let others = columns.ignored.iter().copied().chain(columns.columns(Field::Variant)).map(|it| row.cell(it));
     let labels = others.filter(|cell| OPTIONAL_MARKS.contains(&folded(&cell.text)));
     match names.chain(remarks).chain(labels).find(|cell| words::clauses(&cell.text).any(is_mark)) {
         None => Ok(false),
-        Some(_) if reader.sheet.settings.meaning(OPTIONAL) == Some("yes") => Ok(true),
+        Some(_) if is_confirmed => Ok(true),
         Some(cell) => Err(Question::new(format!(" may be optional, because it contains {:?}", cell.text))
             .answer(value_option(OPTIONAL, "yes"), "to make these lines optional, except for those in --keep-rows")
             .answer(KEEP_ROWS, "if the product requires them")),

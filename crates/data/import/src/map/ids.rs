@@ -21,6 +21,10 @@ pub fn align(columns: &Columns, rows: &mut [Row]) {
     let fields = PARENTS.iter().chain(&[Field::Number, Field::Name]).filter(|_| columns.has_any(PARENTS));
     let named: Vec<usize> = fields.filter_map(|field| columns.column(*field)).collect();
     let all: HashSet<String> = rows.iter().flat_map(|row| named.iter().map(|it| row.cell(*it).text.clone())).collect();
+    let has_decimal = |column: usize| rows.iter().any(|row| row.cell(column).text.ends_with(".0"));
+    if named.iter().all(|column| has_decimal(*column)) {
+        return;
+    }
     for column in named {
         let cells = rows.iter_mut().filter_map(|row| row.cells.get_mut(column));
         let ids: Vec<&mut String> = cells.map(|cell| &mut cell.text).filter(|text| whole(text).is_some()).collect();
@@ -43,18 +47,22 @@ pub fn separate(columns: &Columns, rows: &mut [Row], settings: &ReadSettings) ->
             row.set(product, Cell::text(&format!("{heading} {}", row.cell(product).text)));
         }
     }
-    if settings.meaning(IDS) == Some("shared")
-        || is_number_of(&heading, &PRODUCTS).is_none()
-        || !heading.to_lowercase().contains("id")
-    {
+    let is_own_part = rows
+        .iter()
+        .any(|row| whole(&row.cell(product).text).is_some_and(|id| whole(&row.cell(component).text) == Some(id)));
+    let is_inferred = !PARENTS.iter().any(|field| columns.is_chosen(*field));
+    let has_own_table = is_number_of(&heading, &PRODUCTS).is_some() && heading.to_lowercase().contains("id");
+    if settings.meaning(IDS) == Some("shared") || !(is_inferred && has_own_table || is_own_part && !is_inferred) {
         return Ok(());
     }
     let ids = |column| rows.iter().filter_map(move |row| whole(&row.cell(column).text));
     let products: HashSet<u64> = ids(product).collect();
     let Some(id) = ids(component).find(|id| products.contains(id)) else { return Ok(()) };
-    let shared = value_option(IDS, "shared");
+    let [separate, shared] = ["separate", "shared"].map(|it| value_option(IDS, it));
+    let (likely, other) = if has_own_table { (&separate, &shared) } else { (&shared, &separate) };
     Err(Question::new(format!("{id} is an id in both {heading:?} and {:?}", columns.header.name(component)))
-        .answer(value_option(IDS, "separate"), "if products and components are numbered separately")
+        .answer(&separate, "if products and components are numbered separately")
         .answer(&shared, "if such a product is a component of another one")
-        .or_assuming([shared]))
+        .assuming(likely)
+        .or_assuming([other.clone()]))
 }

@@ -109,6 +109,7 @@ fn is_price_basis(header: &Header, rows: &[&Row], column: usize) -> bool {
     let heading = header.name(column);
     DOUBTFUL_PRICES.contains(&key(&heading))
         && !heading.contains('/')
+        && (key(&heading) != "costunit" || header.names.iter().filter(|name| is_money(name)).count() > 1)
         && Values { rows, column }.all(|cell| cell.text.trim_end_matches('0') == "1")
 }
 

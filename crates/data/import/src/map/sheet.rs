@@ -1,5 +1,7 @@
 //! A worksheet or text file, and the tables in it.
 
+use std::collections::BTreeSet;
+
 use crate::base::{LineRemarks, argument};
 use crate::map::header::Header;
 use crate::map::headings::Kind;
@@ -46,6 +48,21 @@ impl Sheet<'_> {
 impl Block {
     pub fn new(header: Header, rows: Vec<Row>) -> Self {
         Self { header, rows, remarks: LineRemarks::default(), is_side_by_side: false }
+    }
+
+    /// Gives a merged cell to the first of its rows that is not skipped.
+    pub fn unmerge_below(&mut self, skipped: &Numbers) {
+        let mut unclaimed = BTreeSet::new();
+        for row in &mut self.rows {
+            let is_skipped = skipped.contains(row.line);
+            for (column, cell) in row.cells.iter_mut().enumerate() {
+                if !is_skipped {
+                    cell.is_merged &= !unclaimed.remove(&column);
+                } else if !cell.is_merged {
+                    unclaimed.insert(column);
+                }
+            }
+        }
     }
 
     /// Replaces the texts to which the user gave a number, a date or nothing, as in `--value 2-3=3`.

@@ -59,7 +59,7 @@ impl PartsTable<'_> {
     /// Asks if a flat list consists of sections, each below a row whose line total is that of the section.
     fn leading_subtotals(&self) -> Option<Question> {
         /// Fewer different amounts can add up by chance.
-        const AMOUNTS_MIN: usize = 4;
+        const AMOUNTS_MIN: usize = 6;
         let Reader { columns, sheet, .. } = self.reader;
         if columns.has_any(PARENTS) || self.entries.iter().any(|it| it.parent.is_some()) {
             return None;
@@ -123,7 +123,9 @@ impl PartsTable<'_> {
     /// Asks about stock without a value that would take the price of its part's other rows, and so exceed the file's value.
     fn missing_values(&self) -> Option<Question> {
         let Reader { columns, sheet, .. } = self.reader;
-        columns.column(Field::LineTotal).filter(|_| columns.kind == Kind::Stock && !columns.has(Field::Price))?;
+        columns
+            .column(Field::LineTotal)
+            .filter(|_| columns.kind == Kind::Stock && (!columns.has(Field::Price) || !self.totals.is_empty()))?;
         let stock = self.entries.iter().filter(|it| it.quantity != Some(Decimal::default()));
         let (priced, unpriced): (Vec<_>, Vec<_>) =
             stock.filter_map(|it| it.fact.as_ref()).partition(|it| it.price.is_some());
@@ -207,7 +209,13 @@ impl PartsTable<'_> {
         let total = self.reader.figure(entry.row, Field::LineTotal)?;
         let with_loss = 1.0 + entry.loss.map_or(0.0, |loss| f64::from(loss.attrition) / 1e6);
         let extended = self.reader.figure(entry.row, Field::TotalQuantity).map(Decimal::approximate);
-        let mut counts = [1.0, multiplier, with_loss].into_iter().map(|it| it * quantity.approximate()).chain(extended);
+        let minimum = fact.order_minimum.filter(|it| fact.counted.is_none() && !it.is_zero()).map(Decimal::approximate);
+        let ordered = minimum.map(|minimum| minimum.max(quantity.approximate()));
+        let mut counts = [1.0, multiplier, with_loss]
+            .into_iter()
+            .map(|it| it * quantity.approximate())
+            .chain(extended)
+            .chain(ordered);
         // The value of stock is posted, so a rounded price must not change it.
         let price_error =
             if fact.counted.is_some() && price.places() < SIGNIFICANT_PLACES { 0.0 } else { rounding_error(price) };

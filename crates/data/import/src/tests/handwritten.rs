@@ -216,3 +216,41 @@ fn any_heading_of_dates_is_offered_as_the_expiry() {
         &["'expiry=Håller till datum'"],
     );
 }
+
+#[test]
+fn an_assembly_in_another_spelling_is_a_question() {
+    let list = "Parent,Part,Qty\nBike,Wheel,2\nwheel,Spoke,10";
+    assert_settled(list, ("value", "(spelling)=merge"), "Bike = 2 Wheel; Wheel = 10 Spoke");
+}
+
+#[test]
+fn columns_and_gaps_that_change_the_result_are_questions() {
+    assert_contains(&stock_error("Part,Qty,Code Date\nA,4,2020-01-01", &[]), &["expiry=Code Date"]);
+    assert_contains(&error("Part,Qty,Assembled\nA,4,Yes\nB,1,No", &[]), &["placed=Assembled"]);
+    assert_contains(&stock_error("Part,Qty,Price,Total\nA,5,2,10\nA,4,,\nTotal,,,10", &[]), &["no value"]);
+}
+
+#[test]
+fn coincidences_do_not_stop_a_correct_list() {
+    let columns = [("columns", "assembly-number=Product ID,number=Component ID")];
+    assert_eq!(read_with("Product ID,Component ID,Qty\n100,200,2\n200,300,3", &columns).0, "100 = 2 200; 200 = 3 300");
+    assert_eq!(
+        super::read("Part,Qty,Price,Total\nA,1,20,20\nB,1,10,10\nC,1,6,6\nD,1,4,4"),
+        ["BOARD = 1 A + 1 B + 1 C + 1 D"]
+    );
+    assert_eq!(stock("Part,Qty,Cost Unit\nA,7,10\nB,10,1", &[]).as_deref(), Ok("7 A; 10 B"));
+}
+
+#[test]
+fn a_line_total_can_be_that_of_the_minimum_order() {
+    assert_eq!(super::read("Part,Qty,MOQ,Price,Total\nA,4,50,0.40,20.00"), ["BOARD = 4 A"]);
+}
+
+#[test]
+fn an_ignored_column_still_marks_the_lines_that_the_user_makes_optional() {
+    let options = super::options(&[b"Part,Qty,Remarks\nA,1,Optional\nB,2,"], &[], Some("P"));
+    let (catalogue, _) =
+        super::import(&super::with(options, &[("ignore-columns", "Remarks"), ("value", "(optional)=yes")]));
+    let boms = catalogue.expect("a catalogue").boms;
+    assert_eq!(Vec::from_iter(boms.values().flat_map(|it| &it.lines).map(|it| it.optional)), [true, false]);
+}

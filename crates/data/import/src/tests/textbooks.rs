@@ -17,7 +17,11 @@ fn the_only_column_that_differs_between_the_sides_holds_the_accounts() {
     let journal = "Date,Codes,Description,Debit,Credit\n2024-01-02,10,Cash,5,\n,40,Sales,,5\n\
         2024-01-03,60,Rent,2,\n,10,Cash,,2";
     assert_eq!(legs("", journal, &[]), SALE_AND_RENT);
-    for doubtful in [journal.replace("10,Cash,,2", "10,Rent,,2"), journal.replace(",,2", ",,3")] {
+    for doubtful in [
+        journal.replace("10,Cash,,2", "10,Rent,,2"),
+        journal.replace(",,2", ",,3"),
+        journal.replace(",40,", "2024-01-03,40,"),
+    ] {
         assert_contains(&legs("", doubtful, &[]), &["requires the columns"]);
     }
 }
@@ -32,7 +36,8 @@ fn explanations_can_share_the_column_of_the_accounts() {
 fn the_marks_of_the_sides_are_not_part_of_an_account() {
     let journal =
         "Date,Account,Debit,Credit\n2024-01-02,Cash ... Dr.,5,\n,To Sales,,5\n2024-01-03,Rent Dr,2,\n,to Cash,,2";
-    assert_eq!(legs("", journal, &[]), SALE_AND_RENT);
+    assert_contains(&legs("", journal, &[]), &["(side-marks)=remove"]);
+    assert_eq!(legs("", journal, &[("value", "(side-marks)=remove")]), SALE_AND_RENT);
     let journal = "Date,Account,Debit,Credit\n2024-01-02,Dr Lee,5,\n,To Do,,5\n2024-01-03,Cash,2,\n,Dr Lee,,2";
     assert_eq!(legs("", journal, &[]), "Dr Lee > To Do 500 USD, Cash > Dr Lee 200 USD");
 }
@@ -40,7 +45,7 @@ fn the_marks_of_the_sides_are_not_part_of_an_account() {
 #[test]
 fn the_only_column_of_dates_needs_no_heading() {
     assert_eq!(legs("", ",Account,Debits,Credits\n2024-01-02,a,5,-\n,b,-,5", &[]), "a > b 500 USD");
-    let journal = "When,Until,Account,Amount\n2024-01-02,2024-02-02,a,5\n,,b,-5";
+    let journal = "Exported at,Account,Amount\n2024-02-02,a,5\n,b,-5";
     assert_contains(&legs("", journal, &[]), &["requires the columns"]);
 }
 
@@ -60,6 +65,7 @@ fn days_take_the_given_month() {
     assert_eq!(legs("", journal, &month), SALE_AND_RENT);
     assert_contains(&legs("", journal.replace("\n2,", "\n30,"), &month), &["not a valid date"]);
     assert_contains(&legs("", journal.replace("\n1,", "\n3,"), &month), &["run backwards"]);
+    assert_contains(&legs("", journal.replace("\n1,", "\n2023-03-01,"), &month), &["not a valid date"]);
 }
 
 #[test]
@@ -95,4 +101,31 @@ fn a_row_that_is_joined_to_the_header_is_a_question() {
 fn an_empty_memo_column_does_not_hide_the_descriptions() {
     let books = read_with("", "Date,Account,Amount,Label,Notes\n2024-01-02,a,5,Hat,\n,b,-5,,", options());
     assert_eq!(books.expect("books").transactions, ["2024-01-02 [] [Hat] a > b 500 USD"]);
+}
+
+#[test]
+fn the_sides_can_head_both_accounts_and_amounts() {
+    assert_eq!(
+        legs("", "Date,Debit,Credit,Debit($),Credit($)\n2024-01-02,cash,,5,\n,,stock,,5", &[]),
+        "cash > stock 500 USD"
+    );
+}
+
+#[test]
+fn the_sage_journal_names_its_accounts() {
+    let journal = ",,Account Number,Account Description,Debits,Credits\n2024-01-02,211,,,,\n,,10,Cash,5,-\n,,40,Sales,-,5\n\
+        2024-01-03,DD5,,,,\n,,60,Rent,2,-\n,,10,Cash,-,2";
+    assert_eq!(legs("", journal, &[]), SALE_AND_RENT);
+}
+
+#[test]
+fn a_status_that_can_mean_cancelled_or_paid_is_a_question() {
+    let journal = "Date,Status,Account,Amount\n2024-01-02,Cancelado,a,5\n,,b,-5";
+    assert_contains(&legs("", journal, &[]), &["Cancelado=include"]);
+}
+
+#[test]
+fn a_bank_statement_that_nets_to_zero_is_no_journal() {
+    let day = "\n2024-01-02,Card sales,,100\n2024-01-02,Sweep,100,";
+    assert_contains(&legs("", format!("Date,Description,Debit,Credit{day}{day}"), &[]), &["requires the columns"]);
 }

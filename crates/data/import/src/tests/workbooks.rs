@@ -147,3 +147,10 @@ fn dates_that_a_spreadsheet_may_have_swapped_are_a_question() {
     assert_eq!(legs("", &book, &[("value", "(dates)=swap")]), "a > b 500 USD, c > d 200 USD");
     assert_eq!(legs("", &book, &[("value", "(dates)=keep")]), "c > d 200 USD, a > b 500 USD");
 }
+
+#[test]
+fn a_merged_quantity_belongs_to_the_only_row_that_is_not_skipped() {
+    let book = xlsx(&[("B", "Part,Qty\nA,=2\nB,\nC,\n&B2:B4")]);
+    assert_eq!(read_with(&book, &[("skip-rows", "2-3")]).0, "BOARD = 2 C");
+    assert!(error(&book, &[("skip-rows", "2")]).contains("line 4, Qty: is merged"));
+}

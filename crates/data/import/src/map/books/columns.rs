@@ -93,6 +93,7 @@ impl Columns {
         best.fields.retain(|&(field, column)| {
             field != Field::Currency || is_currency_mapped || !Values { rows: &rows, column }.are_dates()
         });
+        best.settle_repeated_sides(&rows);
         best.settle_paired_accounts();
         best.settle_shape(mapping);
         if layout.name == JOURNAL.name && header.line > 0 && may_be_header(header) {
@@ -301,6 +302,14 @@ impl Columns {
         self.fields.retain(|old| inferred.iter().all(|it| it.1 != old.1));
         self.fields.extend(&inferred);
         self.inferred = inferred;
+        // Sage 50 has no heading for its dates. Other files keep the accounts under which they may have been imported.
+        let names = header.cells.iter().position(|cell| plain(&cell.text) == "accountdescription");
+        if let Some(names) =
+            names.filter(|it| !self.inferred.is_empty() && !decided.contains(it) && !is_mapped(Field::Account))
+            && self.of(Field::Account).eq(self.of(Field::Code))
+        {
+            self.fields.iter_mut().filter(|it| it.0 == Field::Account).for_each(|it| it.1 = names);
+        }
     }
 
     /// Recognizes the layout `Account, Debit, Account, Credit`.
@@ -308,6 +317,18 @@ impl Columns {
         let [debited, credited] = self.of(Field::Account).collect::<Vec<_>>()[..] else { return };
         if self.of(Field::Debit).eq([debited + 1]) && self.of(Field::Credit).eq([credited + 1]) {
             self.assign_sides(debited, credited);
+        }
+    }
+
+    /// Recognizes the layout `Debit, Credit, Debit ($), Credit ($)`, in which the first pair holds accounts.
+    fn settle_repeated_sides(&mut self, rows: &[&Row]) {
+        for (side, account) in [(Field::Debit, Field::DebitAccount), (Field::Credit, Field::CreditAccount)] {
+            let [names, amounts] = self.of(side).collect::<Vec<_>>()[..] else { continue };
+            let holds_amounts = |column| is_possible(side, Values { rows, column });
+            if !holds_amounts(names) && holds_amounts(amounts) && !self.has(Field::Account) {
+                self.fields.retain(|it| it.0 != side && it.0 != account);
+                self.fields.extend([(account, names), (side, amounts)]);
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 //! Finds a journal's date and account by their values, if no heading names them and only one column can hold them.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use crate::map::books::headings::{AMOUNT_FIELDS, Field};
 use crate::map::evidence::{Values, amount, is_number};
@@ -34,12 +34,12 @@ impl<'a> PartialJournal<'a> {
         (0..self.header.cells.len()).filter(|column| !self.decided.contains(column)).filter(is_free)
     }
 
-    /// Returns the only column of dates.
+    /// Returns the only column of dates, if it has no heading. An unknown heading may name another date, such as a due date.
     pub fn date(&self) -> Option<usize> {
         let rows = self.rows;
         let dates: Vec<usize> = self.free(&[]).filter(|&column| Values { rows, column }.are_dates()).collect();
         let [column] = dates[..] else { return None };
-        Some(column)
+        self.header.cell(column).is_blank().then_some(column)
     }
 
     /// Returns a row's only amount, which is positive for a debit.
@@ -50,12 +50,11 @@ impl<'a> PartialJournal<'a> {
         Some((row, if field == Field::Credit { -value } else { value }))
     }
 
-    /// Returns the column of accounts, and that of their codes if there is one. The postings must balance, which those
+    /// Returns the column of accounts, and that of their codes if there is one. Each date must balance, which those
     /// of a bank statement or of a single account do not.
     pub fn accounts(&self) -> Vec<(Field, usize)> {
-        const HALF_CENT: f64 = 0.005;
         let postings: Vec<_> = self.rows.iter().filter_map(|row| self.posting(row)).collect();
-        if postings.is_empty() || postings.iter().map(|it| it.1).sum::<f64>().abs() > HALF_CENT {
+        if postings.is_empty() || !self.balance_by_date(&postings) {
             return Vec::new();
         }
         let rows: Vec<&Row> = postings.iter().map(|it| it.0).collect();
@@ -63,12 +62,22 @@ impl<'a> PartialJournal<'a> {
         let candidates: Vec<_> =
             free.filter(|it| self.differs_between_sides(&postings, it.column) && !are_sides(*it)).collect();
         let are_accounts = |it: Values<'_>| {
-            let names: HashSet<&str> = rows.iter().map(|row| self.name(row, it.column)).collect();
-            !names.contains("") && names.len() < rows.len()
+            let [debited, credited]: [HashSet<&str>; 2] = [1.0, -1.0].map(|sign| {
+                postings
+                    .iter()
+                    .filter(|posting| posting.1 * sign > 0.0)
+                    .map(|(row, _)| self.name(row, it.column))
+                    .collect()
+            });
+            !debited.contains("") && !credited.contains("") && !debited.is_disjoint(&credited)
         };
         let is_title = |it: &&Values<'_>| ACCOUNT_TITLES.contains(&folded(&self.header.cell(it.column).text));
         if let Some(title) = candidates.iter().find(is_title) {
             return vec![(Field::Account, title.column)];
+        }
+        // A statement with a daily sweep balances too.
+        if self.fields.iter().any(|it| it.0 == Field::Balance) {
+            return Vec::new();
         }
         let (codes, names): (Vec<Values<'_>>, Vec<Values<'_>>) = candidates.iter().partition(|it| it.most(is_number));
         match (&names[..], &codes[..]) {
@@ -78,6 +87,20 @@ impl<'a> PartialJournal<'a> {
             }
             _ => Vec::new(),
         }
+    }
+
+    fn balance_by_date(&self, postings: &[(&'a Row, f64)]) -> bool {
+        const HALF_CENT: f64 = 0.005;
+        let column = self.fields.iter().find(|it| it.0 == Field::Date).map_or(usize::MAX, |it| it.1);
+        let mut sums: HashMap<&str, f64> = HashMap::new();
+        let mut date = "";
+        for (row, amount) in postings {
+            if row.cell(column).has_digit() {
+                date = &row.cell(column).text;
+            }
+            *sums.entry(date).or_default() += amount;
+        }
+        sums.values().all(|sum| sum.abs() < HALF_CENT)
     }
 
     /// Returns the text in a column, which can be indented into a next column without a heading.

@@ -17,12 +17,14 @@ use crate::read::{Cell, Row};
 
 /// The texts that R, pandas and databases write for a missing value.
 const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
+/// The name in `--value` for the words that mark an account as debited or credited.
+const SIDE_MARKS: &str = "(side-marks)";
 
 pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
     split_sides(sheet)?;
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
-    strip_side_marks(sheet);
+    strip_side_marks(sheet, options)?;
     if options.transactions.iter().flat_map(|file| &file.columns).all(|it| it.0 != "memo" || !it.1.is_empty()) {
         attach_explanations(sheet);
     }
@@ -191,27 +193,34 @@ fn attach_explanations(sheet: &mut Sheet) {
     sheet.description = Some(column);
 }
 
-/// Removes the marks of the sides in `Cash Dr.` and `To Sales`, if most accounts of a side have them, and none of the
-/// other side does.
-fn strip_side_marks(sheet: &mut Sheet) {
-    let Some(account) = sheet.columns.of(Field::Account).next() else { return };
-    let Some((debit, credit)) = sheet.columns.of(Field::Debit).zip(sheet.columns.of(Field::Credit)).next() else {
-        return;
-    };
+/// Removes the marks of the sides in `Cash Dr.` and `To Sales` on request. Without a chart of accounts, asks if most
+/// accounts of a side have them, and none of the other side does.
+fn strip_side_marks(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
+    let columns = [Field::Account, Field::Debit, Field::Credit].map(|field| sheet.columns.of(field).next());
+    let [Some(account), Some(debit), Some(credit)] = columns else { return Ok(()) };
     for (side, other, marks) in [(debit, credit, &DEBIT_MARKS), (credit, debit, &CREDIT_MARKS)] {
         let name = |row: &Row| without_mark(&row.cell(account).text, marks).map(Cell::text);
-        let postings = || sheet.rows.iter().filter(|row| is_nonzero(row.cell(side)) && !is_nonzero(row.cell(other)));
-        let is_usual = postings().filter_map(name).count() * 2 > postings().count();
-        let names: HashSet<String> = postings().filter_map(name).map(|cell| cell.text).collect();
-        if is_usual
-            && names.len() > 1
-            && !sheet.rows.iter().any(|row| is_nonzero(row.cell(other)) && name(row).is_some())
-        {
-            for row in sheet.rows.iter_mut().filter(|row| is_nonzero(row.cell(side))) {
-                name(row).into_iter().for_each(|cell| row.set(account, cell));
+        let postings = |column| sheet.rows.iter().filter(move |row| is_nonzero(row.cell(column)));
+        let marked: Vec<&Row> = postings(side).filter(|row| name(row).is_some()).collect();
+        let is_usual = marked.len() * 2 > postings(side).count() && postings(other).all(|row| name(row).is_none());
+        match options.reading.meaning(SIDE_MARKS) {
+            Some("remove") => {
+                for row in sheet.rows.iter_mut().filter(|row| is_nonzero(row.cell(side))) {
+                    name(row).into_iter().for_each(|cell| row.set(account, cell));
+                }
             }
+            Some("keep") => {}
+            _ if is_usual && options.accounts.is_none() => {
+                let question =
+                    Question::new(format!("{:?} may include a mark of its side", marked[0].cell(account).text))
+                        .answer(value_option(SIDE_MARKS, "remove"), "if words such as Dr and To only mark the sides")
+                        .answer(value_option(SIDE_MARKS, "keep"), "if they belong to the names");
+                return Err(sheet.invalid(marked[0], Field::Account, question));
+            }
+            _ => {}
         }
     }
+    Ok(())
 }
 
 /// Returns a name without its first or last word, if that word is a mark. A single letter only precedes the name.

@@ -4,10 +4,11 @@ use crate::base::{ImportError, Question};
 use crate::map::books::headings::Field;
 use crate::map::books::roles::title_or_total;
 use crate::map::books::sheet::Sheet;
+use crate::map::evidence::Values;
 use crate::map::settings::ReadSettings;
 use crate::map::values::value_option;
-use crate::notation::readings;
 use crate::notation::vocabulary::{DAY_AND_MONTH_HEADINGS, folded};
+use crate::notation::{in_english, readings};
 use crate::read::Row;
 
 /// A way to write a date without its period.
@@ -52,7 +53,25 @@ pub fn complete(sheet: &mut Sheet, settings: &ReadSettings) -> Result<(), Import
         DAY_AND_MONTH.complete(sheet, settings)?;
     }
     MONTH_NAME.complete(sheet, settings)?;
-    DAY.complete(sheet, settings)
+    if names_months(sheet) { Ok(()) } else { DAY.complete(sheet, settings) }
+}
+
+/// Returns whether some rows give their own month, in a whole date or in another column.
+fn names_months(sheet: &Sheet) -> bool {
+    let rows: Vec<&Row> = sheet.rows.iter().collect();
+    let has_months = |column: usize| {
+        let has_heading = in_english(&sheet.header.cell(column).text).eq_ignore_ascii_case("month");
+        let texts = Values { rows: &rows, column }.distinct_texts().into_iter();
+        texts
+            .filter(|text| {
+                has_heading
+                    || text.starts_with(char::is_alphabetic) && !readings(&format!("1 {text} 2024"), None).is_empty()
+            })
+            .count()
+            > 1
+    };
+    rows.iter().any(|row| !readings(&sheet.cell(row, Field::Date).text, None).is_empty())
+        || (0..sheet.header.cells.len()).any(has_months)
 }
 
 impl Form {

@@ -201,6 +201,14 @@ fn describes_accounts(sheet: &Sheet, values: Values<'_>) -> bool {
             && sheet.columns.of(Field::Id).any(|column| !Values { column, ..values }.determine(values.column))
 }
 
+/// Returns whether a column has varied references, only in the dated rows above the postings. Some have letters.
+fn are_document_numbers(sheet: &Sheet, values: Values<'_>) -> bool {
+    let mut rows = values.rows.iter().filter(|row| !row.cell(values.column).is_blank());
+    rows.all(|row| sheet.amounts(row).next().is_none() && sheet.cell(row, Field::Account).is_blank())
+        && values.distinct() * 2 > values.cells().count()
+        && values.cells().any(|cell| cell.text.starts_with(char::is_alphabetic))
+}
+
 /// Returns whether each account has its own value in a column.
 fn are_account_codes(sheet: &Sheet, values: Values<'_>) -> bool {
     let mut accounts = sheet.columns.of(Field::Account).map(|column| Values { column, ..values });
@@ -364,6 +372,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Dates if is_other_date(sheet, name, values) => return None,
             Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if is_code_heading(name) && are_account_codes(sheet, values) => return None,
+            Shape::Numbers if name.is_empty() && are_document_numbers(sheet, values) => return None,
             Shape::Numbers if repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],

@@ -207,7 +207,7 @@ impl Sheet {
         let (mut columns, others): (Vec<_>, Vec<_>) = unread.partition(|it| {
             [heading(*it), &in_english(heading(*it))].iter().any(|name| DESCRIPTIONS.contains(&folded(name)))
         });
-        if columns.is_empty() {
+        if columns.is_empty() && !self.columns.has(Field::Memo) {
             columns.extend(others.into_iter().filter(is_free_text));
         }
         columns.pop().filter(|_| columns.is_empty())
