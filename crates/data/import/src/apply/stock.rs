@@ -95,11 +95,10 @@ impl Counter<'_> {
     }
 
     /// Asks if items with stock at the default location are counted at another one for the first time. An earlier list
-    /// may have put the same stock at the default location, if that location has no name or the other one is new.
+    /// may have put the same stock at the default location, before an import created the other one.
     fn check_default_location(&self, items: &[&Item<'_>], levels: &Levels) -> Result<(), ImportError> {
         let default_id = self.site.default_id;
-        let is_unnamed =
-            self.site.locations.label(default_id) == default_id.to_string() && default_id >= DERIVED.into();
+        let is_derived = |id: u64| id / u64::from(DERIVED) == 1;
         let mut names = Vec::new();
         let mut may_double = false;
         for item in items {
@@ -107,7 +106,7 @@ impl Counter<'_> {
             let locations = || item.part.stock.iter().map(|it| self.site.location_of(&it.location));
             if holds(default_id) && locations().all(|id| id != default_id) {
                 names.push(&item.part.name);
-                may_double |= locations().any(|id| !self.site.has(id) || is_unnamed && !holds(id));
+                may_double |= locations().any(|id| !self.site.has(id) || is_derived(id) && !holds(id));
             }
         }
         if !may_double || matches!(self.default_stock, Some("keep" | "zero")) {

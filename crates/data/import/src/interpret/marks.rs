@@ -25,6 +25,7 @@ pub fn may_be_unplaced(columns: &Columns, row: &Row, column: usize) -> bool {
     let is_abbreviated =
         text.replace(['.', '/'], "") == "NC" || text.starts_with(char::is_numeric) && text.ends_with("/NC");
     mentions(text, &NOT_PLACED_IN_TEXT)
+        || columns.remarks.contains(&column) && UNUSED.contains(&words(text).take(2).collect::<String>())
         || is_in(Field::Value)
             && (is_abbreviated || words::is_placeholder(text) && text.contains(char::is_alphabetic) && requires_value())
         || [Field::Name, Field::Value, Field::Description].into_iter().any(is_in)

@@ -20,7 +20,8 @@ use crate::map::shape::{
 };
 use crate::map::titles::Title;
 use crate::map::values::{
-    Binary, LINE_STATUS, STOCK_STATUS, blocked_locations, date_advice, of_scale, unit_questions, value_option,
+    Binary, LINE_STATUS, STOCK_STATUS, blocked_locations, date_advice, of_batch_total, of_scale, unit_questions,
+    value_option,
 };
 use crate::notation::vocabulary::{
     BILL_IDS, BLOCKED, COSTS, DOUBTFUL, DOUBTFUL_STOCK, EXCLUDED, FLOW_QUALIFIERS, HARMLESS, HARMLESS_IN_BILLS,
@@ -76,6 +77,12 @@ pub fn of_columns(
     }
     let figures = [Field::Quantity, Field::Price, Field::LineTotal];
     questions.extend(figures.iter().filter_map(|it| of_scale(&columns.name(*it), settings)));
+    let batch = columns.column(Field::LineTotal).and_then(|column| columns.header.headings.get(column)?.per);
+    questions.extend(
+        batch
+            .filter(|_| columns.is_chosen(Field::LineTotal))
+            .and_then(|it| of_batch_total(&columns.name(Field::LineTotal), it, settings)),
+    );
     let value = columns
         .column(Field::LineTotal)
         .filter(|it| columns.kind == Kind::Stock && table.is_unpriced() && table.may_value_stock(*it));

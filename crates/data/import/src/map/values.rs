@@ -181,3 +181,12 @@ pub fn of_scale(heading: &str, settings: &ReadSettings) -> Option<Question> {
         .answer(value_option(heading, "1"), "if they are written in full");
     (is_scaled && settings.factor(heading).is_none()).then_some(question)
 }
+
+/// Asks about line totals under a heading such as `Price 10 pcs`.
+pub fn of_batch_total(heading: &str, count: u64, settings: &ReadSettings) -> Option<Question> {
+    let factor = format!("{:.8}", 1.0 / count as f64);
+    let question = Question::new(format!("the line totals in column {heading:?} may be for {count} products"))
+        .answer(value_option(heading, factor.trim_end_matches('0')), "if they are, and the quantities are for one")
+        .answer(value_option(heading, "1"), "if each is the price of the quantity in its row");
+    settings.factor(heading).is_none().then_some(question)
+}

@@ -254,3 +254,14 @@ fn an_ignored_column_still_marks_the_lines_that_the_user_makes_optional() {
     let boms = catalogue.expect("a catalogue").boms;
     assert_eq!(Vec::from_iter(boms.values().flat_map(|it| &it.lines).map(|it| it.optional)), [true, false]);
 }
+
+#[test]
+fn a_line_total_for_several_products_requires_a_factor() {
+    let list = "Part,Qty,Price 10 PCS\nA,2,1.28";
+    assert_contains(&error(list, &[("columns", "line-total=Price 10 PCS")]), &["'Price 10 PCS=0.1'"]);
+}
+
+#[test]
+fn a_note_that_a_part_is_not_used_is_a_question() {
+    assert_settled("Part,Qty,Notes\nA,2,Not painted\nB,1,Not used for this station", ("skip-rows", "3"), "BOARD = 2 A");
+}

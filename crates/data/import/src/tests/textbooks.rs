@@ -129,3 +129,16 @@ fn a_bank_statement_that_nets_to_zero_is_no_journal() {
     let day = "\n2024-01-02,Card sales,,100\n2024-01-02,Sweep,100,";
     assert_contains(&legs("", format!("Date,Description,Debit,Credit{day}{day}"), &[]), &["requires the columns"]);
 }
+
+#[test]
+fn the_rows_of_a_compound_entry_can_name_one_side_each() {
+    let journal =
+        "Id,Date,Credit account,Debit account,Amount\n1,2024-01-02,b,,2\n1,,c,,3\n1,,,a,5\n2,2024-01-03,b,c,1";
+    assert_eq!(legs("", journal, &[]), "a > b 200 USD, a > c 300 USD, c > b 100 USD");
+}
+
+#[test]
+fn a_format_and_a_statement_date_need_no_answer() {
+    let journal = "Date (MM/DD/YYYY),Account,Amount,Statement date\n01/31/2024,a,5,02/15/2024\n,b,-5,";
+    assert_eq!(legs("", journal, &[]), "a > b 500 USD");
+}

@@ -21,6 +21,7 @@ const NULLS: [&str; 3] = ["NA", "NaN", "NULL"];
 const SIDE_MARKS: &str = "(side-marks)";
 
 pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), ImportError> {
+    split_amounts(sheet);
     split_sides(sheet)?;
     sheet.sections = sections(sheet);
     clear_nulls(sheet);
@@ -74,6 +75,28 @@ fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Impo
         .answer(merge, "if each pair is one account; put the spelling that the ledger has or should get last")
         .answer(value_option(SPELLING, "separate"), "if they are different accounts, or were imported as such");
     Err(ImportError::in_file(&sheet.path, question))
+}
+
+/// Gives each side its own amount, if some movements name only their debit account and others only their credit account.
+fn split_amounts(sheet: &mut Sheet) {
+    let columns =
+        [Field::DebitAccount, Field::CreditAccount, Field::Amount].map(|field| sheet.columns.of(field).next());
+    let [Some(debited), Some(credited), Some(amount)] = columns else { return };
+    let has_only =
+        |row: &Row, own, other| !row.cell(own).is_blank() && row.cell(other).is_blank() && is_nonzero(row.cell(amount));
+    let has_postings = |own, other| sheet.rows.iter().any(|row| has_only(row, own, other));
+    if sheet.columns.has(Field::Side) || !has_postings(debited, credited) || !has_postings(credited, debited) {
+        return;
+    }
+    let credit = sheet.add_column(sheet.header.cell(amount).clone());
+    for row in sheet.rows.iter_mut().filter(|row| !has_only(row, debited, credited)) {
+        row.set(credit, row.cell(amount).clone());
+        if has_only(row, credited, debited) {
+            row.set(amount, Cell::default());
+        }
+    }
+    sheet.columns.fields.retain(|it| it.0 != Field::Amount);
+    sheet.columns.fields.extend([(Field::Debit, amount), (Field::Credit, credit)]);
 }
 
 /// Converts a journal with an account and an amount for each side into one row per posting.
@@ -179,7 +202,7 @@ fn attach_explanations(sheet: &mut Sheet) {
     if has_memos || explained.len() * 2 <= dated || !is_last_explained {
         return;
     }
-    let column = sheet.rows.iter().map(|row| row.cells.len()).fold(sheet.header.cells.len(), usize::max);
+    let column = sheet.add_column(Cell::text("Notes"));
     for index in explained {
         let row = &sheet.rows[index + 1];
         let text = [sheet.cell(row, Field::Memo)]
@@ -189,7 +212,6 @@ fn attach_explanations(sheet: &mut Sheet) {
             .cloned();
         sheet.rows[index].set(column, text.unwrap_or_default());
     }
-    sheet.header.set(column, Cell::text("Notes"));
     sheet.description = Some(column);
 }
 

@@ -240,6 +240,13 @@ impl Sheet {
         }
     }
 
+    /// Adds an empty column, and returns its index.
+    pub fn add_column(&mut self, heading: Cell) -> usize {
+        let column = self.rows.iter().map(|row| row.cells.len()).fold(self.header.cells.len(), usize::max);
+        self.header.set(column, heading);
+        column
+    }
+
     /// Returns a row's cells that have an amount.
     pub fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
         AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
