@@ -4,8 +4,11 @@
 //! for every RPC, in every crate that uses it. Here only [`Payload`] differs between RPCs, and it is compiled once, in
 //! this crate. Everything else handles bytes.
 
+mod batch;
 mod client;
 mod server;
+
+use std::any::Any;
 
 use bytes::Bytes;
 use prost::Message;
@@ -100,8 +103,11 @@ impl<R: ApiRequest> Payload for Incoming<R> {
     }
 }
 
-pub(crate) fn decode<M: Message + Default>(bytes: Bytes) -> Result<M, Status> {
-    M::decode(bytes).map_err(malformed)
+pub(crate) fn decode<M: Message + Default + Any>(bytes: Bytes) -> Result<M, Status> {
+    let mut message = M::default();
+    batch::reserve(&mut message, &bytes);
+    message.merge(bytes).map_err(malformed)?;
+    Ok(message)
 }
 
 fn malformed(error: prost::DecodeError) -> Status {
