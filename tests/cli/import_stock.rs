@@ -177,6 +177,14 @@ async fn new_locations_do_not_double_the_stock_of_an_earlier_list() {
     firm.stops("--stock", "Part,Qty,Location\nWAX,1,East\nTAR,3,East\n", "elsewhere: TAR, WAX");
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn lead_times_for_a_new_plant_mention_its_calendar() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    firm.write("list.csv", "Part,Qty,Lead time\nOIL,5,2 weeks\n");
+    let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
+    firm.ctl(report.split('`').find(|it| it.starts_with("production plant calendar")).expect(&report));
+}
+
 const SUPPLIERS: &str = "Part number,Name,Supplier,Supplier part number,Lead time,MOQ,Order multiple,Price\n\
     R-1,Resistor,North,N-17,5,5000,5000,21.00/5000\nR-1,Resistor,North,N-17,5,50000,5000,0.0031\n\
     R-1,Resistor,South,\"S,9\",10,100,,0.02\n";

@@ -12,7 +12,7 @@ use crate::apply::identity::free_number;
 use crate::apply::known::LedgerState;
 use crate::apply::work::Step;
 use crate::base::{ImportError, list};
-use crate::interpret::{AccountRef, Catalogue};
+use crate::interpret::{AccountRef, Catalogue, Part};
 use crate::map::{Options, UnknownLocations};
 use crate::notation::alike;
 
@@ -45,6 +45,13 @@ impl Site {
             Some(plant) => definition(plant),
             None => new_plant(client, &options.plant, known, accounts).await?,
         };
+        if existing.is_none() && catalogue.parts.values().any(Part::has_lead_time) {
+            notes.push(format!(
+                "the new plant works seven days a week, so a lead time of 5 working days is less than a week. \
+                 For a five-day week, run `production plant calendar {} --weekdays mon,tue,wed,thu,fri`",
+                plant.name
+            ));
+        }
         let default_id = match options.location {
             None => plant.location_ids.first().copied().unwrap_or_default(),
             Some(location) if plant.location_ids.contains(&location) => location,

@@ -140,6 +140,10 @@ impl Part {
         self.number.strip_prefix(&self.own_number).is_some_and(|addition| addition.starts_with(' '))
     }
 
+    pub fn has_lead_time(&self) -> bool {
+        self.lead_days.is_some() || self.offers.iter().any(|offer| offer.lead_days.is_some())
+    }
+
     /// Returns whether a row gives a lot number, an expiry date or a quarantine.
     pub fn has_lots(&self) -> bool {
         self.stock.iter().any(|it| !it.lot.is_empty() || it.expiry.is_some() || it.is_quarantined)
