@@ -325,7 +325,7 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
 
     let journal = "Id,Date,Debit,Credit,Amount,Status\n1,2024-03-01,assets:bank,income:sales,5,Posted\n";
     let chart = books.file("accounts.csv", "Name,Balance\nassets:bank,9\nincome:sales,5\n");
-    books.assert_fails(journal, &["--accounts", &chart], 1, &["the balances of assets:bank (line 2)."]);
+    books.assert_fails(journal, &["--accounts", &chart], 1, &["the balances of assets:bank (line 2: 5 instead of 9)."]);
     assert_eq!(books.import(journal, &[]), [1, 0]);
     books.assert_fails(&journal.replace("Posted", "Voided"), &[], 1, &["no longer posted", "import:books:id:1"]);
 
@@ -339,7 +339,7 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
         journal,
         &["--accounts", &chart],
         1,
-        &["balances of assets:bank (line 2), income:sales (line 3)"],
+        &["balances of assets:bank (line 2: 5 instead of 70), income:sales (line 3: 5 instead of 0)"],
     );
 
     assert_eq!(books.import(format!("{journal}2,2024-03-01,assets:bank,income:sales,7,Posted\n"), &[]), [1, 1]);

@@ -176,7 +176,7 @@ pub fn check_chart(
         if !agrees && (stated != 0 || !results.is_empty()) {
             let result = format_finest(results.first().map_or(0, |it| it[0].abs()));
             differences.push(format!(
-                "{name} (line {}): {result} instead of {}",
+                "{name} (line {}: {result} instead of {})",
                 row.line,
                 format_finest(stated.abs())
             ));

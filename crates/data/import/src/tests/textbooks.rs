@@ -142,3 +142,12 @@ fn a_format_and_a_statement_date_need_no_answer() {
     let journal = "Date (MM/DD/YYYY),Account,Amount,Statement date\n01/31/2024,a,5,02/15/2024\n,b,-5,";
     assert_eq!(legs("", journal, &[]), "a > b 500 USD");
 }
+
+#[test]
+fn dates_that_a_spreadsheet_may_have_swapped_are_a_question() {
+    // The date cell holds 2025-05-12. Transactions are listed in date order.
+    let book = super::workbooks::sheet("Date,Account,Amount\n29/11/2025,a,5\n,b,-5\n@45789,c,2\n,d,-2");
+    assert_contains(&legs("", &book, &[]), &["2025-05-12", "(dates)=swap"]);
+    assert_eq!(legs("", &book, &[("value", "(dates)=swap")]), "a > b 500 USD, c > d 200 USD");
+    assert_eq!(legs("", &book, &[("value", "(dates)=keep")]), "c > d 200 USD, a > b 500 USD");
+}

@@ -139,16 +139,6 @@ fn ods_has_percentages_and_hidden_rows_but_cannot_be_uploaded() {
 }
 
 #[test]
-fn dates_that_a_spreadsheet_may_have_swapped_are_a_question() {
-    use super::journals::legs;
-    // The date cell holds 2025-05-12. Transactions are listed in date order.
-    let book = xlsx(&[("J", "Date,Account,Amount\n29/11/2025,a,5\n,b,-5\n@45789,c,2\n,d,-2")]);
-    super::books::assert_contains(&legs("", &book, &[]), &["2025-05-12", "(dates)=swap"]);
-    assert_eq!(legs("", &book, &[("value", "(dates)=swap")]), "a > b 500 USD, c > d 200 USD");
-    assert_eq!(legs("", &book, &[("value", "(dates)=keep")]), "c > d 200 USD, a > b 500 USD");
-}
-
-#[test]
 fn a_merged_quantity_belongs_to_the_only_row_that_is_not_skipped() {
     let book = xlsx(&[("B", "Part,Qty\nA,=2\nB,\nC,\n&B2:B4")]);
     assert_eq!(read_with(&book, &[("skip-rows", "2-3")]).0, "BOARD = 2 C");
