@@ -180,7 +180,7 @@ impl PreparedBooks {
     }
 }
 
-/// Adds the new accounts without a type to an error, unless an assumed answer gets past it with all rows. The check of
+/// Adds the new accounts without a type to an error, unless an assumed option resolves it with all rows. The check of
 /// the funds then names them.
 fn with_missing_types(error: ImportError, chart: &Chart, existing: &[Option<ExistingAccount>]) -> ImportError {
     let mut questions = error.questions();

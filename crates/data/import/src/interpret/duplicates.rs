@@ -328,7 +328,7 @@ impl Resolver<'_, '_> {
         lines
     }
 
-    /// Reports names that differ only in case or spacing. They stay separate, because `10m` is not `10M`.
+    /// Reports the parts that stay separate although they differ only in case or spacing, like `10m` and `10M`.
     fn report_spellings(&mut self) {
         let key = |index: usize| self.members[index].key();
         for alike in

@@ -40,7 +40,7 @@ pub fn is_optional(reader: &Reader<'_>, row: &Row) -> Result<bool, Question> {
     }
     let is_mark = |clause: &str| words(clause).next().is_some_and(|word| OPTIONAL_MARKS.contains(&word));
     let names = [Field::Name, Field::Value, Field::Description].into_iter().flat_map(|it| columns.cells(row, it));
-    // The user may have ignored the column to answer another question about it.
+    // The user may have ignored the column because of its other values.
     let is_confirmed = reader.sheet.settings.meaning(OPTIONAL) == Some("yes");
     let remarks =
         columns.remarks.iter().chain(columns.header.dismissed.iter().filter(|_| is_confirmed)).map(|it| row.cell(*it));

@@ -25,7 +25,7 @@ fn key(name: &str) -> String {
     key
 }
 
-/// The first spelling of each name, and the other spellings that require an answer.
+/// The first spelling of each name, and the other spellings that require a decision.
 #[derive(Default)]
 struct Spellings {
     first: HashMap<String, String>,
