@@ -399,3 +399,10 @@ fn books_keep_the_reading_of_their_first_import() {
     let untyped = "Date,Account,Amount\n2024-01-01,Rent Expense,5\n2024-01-01,Prepaid Rent,5\n2024-01-01,Loan,-10";
     books.assert_fails(untyped, &["--label", "types"], 1, &["Rent Expense=expense", "Prepaid Rent=asset"]);
 }
+
+#[test]
+fn a_value_that_matches_nothing_gets_a_note() {
+    let journal = "Date,Debit account,Credit account,Amount,Status\n2024-03-01,assets:till,equity:owner,5,Parked\n";
+    let (code, _, notes) = Books::start().run(journal, &["--value", "Parked=include;Psoted=exclude"]);
+    assert!(code == 0 && notes.contains("--value has no effect for \"psoted\":"), "{notes}");
+}

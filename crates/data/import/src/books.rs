@@ -148,6 +148,7 @@ impl PreparedBooks {
         if level >= SEPARATE_ISSUERS_SINCE {
             books.check_outflows(client, notes).await?;
         }
+        notes.extend(options.reading.unused_values());
         Ok(books)
     }
 

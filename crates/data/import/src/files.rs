@@ -331,7 +331,7 @@ impl<'a> FileReader<'a, '_> {
                 block.rows.iter().filter(|row| row.line > block.header.line && !sheet.skipped.contains(row.line));
             let typical = inference::typical_rows(&block.header, rows);
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
-            self.report.tables.push(describe(&title, &columns));
+            self.report.tables.push(describe(&title, &columns, &self.options.currency));
             movements::check(&columns, &typical, sheet)?;
             self.questions.extend(of_columns(&columns, &typical, self.options, count == 1)?);
             if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
@@ -366,7 +366,7 @@ impl<'a> FileReader<'a, '_> {
 }
 
 /// Returns a table's report, with the assumptions that concern all its rows.
-fn describe(title: &str, columns: &Columns) -> TableReport {
+fn describe(title: &str, columns: &Columns, currency: &str) -> TableReport {
     let kind = match columns.kind {
         Kind::Bill => "bill of materials",
         Kind::Stock => "stock list",
@@ -375,7 +375,9 @@ fn describe(title: &str, columns: &Columns) -> TableReport {
     };
     let program = columns.header.program.map(|program| format!(" from {}", program.name)).unwrap_or_default();
     let counts_designators = columns.has(Field::Designators) && !columns.has(Field::Quantity);
+    let of_prices = format!("prices are in {currency} (see --currency)");
     let assumptions = [
+        (columns.has_any(&[Field::Price, Field::LineTotal]), of_prices.as_str()),
         (counts_designators, "each quantity is the number of designators"),
         (columns.has(Field::Level), "each quantity is per unit of the assembly above it"),
         (columns.has(Field::LeadTime), "lead times are in working days; weeks and months follow the plant's calendar"),

@@ -67,7 +67,10 @@ impl PreparedImport {
         options.reading.days_off = locations::days_off(client, &options.plant).await?;
         let options = &options;
         let mut round = match Self::prepare(client, options, report).await {
-            Ok(import) => return Ok(import),
+            Ok(import) => {
+                report.notes.extend(options.reading.unused_values());
+                return Ok(import);
+            }
             Err(error) => Round::new(error, files::by_kind(options).map(|it| it.0.bytes.len()).sum()),
         };
         while let Some(assumed) = round.next_pass(options, Options::set) {

@@ -24,11 +24,10 @@ pub fn separate(
     remarks: &mut [LineRemarks],
     choice: Option<SimilarRows>,
 ) -> Result<(), Question> {
-    let may_rename = choice.is_some();
     if members.iter().all(|member| member.columns.kind != Kind::Bill) {
         return Ok(());
     }
-    let mut renamer = Renamer { taken: members.iter().map(Member::key).collect(), members, remarks, may_rename };
+    let mut renamer = Renamer { taken: members.iter().map(Member::key).collect(), members, remarks, choice };
     if choice != Some(SimilarRows::Merge) {
         renamer.separate_default_names()?;
     }
@@ -45,7 +44,7 @@ pub fn separate(
 struct Renamer<'a, 'r> {
     members: &'r mut [Member<'a>],
     remarks: &'r mut [LineRemarks],
-    may_rename: bool,
+    choice: Option<SimilarRows>,
     /// The identifiers that are in use.
     taken: BTreeSet<Key>,
 }
@@ -82,7 +81,7 @@ impl Renamer<'_, '_> {
         for index in (0..keys.len()).rev() {
             let above = std::iter::successors(self.members[index].parent, |above| self.members[*above].parent);
             let Some(assembly) = above.take(LEVELS_MAX).find(|above| keys[*above] == keys[index]) else { continue };
-            if !self.may_rename {
+            if self.choice.is_none() {
                 let reason = "is a component of the assembly with the same name";
                 return Err(self.conflict(index, assembly, reason, ""));
             }
@@ -118,17 +117,33 @@ impl Renamer<'_, '_> {
         variants.retain(|_, variants| variants.len() > 1);
         let has_variants = !variants.is_empty();
         for variants in variants.into_values() {
+            self.check_continued(&variants)?;
             let reason = "has different components or quantities than the assembly with the same name";
             self.number(variants.into_values().collect(), reason, "")?;
         }
         Ok(has_variants)
     }
 
+    /// Fails if the user chose to merge, and an assembly has entirely different components in another table.
+    fn check_continued(&self, variants: &BTreeMap<Contents<String>, Vec<usize>>) -> Result<(), Question> {
+        let (contents, first) = variants.iter().map(|it| (it.0, it.1[0])).min_by_key(|it| it.1).expect("a variant");
+        let continues = |(other, rows): &(&Contents<String>, &Vec<usize>)| {
+            self.members[rows[0]].table != self.members[first].table
+                && other.keys().all(|it| !contents.contains_key(it))
+        };
+        let Some((_, rows)) = variants.iter().find(continues).filter(|_| self.choice == Some(SimilarRows::Merge))
+        else {
+            return Ok(());
+        };
+        let reason = "may continue the assembly of another table";
+        Err(self.conflict(rows[0], first, reason, ", or else list all its components below one row"))
+    }
+
     /// Appends a number to the names of two or more parts that share a name, in file order. Each element of `parts`
     /// holds the rows of one part. Fails if the user has not allowed renaming.
     fn number(&mut self, mut parts: Vec<Vec<usize>>, reason: &str, alternative: &str) -> Result<(), Question> {
         parts.sort_unstable();
-        if !self.may_rename {
+        if self.choice.is_none() {
             return Err(self.conflict(parts[1][0], parts[0][0], reason, alternative));
         }
         for (first, rows) in (1_u64..).zip(parts) {

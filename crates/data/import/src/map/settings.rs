@@ -2,10 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use encoding_rs::Encoding;
 
-use crate::base::ImportError;
+use crate::base::{ImportError, list};
 use crate::map::mapping::ColumnMapping;
 use crate::notation::{DateOrder, Decimal, DecimalMark};
 use crate::read::encoding;
@@ -38,6 +40,14 @@ pub enum SimilarRows {
     Separate,
 }
 
+/// What the user said that a value means.
+#[derive(Debug, Clone)]
+struct Meaning {
+    text: String,
+    /// Whether the value was looked up, in these settings or in a copy.
+    is_used: Arc<AtomicBool>,
+}
+
 /// The settings for reading files. By default everything is inferred, and an ambiguity is an error.
 #[derive(Debug, Clone, Default)]
 pub struct ReadSettings {
@@ -59,7 +69,7 @@ pub struct ReadSettings {
     pub(crate) recorded: Option<String>,
     pub(crate) ignored_columns: Vec<String>,
     /// The meanings that the user gave to values, by the lower-case value.
-    values: BTreeMap<String, String>,
+    values: BTreeMap<String, Meaning>,
     pub(crate) filled_columns: Vec<String>,
     pub(crate) skipped_rows: Selection,
     pub(crate) kept_rows: Selection,
@@ -71,7 +81,17 @@ pub struct ReadSettings {
 impl ReadSettings {
     /// Returns what the user said that a value means.
     pub(crate) fn meaning(&self, text: &str) -> Option<&str> {
-        self.values.get(&text.to_lowercase()).map(String::as_str)
+        let meaning = self.values.get(&text.to_lowercase())?;
+        meaning.is_used.store(true, Ordering::Relaxed);
+        Some(&meaning.text)
+    }
+
+    /// Returns a note about the `--value` options that have matched nothing. A mapping file can have such options.
+    pub(crate) fn unused_values(&self) -> Option<String> {
+        let unused = self.values.iter().filter(|it| !it.1.is_used.load(Ordering::Relaxed));
+        let names = list(unused.map(|it| format!("{:?}", it.0)));
+        (!names.is_empty())
+            .then(|| format!("--value has no effect for {names}: it is misspelled, or the files do not require it"))
     }
 
     /// Returns whether `--sheet` selects all worksheets, or lists several.
@@ -102,7 +122,8 @@ impl ReadSettings {
             ("value", _) => {
                 for pair in value.split(';') {
                     let (text, meaning) = pair.rsplit_once('=').ok_or_else(|| expected("--value", "VALUE=MEANING"))?;
-                    self.values.insert(text.trim().to_lowercase(), meaning.trim().to_owned());
+                    let meaning = Meaning { text: meaning.trim().to_owned(), is_used: Arc::default() };
+                    self.values.insert(text.trim().to_lowercase(), meaning);
                 }
             }
             ("fill-down", _) => self.filled_columns.extend(headings()),

@@ -72,10 +72,10 @@ impl Block {
             for &(field, column) in &fields {
                 let cell = row.cell(column);
                 let own = (field == Field::Quantity).then(|| settings.meaning(&sheet.line_name(row.line))).flatten();
-                let own = own.map(|number| (number, table::Kind::Text));
-                let Some((new, kind)) = own.or_else(|| replacement(field, cell, settings)) else { continue };
+                let of_line = own.map(|number| (number.to_owned(), table::Kind::Text));
+                let Some((new, kind)) = of_line.or_else(|| replacement(field, cell, settings)) else { continue };
                 self.remarks.add(row.line, format!("{:?} is read as {new:?}, from --value", cell.text));
-                row.set(column, Cell { text: new.to_owned(), kind, ..cell.clone() });
+                row.set(column, Cell { text: new.clone(), kind, ..cell.clone() });
                 // The quantity had slipped into the next column.
                 let next = column + 1;
                 if own.is_some()
@@ -89,13 +89,15 @@ impl Block {
     }
 }
 
-fn replacement<'a>(field: Field, cell: &Cell, settings: &'a ReadSettings) -> Option<(&'a str, table::Kind)> {
+fn replacement(field: Field, cell: &Cell, settings: &ReadSettings) -> Option<(String, table::Kind)> {
     if !field.is_figure() {
-        return Some((settings.meaning(&cell.text).filter(|_| cell.is_converted())?, table::Kind::Text));
+        return Some((settings.meaning(&cell.text).filter(|_| cell.is_converted())?.to_owned(), table::Kind::Text));
     }
     let of_negative = || {
-        settings.meaning(NEGATIVE).filter(|_| matches!(field, Field::Quantity | Field::LineTotal) && cell.is_negative())
+        let is_negative = matches!(field, Field::Quantity | Field::LineTotal) && cell.is_negative();
+        let unit = &cell.text[cell.text.trim_end_matches(char::is_alphabetic).trim_end().len()..];
+        Some(format!("{}{unit}", is_negative.then(|| settings.meaning(NEGATIVE))??))
     };
-    let number = settings.meaning(&cell.text).or_else(of_negative).filter(|it| !it.starts_with(char::is_alphabetic))?;
-    Some((number, table::Kind::Number))
+    let number = settings.meaning(&cell.text).map(str::to_owned).or_else(of_negative)?;
+    (!number.starts_with(char::is_alphabetic)).then_some((number, table::Kind::Number))
 }

@@ -24,7 +24,19 @@ pub fn by_name(name: &str) -> Result<&'static Encoding, String> {
 /// or windows-1252. Fails if the text appears to use another code page.
 pub fn text<'a>(bytes: &'a [u8], named: Option<&'static Encoding>) -> Result<Cow<'a, str>, Question> {
     let (text, _, malformed) = detect(bytes, named)?.decode(bytes);
-    if malformed { Err(Question::new(NOT_TEXT)) } else { Ok(text) }
+    if malformed {
+        return Err(Question::new(NOT_TEXT));
+    }
+    if !text.contains('\u{1b}') {
+        return Ok(text);
+    }
+    // ISO-2022-KR only announces its second character set with this sequence, and is ASCII until a shift-out.
+    let text = text.replace("\u{1b}$)C", "");
+    if text.contains("\u{1b}$") || text.contains('\u{e}') {
+        let reason = "has the escape sequences of ISO 2022: specify --encoding iso-2022-jp, or save it as UTF-8";
+        return Err(Question::new(reason).assuming("--encoding iso-2022-jp"));
+    }
+    Ok(text.into())
 }
 
 /// Returns the encoding that [`text`] uses.
@@ -144,6 +156,14 @@ mod tests {
         {
             assert!(!is_only_western(&encoding.encode(other).0, encoding), "{other}");
         }
+    }
+
+    #[test]
+    fn escape_sequences_never_become_part_of_a_name() {
+        assert_eq!(text(b"\x1b$)CC1\x1b$)C,470n", None).as_deref(), Ok("C1,470n"));
+        let (japanese, _, _) = encoding_rs::ISO_2022_JP.encode("部品,2");
+        assert!(text(&japanese, None).expect_err("not UTF-8").text.contains("--encoding iso-2022-jp"));
+        assert_eq!(text(&japanese, Some(encoding_rs::ISO_2022_JP)).as_deref(), Ok("部品,2"));
     }
 
     #[test]

@@ -107,3 +107,10 @@ fn levels_below_a_product_column_are_not_dropped() {
 fn an_id_is_the_same_part_with_and_without_decimals() {
     assert_eq!(super::read("Parent,Part,Qty\n749.0,717,1\n717.0,324,2"), ["717 = 2 324", "749 = 1 717"]);
 }
+
+#[test]
+fn merging_does_not_split_an_assembly_that_continues_in_another_table() {
+    let file = "Level,Part,Qty\n1,Arm,1\n2,Bolt,4\n\nLevel,Name,Quantity\n1,Arm,1\n2,Motor,1";
+    let error = super::error(file, &[("table", "all"), ("similar-rows", "merge")]);
+    assert!(error.contains("line 6: Arm may continue the assembly of another table in line 2"), "{error}");
+}

@@ -232,7 +232,7 @@ fn a_wrongly_assigned_column_stops_the_import() {
     for (journal, columns, expected) in [
         ("Date,Account,Currency,Amount LCY\n2024-01-31,a,EUR,5\n,b,EUR,-5", "amount=Amount LCY", "may be converted"),
         ("Date,Set,Amount\n2024-01-30,T1,5\n,T1,-5\n2024-01-31,T2,3\n,T2,-3", "account=Set", "only one account"),
-        ("Date,Debit account,Credit account,Amount,Sub\n2024-01-31,a,b,5,x", "subaccount=Sub", "ACCOUNT:SUBACCOUNT"),
+        ("Date,Debit account,Credit account,Amount,Sub\n2024-01-31,a,b,5,x", "subaccount=Sub", "debit-subaccount"),
     ] {
         assert_contains(&legs("", journal, &[("columns", columns)]), &[expected]);
     }

@@ -31,3 +31,9 @@ fn unambiguous_columns_need_no_answers() {
     let journal = "Date,Debit account,Credit account,Amount,Currency\n2024-01-01,a,b,5,Euros";
     assert_contains(&books::read_with("", journal, books::options()).expect("books").transactions[0], &["500 EUR"]);
 }
+
+#[test]
+fn the_report_names_the_currency_of_the_prices() {
+    let (_, report) = super::read_with("Part,Qty,Price\nMotor,1,68000", &[]);
+    assert!(report.contains("prices are in USD"), "{report}");
+}

@@ -1,6 +1,6 @@
 //! Journals whose rows are not in the order of their transactions, or whose dates are incomplete.
 
-use super::books::assert_contains;
+use super::books::{assert_contains, options, read_with};
 use super::journals::legs;
 
 const BY_DATE: (&str, &str) = ("value", "(group)=date");
@@ -52,4 +52,25 @@ fn a_placeholder_date_suggests_another_date_column() {
     let journal = "Id,Date,Account,Amount,Amount_Currency,Entered_Date\n1,20240301,a,5,EUR,20240302\n1,19000101,b,-5,EUR,20240302";
     assert_contains(&legs("", journal, &[]), &["placeholder \"19000101\"", "--columns date=Entered_Date"]);
     assert_eq!(legs("", journal, &[("columns", "date=Entered_Date")]), "a > b 500 EUR");
+}
+
+#[test]
+fn many_references_are_shortened() {
+    let posting =
+        |account: &str, amount: i32, number: usize| format!("{account},2024-03-01,Invoice {number:030},{amount}\n");
+    let references: String = (0..9).map(|number| format!("1,{}", posting("a", 5, number))).collect();
+    let journal = format!("Id,Account,Date,Ref,Amount\n{references}1,b,2024-03-01,,-45");
+    assert_eq!(legs("", journal, &[]), "a > b 4500 USD");
+}
+
+#[test]
+fn the_heading_of_a_parent_account_has_no_balance_of_its_own() {
+    let report = ",,Date,Debit,Credit,Balance\nPrepaid,,,,,8\n,Tax,,,,8\n,,2024-03-01,5,,13\n,Total Tax,,5,0,13\n\
+                  ,Prepaid - Other,,,,0\n,Total Prepaid - Other,,,,0\nTotal Prepaid,,,5,0,13\n\
+                  Bank,,,,,0\n,,2024-03-01,,5,-5\nTotal Bank,,,0,5,-5\nNo accnt,,,,,0\nTotal no accnt,,,,,0";
+    let books = read_with("", report, options()).expect("valid books");
+    assert_eq!(books.transactions, ["2024-03-01 [] [] Prepaid:Tax > Bank 500 USD"]);
+    assert_eq!(books.openings, ["Prepaid:Tax"]);
+    let books = read_with("", &report.replace("Prepaid - Other", "Rent"), options()).expect("valid books");
+    assert_eq!(books.openings, ["Prepaid", "Prepaid:Tax"]);
 }

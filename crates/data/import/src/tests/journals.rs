@@ -193,3 +193,56 @@ fn a_datev_row_is_a_movement() {
     let mirrored = "Umsatz;S/H;Konto;Gegenkonto;Datum\n5,00;S;a;b;31.01.2024\n5,00;H;b;a;31.01.2024";
     assert_eq!(legs("", mirrored, &[]), "a > b 500 USD");
 }
+
+#[test]
+fn each_side_can_have_a_subaccount() {
+    let movements = "Date,Debit account,Debit subaccount,Credit account,Credit subaccount,Amount\n2024-03-01,a,x,b,,5";
+    let answer = [("columns", "debit-subaccount=Debit subaccount")];
+    assert_contains(&legs("", movements, &[]), &["--columns 'debit-subaccount=Debit subaccount'"]);
+    assert_eq!(legs("", movements, &answer), "a:x > b 500 USD");
+    let sides = "日付,借方科目,借方補助,借方金額,貸方科目,貸方補助,貸方金額\n2024-03-01,a,,5,b,y,5";
+    assert_contains(&legs("", sides, &[]), &["--columns credit-subaccount=貸方補助"]);
+    assert_eq!(legs("", sides, &[("columns", "credit-subaccount=貸方補助")]), "a > b:y 500 USD");
+}
+
+#[test]
+fn an_option_settles_a_name_and_a_code_of_different_accounts() {
+    let chart = "Code,Name,Type\n1,Bank,Asset\n2,Till,Asset\n3,Sales,Revenue";
+    let journal = "Date,Account code,Account name,Amount\n2024-03-01,2,Bank,5\n2024-03-01,3,Takings,-5";
+    assert_contains(&legs(chart, journal, &[]), &["the code 2 belongs to Till", "(conflicts)=name"]);
+    assert_eq!(legs(chart, journal, &[("value", "(conflicts)=name")]), "Bank > Sales 500 USD");
+    assert_eq!(legs(chart, journal, &[("value", "(conflicts)=code")]), "Till > Sales 500 USD");
+}
+
+#[test]
+fn an_undated_row_after_a_balanced_entry_is_a_question_if_it_may_start_another() {
+    let journal = |rows: &str| format!("Date,Ref,Account,Amount\n2024-03-01,J1,a,5\n,,b,-5\n{rows}");
+    assert_eq!(legs("", journal(",,c,2\n,,d,-2"), &[]), "a > b 500 USD, c > d 200 USD");
+    for doubtful in [",,b,2\n,,d,-2", "\n,,c,2\n,,d,-2", ",J2,c,2\n,,d,-2"] {
+        assert_contains(&legs("", journal(doubtful), &[]), &["(undated)=separate", "(undated)=merge"]);
+    }
+    let closing = journal(",,b,5\n,,d,-5");
+    assert_eq!(legs("", &closing, &[("value", "(undated)=separate")]), "a > b 500 USD, b > d 500 USD");
+    assert_eq!(legs("", &closing, &[("value", "(undated)=merge")]), "a > d 500 USD");
+    let later = journal("2024-04-05,,c,2\n,,d,-2\n,,c,3\n,,d,-3");
+    assert_contains(
+        &legs("", later, &[("value", "(undated)=separate"), ("skip-rows", "4-5")]),
+        &["line 4", "its date"],
+    );
+}
+
+#[test]
+fn an_explanation_can_be_in_a_column_of_amounts() {
+    let journal = "Date,Account,Debit,Credit\n2024-03-01,a,5,\n,b,,5\n,,(To close sales),";
+    let books = read_with("", journal, options()).expect("valid books");
+    assert_eq!(books.transactions, ["2024-03-01 [] [(To close sales)] a > b 500 USD"]);
+}
+
+#[test]
+fn documents_of_different_kinds_can_share_a_number() {
+    let journal = "Date,Type,Voucher,Account,Amount\n2024-03-01,Invoice,7,a,5\n2024-03-01,Invoice,7,b,-5\n\
+                   2024-03-01,Payment,7,c,5\n2024-03-01,Payment,7,a,-5";
+    let count = |journal: &str| read_with("", journal, options()).expect("valid books").transactions.len();
+    assert_eq!(count(journal), 2);
+    assert_eq!(count(&journal.replace("Payment", "Invoice")), 1);
+}

@@ -9,6 +9,7 @@ fn the_report_accounts_for_every_column_and_row() {
     let expected = "bom, lines 2-9: bill of materials\n  \
         columns: \"Pos\" as item, \"Part\" as part, \"Qty\" as quantity, \"Unit price\" as price\n  \
         ignored columns: \"Comment\", \"Link\"\n  \
+        prices are in USD (see --currency)\n  \
         line 1: ignored: above the header\n  \
         lines 3,7: added up as \"Bolt\", although they differ in \"Comment\"\n  \
         line 4: no price; a new part costs 0 unless another row has one\n  \

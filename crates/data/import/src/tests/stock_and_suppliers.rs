@@ -227,3 +227,10 @@ fn a_list_without_a_header_keeps_its_ids_and_its_first_row() {
     let settings = [("columns", "part=#1,quantity=#2"), ("ignore-columns", "#3")];
     assert_eq!(stock("Sand,7,Components\nLime,5,Tools", &settings).as_deref(), Ok("7 Sand; 5 Lime"));
 }
+
+#[test]
+fn a_replaced_negative_quantity_keeps_its_unit() {
+    let file = b"Item,Stock\nPipe,-1300 MTR\nBolt,4";
+    let facts = rows(options(&[], &[file], None), &[("value", "(negative)=0")]).expect("a stock list");
+    assert_eq!((number(facts[0].counted), facts[0].unit.as_str()), ("0".to_owned(), "m"));
+}

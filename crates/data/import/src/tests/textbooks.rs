@@ -150,4 +150,10 @@ fn dates_that_a_spreadsheet_may_have_swapped_are_a_question() {
     assert_contains(&legs("", &book, &[]), &["2025-05-12", "(dates)=swap"]);
     assert_eq!(legs("", &book, &[("value", "(dates)=swap")]), "a > b 500 USD, c > d 200 USD");
     assert_eq!(legs("", &book, &[("value", "(dates)=keep")]), "c > d 200 USD, a > b 500 USD");
+
+    let book =
+        super::workbooks::sheet("Date,Account,Amount\n29/11/2025,a,5\n,b,-5\n@45789,c,2\n,d,-2\n30/11/2052,e,1\n,f,-1");
+    assert_contains(&legs("", &book, &[("value", "30/11/2052=2025-11-30")]), &["(dates)=swap"]);
+    let answers = [("value", "(dates)=swap;30/11/2052=2025-11-30;2025-05-12=2025-01-01")];
+    assert_eq!(legs("", &book, &answers), "c > d 200 USD, a > b 500 USD, e > f 100 USD");
 }

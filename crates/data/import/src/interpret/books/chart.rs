@@ -19,6 +19,8 @@ use crate::read::Row;
 /// The metadata key for an account's code in the old books.
 pub const CODE_KEY: &str = "code";
 
+/// The name in `--value` for the rows whose name and code belong to different accounts.
+const CONFLICTS: &str = "(conflicts)";
 /// The length of the longest code that a journal can store or look up.
 pub const CODE_BYTES_MAX: usize = 32;
 
@@ -53,6 +55,8 @@ pub struct Chart {
     shared_names: HashSet<String>,
     /// Whether a code that no account has opens an account.
     adds_codes: bool,
+    /// The user's choice for a row whose name and code belong to different accounts.
+    conflicts: String,
     types: TypeWords,
     issuers: Vec<AccountName>,
 }
@@ -65,6 +69,7 @@ impl Chart {
         };
         Ok(Self {
             adds_codes: options.adds_unknown_accounts,
+            conflicts: options.reading.meaning(CONFLICTS).unwrap_or_default().to_owned(),
             types: TypeWords::new(&options.types),
             issuers: options.issuers.iter().map(prefix).collect::<Result<_, _>>()?,
             ..Self::default()
@@ -262,11 +267,15 @@ impl Chart {
         if let Some(&index) = self.by_code.get(code) {
             self.accounts[index].journal_code.get_or_insert_with(|| code.to_owned());
             let own = self.name(index).trim_end_matches(&format!(" ({code})"));
-            if self.by_name.get(name).is_some_and(|other| *other != index && !own.ends_with(name)) {
-                let question = Question::new(format!("the code {code} belongs to {own}, not to {name}"));
-                return Err(question.answer("--columns account-code=", "if the names are correct"));
-            }
-            return Ok(index);
+            let named = self.by_name.get(name).filter(|other| **other != index && !own.ends_with(name));
+            return match (named, self.conflicts.as_str()) {
+                (None, _) | (_, "code") => Ok(index),
+                (Some(named), "name") => Ok(*named),
+                _ => Err(Question::new(format!("the code {code} belongs to {own}, not to {name}"))
+                    .answer(value_option(CONFLICTS, "name"), "if the name is correct in each such row")
+                    .answer(value_option(CONFLICTS, "code"), "if the code is")
+                    .answer("--columns account-code=", "to ignore all codes")),
+            };
         }
         let index = self.resolve(name)?;
         let account = &mut self.accounts[index];

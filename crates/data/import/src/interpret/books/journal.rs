@@ -3,7 +3,7 @@
 //! Rows with the same id form one entry, wherever they are. A row without an id and a date continues the previous row's
 //! entry. An entry that has a date on every row but no id ends as soon as it balances.
 
-use std::collections::{BTreeSet, HashMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use counterfoil_client::api::AccountType;
 use counterfoil_core::types::Memo;
@@ -14,6 +14,7 @@ use crate::interpret::books::chart::{Account, AccountIndex, Chart};
 use crate::interpret::books::grouping::{DatedPosting, of_date_conflict, regroup};
 use crate::interpret::books::legs::{Imbalance, Posting, unit};
 use crate::interpret::books::money::MoneyReader;
+use crate::interpret::books::undated::{self, Compound, UNDATED};
 use crate::map::SIDE;
 use crate::map::books::roles::DITTO_MARKS;
 use crate::map::books::sheet::may_skip;
@@ -101,6 +102,7 @@ pub fn read<'a>(
         }
     }
     unless_open(Ok(()), money.missing_assets(&rows))?;
+    undated::check_separable(sheet, &roles, &options.reading)?;
     let cells = |field| rows.iter().map(move |row| sheet.cell(row, field));
     let date_texts = rows.iter().map(|row| (row.line, sheet.cell(row, Field::Date).text.as_str()));
     let dates = DateStyle::of(options.reading.date_order, today, date_texts.clone());
@@ -132,6 +134,7 @@ pub fn read<'a>(
         current: None,
         resumed: HashMap::new(),
         repetitions: Vec::new(),
+        undated: BTreeMap::new(),
     };
     let mut invalid = Vec::new();
     for row in &rows {
@@ -178,13 +181,19 @@ pub fn read<'a>(
     if let Some(&(line, index)) = reader.repetitions.first() {
         let Entry { id, line: start, .. } = reader.entries[index];
         let lines = ranges(&reader.repetitions.iter().map(|it| it.0).collect::<Vec<_>>());
-        let text = format!(
-            "the row repeats a posting of transaction {id}, which starts on line {start} and is already complete"
-        );
+        let name = if id.is_empty() { "the transaction".to_owned() } else { format!("transaction {id},") };
+        let text = format!("the row repeats a posting of {name} which starts on line {start} and is already complete");
         let question = Question::new(text)
             .answer(format!("--skip-rows {lines}"), "if these rows are duplicates")
             .answer(format!("--keep-rows {lines}"), "if the postings do occur twice");
         return Err(sheet.invalid_line(line, question));
+    }
+    let compounds = reader.undated.into_iter().map(|(index, starts)| {
+        let Entry { rows, postings, .. } = &reader.entries[index];
+        Compound { rows, postings, starts }
+    });
+    if let Some(question) = undated::question(sheet, &roles, compounds) {
+        return Err(ImportError::in_file(&sheet.path, question));
     }
     Ok(Journal { entries: reader.entries, roles, changes: reader.changes })
 }
@@ -263,12 +272,22 @@ struct Reader<'a, 'b> {
     resumed: HashMap<usize, EarlierPostings>,
     /// The lines that repeat a posting of a complete entry, each with the index of that entry.
     repetitions: Vec<(usize, usize)>,
+    /// The [`Compound::starts`] of the entries that have any, by index.
+    undated: BTreeMap<usize, Vec<(usize, usize)>>,
 }
 
 impl<'a> Reader<'a, '_> {
     fn add(&mut self, row: &'a Row) -> Result<(), ImportError> {
         let sheet = self.sheet;
-        let day = self.day(row)?;
+        let mut day = self.day(row)?;
+        if let Some(index) = self.complete_entry_before(row).filter(|_| day.is_none()) {
+            let entry = &self.entries[index];
+            match self.options.reading.meaning(UNDATED) {
+                Some("separate") => day = Some(entry.day),
+                Some("merge") => {}
+                _ => self.undated.entry(index).or_default().push((entry.rows.len(), entry.postings.len())),
+            }
+        }
         let index = self.entry_of(row, day)?;
         let postings = self.postings(row)?;
         if postings.is_empty() {
@@ -343,6 +362,17 @@ impl<'a> Reader<'a, '_> {
             let order = if fits(DateOrder::MonthFirst) > fits(DateOrder::DayFirst) { "mdy" } else { "dmy" };
             sheet.invalid(row, Field::Date, question.assuming(format!("--date-order {order}")))
         })
+    }
+
+    /// Returns the index of the entry before a posting, if that entry balances and no id marks its end.
+    fn complete_entry_before(&self, row: &Row) -> Option<usize> {
+        let sheet = self.sheet;
+        let (index, imbalance) = self.current.as_ref()?;
+        let entry = &self.entries[*index];
+        let is_unnumbered = entry.id.is_empty() && sheet.cell(row, Field::Id).is_blank();
+        let is_complete = imbalance.0.is_empty() && !entry.postings.is_empty();
+        let is_posting = !has_movements(sheet) && sheet.amounts(row).next().is_some();
+        (is_unnumbered && is_complete && is_posting).then_some(*index)
     }
 
     /// Returns the index of the entry that a row belongs to, and adds the entry if the row starts it.

@@ -10,6 +10,7 @@ pub mod keys;
 pub mod legs;
 pub mod money;
 pub mod transactions;
+mod undated;
 pub mod vouchers;
 
 pub use assets::{ASSUMED_SCALE, Assets, UNKNOWN};

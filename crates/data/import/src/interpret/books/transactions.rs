@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use counterfoil_client::{DerivedIds, api, dates};
-use counterfoil_core::types::{CommandId, Memo};
+use counterfoil_core::types::{CommandId, Memo, Text};
 use counterfoil_proto::convert::command::command;
 
 use crate::base::{ImportError, LineRemarks, Question, listed, ranges};
@@ -166,14 +166,18 @@ impl Builder<'_> {
                 return Ok(None);
             }
         }
-        let [mut memo, reference] = [Field::Memo, Field::Reference]
+        let [mut memo, mut reference] = [Field::Memo, Field::Reference]
             .map(|field| entry.text(&Vec::from_iter(self.sheet.columns.of(field)), self.notes));
         if let Some(column) = self.sheet.description {
             memo = entry.text(&[column], self.notes);
         }
-        if memo.len() > Memo::LEN_MAX {
-            memo.truncate(memo.floor_char_boundary(Memo::LEN_MAX));
-            self.notes.add(line, "shortened the memo to the maximum length");
+        for (text, name, bytes_max) in
+            [(&mut memo, "memo", Memo::LEN_MAX), (&mut reference, "reference", Text::LEN_MAX)]
+        {
+            if text.len() > bytes_max {
+                text.truncate(text.floor_char_boundary(bytes_max));
+                self.notes.add(line, format!("shortened the {name} to the maximum length"));
+            }
         }
         let values: Vec<String> = self.sheet.metadata.iter().map(|column| entry.text(&[*column], self.notes)).collect();
         let vouchers = entry.rows.iter().map(|row| identifier(self.sheet.cell(row, Field::Voucher)));

@@ -8,6 +8,7 @@ use crate::base::{Question, ranges};
 use crate::interpret::books::journal::Entry;
 use crate::interpret::books::legs::Imbalance;
 use crate::map::books::{Field, Sheet, has_movements, keep_or_skip};
+use crate::notation::vocabulary::{KIND_HEADINGS, folded};
 
 /// Joins adjacent entries without ids that have the same number and date. Asks about the parts that appear twice.
 pub fn join(sheet: &Sheet, entries: &mut Vec<Entry<'_>>) -> Option<Question> {
@@ -19,6 +20,8 @@ pub fn join(sheet: &Sheet, entries: &mut Vec<Entry<'_>>) -> Option<Question> {
             && entry.rows[0].cell(column).has_digit()
             && Imbalance::of(&entry.postings).0.is_empty()
     };
+    let is_kind = |column: &usize| KIND_HEADINGS.contains(&folded(&sheet.header.cell(*column).text));
+    let kinds: Vec<usize> = sheet.unread_columns().into_iter().filter(is_kind).collect();
     let mut seen = HashSet::new();
     let mut repeated = Vec::new();
     for Entry { day, postings, rows, .. } in entries.iter().filter(|it| is_part(it) && !it.postings.is_empty()) {
@@ -34,6 +37,7 @@ pub fn join(sheet: &Sheet, entries: &mut Vec<Entry<'_>>) -> Option<Question> {
         let has_same_memo =
             memo.is_none_or(|it| next.rows[0].cell(it).is_blank() || next.rows[0].cell(it) == first.rows[0].cell(it));
         let continues = first.day == next.day
+            && !kinds.iter().any(|column| differ_in_kind(first, next, *column))
             && first.postings.len() + next.postings.len() <= Transaction::LEGS_MAX
             && (has_same_number || has_same_memo && is_unnumbered_rest(first, next, column));
         if continues {
@@ -53,4 +57,14 @@ fn is_unnumbered_rest(first: &Entry<'_>, next: &Entry<'_>, column: usize) -> boo
         && next.ends_by_balance
         && next.rows.iter().all(|row| row.cell(column).is_blank())
         && [first, next].iter().all(|entry| Imbalance::of(&entry.postings).0.is_empty())
+}
+
+/// Returns whether two entries are different kinds of document, such as an invoice and a cheque with the same number.
+fn differ_in_kind(first: &Entry<'_>, next: &Entry<'_>, column: usize) -> bool {
+    let kind = |entry: &Entry<'_>| {
+        let text = &entry.rows[0].cell(column).text;
+        let is_shared = entry.rows.iter().map(|row| row.cell(column)).all(|it| it.is_blank() || it.text == *text);
+        (is_shared && !text.is_empty()).then(|| text.clone())
+    };
+    kind(first).zip(kind(next)).is_some_and(|(one, other)| one != other)
 }

@@ -13,6 +13,8 @@ fields! {
     Subaccount = "subaccount",
     DebitAccount = "debit-account",
     CreditAccount = "credit-account",
+    DebitSubaccount = "debit-subaccount",
+    CreditSubaccount = "credit-subaccount",
     Debit = "debit",
     Credit = "credit",
     Amount = "amount",

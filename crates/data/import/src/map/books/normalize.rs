@@ -7,7 +7,7 @@ use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::inference::is_nonzero;
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{entry_rows, has_no_amount, title_or_total};
-use crate::map::books::sheet::{RowRole, Sheet, identifier, is_from_hledger, is_total};
+use crate::map::books::sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger, is_total};
 use crate::map::books::{details, partial_dates, swapped_dates};
 use crate::map::evidence::is_number;
 use crate::map::values::{SPELLING, value_option};
@@ -31,10 +31,19 @@ pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Import
                 .all(|it| !sheet.cell(row, *it).is_blank())
         })
     {
-        let reason =
-            "a row with two accounts cannot have a subaccount column: write the accounts as ACCOUNT:SUBACCOUNT";
+        let reason = "a row has two accounts: assign their subaccounts as debit-subaccount and credit-subaccount";
         return Err(ImportError::in_file(&sheet.path, reason.into()));
     }
+    if !has_movements(sheet)
+        && [Field::DebitSubaccount, Field::CreditSubaccount].iter().any(|it| sheet.columns.has(*it))
+    {
+        return Err(ImportError::in_file(
+            &sheet.path,
+            "a row has one account: assign its subaccount as subaccount".into(),
+        ));
+    }
+    join_subaccounts(sheet, Field::DebitAccount, Field::DebitSubaccount);
+    join_subaccounts(sheet, Field::CreditAccount, Field::CreditSubaccount);
     split_amounts(sheet);
     split_sides(sheet)?;
     sheet.sections = sections(sheet);
@@ -43,12 +52,16 @@ pub fn normalize(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Import
     if options.transactions.iter().flat_map(|file| &file.columns).all(|it| it.0 != "memo" || !it.1.is_empty()) {
         attach_explanations(sheet);
     }
-    join_subaccounts(sheet);
+    join_subaccounts(sheet, Field::Account, Field::Subaccount);
     unify_spellings(sheet, options)?;
     details::find(sheet, options);
     separate_codes(sheet, options);
+    // Both options refer to the dates as the file has them. A replaced date is text, which is never swapped.
+    let is_swapped = swapped_dates::is_requested(sheet, &options.reading)?;
     replace_dates(sheet, options);
-    swapped_dates::settle(sheet, &options.reading)?;
+    if is_swapped {
+        swapped_dates::swap(sheet);
+    }
     partial_dates::complete(sheet, &options.reading)
 }
 
@@ -225,11 +238,7 @@ fn attach_explanations(sheet: &mut Sheet) {
     let entries = entry_rows(sheet);
     let is_explanation = |pair: &[Row]| {
         let [last, row] = pair else { return false };
-        let has_text = [Field::Account, Field::Memo]
-            .iter()
-            .flat_map(|it| sheet.columns.of(*it))
-            .any(|it| !row.cell(it).is_blank());
-        has_text
+        explanation(sheet, row).is_some()
             && row.line == last.line + 1
             && title_or_total(sheet, row) == Some(RowRole::Title)
             && title_or_total(sheet, last).is_none()
@@ -245,15 +254,16 @@ fn attach_explanations(sheet: &mut Sheet) {
     }
     let column = sheet.add_column(Cell::text("Notes"));
     for index in explained {
-        let row = &sheet.rows[index + 1];
-        let text = [sheet.cell(row, Field::Memo)]
-            .into_iter()
-            .chain(sheet.columns.of(Field::Account).map(|it| row.cell(it)))
-            .find(|it| !it.is_blank())
-            .cloned();
-        sheet.rows[index].set(column, text.unwrap_or_default());
+        let text = explanation(sheet, &sheet.rows[index + 1]).cloned();
+        sheet.rows[index].set(column, text.expect("the row is an explanation"));
     }
     sheet.description = Some(column);
+}
+
+/// Returns the text of a row that is no posting.
+fn explanation<'a>(sheet: &Sheet, row: &'a Row) -> Option<&'a Cell> {
+    let columns = [Field::Memo, Field::Account].into_iter().chain(AMOUNT_FIELDS).flat_map(|it| sheet.columns.of(it));
+    columns.map(|column| row.cell(column)).find(|cell| !has_no_amount(cell))
 }
 
 /// Removes the marks of the sides in `Cash Dr.` and `To Sales` on request. Without a chart of accounts, asks if most
@@ -295,10 +305,8 @@ fn without_mark<'a>(name: &'a str, marks: &Words) -> Option<&'a str> {
     before.map(|it| it.0.trim_end_matches(SEPARATORS)).or(after)
 }
 
-fn join_subaccounts(sheet: &mut Sheet) {
-    let Some((parent, child)) = sheet.columns.of(Field::Account).zip(sheet.columns.of(Field::Subaccount)).next() else {
-        return;
-    };
+fn join_subaccounts(sheet: &mut Sheet, account: Field, subaccount: Field) {
+    let Some((parent, child)) = sheet.columns.of(account).zip(sheet.columns.of(subaccount)).next() else { return };
     for row in &mut sheet.rows {
         let (account, subaccount) = (row.cell(parent), row.cell(child));
         if !account.is_blank() && !subaccount.is_blank() && account.text != subaccount.text {

@@ -21,8 +21,8 @@ use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale, value_option};
 use crate::notation::vocabulary::{
     BOOKS, CONTRA_ACCOUNTS, CONVERTED_AMOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS,
-    KIND_HEADINGS, LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STANDARDS, STATUS_HEADINGS, UNPOSTED, folded,
-    text,
+    KIND_HEADINGS, LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STANDARDS, STATUS_HEADINGS, UNPOSTED, entries,
+    folded, set, text,
 };
 use crate::notation::{currencies, in_english, looks_like_date, mentions, readings, translations, words};
 use crate::read::{Cell, Row};
@@ -337,6 +337,14 @@ fn may_exclude_entries(name: &str, shape: Shape, values: Values<'_>) -> bool {
     has_parallel_books || shape == Shape::Flags && is_status_heading(heading) || texts.into_iter().any(is_doubtful)
 }
 
+/// Returns the field of a column that is headed as subaccounts, and does not just repeat the accounts.
+fn subaccount_field(sheet: &Sheet, name: &str, values: Values<'_>) -> Option<&'static str> {
+    let (field, _) = entries(&BOOKS["subaccounts"]).iter().find(|it| set(text(it.1)).contains(&folded(name)))?;
+    let mut accounts = ACCOUNT_FIELDS.iter().flat_map(|it| sheet.columns.of(*it));
+    let is_finer = !values.is_empty() && accounts.any(|column| !values.equal(column));
+    (is_finer && !sheet.metadata.contains(&values.column)).then_some(field)
+}
+
 fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptions) -> Option<Question> {
     let settings = &options.reading;
     let heading = in_english(name);
@@ -352,10 +360,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
     {
         return None;
     }
-    let has_subaccounts = ["subaccount", "subaccountname"].contains(&folded(name).as_str())
-        && !values.is_empty()
-        && !sheet.metadata.contains(&values.column)
-        && sheet.columns.of(Field::Account).any(|column| !values.equal(column));
+    let subaccount = subaccount_field(sheet, name, values);
     // A note that the postings of an entry repeat counts once.
     let mut entries = values.rows.to_vec();
     entries.dedup_by_key(|row| [sheet.cell(row, Field::Id), sheet.cell(row, Field::Date), row.cell(values.column)]);
@@ -386,7 +391,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
         () if mentions(&heading, &UNPOSTED) && values.cells().any(may_be_void) => &["void"],
         () if mentions(&heading, &UNPOSTED) => return None,
         () if shape == Shape::Flags && mentions(&heading, &NON_POSTING) && values.cells().any(may_be_void) => &["void"],
-        () if has_subaccounts => &["subaccount"],
+        () if subaccount.is_some() => subaccount.as_slice(),
         () if has_sides && !is_signed() => &["side"],
         () if may_have_sides && !is_signed() => &["side", "status"],
         () if may_exclude_entries(name, shape, values) => &["status"],
@@ -455,7 +460,9 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
     let first = question.assumption.clone();
     let question = or_ignore(question, ignore);
     Some(match (offers, first) {
-        (["side", ..] | ["currency" | "subaccount"], Some(option)) => question.assuming(option),
+        (["side", ..] | ["currency" | "subaccount" | "debit-subaccount" | "credit-subaccount"], Some(option)) => {
+            question.assuming(option)
+        }
         (_, Some(option)) if contra.is_some() && !is_signed() => question.assuming(option),
         (["void" | "date"], option) => question.or_assuming(option),
         _ => question,

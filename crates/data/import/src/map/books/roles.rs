@@ -28,6 +28,10 @@ pub fn title_or_total(sheet: &Sheet, row: &Row) -> Option<RowRole> {
         let is_title = is_alone && !is_posting && !looks_like_date(&cell(Field::Date).text);
         return (is_title || !has_date && !has_account).then_some(RowRole::Title);
     }
+    // An explanation can be in any column.
+    if row.filled().nth(1).is_none() && row.filled().all(|(_, cell)| !cell.has_digit() && cell.text.contains(' ')) {
+        return Some(RowRole::Title);
+    }
     // QuickBooks puts the sums of each transaction below it, without a label.
     let is_sum = !has_date && !cell(Field::Debit).is_blank() && cell(Field::Debit) == cell(Field::Credit);
     if has_account {

@@ -1,5 +1,7 @@
 //! General ledgers that name each account only in the heading of its section, as those of QuickBooks do.
 
+use std::collections::HashSet;
+
 use crate::base::{CELLS_MAX, COLUMNS_MAX, Question};
 use crate::map::books::columns::{HEADER_ROWS_MAX, Mapping, assign};
 use crate::map::books::headings::{ACCOUNT_FIELDS, Field, JOURNAL};
@@ -7,12 +9,21 @@ use crate::read::{Cell, Row, Table};
 
 /// A longer name cannot be an account's. The limit bounds the memory that the copies use.
 const NAME_BYTES_MAX: usize = 256;
+/// `Rent - Other` holds the postings of `Rent` itself.
+const OTHER: &str = " - Other";
 
 /// A text to the left of all headings.
 struct Label<'a> {
     /// The column and the indentation.
     depth: (usize, u8),
     text: &'a str,
+}
+
+impl<'a> Label<'a> {
+    fn of(row: &'a Row, margin: usize) -> Option<Self> {
+        let (column, cell) = row.filled().next().filter(|it| it.0 < margin)?;
+        Some(Self { depth: (column, cell.indent), text: &cell.text })
+    }
 }
 
 /// Adds a column of accounts, if the table has none and each dated row is in a section that ends with its total.
@@ -30,10 +41,23 @@ pub fn name_accounts(table: &mut Table, mapping: &Mapping) -> bool {
     let fits = column < COLUMNS_MAX && column * rows.len() <= CELLS_MAX;
     let Some(accounts) = accounts(rows, margin, date).filter(|_| fits) else { return false };
     header.set(column, Cell::text("Account"));
-    for (row, account) in rows.iter_mut().zip(accounts) {
-        row.set(column, Cell::text(&account));
+    let labels = rows.iter().filter_map(|row| Label::of(row, margin));
+    let parents: HashSet<String> = labels.filter_map(|it| it.text.strip_suffix(OTHER)).map(str::to_owned).collect();
+    for (index, account) in accounts.iter().enumerate() {
+        if is_sum(&rows[index..], margin, &parents) {
+            rows[index].cells.truncate(margin);
+        } else {
+            rows[index].set(column, Cell::text(account));
+        }
     }
     true
+}
+
+/// Returns whether the first row heads one of `parents`, whose own balance is in a subsection. It then shows only a sum.
+fn is_sum(rows: &[Row], margin: usize, parents: &HashSet<String>) -> bool {
+    let [heading, next, ..] = rows else { return false };
+    let labels = Label::of(heading, margin).zip(Label::of(next, margin));
+    labels.is_some_and(|(heading, next)| heading.depth < next.depth && parents.contains(heading.text))
 }
 
 /// Returns the question about the signed amounts of such a ledger, on which programs disagree.
@@ -52,8 +76,7 @@ fn accounts(rows: &[Row], margin: usize, date: usize) -> Option<Vec<String>> {
     let mut is_closed = true;
     for row in rows {
         let has_figures = row.filled().nth(1).is_some();
-        let label = row.filled().next().filter(|it| it.0 < margin);
-        match label.map(|(column, cell)| Label { depth: (column, cell.indent), text: &cell.text }) {
+        match Label::of(row, margin) {
             label if row.cell(date).has_digit() => {
                 if is_closed || label.is_some() {
                     return None;
@@ -86,12 +109,15 @@ fn accounts(rows: &[Row], margin: usize, date: usize) -> Option<Vec<String>> {
 
 fn is_total_of(label: &str, heading: &str) -> bool {
     let label = label.trim_end_matches(" with sub-accounts");
-    ["Total ", "Total for "].iter().any(|start| label.strip_prefix(start) == Some(heading))
+    ["Total ", "Total for "]
+        .iter()
+        .filter_map(|start| label.strip_prefix(start))
+        .any(|it| it.eq_ignore_ascii_case(heading))
 }
 
-/// Joins the headings. `Rent - Other` holds the postings of `Rent` itself.
+/// Joins the headings.
 fn full_name(path: &[Label<'_>]) -> String {
     let mut names: Vec<&str> = path.iter().map(|heading| heading.text).collect();
-    names.dedup_by(|name, parent| name.strip_suffix(" - Other") == Some(parent));
+    names.dedup_by(|name, parent| name.strip_suffix(OTHER) == Some(parent));
     names.join(":")
 }
