@@ -32,6 +32,7 @@ mod operator;
 mod suite;
 mod trace;
 mod upgrade;
+mod watchdog;
 mod workload;
 mod world;
 

@@ -14,14 +14,14 @@ use serde_json::{Value, json};
 use crate::Arguments;
 use crate::coverage::Coverage;
 use crate::damage::DamageSettings;
+use crate::watchdog::Watchdog;
 use crate::world::{ACCESS_CONTROL_EVERY, Outcome, describe};
 
 /// The duration of the runs of the determinism check, in simulated seconds.
 const DETERMINISM_SECONDS: u64 = 15;
-/// The real time allowed per simulated second before a process is considered hung, in milliseconds. Time spent waiting
-/// for a core does not count.
+/// The CPU time allowed per simulated second before a process is considered hung, in milliseconds.
 const TIMEOUT_PER_SECOND_MS: u64 = 3_000;
-/// The real time allowed in addition, in milliseconds.
+/// The CPU time allowed in addition, in milliseconds.
 const TIMEOUT_BASE_MS: u64 = 60_000;
 /// The failure of a process that exceeded that time. It does not count as detecting an injected bug.
 const TIMED_OUT: &str = "timed out";
@@ -68,9 +68,15 @@ struct SeedProcess {
     seed: u64,
     core: usize,
     child: Child,
-    until: Instant,
+    watchdog: Watchdog,
     /// The threads that drain stdout and stderr, so that a full pipe cannot block the process.
     texts: [JoinHandle<String>; 2],
+}
+
+impl SeedProcess {
+    fn is_hung(&mut self) -> bool {
+        self.watchdog.is_hung(self.child.id())
+    }
 }
 
 /// The result of a seed's process.
@@ -132,7 +138,7 @@ fn start(seed: u64, core: usize, seconds: u64, inject: Option<&str>, messages: b
     let mut child = command.env("RUST_BACKTRACE", "0").spawn()?;
     let texts = [read(child.stdout.take()), read(child.stderr.take())];
     let timeout = Duration::from_millis(TIMEOUT_BASE_MS + seconds * TIMEOUT_PER_SECOND_MS);
-    Ok(SeedProcess { seed, core, child, until: Instant::now() + timeout, texts })
+    Ok(SeedProcess { seed, core, child, watchdog: Watchdog::new(timeout), texts })
 }
 
 /// Reads a pipe to its end on a new thread.
@@ -152,19 +158,6 @@ fn finish(running: SeedProcess) -> SeedResult {
     // Report the first panic, which causes any later ones.
     let failure = failure.lines().skip_while(|line| !line.contains(PANICKED)).take(3).collect::<Vec<_>>().join(" ");
     SeedResult { seed: running.seed, line, failure }
-}
-
-fn is_hung(process: &SeedProcess) -> bool {
-    let overdue = Instant::now().checked_duration_since(process.until);
-    overdue.is_some_and(|overdue| overdue > time_waiting_for_core(process.child.id()))
-}
-
-/// Returns the longest time that a thread of the process was runnable but not running. Only Linux reports it.
-fn time_waiting_for_core(pid: u32) -> Duration {
-    let threads = std::fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
-    let statistics = threads.filter_map(|thread| std::fs::read_to_string(thread.path().join("schedstat")).ok());
-    let nanoseconds = statistics.filter_map(|line| line.split(' ').nth(1)?.parse().ok());
-    Duration::from_nanos(nanoseconds.max().unwrap_or(0))
 }
 
 /// Runs the seeds, `jobs` at a time, and passes each result to `on_result`.
@@ -189,7 +182,7 @@ fn run_all(
         let mut at = 0;
         while at < running.len() {
             let ended = matches!(running[at].child.try_wait(), Ok(Some(_)) | Err(_));
-            if !ended && is_hung(&running[at]) {
+            if !ended && running[at].is_hung() {
                 let _ = running[at].child.kill();
                 let _ = running[at].child.wait();
                 let hung = running.swap_remove(at);
