@@ -16,7 +16,7 @@ use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
 use crate::map::settings::ALL_SHEETS;
 use crate::map::values::MAKES;
-use crate::map::{Block, Columns, Field, Kind, Options, Sheet, ids, inference, matrix, merged, shifted};
+use crate::map::{Block, Columns, Field, Kind, Options, Sheet, ids, inference, matrix, merged, row_types, shifted};
 use crate::notation::vocabulary::{DECLARED_COUNTS, folded};
 use crate::read::{InputFile, Row, Table, delimited, encoding, workbook};
 use crate::reconcile::movements;
@@ -319,6 +319,7 @@ impl<'a> FileReader<'a, '_> {
         for (number, (sheet, mut block)) in (1..).zip(blocks) {
             shifted::check(&mut block, sheet)?;
             block.replace_values(sheet);
+            row_types::to_levels(&mut block);
             merged::pass_on(&mut block.rows, &sheet.skipped);
             let (first, last) = (block.header.line.max(1), block.rows.last().map_or(block.header.line, |row| row.line));
             let table = if count > 1 { format!(", table {number}") } else { String::new() };

@@ -157,9 +157,14 @@ impl<'a> Reader<'a> {
     /// explicitly pieces.
     fn unit(&self, row: &Row, own: &str) -> Result<(String, bool), Invalid> {
         let column = self.columns.text(row, Field::Unit);
-        let [own, column] = [own, column].map(|unit| self.sheet.settings.meaning(unit).unwrap_or(unit));
-        if !column.is_empty() && !units::is_known(column) && !units::is_name(column) {
-            return Err((Field::Unit, format!("{column:?} is not a unit")));
+        // `--value 'Reel=1 reel'` has already replaced the whole quantity.
+        let meaning =
+            |unit| self.sheet.settings.meaning(unit).filter(|it| *it != self.columns.text(row, Field::Quantity));
+        let [own, column] = [own, column].map(|unit| meaning(unit).unwrap_or(unit));
+        for (field, unit) in [(Field::Quantity, own), (Field::Unit, column)] {
+            if !unit.is_empty() && unit != "×" && !units::is_known(unit) && !units::is_name(unit) {
+                return Err((field, format!("{unit:?} is not a unit")));
+            }
         }
         let heading =
             self.heading(Field::Quantity).map_or("", |it| it.quantity_unit(&self.columns.name(Field::Quantity)));
@@ -288,6 +293,13 @@ impl<'a> Reader<'a> {
         }
         let (amount, per) = split_price(&cell.text);
         let price = self.parse(row, field, amount)?;
+        let is_scaled = self.sheet.settings.factor(&self.columns.name(field)).is_some();
+        if cell.kind == table::Kind::Text && !is_scaled && may_lack_separator(amount) {
+            let factor = value_option(&self.columns.name(field), "1");
+            let reason =
+                format!("{amount:?} may lack a decimal separator, and so may other prices ({factor} if none does)");
+            return Err((field, reason));
+        }
         if currencies::of_price(&price.unit).is_none() && !units::canonical(&price.unit).is_empty() {
             return Err((field, format!("{:?} is not a price", cell.text)));
         }
@@ -555,6 +567,12 @@ impl<'a> Reader<'a> {
         }
         Ok(fact)
     }
+}
+
+/// Returns whether an amount is like `0182`, which can be 0.182, or a number of cents in a field of fixed width.
+fn may_lack_separator(amount: &str) -> bool {
+    let digits = amount.trim_matches(|it: char| !it.is_ascii_digit() && !['.', ','].contains(&it));
+    digits.len() > 2 && digits.starts_with('0') && digits.parse::<u64>().is_ok_and(|number| number > 0)
 }
 
 /// Splits `21.00/reel` or `4.20 per 1000` into the amount and what it is for. Also removes the marks of `12,-` and `~12`.

@@ -9,7 +9,7 @@ use crate::base::{LineRemarks, Question, lines};
 use crate::interpret::member::Member;
 use crate::interpret::{assemblies, mixed_units, naming};
 use crate::map::{Columns, Field, Kind, SimilarRows};
-use crate::notation::vocabulary::RECORD_KEYS;
+use crate::notation::vocabulary::{KIND_HEADINGS, RECORD_KEYS};
 use crate::notation::{in_english, words};
 use crate::read::table;
 
@@ -136,9 +136,13 @@ pub fn resolve(
     } else {
         for same in resolver.same_parts() {
             let headings = resolver.differences(&same, attributes);
-            if resolver.members[same[0]].fact.part.number.is_empty()
-                && resolver.members[same[0]].fact.part.id.is_empty()
-            {
+            let part = &resolver.members[same[0]].fact.part;
+            if !part.number.is_empty() || !part.id.is_empty() {
+                continue;
+            }
+            if headings.iter().all(|heading| resolver.is_omitted_type(&same, heading)) {
+                resolver.settle(&same, attributes);
+            } else {
                 resolver.separate(&same, attributes, &headings);
             }
         }
@@ -219,6 +223,13 @@ impl Resolver<'_, '_> {
             }
         }
         values.into_iter().filter(|(_, values)| values.len() > 1).map(|(heading, _)| heading).collect()
+    }
+
+    /// Returns whether a column such as `Type` has one value in these rows, which some of them omit.
+    fn is_omitted_type(&self, same: &[usize], heading: &str) -> bool {
+        let cells = same.iter().flat_map(|index| self.members[*index].cells(attributes));
+        let types: BTreeSet<String> = cells.filter(|it| it.0 == heading).map(|it| comparable(it.1)).collect();
+        types.len() == 1 && words::mentions(&in_english(heading), &KIND_HEADINGS)
     }
 
     /// Adds the cells under these headings to the names of the parts.
@@ -312,7 +323,8 @@ impl Resolver<'_, '_> {
         let members = || same.iter().map(|index| &self.members[*index]);
         let mut values = members().filter_map(|it| Some((it, it.cells(select).find(|cell| cell.0 == *heading)?.1)));
         let Some((first, one)) = values.next() else { return };
-        let (second, other) = values.find(|(_, text)| comparable(text) != comparable(one)).unwrap_or((first, ""));
+        let blank = members().find(|it| it.cells(select).all(|cell| cell.0 != *heading)).unwrap_or(first);
+        let (second, other) = values.find(|(_, text)| comparable(text) != comparable(one)).unwrap_or((blank, ""));
         let reason = format!("has {other:?} under {heading:?} here but {one:?} in line {}", first.row.line);
         let mut question = Question::of_part(second.row.line, &second.key().1, reason)
             .answer("--similar-rows separate", "if such rows are different parts; --ignore-columns must name any unread column that varies within a part")

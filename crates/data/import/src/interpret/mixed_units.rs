@@ -1,7 +1,8 @@
 //! Settles the parts that one file counts in units without a conversion, such as pieces and kg, or cups and ml.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use crate::base::report::LISTED_MAX;
 use crate::base::{LineRemarks, Question, argument, listed};
 use crate::interpret::conversion::is_convertible;
 use crate::interpret::member::Member;
@@ -17,11 +18,13 @@ pub fn settle(members: &mut [Member<'_>], parts: &[Vec<usize>], remarks: &mut [L
     let mut reasons = Vec::new();
     let mut rows = Vec::new();
     let mut may_separate = true;
+    let mut synonyms = BTreeSet::new();
     // The units of the parts that are kept apart from each first row.
     let mut separated: BTreeMap<usize, Vec<String>> = BTreeMap::new();
     for [first, index] in parts.iter().flat_map(|same| conflicts(members, same)).collect::<Vec<_>>() {
         let reason = reason(&members[first], &members[index]);
         let is_assembly = members.get(index + 1).is_some_and(|next| next.parent == Some(index));
+        let units = [index, first].map(|it| members[it].fact.unit.clone());
         let member = &mut members[index];
         let is_separable = member.fact.part.id.is_empty() && !is_assembly;
         if is_separable && member.sheet.settings.meaning(UNITS) == Some("separate") {
@@ -30,6 +33,7 @@ pub fn settle(members: &mut [Member<'_>], parts: &[Vec<usize>], remarks: &mut [L
             append_unit(member, separated.entry(first).or_default());
         } else {
             may_separate &= is_separable;
+            synonyms.extend(Some(units).filter(|units| units.iter().all(|it| !it.is_empty() && !is_measure(it))));
             reasons.push(Question::of_part(member.row.line, &member.key().1, reason));
             rows.push(format!("{}{}", member.sheet.scope, member.row.line));
         }
@@ -39,6 +43,9 @@ pub fn settle(members: &mut [Member<'_>], parts: &[Vec<usize>], remarks: &mut [L
     }
     let skip = format!("--skip-rows {}", argument(&rows.join(",")));
     let mut question = Question::new(format!("{}: correct the unit", listed(reasons, "; ")));
+    for [own, first] in synonyms.iter().take(LISTED_MAX) {
+        question = question.answer(value_option(own, first), "if both are the same unit");
+    }
     if may_separate {
         question = question.answer(value_option(UNITS, "separate"), "to keep a separate item for each such unit");
     }

@@ -21,6 +21,7 @@ pub mod options;
 pub mod products;
 pub mod programs;
 pub mod questions;
+pub mod row_types;
 pub mod settings;
 pub mod shape;
 pub mod sheet;

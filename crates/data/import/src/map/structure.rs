@@ -6,6 +6,7 @@ use crate::base::{Question, argument};
 use crate::map::columns::Columns;
 use crate::map::evidence::{Values, whole};
 use crate::map::headings::{Field, Kind, PARENTS, is_ratio};
+use crate::map::row_types;
 use crate::map::settings::ReadSettings;
 use crate::map::values::{MAKES, value_option};
 use crate::notation::vocabulary::{MODELS, PLACEMENTS};
@@ -28,7 +29,7 @@ pub fn questions(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> i
         leading_models(columns, rows),
         numbered_price(columns, settings),
         described_assemblies(columns, rows),
-        indentation(columns, rows, settings),
+        hidden_structure(columns, rows, settings),
     ];
     all.into_iter().flatten()
 }
@@ -189,14 +190,18 @@ fn numbered_price(columns: &Columns, settings: &ReadSettings) -> Option<Question
     })
 }
 
-/// Asks about indented parts in a list without any other structure.
-fn indentation(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Option<Question> {
+/// Asks about the signs of nesting in a list that would be read as flat.
+fn hidden_structure(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Option<Question> {
     let is_nested =
         columns.column(Field::ItemNumber).is_some_and(|it| Values { rows, column: it }.are_nested_positions());
     let has_structure = is_nested || columns.has_any(PARENTS) || columns.has(Field::Level);
     if columns.kind != Kind::Bill || has_structure || settings.columns.0.iter().any(|it| it.0 == Field::Level) {
         return None;
     }
+    indentation(columns, rows).or_else(|| row_types::question(columns, rows))
+}
+
+fn indentation(columns: &Columns, rows: &[&Row]) -> Option<Question> {
     let named = [Field::Number, Field::Name, Field::Description].into_iter().filter_map(|it| columns.column(it));
     named.take(2).find_map(|column| {
         let first = Values { rows, column }.cells().next()?.indent;

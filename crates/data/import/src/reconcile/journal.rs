@@ -200,16 +200,18 @@ pub fn check_chart(
     Some(Question::new(text).answer("--account-columns balance=", condition))
 }
 
-/// Asks about the entries in which every row appears more than once. hledger numbers each entry itself.
+/// Asks about the entries in which every row appears more than once. hledger numbers each entry itself. An entry that
+/// is a whole day would hide a repeated transaction, so there any repeated row is a question.
 pub fn check_duplicates(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question> {
     let mut lines = Vec::new();
-    for entry in entries.iter().filter(|it| !it.is_scattered && !it.postings.is_empty() && !is_from_hledger(sheet)) {
+    let is_checked = |entry: &&Entry<'_>| !entry.is_scattered || sheet.groups_by_date;
+    for entry in entries.iter().filter(is_checked).filter(|it| !it.postings.is_empty() && !is_from_hledger(sheet)) {
         let mut copies: HashMap<Vec<_>, Vec<usize>> = HashMap::new();
         for row in &entry.rows {
             copies.entry(row.texts()).or_default().push(row.line);
         }
         let times = copies.values().map(Vec::len).min()?;
-        let extra = copies.values().flat_map(|same| &same[same.len() / times..]);
+        let extra = copies.values().flat_map(|same| &same[if sheet.groups_by_date { 1 } else { same.len() / times }..]);
         lines.extend(extra.filter(|line| !sheet.kept.contains(**line)));
     }
     lines.sort_unstable();

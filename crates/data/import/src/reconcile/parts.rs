@@ -96,9 +96,10 @@ impl PartsTable<'_> {
         };
         let is_doubled = copies.len() > 1 && copies.len() * 2 == counted.len();
         let doubtful = copies.iter().filter(|row| is_doubled || is_unique(row)).map(|row| row.line);
-        let all: BTreeSet<usize> = doubtful.chain(self.repeated_assemblies(&counted)).collect();
+        let all: BTreeSet<usize> =
+            doubtful.chain(self.repeated_assemblies(&counted)).chain(self.restarted_assemblies(&counted)).collect();
         let lines: Vec<usize> = all.into_iter().filter(|line| !sheet.kept.contains(*line)).collect();
-        Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows")
+        Question::keep_or_skip(&sheet.scope, &ranges(&lines), "repeat earlier rows, and would be added to them")
     }
 
     /// Returns the lines that list all parts of a named assembly again, with the same quantities.
@@ -118,6 +119,33 @@ impl PartsTable<'_> {
             copies.extend(usages.values().flat_map(|lines| &lines[lines.len() / times..]));
         }
         copies
+    }
+
+    /// Returns the lines of each run that starts a named assembly again, and repeats at least half of its own parts. It
+    /// may be another version, with other quantities.
+    fn restarted_assemblies(&self, entries: &[&Entry<'_>]) -> Vec<usize> {
+        let columns = self.reader.columns;
+        if columns.kind != Kind::Bill || !columns.has_any(PARENTS) {
+            return Vec::new();
+        }
+        let usage = |entry: &Entry<'_>| {
+            let part = entry.fact.as_ref().map(|it| it.part.clone());
+            (entry.group, part, columns.text(entry.row, Field::Designators).to_owned())
+        };
+        let mut listed = BTreeSet::new();
+        let mut lines = Vec::new();
+        for adjacent in entries.chunk_by(|one, next| one.group == next.group) {
+            let first = usage(adjacent[0]);
+            let has_row_per_piece = adjacent.iter().all(|it| it.quantity == Some(Decimal::ONE));
+            for (index, run) in adjacent.chunk_by(|_, next| has_row_per_piece || usage(next) != first).enumerate() {
+                let repeated = run.iter().filter(|it| listed.contains(&usage(it))).count();
+                if repeated * 2 >= run.len() && (index == 0 || repeated > 1) {
+                    lines.extend(run.iter().map(|it| it.row.line));
+                }
+                listed.extend(run.iter().map(|it| usage(it)));
+            }
+        }
+        lines
     }
 
     /// Asks about stock without a value that would take the price of its part's other rows, and so exceed the file's value.

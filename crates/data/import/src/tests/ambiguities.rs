@@ -217,3 +217,15 @@ fn row_numbers_and_order_quantities_are_recognized() {
     assert_settled("Designator,Value,Order Qty\nR1,10k,50", ("ignore-columns", "Order Qty"), "BOARD = 1 10k");
     assert!(read_with("名称,数量,商品单价\n螺丝,2,0.5", &[]).1.contains("\"商品单价\" as price"));
 }
+
+#[test]
+fn a_price_with_a_leading_zero_may_lack_its_separator() {
+    let list = "Part;Qty;Price\nA;2;0,25\nB;001;0182";
+    assert!(error(list, &[]).contains("\"0182\" may lack a decimal separator"));
+    for (answer, price) in [("0182=0.182", "0.182"), ("Price=1", "182")] {
+        let catalogue = import(&with(options(&[list.as_bytes()], &[], Some("BOARD")), &[("value", answer)])).0;
+        let parts = catalogue.expect("a catalogue").parts;
+        let part = parts.values().find(|it| it.name == "B").expect("the part");
+        assert_eq!(part.cost.as_ref().map(|it| it.amount.to_string()).as_deref(), Some(price));
+    }
+}

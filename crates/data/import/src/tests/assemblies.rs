@@ -114,3 +114,39 @@ fn merging_does_not_split_an_assembly_that_continues_in_another_table() {
     let error = super::error(file, &[("table", "all"), ("similar-rows", "merge")]);
     assert!(error.contains("line 6: Arm may continue the assembly of another table in line 2"), "{error}");
 }
+
+#[test]
+fn a_type_column_can_be_the_only_structure() {
+    let list = "Part,Type,Qty\nFrame,SUB,2\nTube,PART,4\nBolt,,8\nWheel,SUB,2\nBolt,PART,2";
+    let nested = "BOARD = 2 Frame + 2 Wheel; Frame = 4 Tube + 8 Bolt; Wheel = 2 Bolt";
+    assert_settled(list, ("columns", "level=Type"), nested);
+    for other in ["Sub-assembly", "Hex"] {
+        let list = format!("Part,Item Type,Qty\nBike,Top Assembly,1\nWheel,{other},2\nRim,Part,1");
+        assert_settled(&list, ("columns", "level="), "BOARD = 1 Bike + 2 Wheel + 1 Rim");
+        assert!(!error(&list, &[]).contains("level=Item"));
+        let error = error(&list, &[("columns", "level=Item Type")]);
+        assert!(error.contains(", Item Type: ") && !error.contains("may mark"), "{error}");
+    }
+    assert_eq!(read_with("Part,Type,Qty\nTube,Part,4\nWheel,Assembly,2", &[]).0, "BOARD = 4 Tube + 2 Wheel");
+}
+
+#[test]
+fn an_omitted_type_may_not_make_another_part() {
+    let list = "Part,Type,Qty\nBolt,Hardware,8\nTube,Stock,1\nBolt,,2";
+    assert_settled(list, ("similar-rows", "merge"), "BOARD = 10 Bolt + 1 Tube");
+    assert_settled(list, SEPARATE, "BOARD = 8 Bolt Hardware + 1 Tube + 2 Bolt");
+    assert!(error(list, &[]).contains("line 4"));
+}
+
+#[test]
+fn a_second_list_of_an_assembly_is_not_added_to_the_first() {
+    let list = "assembly,part,quantity\nAle,Malt,9\nAle,Water,70\nIPA,Malt,8\nAle,Malt,10\nAle,Water,70";
+    assert_settled(list, ("skip-rows", "5-6"), "Ale = 9 Malt + 70 Water; IPA = 8 Malt");
+    assert_settled(list, ("keep-rows", "5-6"), "Ale = 19 Malt + 140 Water; IPA = 8 Malt");
+    let adjacent = "assembly,part,quantity\nAle,Malt,9\nAle,Water,70\nAle,Malt,10\nAle,Water,70";
+    assert_settled(adjacent, ("skip-rows", "4-5"), "Ale = 9 Malt + 70 Water");
+    let pieces = "assembly,part,quantity\nAxle,Nut,1\nAxle,Pin,1\nAxle,Nut,1\nAxle,Pin,1\nAxle,Rod,1";
+    assert_eq!(read_with(pieces, &[]).0, "Axle = 2 Nut + 2 Pin + 1 Rod");
+    let placed = "assembly,part,quantity,designators\nAmp,Cap,1,C1\nFan,Cap,1,C1\nAmp,Cap,1,C2";
+    assert_eq!(read_with(placed, &[]).0, "Amp = 2 Cap; Fan = 1 Cap");
+}

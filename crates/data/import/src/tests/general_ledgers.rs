@@ -74,3 +74,27 @@ fn the_heading_of_a_parent_account_has_no_balance_of_its_own() {
     let books = read_with("", &report.replace("Prepaid - Other", "Rent"), options()).expect("valid books");
     assert_eq!(books.openings, ["Prepaid", "Prepaid:Tax"]);
 }
+
+#[test]
+fn a_day_that_two_sorted_exports_share_is_not_doubled() {
+    let journal = "Account,Date,Amount\na,2024-03-01,5\na,2024-03-02,7\na,2024-03-02,7\n\
+                   b,2024-03-01,-5\nb,2024-03-02,-7\nb,2024-03-02,-7";
+    assert_contains(&legs("", journal, &[BY_DATE]), &["--skip-rows 4,7", "--keep-rows 4,7"]);
+    assert_eq!(legs("", journal, &[BY_DATE, ("skip-rows", "4,7")]), "a > b 500 USD, a > b 700 USD");
+    assert_eq!(legs("", journal, &[BY_DATE, ("keep-rows", "4,7")]), "a > b 500 USD, a > b 1400 USD");
+    let partly = format!("{journal}\na,2024-03-02,3\nb,2024-03-02,-3");
+    assert_contains(&legs("", partly, &[BY_DATE]), &["--skip-rows 4,7"]);
+}
+
+#[test]
+fn postings_with_their_own_dates_can_take_the_first_one() {
+    let journal = "Id,Date,Account,Amount\nJ1,2024-03-05,a,5\nJ1,2024-03-01,b,-5";
+    let error = legs("", journal, &[]);
+    assert!(error.contains("--keep-rows 3") && !error.contains("voucher="), "{error}");
+    let reused = format!("{journal}\nJ2,2024-03-05,a,2\nJ2,2024-03-05,b,-2\nJ2,2025-01-05,a,9\nJ2,2025-01-05,b,-9");
+    assert_contains(&legs("", reused, &[]), &["--keep-rows 3  "]);
+    let mut options = options();
+    options.set("keep-rows", "3").expect("a valid option");
+    let books = read_with("", journal, options).expect("a journal");
+    assert_contains(&books.transactions.concat(), &["2024-03-05", "a > b 500 USD"]);
+}

@@ -246,3 +246,13 @@ fn documents_of_different_kinds_can_share_a_number() {
     assert_eq!(count(journal), 2);
     assert_eq!(count(&journal.replace("Payment", "Invoice")), 1);
 }
+
+#[test]
+fn full_names_settle_an_unknown_type() {
+    let chart = "Name,Type\nOwned,Header\nOwed,Header";
+    let mut options = options();
+    options.set("type", "Owned=asset").expect("a valid option");
+    assert_contains(&read_with(chart, "", options.clone()).expect_err("a question"), &["line 3", "--type NAME=TYPE"]);
+    options.set("type", "Owed=liability").expect("a valid option");
+    assert_eq!(read_with(chart, "", options).expect("a chart").accounts, ["Owned Asset false", "Owed Liability false"]);
+}

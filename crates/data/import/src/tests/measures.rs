@@ -1,7 +1,7 @@
 //! The units of quantities and prices.
 
 use super::books::assert_contains;
-use super::{Settings, assert_settled, error, import, options, with};
+use super::{Settings, assert_settled, error, import, options, read_with, with};
 
 /// Returns the cost and the unit of each part in a stock list.
 fn costs(file: &str, settings: Settings<'_>) -> Vec<String> {
@@ -99,4 +99,19 @@ fn separated_units_still_convert() {
 fn a_total_below_the_unit_prices_is_checked() {
     let file = "Item,Price,Pcs,Total Price\nA,2,3,6\nB,4,2,8\nTotal,11,,";
     assert_contains(&error(file, &[]), &["the total is 11, but the rows add up to 14"]);
+}
+
+#[test]
+fn two_names_of_a_unit_can_be_joined() {
+    let list = "Part,Qty,Unit\nPaste,0.5,can\nPaste,3,cans";
+    assert_contains(&error(list, &[("value", "can=can;cans=cans")]), &["--value cans=can  "]);
+    assert_eq!(read_with(list, &[("value", "can=can;cans=can")]).0, "BOARD = 3.5 Paste");
+}
+
+#[test]
+fn a_quantity_never_becomes_a_unit() {
+    let (bill, report) = read_with("Part,Qty\nR1k,Reel\nR2k,500", &[("value", "Reel=1 reel")]);
+    assert_eq!(bill, "BOARD = 1 R1k + 500 R2k");
+    assert!(report.contains("unit reel"), "{report}");
+    assert!(error("Part,Qty\nPin,2 box", &[("value", "box=12 pcs")]).contains("\"12 pcs\" is not a unit"));
 }

@@ -109,14 +109,19 @@ impl Chart {
             let word = identifier(sheet.cell(row, Field::Type));
             let is_ambiguous = !is_hledger && AMBIGUOUS_TYPES.contains(&plain(word));
             let kind = if is_ambiguous { self.types.defined(&plain(word)) } else { self.types.of_value(word) };
-            if word.is_empty() || !seen.insert(word) || kind.is_some() {
+            let own = self.overriding_type(sheet, &account_name(identifier(sheet.cell(row, Field::Account))));
+            if word.is_empty() || kind.or(own).is_some() || !seen.insert(word) {
                 continue;
             }
-            let question =
-                Question::new(sheet.invalid(row, Field::Type, format!("unknown account type {word:?}")).to_string());
+            let reason = format!("unknown account type {word:?}");
+            let question = Question::new(sheet.invalid(row, Field::Type, reason).to_string());
             questions.push(entries(&BOOKS["types"]).keys().fold(question, |question, kind| {
-                question
-                    .answer(format!("--type {}", argument(&format!("{word}={kind}"))), format!("for {kind} accounts"))
+                let exceptions =
+                    if question.answers.is_empty() { "; --type NAME=TYPE overrides it for one account" } else { "" };
+                question.answer(
+                    format!("--type {}", argument(&format!("{word}={kind}"))),
+                    format!("for {kind} accounts{exceptions}"),
+                )
             }));
         }
         questions
@@ -346,15 +351,18 @@ impl Chart {
         (is_alone && (name.is_empty() || !could_be_account)).then_some("skipped as a title or comment")
     }
 
+    /// Returns the type that `--type` gives to one account, unless the option defines a value of the type column.
+    fn overriding_type(&self, sheet: &Sheet, name: &str) -> Option<AccountType> {
+        let is_value = || sheet.rows.iter().any(|row| plain(&sheet.cell(row, Field::Type).text) == plain(name));
+        self.types.of_account(name).filter(|_| !is_value())
+    }
+
     fn parse(&self, sheet: &Sheet, row: &Row, name: &str) -> Result<Account, ImportError> {
         if sheet.cell(row, Field::Account).is_multiline {
             return Err(sheet.invalid(row, Field::Account, "the name has a line break: check for a misplaced quote"));
         }
         let text = |field| identifier(sheet.cell(row, field));
-        // `--type` overrides the chart for one account, unless it defines a value of the type column.
-        let is_value = || sheet.rows.iter().any(|row| plain(&sheet.cell(row, Field::Type).text) == plain(name));
-        let kind =
-            self.types.of_account(name).filter(|_| !is_value()).or_else(|| self.types.of_value(text(Field::Type)));
+        let kind = self.overriding_type(sheet, name).or_else(|| self.types.of_value(text(Field::Type)));
         let account = self.account(name, kind);
         let mut account =
             account.map_err(|reason| sheet.invalid(row, Field::Account, or_skip_account(sheet, row, reason.into())))?;

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;
 
-use crate::base::Question;
+use crate::base::{Question, ranges};
 use crate::interpret::books::legs::{Imbalance, Posting};
 use crate::map::books::sheet::GROUP;
 use crate::map::books::{Field, Sheet, identifier};
@@ -66,13 +66,25 @@ pub fn regroup(sheet: &Sheet, postings: &[DatedPosting<'_>]) -> Option<Question>
     Some(question.answer(value_option(GROUP, "date"), condition))
 }
 
-/// Asks about a row whose date differs from that of the first row with its id.
-pub fn of_date_conflict(sheet: &Sheet, rows: &[&Row], [first, row]: [&Row; 2], style: DateStyle) -> Question {
+/// Asks about the rows whose dates differ from that of the first row with their id. Each conflict has both rows.
+pub fn of_date_conflicts(
+    sheet: &Sheet,
+    rows: &[&Row],
+    postings: &[DatedPosting<'_>],
+    conflicts: &[[&Row; 2]],
+    style: DateStyle,
+) -> Question {
+    let [first, row] = conflicts[0];
     let id = |row| identifier(sheet.cell(row, Field::Id));
     let date = |text: &str| style.read(text).map(counterfoil_client::dates::format).unwrap_or_default();
     let texts = [first, row].map(|it| sheet.cell(it, Field::Date).text.as_str());
     let conflict = format!("transaction {} has the date {} on line {}", id(row), date(texts[0]), first.line);
     let Some(placeholder) = texts.into_iter().find(|text| PLACEHOLDER_DATES.contains(&date(text).as_str())) else {
+        let lines = split_lines(sheet, postings, conflicts);
+        if !lines.is_empty() {
+            let text = format!("{conflict}. A transaction has one date: split it through a clearing account");
+            return Question::new(text).answer(format!("--keep-rows {}", ranges(&lines)), "to use its first date");
+        }
         let column = sheet.columns.of(Field::Id).next().expect("the rows have ids");
         let vouchers = sheet.assign_option("--columns", "id=,voucher", column);
         let text = format!("{conflict}. If the column does not number the entries, ignore it with --columns id=");
@@ -95,4 +107,19 @@ pub fn of_date_conflict(sheet: &Sheet, rows: &[&Row], [first, row]: [&Row; 2], s
         }
     }
     question
+}
+
+/// Returns the lines of the conflicting rows that balance only together with the other dates of their id.
+fn split_lines(sheet: &Sheet, postings: &[DatedPosting<'_>], conflicts: &[[&Row; 2]]) -> Vec<usize> {
+    let id = |row| identifier(sheet.cell(row, Field::Id));
+    if !balance_by(postings, |it| id(it.row)) {
+        return Vec::new();
+    }
+    let mut parts: HashMap<_, Imbalance> = HashMap::new();
+    for it in postings {
+        parts.entry((id(it.row), it.day)).or_default().add(&it.posting);
+    }
+    let open = postings.iter().filter(|it| !parts[&(id(it.row), it.day)].0.is_empty());
+    let open: HashSet<usize> = open.map(|it| it.row.line).collect();
+    conflicts.iter().map(|it| it[1].line).filter(|line| open.contains(line)).collect()
 }

@@ -11,7 +11,7 @@ use counterfoil_core::types::Memo;
 use crate::base::{ImportError, LineRemarks, Question, lines, listed, ranges, unless_open};
 use crate::interpret::books::amounts::APPROXIMATE_PLACES;
 use crate::interpret::books::chart::{Account, AccountIndex, Chart};
-use crate::interpret::books::grouping::{DatedPosting, of_date_conflict, regroup};
+use crate::interpret::books::grouping::{DatedPosting, of_date_conflicts, regroup};
 use crate::interpret::books::legs::{Imbalance, Posting, unit};
 use crate::interpret::books::money::MoneyReader;
 use crate::interpret::books::undated::{self, Compound, UNDATED};
@@ -156,7 +156,7 @@ pub fn read<'a>(
         return Err(ImportError::in_file(&sheet.path, question));
     }
     if let [pair, others @ ..] = &reader.date_conflicts[..] {
-        let mut question = of_date_conflict(sheet, &rows, *pair, dates);
+        let mut question = of_date_conflicts(sheet, &rows, &reader.dated, &reader.date_conflicts, dates);
         let others: Vec<usize> = others.iter().map(|it| it[1].line).collect();
         if !others.is_empty() {
             question.text += &format!(". The date also differs from its transaction's in {}", lines(&others));
@@ -382,7 +382,8 @@ impl<'a> Reader<'a, '_> {
         let voucher = identifier(sheet.cell(row, Field::Voucher));
         if let Some(&index) = self.by_id.get(id).or_else(|| self.by_day.get(&(day?, voucher))) {
             let entry = &self.entries[index];
-            if let Some(&first) = self.dated_rows.get(id).filter(|_| day.is_some_and(|day| day != entry.day)) {
+            let differs = day.is_some_and(|day| day != entry.day) && !sheet.kept.contains(row.line);
+            if let Some(&first) = self.dated_rows.get(id).filter(|_| differs) {
                 self.date_conflicts.push([first, row]);
             }
             return Ok(index);
