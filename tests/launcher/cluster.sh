@@ -65,3 +65,6 @@ trade() {
   expect '"status": *"(ORDER_STATUS_)?FILLED"' \
     "$@" --output json order place --account 1001 --market AAPL/USD --side buy --quantity 4 --limit 187.30
 }
+
+# drill COUNTERFOIL…: kills the leader of a temporary three-node cluster under load, and checks that nothing is lost.
+drill() { "$@" chaos --scenario kill-leader --kills 3; }
