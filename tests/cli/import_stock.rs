@@ -380,3 +380,20 @@ async fn one_error_names_every_conflict() {
     firm.stops("--stock", "SKU,store_id,Qty\nOil,S1,1\nOil,S2,2\n", "--unknown-locations");
     firm.stops("--stock", "SKU,store_id,Qty\nOil,S1,1\nOil,S2,2\n", "in column \"store_id\"");
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_row_number_does_not_give_stock_to_another_part() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let stock = || ["OIL-10W", "OIL-20W"].map(|code| firm.level(code, "on_hand"));
+    firm.import("--stock", "SKU,Name,Qty\n1,OIL-10W,5\n2,OIL-20W,7\n");
+    firm.stops("--stock", "SKU,Name,Qty\n1,TAR,50\n", r#"1 is "TAR" in the files but "OIL-10W" in the ledger"#);
+
+    let sorted = "SKU,Name,Qty\n1,OIL-20W,8\n2,OIL-10W,6\n";
+    firm.stops("--stock", sorted, "--columns number=");
+    firm.import("--columns number= --stock", sorted);
+    assert_eq!(stock(), [6, 8]);
+
+    firm.import("--stock", "SKU,Name,Qty\n1,Engine oil 10W,1\n");
+    firm.import("--value (renamed)=yes --stock", "SKU,Name,Qty\n2,Lubricant,2\n");
+    assert_eq!(stock(), [1, 2]);
+}

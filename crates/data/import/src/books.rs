@@ -18,7 +18,9 @@ use crate::interpret::books::{
     ASSUMED_SCALE, Account, Assets, Chart, MoneyReader, Transaction, UNKNOWN, journal, keys, transactions, vouchers,
 };
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
-use crate::map::books::{CHART, JOURNAL, Sheet, find_types, normalize, of_chart, of_journal, of_possible_types};
+use crate::map::books::{
+    CHART, JOURNAL, Sheet, find_account_types, find_types, normalize, of_chart, of_journal, of_possible_types,
+};
 pub use crate::notation::dates::DateOrder;
 use crate::notation::{plain, today};
 use crate::reconcile::earlier::{self, UnpostedEntries};
@@ -231,10 +233,14 @@ impl Files {
     pub fn open(options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
         let mut chart = Chart::new(options)?;
         let with_types = |accounts: &mut Sheet| {
-            find_types(accounts, options, |text| chart.is_type(text));
+            find_types(accounts, options, |text| chart.type_of(text).is_some());
             Ok(())
         };
-        let prepare = |journal: &mut Sheet| normalize(journal, options);
+        let prepare = |journal: &mut Sheet| {
+            normalize(journal, options)?;
+            find_account_types(journal, options, |text| chart.type_of(text));
+            Ok(())
+        };
         let accounts =
             options.accounts.as_ref().map(|file| Sheet::read(file, &CHART, options, notes, with_types)).transpose()?;
         let journal = options
@@ -248,7 +254,7 @@ impl Files {
         }
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
-            questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.is_type(text));
+            questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.type_of(text).is_some());
             // A chart requires no types, so only the passes of an import that has already stopped request them.
             if questions.is_empty() && options.new_assets.iter().any(|it| it.0 == UNKNOWN) {
                 questions.extend(of_possible_types(sheet, &options.reading));

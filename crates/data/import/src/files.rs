@@ -192,7 +192,7 @@ impl<'a> FileReader<'a, '_> {
             true => Ok(usize::MAX),
             // One column cannot hold both parts and quantities, and whole lines are slow to try as headings.
             false if requires_quantities && table.rows.iter().all(|row| row.cells.len() < 2) => Ok(0),
-            false => Ok(self.sheet(table, true).first_header(&table.rows).map_or(0, |(_, header)| header.known)),
+            false => Ok(self.sheet(table, true).known_columns(&table.rows)),
         });
         let decided = settings.skipped_rows.of(&self.file.name, "").union(&settings.kept_rows.of(&self.file.name, ""));
         Ok((vec![delimited::table(&text, separator, &self.scope(), |line| decided.contains(line))?], true))

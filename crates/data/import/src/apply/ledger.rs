@@ -16,7 +16,7 @@ use crate::apply::prepared::PreparedImport;
 use crate::apply::stock::{Counter, DEFAULT_LOCATION};
 use crate::apply::suppliers::Suppliers;
 use crate::apply::work::{Counts, Step, Work};
-use crate::apply::{check, recipe, stock_units, unknown};
+use crate::apply::{check, recipe, renamed, stock_units, unknown};
 use crate::base::{ImportError, both, collect_all};
 use crate::interpret::{Catalogue, PartKey};
 use crate::map::Options;
@@ -36,6 +36,7 @@ pub async fn plan(
     notes.append(&mut catalogue.notes);
     let mut known = LedgerState::load(client).await?;
     let mut parts = identity::find(client, &catalogue, &known).await?;
+    renamed::check(&catalogue, &parts, &known, options)?;
     unknown::settle(&mut catalogue, &mut parts, &known, options.unknown_parts)?;
     notes.append(&mut catalogue.notes);
     stock_units::adopt_price_units(&mut catalogue, &mut parts, &known);

@@ -13,6 +13,7 @@ pub mod preflight;
 pub mod prepared;
 pub mod preview;
 pub mod recipe;
+pub mod renamed;
 pub mod stock;
 pub mod stock_units;
 pub mod suppliers;

@@ -253,7 +253,10 @@ impl<'a> Choice<'a> {
             others.retain(|column| *column != candidate.column);
             let is_named = |row: &&Row| others.iter().any(|other| !row.cell(*other).is_blank());
             let values = self.values(candidate.column);
-            if !values.are_positions() || !self.rows.iter().any(is_named) {
+            let is_sorted_otherwise = values.are_shuffled_row_numbers()
+                && self.columns(&[Field::Number]).iter().any(|it| *it != candidate.column)
+                && self.columns(&[Field::Name]).contains(&candidate.column);
+            if !(values.are_positions() || is_sorted_otherwise) || !self.rows.iter().any(is_named) {
                 self.remove(candidate);
             } else if std::mem::replace(&mut is_found, true) {
                 self.candidates.retain(|other| other.column != candidate.column);

@@ -116,6 +116,12 @@ impl<'a> Values<'a> {
             && numbers.is_sorted_by(|a, b| a < b)
     }
 
+    /// Like [`Self::are_row_numbers`], for rows that were then sorted by another column.
+    pub fn are_shuffled_row_numbers(self) -> bool {
+        let Some(numbers) = self.texts().map(whole).collect::<Option<BTreeSet<u64>>>() else { return false };
+        numbers.len() == self.rows.len() && numbers.last().is_some_and(|last| *last <= 2 * numbers.len() as u64)
+    }
+
     /// Returns whether the values could be quantities.
     pub fn are_counts(self) -> bool {
         /// Longer numbers are more likely to be part numbers.

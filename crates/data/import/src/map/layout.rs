@@ -58,6 +58,10 @@ impl Sheet<'_> {
     pub fn first_header(&self, rows: &[Row]) -> Option<(usize, Header)> {
         let begin = rows.iter().position(|row| row.cell(0).text.starts_with(LISTED_AGAIN)).unwrap_or_default();
         let searched = rows.iter().enumerate().skip(begin).filter(|(_, row)| !self.skipped.contains(row.line));
+        // With `--missing-quantity`, a section heading such as `Hardware` would be a complete header.
+        let is_section = |(index, row): &(usize, &Row)| {
+            self.settings.missing_quantity.is_some() && is_title(row) && self.has_quantities(&rows[..*index])
+        };
         let is_positional = self.header(&NO_HEADER).is_complete;
         let is_usable = |it: &Header| it.is_complete && it.known > 0 && !(is_positional && is_data(it, rows));
         let usable = |(index, row): (usize, &Row)| {
@@ -69,7 +73,12 @@ impl Sheet<'_> {
             }
         };
         let none = || Some((0, self.header(&NO_HEADER))).filter(|(_, header)| header.is_complete && !rows.is_empty());
-        searched.take(ROWS_BEFORE).find_map(usable).or_else(none)
+        searched.take(ROWS_BEFORE).filter(|it| !is_section(it)).find_map(usable).or_else(none)
+    }
+
+    /// Returns the number of columns that the first header recognizes. Without a header, only the quantity can count.
+    pub fn known_columns(&self, rows: &[Row]) -> usize {
+        self.first_header(rows).map_or_else(|| self.has_quantities(rows).into(), |(_, header)| header.known)
     }
 
     /// Like [`Self::first_header`], for a header with a quantity in which only the values show the column of names.

@@ -14,6 +14,9 @@ use crate::read::table::{Cell, Kind, Row, Table};
 pub const SHEET_SEPARATOR: char = '/';
 /// The magic numbers of ZIP (used by XLSX and ODS) and of XLS.
 const BEGINNINGS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"];
+/// The first record of a worksheet that Excel 2, 3 or 4 saved, or of a later one without its container.
+const BARE_BEGINNINGS: [&[u8]; 5] =
+    [b"\x09\x00\x04\x00", b"\x09\x02\x06\x00", b"\x09\x04\x06\x00", b"\x09\x08\x08\x00", b"\x09\x08\x10\x00"];
 /// The number of significant digits that spreadsheets display. Further digits are binary rounding noise.
 const DISPLAY_DIGITS: usize = 15;
 /// The serial numbers of the dates that a spreadsheet can show, from 1900 to 9999.
@@ -31,11 +34,14 @@ pub struct Workbook {
 
 /// Returns whether the bytes start with a workbook's magic number.
 pub fn is_workbook(bytes: &[u8]) -> bool {
-    BEGINNINGS.iter().any(|beginning| bytes.starts_with(beginning))
+    BEGINNINGS.iter().chain(&BARE_BEGINNINGS).any(|beginning| bytes.starts_with(beginning))
 }
 
 /// Reads the named worksheets, or all visible worksheets.
 pub fn read(bytes: &[u8], wanted: Option<&str>, limits: WorkbookLimits) -> Result<Workbook, Question> {
+    if BARE_BEGINNINGS.iter().any(|beginning| bytes.starts_with(beginning)) {
+        return Err("is in an obsolete Excel format: open it in a spreadsheet program, and save it as XLSX".into());
+    }
     let mut archive = bytes.starts_with(BEGINNINGS[0]).then(|| unpack(bytes, limits)).transpose()?;
 
     let mut book = open(bytes, limits)?;

@@ -150,3 +150,12 @@ fn a_second_list_of_an_assembly_is_not_added_to_the_first() {
     let placed = "assembly,part,quantity,designators\nAmp,Cap,1,C1\nFan,Cap,1,C1\nAmp,Cap,1,C2";
     assert_eq!(read_with(placed, &[]).0, "Amp = 2 Cap; Fan = 1 Cap");
 }
+
+#[test]
+fn a_section_heading_does_not_replace_a_header_without_a_name() {
+    let list = "Cart by Acme,Quantity\nWheel hub,4\nAxle clip,4\nHardware,\nShort bolt,6\nLock nut,36";
+    let expected = "BOARD = 4 Wheel hub + 4 Axle clip + 1 Hardware + 6 Short bolt + 36 Lock nut";
+    let error = error(list, &[("missing-quantity", "1")]);
+    assert!(error.contains("--columns 'part=Cart by Acme'") && !error.contains("another table"), "{error}");
+    assert_eq!(read_with(list, &[("missing-quantity", "1"), ("columns", "part=Cart by Acme")]).0, expected);
+}

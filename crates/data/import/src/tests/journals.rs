@@ -256,3 +256,30 @@ fn full_names_settle_an_unknown_type() {
     options.set("type", "Owed=liability").expect("a valid option");
     assert_eq!(read_with(chart, "", options).expect("a chart").accounts, ["Owned Asset false", "Owed Liability false"]);
 }
+
+#[test]
+fn a_column_of_account_types_requires_no_usual_heading() {
+    let accounts = |journal: &str| read_with("", journal, options()).expect("valid books").accounts;
+    let journal = "Date,Account,Debit,Credit,Category\n2024-03-01,Till,5,,Asset\n2024-03-01,Owed,,5,Liability";
+    assert_eq!(accounts(journal), ["Till Asset false", "Owed Liability false"]);
+
+    let of_transactions = "Date,Account,Debit,Credit,Category\n2024-03-01,Till,5,,Income\n2024-03-01,Fees,,5,Income\n\
+                           2024-03-02,Fuel,5,,Expense\n2024-03-02,Card,,5,Expense";
+    assert!(accounts(of_transactions).iter().all(|it| it.contains("Unspecified")));
+}
+
+#[test]
+fn german_entry_numbers_and_sides_require_no_answer() {
+    let journal = "Buchungssatznummer,Buchungsdatum,Konto,Typ,Betrag\n1,31.01.2024,a,Soll,50\n1,31.01.2024,b,Haben,50";
+    assert_eq!(
+        read_with("", journal, options()).expect("valid books").transactions,
+        ["2024-01-31 [] [] a > b 5000 USD"]
+    );
+}
+
+#[test]
+fn a_journal_without_dates_is_told_so() {
+    let journal = "Date,2024-03-31\nNominal Code,FIX,BRK,Debit,Credit\n4500,ZA,,,100\n6200,,M2,100,";
+    let error = read_with("", journal, options()).expect_err("no dates");
+    assert!(error.contains("add a column with each entry's date") && !error.contains("both hold accounts"), "{error}");
+}

@@ -65,3 +65,9 @@ fn a_number_that_counts_the_designators_is_no_part_number() {
     let file = "Number,Part,Value,Device,Package\n2,\"R1, R2\",10k,R,0603\n1,C1,1u,C,0603\n1,C2,2u,C,0603";
     assert_eq!(read(file), ["BOARD = 2 10k 0603 + 1 1u 0603 + 1 2u 0603"]);
 }
+
+#[test]
+fn positions_in_another_order_do_not_name_the_parts() {
+    let list = "Item,Part Number,QTY\n3,Side plate,2\n1,Drive shaft,1\n5,Nut M6,12";
+    assert_eq!(read(list), ["BOARD = 2 Side plate + 1 Drive shaft + 12 Nut M6"]);
+}

@@ -189,3 +189,9 @@ fn a_price_for_several_rows_is_not_a_unit_price() {
     assert_eq!(Vec::from_iter(prices), ["20/4"]);
     assert!(lists[0].1.facts[1].price.is_some_and(|price| price.is_zero()));
 }
+
+#[test]
+fn a_worksheet_of_excel_4_is_not_taken_for_text() {
+    let error = error(b"\x09\x04\x06\x00\x00\x00\x10\x00\x00\x00\x04\x02Part,Qty\xe9", &[]);
+    assert!(error.contains("obsolete Excel format") && !error.contains("--encoding"), "{error}");
+}

@@ -59,6 +59,10 @@ fn built_in(word: &str, group_count: usize) -> Option<AccountType> {
 
 /// Returns the type that a question suggests for a name. It never types an account.
 pub fn likely_type(name: &str) -> Option<&'static str> {
+    name.split(" - ").find_map(likely_type_of_phrase)
+}
+
+fn likely_type_of_phrase(name: &str) -> Option<&'static str> {
     let mut subject: Vec<String> =
         words(name).take_while(|word| !["of", "at", "on"].contains(&word.as_str())).collect();
     subject.retain(|word| word.len() > 1 && !word.starts_with(char::is_numeric));
@@ -67,6 +71,10 @@ pub fn likely_type(name: &str) -> Option<&'static str> {
     match first.as_str() {
         "prepaid" | "prepaids" | "accumulated" => Some("asset"),
         "unearned" | "deferred" | "outstanding" => Some("liability"),
+        "accrued" => match last()? {
+            "revenue" | "asset" => Some("asset"),
+            _ => Some("liability"),
+        },
         _ => type_name(&plain(name), 3).or_else(last),
     }
 }
@@ -74,6 +82,19 @@ pub fn likely_type(name: &str) -> Option<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_suggestion_follows_the_subject_of_a_name() {
+        for (name, kind) in [
+            ("Cash - Payroll", "asset"),
+            ("1000 - Cash", "asset"),
+            ("Sales - Equipment", "revenue"),
+            ("Accrued Payroll Taxes", "liability"),
+            ("Accrued Interest Income", "asset"),
+        ] {
+            assert_eq!(likely_type(name), Some(kind), "{name}");
+        }
+    }
 
     #[test]
     fn types_are_recognized_by_their_usual_words() {

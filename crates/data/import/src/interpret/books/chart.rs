@@ -86,8 +86,8 @@ impl Chart {
         self.stored_codes = names;
     }
 
-    pub fn is_type(&self, text: &str) -> bool {
-        self.types.of_value(text).is_some()
+    pub fn type_of(&self, text: &str) -> Option<AccountType> {
+        self.types.of_value(text)
     }
 
     /// Gives an account the name that it has in the ledger. Transactions can use either name.

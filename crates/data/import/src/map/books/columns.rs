@@ -211,11 +211,15 @@ impl Columns {
                 && is_text(*it)
                 && rows.iter().all(|row| row.cell(it - 1).is_blank() || row.cell(*it).is_blank())
         };
-        if let Some(column) = (1..headings.len()).find(alternates) {
+        let is_open = |it: &usize| self.of(Field::Account).all(|account| account + 1 == *it || account == *it);
+        if let Some(column) = (1..headings.len()).filter(is_open).find(alternates) {
             let (debited, credited) = (name(column - 1), name(column));
             sentences.push(format!(
                 ". If {debited:?} and {credited:?} both hold accounts, assign them as debit-account and credit-account"
             ));
+        }
+        if !self.has(Field::Date) && !rows.iter().flat_map(|row| &row.cells).any(|it| looks_like_date(&it.text)) {
+            sentences.push(". No row below the header has a date: add a column with each entry's date".to_owned());
         }
         let mut dates = self.of(Field::Date).flat_map(|column| Values { rows, column }.cells());
         if let Some(cell) = dates.find(|it| it.has_digit() && readings(&it.text, None).is_empty()) {
@@ -398,7 +402,8 @@ impl Columns {
         let is_unsigned =
             self.of(Field::Amount).any(|it| values(it).all(|cell| is_number(cell) && !cell.text.contains('-')));
         let mut sides = header.filled().filter(|(column, cell)| {
-            let is_known = [&KIND_HEADINGS, &SIDE_HEADINGS].iter().any(|it| it.contains(&plain(&cell.text)));
+            let is_known =
+                KIND_HEADINGS.contains(&plain(&in_english(&cell.text))) || SIDE_HEADINGS.contains(&plain(&cell.text));
             (is_known || is_composed("entry", "side", &cell.text))
                 && !ignored.contains(column)
                 && are_sides(values(*column))

@@ -18,6 +18,6 @@ mod swapped_dates;
 pub use headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, CHART, Field, JOURNAL};
 pub use normalize::{CODES, normalize};
 pub use options::{BooksOptions, account_type};
-pub use questions::{find_types, keep_or_skip, of_chart, of_journal, of_possible_types};
+pub use questions::{find_account_types, find_types, keep_or_skip, of_chart, of_journal, of_possible_types};
 pub use roles::{classify, entry_rows, has_no_amount};
 pub use sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger, is_total};

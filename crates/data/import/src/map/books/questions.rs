@@ -2,6 +2,8 @@
 
 use std::collections::HashSet;
 
+use counterfoil_client::api::AccountType;
+
 use crate::base::{Question, argument, lines, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL};
@@ -319,6 +321,23 @@ pub fn find_types(sheet: &mut Sheet, options: &BooksOptions, is_type: impl Fn(&s
     };
     let column = unread(sheet, &rows, &options.reading).map(|it| it.1).find(are_types).map(|it| it.column);
     sheet.columns.fields.extend(column.map(|column| (Field::Type, column)));
+}
+
+/// Assigns a journal's unread column that gives each account one type, if no heading names the types. A column without
+/// assets may classify whole transactions as income or expense.
+pub fn find_account_types(sheet: &mut Sheet, options: &BooksOptions, type_of: impl Fn(&str) -> Option<AccountType>) {
+    let is_mapped = options.transactions.iter().flat_map(|file| &file.columns).any(|it| it.0 == "account-type");
+    let is_open = !is_mapped && options.accounts.is_none() && !sheet.columns.has(Field::Type);
+    let Some(column) = sheet.columns.of(Field::Account).next().filter(|_| is_open) else { return };
+    let rows = entry_rows(sheet);
+    let are_types = |it: &Values<'_>| {
+        let types: Option<HashSet<AccountType>> = it.distinct_texts().into_iter().map(&type_of).collect();
+        types.is_some_and(|types| types.len() > 1 && types.contains(&AccountType::Asset))
+            && it.all(|cell| cell.text.len() > 1 && SIDE.read(&cell.text, &options.reading).is_none())
+            && Values { column, ..*it }.determine(it.column)
+    };
+    let types = unread(sheet, &rows, &options.reading).map(|it| it.1).find(are_types).map(|it| it.column);
+    sheet.columns.fields.extend(types.map(|column| (Field::Type, column)));
 }
 
 /// Returns whether a column's heading or values suggest that some entries do not count.
