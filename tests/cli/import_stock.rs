@@ -389,11 +389,11 @@ async fn a_row_number_does_not_give_stock_to_another_part() {
     firm.stops("--stock", "SKU,Name,Qty\n1,TAR,50\n", r#"1 is "TAR" in the files but "OIL-10W" in the ledger"#);
 
     let sorted = "SKU,Name,Qty\n1,OIL-20W,8\n2,OIL-10W,6\n";
-    firm.stops("--stock", sorted, "--columns number=");
-    firm.import("--columns number= --stock", sorted);
+    firm.stops("--stock", sorted, "--ignore-columns");
+    firm.import("--ignore-columns SKU --stock", sorted);
     assert_eq!(stock(), [6, 8]);
 
-    firm.import("--stock", "SKU,Name,Qty\n1,Engine oil 10W,1\n");
+    firm.import("--stock", "SKU,Name,Qty\n1,oil 10w,1\n");
     firm.import("--value (renamed)=yes --stock", "SKU,Name,Qty\n2,Lubricant,2\n");
     assert_eq!(stock(), [1, 2]);
 }

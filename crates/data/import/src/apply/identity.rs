@@ -281,7 +281,7 @@ fn led_to_by_others(candidates: &[Candidate]) -> BTreeSet<u32> {
 
 /// Returns whether two names have `LETTERS_SHARED` consecutive letters or digits in common, ignoring case and
 /// punctuation.
-pub fn are_similar(one: &str, other: &str) -> bool {
+fn are_similar(one: &str, other: &str) -> bool {
     let letters = |name: &str| -> Vec<u8> {
         name.bytes().filter(u8::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase()).collect()
     };

@@ -84,8 +84,12 @@ pub fn other_name<'a>(columns: &Columns, row: &'a Row) -> &'a str {
         row.cell(**column).text.contains(char::is_alphabetic)
             || columns.header.fields().any(|it| it.1 == **column && IDENTITY.contains(&it.0))
     };
-    let unread = columns.possible_names.iter().chain(columns.unknown.iter().filter(may_identify)).copied();
-    let mut texts = columns.columns(Field::Designators).chain(unread).chain(known).map(|column| &row.cell(column).text);
+    // A column without a heading can be a note next to the table.
+    let has_heading = |column: &&usize| columns.header.names.get(**column).is_some_and(|name| !name.is_empty());
+    let (headed, unheaded): (Vec<&usize>, Vec<_>) = columns.unknown.iter().filter(may_identify).partition(has_heading);
+    let unread = columns.possible_names.iter().chain(headed).copied();
+    let all = columns.columns(Field::Designators).chain(unread).chain(known).chain(unheaded.into_iter().copied());
+    let mut texts = all.map(|column| &row.cell(column).text);
     texts.find(|text| !is_placeholder(text)).map_or("", String::as_str)
 }
 
@@ -162,7 +166,9 @@ pub fn is_default(name: &str) -> bool {
 /// Returns the cells that must agree wherever another file lists the same part.
 pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
     let is_unnumbered = NUMBERS.iter().all(|field| columns.text(row, *field).is_empty());
+    let may_count_rows = columns.text(row, Field::Number).parse().is_ok_and(|number: usize| number <= row.line);
     let is_identifying = |field: &Field| match field {
+        Field::Name => may_count_rows,
         Field::SupplierNumber | Field::Description => is_unnumbered && columns.kind == ListKind::Bill,
         Field::MakerNumber | Field::Value | Field::Variant => true,
         _ => false,

@@ -254,6 +254,7 @@ impl<'a> Choice<'a> {
             let is_named = |row: &&Row| others.iter().any(|other| !row.cell(*other).is_blank());
             let values = self.values(candidate.column);
             let is_sorted_otherwise = values.are_shuffled_row_numbers()
+                && !self.has(PARENTS)
                 && self.columns(&[Field::Number]).iter().any(|it| *it != candidate.column)
                 && self.columns(&[Field::Name]).contains(&candidate.column);
             if !(values.are_positions() || is_sorted_otherwise) || !self.rows.iter().any(is_named) {

@@ -136,8 +136,12 @@ impl Sheet<'_> {
 
     /// Returns whether rows without a complete header still have a heading for quantities above some numbers.
     pub fn has_quantities(&self, rows: &[Row]) -> bool {
-        rows.iter().zip(rows.iter().skip(1)).take(ROWS_BEFORE).any(|(row, next)| {
-            let is_quantity = |it: &Candidate| it.field == Field::Quantity && is_number(next.cell(it.column));
+        const ROWS_BELOW: usize = 5;
+        let is_amount = |cell: &Cell| is_number(cell) || cell.text.starts_with(char::is_numeric);
+        rows.iter().enumerate().take(ROWS_BEFORE).any(|(index, row)| {
+            let below = || rows[index + 1..].iter().take(ROWS_BELOW);
+            let is_quantity =
+                |it: &Candidate| it.field == Field::Quantity && below().any(|next| is_amount(next.cell(it.column)));
             !has_number(row) && self.header(row).candidates.iter().any(is_quantity)
         })
     }

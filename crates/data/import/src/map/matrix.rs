@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use crate::base::{CELLS_MAX, Question, too_many_cells};
 use crate::map::evidence::{Values, amount, is_number};
+use crate::map::header;
 use crate::map::headings::{Field, Heading, Kind};
 use crate::map::settings::ReadSettings;
 use crate::map::values::value_option;
@@ -35,8 +36,8 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
             Row { cells: before.chain(pair).chain(after).collect(), ..*row }
         };
         table.rows.push(with_pair(header, [heading, "Quantity"].map(Cell::text)));
-        if option == COMPONENT_COLUMNS && first == 1 {
-            table.rows[index].set(0, Cell::text("Assembly"));
+        if option == COMPONENT_COLUMNS {
+            head_products(&mut table.rows[index], first, settings);
         }
         let mut cells = 0;
         for row in without_total(&rows[1..], first..end) {
@@ -59,6 +60,21 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
         }
     }
     Ok(())
+}
+
+/// Gives the headings of an assembly to the columns before `first` that would otherwise identify the component.
+fn head_products(header: &mut Row, first: usize, settings: &ReadSettings) {
+    let wanted = settings.columns.0.iter().map(|it| &it.1).chain(&settings.ignored_columns);
+    let decided: Vec<usize> = wanted.filter_map(|it| header::find(&header.texts(), it)).collect();
+    for (field, heading) in [(Field::Name, "Assembly"), (Field::Number, "Assembly number")] {
+        let has_field = |column: &usize| {
+            let meanings = Heading::parse(&header.cell(*column).text, Kind::Bill).meanings;
+            if first == 1 { field == Field::Name } else { meanings.iter().any(|it| it.0 == field) }
+        };
+        if let Some(column) = (0..first).filter(|it| !decided.contains(it)).find(has_field) {
+            header.set(column, Cell::text(heading));
+        }
+    }
 }
 
 /// Removes a last row that is labelled as a total, and has the sum of each column.

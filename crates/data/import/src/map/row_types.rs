@@ -11,7 +11,8 @@ use crate::notation::{in_english, mentions};
 use crate::read::{Cell, Row};
 
 fn is_assembly(cell: &Cell) -> bool {
-    ASSEMBLY_TYPES.contains(&folded(&cell.text)) || mentions(&cell.text, &ASSEMBLY_TYPES)
+    // `Sub` counts only alone, because `D-Sub` is a connector.
+    folded(&cell.text) == "sub" || ASSEMBLY_TYPES.contains(&folded(&cell.text)) || mentions(&cell.text, &ASSEMBLY_TYPES)
 }
 
 /// Returns whether a column has one type of assembly, and otherwise only marks parts. Any further type could be
@@ -22,12 +23,18 @@ fn has_two_levels<'a>(cells: impl Iterator<Item = &'a Cell>) -> bool {
     types.len() == 1 && others.iter().all(|it| COMPONENTS.contains(&folded(&it.text)))
 }
 
-/// Asks about a flat list that starts with an assembly, and also has other rows.
+/// Returns the first assembly that other rows follow. Among further types, only a list's first row suggests a structure.
+fn first_assembly<'a>(rows: &[&'a Row], column: usize) -> Option<&'a Row> {
+    let index = rows.iter().position(|row| is_assembly(row.cell(column)))?;
+    let has_parts = rows[index..].iter().any(|row| !is_assembly(row.cell(column)));
+    (has_parts && (index == 0 || has_two_levels(rows.iter().map(|row| row.cell(column))))).then_some(rows[index])
+}
+
+/// Asks about a flat list in which a row that is typed as an assembly may head the rows below it.
 pub fn question(columns: &Columns, rows: &[&Row]) -> Option<Question> {
-    let first = rows.first()?;
     let unread = columns.columns(Field::Variant).chain(columns.ignored.iter().copied());
     let mut types = unread.filter(|it| mentions(&in_english(&columns.header.name(*it)), &KIND_HEADINGS));
-    let column = types.find(|&it| is_assembly(first.cell(it)) && rows.iter().any(|row| !is_assembly(row.cell(it))))?;
+    let (column, first) = types.find_map(|it| Some((it, first_assembly(rows, it)?)))?;
     let reason = format!("{:?} may mark an assembly of the rows below it", first.cell(column).text);
     let mut question = Question::new(reason).in_cell(first.line, &columns.header.name(column));
     if has_two_levels(rows.iter().map(|row| row.cell(column))) {

@@ -6,6 +6,7 @@ use crate::base::{Question, list, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::journal::{Entry, Journal};
 use crate::interpret::books::{Chart, MoneyReader, Posting, Transaction, lines_of};
+use crate::map::books::roles::title_or_total;
 use crate::map::books::{AMOUNT_FIELDS, Field, RowRole, Sheet, has_no_amount, is_from_hledger, keep_or_skip};
 use crate::notation::format_finest;
 use crate::notation::vocabulary::{CREDITS, folded};
@@ -23,26 +24,31 @@ pub struct Opening {
 }
 
 /// Returns the question about the total rows that match no sum. A total may cover the posted rows, all rows, or the
-/// debits of a signed column.
-pub fn check_totals(money: &MoneyReader<'_>, roles: &[RowRole]) -> Option<Question> {
+/// debits of a signed column, with or without the rows that the user skips.
+pub fn check_totals<'a>(money: &MoneyReader<'a>, roles: &[RowRole]) -> Option<Question> {
     let sheet = money.sheet;
     let mut differences = BTreeMap::new();
     for field in AMOUNT_FIELDS.into_iter().filter(|_| roles.contains(&RowRole::Total)) {
-        let mut terms = Vec::new();
-        for (row, role) in sheet.rows.iter().zip(roles) {
+        let term = |(row, role): (&'a Row, &RowRole)| {
             let term = match (role, money.figure(row, field)) {
                 (RowRole::Total, Some(total)) => Term::Total(total),
                 (RowRole::Total | RowRole::Title, _) => Term::Heading,
-                (_, Some(amount)) => {
+                (_, amount) => {
+                    let amount = amount?;
                     let is_debit = amount > 0 && !CREDITS.contains(&folded(&sheet.cell(row, Field::Side).text));
                     let is_posted = *role == RowRole::Entry;
                     Term::Value(amount, [is_posted, true, is_debit, is_debit && is_posted])
                 }
-                (_, None) => continue,
             };
-            terms.push((row, term));
-        }
-        for (row, total, sum) in ColumnSums::of(&terms, 0).unexplained {
+            Some((row, term))
+        };
+        let mut terms: Vec<_> = sheet.rows.iter().zip(roles).filter_map(term).collect();
+        let unexplained = ColumnSums::of(&terms, 0).unexplained;
+        let skipped = sheet.skipped_rows.iter().filter(|row| title_or_total(sheet, row).is_none());
+        terms.extend(skipped.filter_map(|row| term((row, &RowRole::Entry))));
+        terms.sort_by_key(|it| it.0.line);
+        let with_skipped: BTreeSet<usize> = ColumnSums::of(&terms, 0).unexplained.iter().map(|it| it.0.line).collect();
+        for (row, total, sum) in unexplained.into_iter().filter(|it| with_skipped.contains(&it.0.line)) {
             let [total, sum] = [total, sum].map(format_finest);
             let reason = format!("the total is {total}, but the rows above add up to {sum}");
             differences.entry(row.line).or_insert_with(|| sheet.invalid(row, field, reason).to_string());

@@ -145,6 +145,8 @@ fn a_second_list_of_an_assembly_is_not_added_to_the_first() {
     assert_settled(list, ("keep-rows", "5-6"), "Ale = 19 Malt + 140 Water; IPA = 8 Malt");
     let adjacent = "assembly,part,quantity\nAle,Malt,9\nAle,Water,70\nAle,Malt,10\nAle,Water,70";
     assert_settled(adjacent, ("skip-rows", "4-5"), "Ale = 9 Malt + 70 Water");
+    let reordered = "assembly,part,quantity\nAle,Malt,9\nAle,Water,70\nAle,Water,72\nAle,Malt,10";
+    assert_settled(reordered, ("skip-rows", "4-5"), "Ale = 9 Malt + 70 Water");
     let pieces = "assembly,part,quantity\nAxle,Nut,1\nAxle,Pin,1\nAxle,Nut,1\nAxle,Pin,1\nAxle,Rod,1";
     assert_eq!(read_with(pieces, &[]).0, "Axle = 2 Nut + 2 Pin + 1 Rod");
     let placed = "assembly,part,quantity,designators\nAmp,Cap,1,C1\nFan,Cap,1,C1\nAmp,Cap,1,C2";
@@ -158,4 +160,35 @@ fn a_section_heading_does_not_replace_a_header_without_a_name() {
     let error = error(list, &[("missing-quantity", "1")]);
     assert!(error.contains("--columns 'part=Cart by Acme'") && !error.contains("another table"), "{error}");
     assert_eq!(read_with(list, &[("missing-quantity", "1"), ("columns", "part=Cart by Acme")]).0, expected);
+}
+
+#[test]
+fn ordinary_lists_are_not_taken_for_restarted_or_typed_assemblies() {
+    let connector = "Part,Type,Qty\nSocket,D-Sub,1\nResistor,Passive,4";
+    assert_eq!(read_with(connector, &[]).0, "BOARD = 1 Socket + 4 Resistor");
+    let resumed = "Assembly,Part,Qty\nBike,Bolt,4\nBike,Wheel,2\nWheel,Spoke,32\nBike,Bolt,2";
+    assert_eq!(read_with(resumed, &[]).0, "Bike = 6 Bolt + 2 Wheel; Wheel = 32 Spoke");
+}
+
+#[test]
+fn a_name_before_the_columns_of_components_is_the_product() {
+    let matrix = "SKU,Name,Oats,Honey\nS-1,Bar,2,1\nS-2,Muesli,5,0";
+    assert_eq!(read_with(matrix, &[("value", "(components)=Oats")]).0, "Bar = 2 Oats + 1 Honey; Muesli = 5 Oats");
+}
+
+#[test]
+fn a_note_beside_the_table_does_not_name_a_part() {
+    let list = "Type,Part,Qty,\nshell,,1,\ncover,,1,Kit (printed only)\nbolt,M3,8,\nnut,M4,4,";
+    assert_eq!(read_with(list, &[("keep-rows", "2-3")]).0, "BOARD = 1 shell + 1 cover + 8 M3 + 4 M4");
+}
+
+#[test]
+fn a_line_total_confirms_a_price_with_a_leading_zero() {
+    assert_eq!(read_with("Part,Qty,Price,Total\nA,2,012,24\nB,1,120,120", &[]).0, "BOARD = 2 A + 1 B");
+}
+
+#[test]
+fn loose_parts_can_precede_typed_assemblies() {
+    let list = "Part,Type,Qty\nManual,Part,1\nFrame,Assembly,2\nTube,Part,4";
+    assert_settled(list, ("columns", "level=Type"), "BOARD = 1 Manual + 2 Frame; Frame = 4 Tube");
 }

@@ -90,11 +90,12 @@ fn a_day_that_two_sorted_exports_share_is_not_doubled() {
 fn postings_with_their_own_dates_can_take_the_first_one() {
     let journal = "Id,Date,Account,Amount\nJ1,2024-03-05,a,5\nJ1,2024-03-01,b,-5";
     let error = legs("", journal, &[]);
-    assert!(error.contains("--keep-rows 3") && !error.contains("voucher="), "{error}");
+    assert!(error.contains("(posting-dates)=first") && !error.contains("voucher="), "{error}");
     let reused = format!("{journal}\nJ2,2024-03-05,a,2\nJ2,2024-03-05,b,-2\nJ2,2025-01-05,a,9\nJ2,2025-01-05,b,-9");
-    assert_contains(&legs("", reused, &[]), &["--keep-rows 3  "]);
+    assert_contains(&legs("", &reused, &[("value", "(posting-dates)=first")]), &["line 6", "transaction J2"]);
+    assert_contains(&legs("", reused, &[("keep-rows", "3,6-7")]), &["line 3", "6-7"]);
     let mut options = options();
-    options.set("keep-rows", "3").expect("a valid option");
+    options.set("value", "(posting-dates)=first").expect("a valid option");
     let books = read_with("", journal, options).expect("a journal");
     assert_contains(&books.transactions.concat(), &["2024-03-05", "a > b 500 USD"]);
 }

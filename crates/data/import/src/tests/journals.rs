@@ -263,6 +263,8 @@ fn a_column_of_account_types_requires_no_usual_heading() {
     let journal = "Date,Account,Debit,Credit,Category\n2024-03-01,Till,5,,Asset\n2024-03-01,Owed,,5,Liability";
     assert_eq!(accounts(journal), ["Till Asset false", "Owed Liability false"]);
 
+    let counter_accounts = "Date,Account,Split,Debit,Credit\n2024-03-01,Bank,Sales,5,\n2024-03-01,Sales,Bank,,5";
+    assert_eq!(accounts(counter_accounts), ["Bank Unspecified false", "Sales Unspecified false"]);
     let of_transactions = "Date,Account,Debit,Credit,Category\n2024-03-01,Till,5,,Income\n2024-03-01,Fees,,5,Income\n\
                            2024-03-02,Fuel,5,,Expense\n2024-03-02,Card,,5,Expense";
     assert!(accounts(of_transactions).iter().all(|it| it.contains("Unspecified")));
@@ -282,4 +284,19 @@ fn a_journal_without_dates_is_told_so() {
     let journal = "Date,2024-03-31\nNominal Code,FIX,BRK,Debit,Credit\n4500,ZA,,,100\n6200,,M2,100,";
     let error = read_with("", journal, options()).expect_err("no dates");
     assert!(error.contains("add a column with each entry's date") && !error.contains("both hold accounts"), "{error}");
+}
+
+#[test]
+fn a_group_id_joins_rows_that_balance_in_pairs() {
+    let journal = "group_id,date,account,amount\n1,2024-01-01,a,5\n1,2024-01-01,b,-5\n1,2024-01-01,c,3\n\
+                   1,2024-01-01,d,-3\n2,2024-01-02,a,1\n2,2024-01-02,b,-1";
+    assert_eq!(read_with("", journal, options()).expect("valid books").transactions.len(), 2);
+}
+
+#[test]
+fn a_total_can_include_a_skipped_entry() {
+    let journal =
+        "Date,Id,Account,Debit,Credit\n2024-01-01,1,a,,100\n2024-01-02,2,b,20,\n2024-01-02,2,c,,20\n,,Total,20,120";
+    assert_eq!(legs("", journal, &[("skip-rows", "2")]), "b > c 2000 USD");
+    assert_contains(&legs("", journal.replace("120", "130"), &[("skip-rows", "2")]), &["the total is 130"]);
 }

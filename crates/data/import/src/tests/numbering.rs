@@ -71,3 +71,18 @@ fn positions_in_another_order_do_not_name_the_parts() {
     let list = "Item,Part Number,QTY\n3,Side plate,2\n1,Drive shaft,1\n5,Nut M6,12";
     assert_eq!(read(list), ["BOARD = 2 Side plate + 1 Drive shaft + 12 Nut M6"]);
 }
+
+#[test]
+fn ids_to_which_parents_refer_are_not_positions() {
+    let list = b"Parent,Item,Part Number,Qty\n9,2,WH-1,2\n2,1,SP-1,32\n9,3,FR-1,1";
+    assert_eq!(super::bills(&catalogue(&[list], &[], None)), ["2 = 32 1", "9 = 2 2 + 1 3"]);
+}
+
+#[test]
+fn row_numbers_do_not_match_the_parts_of_two_files() {
+    let bom = b"Part Number,Name,Qty\n1,Bolt,5\n2,Hinge,7";
+    let import = |stock: &[u8]| super::import(&super::options(&[bom], &[stock], Some("P"))).0;
+    let error = import(b"SKU,Name,Qty\n1,Tar,50\n2,Glue,70").expect_err("other names");
+    assert!(error.contains("Tar here but Bolt in another file"), "{error}");
+    assert_eq!(import(b"SKU,Name,Qty\n1,bolt,50").expect("the same name").parts.len(), 3);
+}

@@ -234,3 +234,10 @@ fn a_replaced_negative_quantity_keeps_its_unit() {
     let facts = rows(options(&[], &[file], None), &[("value", "(negative)=0")]).expect("a stock list");
     assert_eq!((number(facts[0].counted), facts[0].unit.as_str()), ("0".to_owned(), "m"));
 }
+
+#[test]
+fn available_stock_does_not_replace_unrestricted_stock() {
+    let list = "Material,Libre utilización,Disponible\nTILE-A,100,70\nTILE-B,40,30";
+    let error = super::import(&super::options(&[], &[list.as_bytes()], None)).0.expect_err("two quantities");
+    assert!(error.contains("has several quantity columns"), "{error}");
+}

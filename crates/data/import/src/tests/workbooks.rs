@@ -195,3 +195,9 @@ fn a_worksheet_of_excel_4_is_not_taken_for_text() {
     let error = error(b"\x09\x04\x06\x00\x00\x00\x10\x00\x00\x00\x04\x02Part,Qty\xe9", &[]);
     assert!(error.contains("obsolete Excel format") && !error.contains("--encoding"), "{error}");
 }
+
+#[test]
+fn a_worksheet_of_measures_is_not_dropped_from_all_worksheets() {
+    let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("B", "Compound,Amount\nSalt,\nSalt,300 g\nSalt,150 g")]);
+    assert!(error(&book, &[("sheet", "*")]).contains("has no recognized part column"));
+}

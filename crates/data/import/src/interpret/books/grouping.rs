@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;
 
-use crate::base::{Question, ranges};
+use crate::base::Question;
 use crate::interpret::books::legs::{Imbalance, Posting};
 use crate::map::books::sheet::GROUP;
 use crate::map::books::{Field, Sheet, identifier};
@@ -11,6 +11,9 @@ use crate::map::header::reference;
 use crate::map::values::value_option;
 use crate::notation::{DateStyle, looks_like_date, words};
 use crate::read::Row;
+
+/// The name in `--value` for the postings of one transaction that have different dates.
+pub const POSTING_DATES: &str = "(posting-dates)";
 
 /// The dates that databases and spreadsheets store in place of a missing one.
 const PLACEHOLDER_DATES: [&str; 5] = ["1753-01-01", "1899-12-30", "1900-01-01", "1970-01-01", "9999-12-31"];
@@ -80,10 +83,9 @@ pub fn of_date_conflicts(
     let texts = [first, row].map(|it| sheet.cell(it, Field::Date).text.as_str());
     let conflict = format!("transaction {} has the date {} on line {}", id(row), date(texts[0]), first.line);
     let Some(placeholder) = texts.into_iter().find(|text| PLACEHOLDER_DATES.contains(&date(text).as_str())) else {
-        let lines = split_lines(sheet, postings, conflicts);
-        if !lines.is_empty() {
+        if !split_lines(sheet, postings, conflicts).is_empty() {
             let text = format!("{conflict}. A transaction has one date: split it through a clearing account");
-            return Question::new(text).answer(format!("--keep-rows {}", ranges(&lines)), "to use its first date");
+            return Question::new(text).answer(value_option(POSTING_DATES, "first"), "to use its first date");
         }
         let column = sheet.columns.of(Field::Id).next().expect("the rows have ids");
         let vouchers = sheet.assign_option("--columns", "id=,voucher", column);
@@ -110,10 +112,10 @@ pub fn of_date_conflicts(
 }
 
 /// Returns the lines of the conflicting rows that balance only together with the other dates of their id.
-fn split_lines(sheet: &Sheet, postings: &[DatedPosting<'_>], conflicts: &[[&Row; 2]]) -> Vec<usize> {
+pub fn split_lines(sheet: &Sheet, postings: &[DatedPosting<'_>], conflicts: &[[&Row; 2]]) -> HashSet<usize> {
     let id = |row| identifier(sheet.cell(row, Field::Id));
     if !balance_by(postings, |it| id(it.row)) {
-        return Vec::new();
+        return HashSet::new();
     }
     let mut parts: HashMap<_, Imbalance> = HashMap::new();
     for it in postings {

@@ -11,7 +11,7 @@ use counterfoil_core::types::Memo;
 use crate::base::{ImportError, LineRemarks, Question, lines, listed, ranges, unless_open};
 use crate::interpret::books::amounts::APPROXIMATE_PLACES;
 use crate::interpret::books::chart::{Account, AccountIndex, Chart};
-use crate::interpret::books::grouping::{DatedPosting, of_date_conflicts, regroup};
+use crate::interpret::books::grouping::{DatedPosting, POSTING_DATES, of_date_conflicts, regroup, split_lines};
 use crate::interpret::books::legs::{Imbalance, Posting, unit};
 use crate::interpret::books::money::MoneyReader;
 use crate::interpret::books::undated::{self, Compound, UNDATED};
@@ -146,6 +146,10 @@ pub fn read<'a>(
             }
             result => result?,
         }
+    }
+    if reader.options.reading.meaning(POSTING_DATES) == Some("first") {
+        let settled = split_lines(sheet, &reader.dated, &reader.date_conflicts);
+        reader.date_conflicts.retain(|it| !settled.contains(&it[1].line));
     }
     // A few unbalanced transactions with ids are errors in the books, even if they cancel out.
     let unbalanced: usize =
@@ -382,7 +386,7 @@ impl<'a> Reader<'a, '_> {
         let voucher = identifier(sheet.cell(row, Field::Voucher));
         if let Some(&index) = self.by_id.get(id).or_else(|| self.by_day.get(&(day?, voucher))) {
             let entry = &self.entries[index];
-            let differs = day.is_some_and(|day| day != entry.day) && !sheet.kept.contains(row.line);
+            let differs = day.is_some_and(|day| day != entry.day);
             if let Some(&first) = self.dated_rows.get(id).filter(|_| differs) {
                 self.date_conflicts.push([first, row]);
             }

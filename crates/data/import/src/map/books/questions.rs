@@ -24,7 +24,7 @@ use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale, value_
 use crate::notation::vocabulary::{
     BOOKS, CONTRA_ACCOUNTS, CONVERTED_AMOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS,
     KIND_HEADINGS, LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STANDARDS, STATUS_HEADINGS, UNPOSTED, entries,
-    folded, set, text,
+    folded, groups, set, text,
 };
 use crate::notation::{currencies, in_english, looks_like_date, mentions, readings, translations, words};
 use crate::read::{Cell, Row};
@@ -330,10 +330,15 @@ pub fn find_account_types(sheet: &mut Sheet, options: &BooksOptions, type_of: im
     let is_open = !is_mapped && options.accounts.is_none() && !sheet.columns.has(Field::Type);
     let Some(column) = sheet.columns.of(Field::Account).next().filter(|_| is_open) else { return };
     let rows = entry_rows(sheet);
+    // Words such as `Bank` and `Stock` are types only under a heading that says so.
+    let is_type_name = |word: &str| {
+        entries(&BOOKS["types"]).values().any(|it| groups(it).next().is_some_and(|names| set(names).contains(word)))
+    };
     let are_types = |it: &Values<'_>| {
         let types: Option<HashSet<AccountType>> = it.distinct_texts().into_iter().map(&type_of).collect();
         types.is_some_and(|types| types.len() > 1 && types.contains(&AccountType::Asset))
-            && it.all(|cell| cell.text.len() > 1 && SIDE.read(&cell.text, &options.reading).is_none())
+            && it.all(|cell| words(&cell.text).any(|word| is_type_name(&word)))
+            && it.distinct_texts().is_disjoint(&Values { column, ..*it }.distinct_texts())
             && Values { column, ..*it }.determine(it.column)
     };
     let types = unread(sheet, &rows, &options.reading).map(|it| it.1).find(are_types).map(|it| it.column);
