@@ -12,7 +12,8 @@ const RENAMED: &str = "(renamed)";
 
 /// Fails if a number that could be a row's position matches an item with another name.
 pub fn check(catalogue: &Catalogue, parts: &Parts, known: &LedgerState, options: &Options) -> Result<(), ImportError> {
-    let is_position = |number: &str| number.parse().is_ok_and(|it: usize| it <= 2 * catalogue.parts.len());
+    let position_max = 2 * catalogue.parts.len().max(known.items.len());
+    let is_position = |number: &str| number.parse().is_ok_and(|it: usize| it <= position_max);
     let mut conflicts = Vec::new();
     for (key, part) in catalogue.parts.iter().filter(|(key, _)| key.0 == BY_NUMBER && is_position(&key.1)) {
         let Some(item) = known.details(parts.ids[key]) else { continue };

@@ -294,7 +294,7 @@ impl<'a> Reader<'a> {
         let (amount, per) = split_price(&cell.text);
         let price = self.parse(row, field, amount)?;
         let is_scaled = self.sheet.settings.factor(&self.columns.name(field)).is_some();
-        let has_total = field == Field::Price && !self.columns.cell(row, Field::LineTotal).is_blank();
+        let has_total = field == Field::Price && self.columns.cell(row, Field::LineTotal).has_digit();
         if cell.kind == table::Kind::Text && !is_scaled && !has_total && may_lack_separator(amount) {
             let factor = value_option(&self.columns.name(field), "1");
             let reason =

@@ -169,6 +169,7 @@ pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
     let may_count_rows = columns.text(row, Field::Number).parse().is_ok_and(|number: usize| number <= row.line);
     let is_identifying = |field: &Field| match field {
         Field::Name => may_count_rows,
+        Field::Description if may_count_rows => !columns.has(Field::Name),
         Field::SupplierNumber | Field::Description => is_unnumbered && columns.kind == ListKind::Bill,
         Field::MakerNumber | Field::Value | Field::Variant => true,
         _ => false,

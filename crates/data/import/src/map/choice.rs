@@ -253,9 +253,11 @@ impl<'a> Choice<'a> {
             others.retain(|column| *column != candidate.column);
             let is_named = |row: &&Row| others.iter().any(|other| !row.cell(*other).is_blank());
             let values = self.values(candidate.column);
+            // Such a column may have named the parts of an earlier import, so only part numbers can replace it.
+            let is_numbered = |it: &Candidate| it.rank < WEAK_NUMBER_RANK && self.values(it.column).is_complete();
             let is_sorted_otherwise = values.are_shuffled_row_numbers()
                 && !self.has(PARENTS)
-                && self.columns(&[Field::Number]).iter().any(|it| *it != candidate.column)
+                && self.of(Field::Number).iter().any(is_numbered)
                 && self.columns(&[Field::Name]).contains(&candidate.column);
             if !(values.are_positions() || is_sorted_otherwise) || !self.rows.iter().any(is_named) {
                 self.remove(candidate);

@@ -9,7 +9,7 @@ use crate::map::programs::SHOPIFY;
 use crate::map::sheet::{Block, Sheet};
 use crate::map::titles::Title;
 use crate::map::{inference, side_by_side};
-use crate::notation::words;
+use crate::notation::{units, words};
 use crate::read::{Cell, Row};
 
 /// The number of rows searched for the first header, which may be preceded by titles.
@@ -137,7 +137,10 @@ impl Sheet<'_> {
     /// Returns whether rows without a complete header still have a heading for quantities above some numbers.
     pub fn has_quantities(&self, rows: &[Row]) -> bool {
         const ROWS_BELOW: usize = 5;
-        let is_amount = |cell: &Cell| is_number(cell) || cell.text.starts_with(char::is_numeric);
+        let is_amount = |cell: &Cell| {
+            let unit = cell.text.trim_start_matches(|it: char| it.is_numeric() || ",. ".contains(it));
+            is_number(cell) || cell.has_digit() && units::is_known(unit)
+        };
         rows.iter().enumerate().take(ROWS_BEFORE).any(|(index, row)| {
             let below = || rows[index + 1..].iter().take(ROWS_BELOW);
             let is_quantity =

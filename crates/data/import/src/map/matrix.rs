@@ -37,7 +37,7 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
         };
         table.rows.push(with_pair(header, [heading, "Quantity"].map(Cell::text)));
         if option == COMPONENT_COLUMNS {
-            head_products(&mut table.rows[index], first, settings);
+            head_products(&mut table.rows[index], &body, first, settings);
         }
         let mut cells = 0;
         for row in without_total(&rows[1..], first..end) {
@@ -63,13 +63,19 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
 }
 
 /// Gives the headings of an assembly to the columns before `first` that would otherwise identify the component.
-fn head_products(header: &mut Row, first: usize, settings: &ReadSettings) {
+fn head_products(header: &mut Row, rows: &[&Row], first: usize, settings: &ReadSettings) {
+    let are_positions = |column| Values { rows, column }.are_positions();
     let wanted = settings.columns.0.iter().map(|it| &it.1).chain(&settings.ignored_columns);
     let decided: Vec<usize> = wanted.filter_map(|it| header::find(&header.texts(), it)).collect();
     for (field, heading) in [(Field::Name, "Assembly"), (Field::Number, "Assembly number")] {
         let has_field = |column: &usize| {
             let meanings = Heading::parse(&header.cell(*column).text, Kind::Bill).meanings;
-            if first == 1 { field == Field::Name } else { meanings.iter().any(|it| it.0 == field) }
+            let means = |field| meanings.iter().any(|it| it.0 == field);
+            if first == 1 {
+                field == Field::Name
+            } else {
+                means(field) && !(means(Field::ItemNumber) && are_positions(*column))
+            }
         };
         if let Some(column) = (0..first).filter(|it| !decided.contains(it)).find(has_field) {
             header.set(column, Cell::text(heading));

@@ -138,13 +138,15 @@ impl PartsTable<'_> {
             let first = usage(adjacent[0]);
             let has_row_per_piece = adjacent.iter().all(|it| it.quantity == Some(Decimal::ONE));
             // A second version in another order starts at the first repetition.
-            let mut counts = BTreeMap::new();
-            adjacent.iter().for_each(|it| *counts.entry(usage(it)).or_insert(0) += 1);
-            let restart = adjacent.get(counts.len()).filter(|_| counts.values().all(|count| *count > 1));
-            let starts_run = |it: &Entry<'_>| restart.map_or(usage(it) == first, |own| own.row.line == it.row.line);
-            for run in adjacent.chunk_by(|_, next| has_row_per_piece || !starts_run(next)) {
+            let (mut once, mut again) = (BTreeSet::new(), BTreeMap::new());
+            for entry in adjacent.iter().filter(|it| !once.insert(usage(it))) {
+                again.entry(usage(entry)).or_insert(entry.row.line);
+            }
+            let restart = again.values().min().filter(|_| again.len() == once.len());
+            let starts_run = |it: &Entry<'_>| restart.map_or(usage(it) == first, |line| *line == it.row.line);
+            for (index, run) in adjacent.chunk_by(|_, next| has_row_per_piece || !starts_run(next)).enumerate() {
                 let repeated = run.iter().filter(|it| listed.contains(&usage(it))).count();
-                if repeated * 2 >= run.len() && repeated > 1 {
+                if repeated * 2 >= run.len() && (repeated > 1 || index == 0 && run.len() > 1) {
                     lines.extend(run.iter().map(|it| it.row.line));
                 }
                 listed.extend(run.iter().map(|it| usage(it)));

@@ -147,6 +147,10 @@ fn a_second_list_of_an_assembly_is_not_added_to_the_first() {
     assert_settled(adjacent, ("skip-rows", "4-5"), "Ale = 9 Malt + 70 Water");
     let reordered = "assembly,part,quantity\nAle,Malt,9\nAle,Water,70\nAle,Water,72\nAle,Malt,10";
     assert_settled(reordered, ("skip-rows", "4-5"), "Ale = 9 Malt + 70 Water");
+    let three = "assembly,part,quantity\nAle,Malt,9\nAle,Oat,7\nAle,Malt,8\nAle,Oat,6\nAle,Hop,2\nAle,Malt,5\nAle,Oat,4\nAle,Hop,3";
+    assert_settled(three, ("skip-rows", "4-9"), "Ale = 9 Malt + 7 Oat");
+    let changed = "assembly,part,quantity\nAle,Malt,9\nAle,Hop,1\nIPA,Malt,8\nAle,Malt,10\nAle,Oat,2";
+    assert_settled(changed, ("skip-rows", "5-6"), "Ale = 9 Malt + 1 Hop; IPA = 8 Malt");
     let pieces = "assembly,part,quantity\nAxle,Nut,1\nAxle,Pin,1\nAxle,Nut,1\nAxle,Pin,1\nAxle,Rod,1";
     assert_eq!(read_with(pieces, &[]).0, "Axle = 2 Nut + 2 Pin + 1 Rod");
     let placed = "assembly,part,quantity,designators\nAmp,Cap,1,C1\nFan,Cap,1,C1\nAmp,Cap,1,C2";
@@ -174,6 +178,8 @@ fn ordinary_lists_are_not_taken_for_restarted_or_typed_assemblies() {
 fn a_name_before_the_columns_of_components_is_the_product() {
     let matrix = "SKU,Name,Oats,Honey\nS-1,Bar,2,1\nS-2,Muesli,5,0";
     assert_eq!(read_with(matrix, &[("value", "(components)=Oats")]).0, "Bar = 2 Oats + 1 Honey; Muesli = 5 Oats");
+    let numbered = "Item,Product,Oats,Honey\n1,Bar,2,1\n2,Muesli,5,0";
+    assert_eq!(read_with(numbered, &[("value", "(components)=Oats")]).0, "Bar = 2 Oats + 1 Honey; Muesli = 5 Oats");
 }
 
 #[test]
@@ -185,6 +191,7 @@ fn a_note_beside_the_table_does_not_name_a_part() {
 #[test]
 fn a_line_total_confirms_a_price_with_a_leading_zero() {
     assert_eq!(read_with("Part,Qty,Price,Total\nA,2,012,24\nB,1,120,120", &[]).0, "BOARD = 2 A + 1 B");
+    assert!(error("Part,Qty,Price,Total\nA,2,012,-\nB,1,120,120", &[]).contains("may lack a decimal separator"));
 }
 
 #[test]

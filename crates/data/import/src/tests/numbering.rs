@@ -70,6 +70,8 @@ fn a_number_that_counts_the_designators_is_no_part_number() {
 fn positions_in_another_order_do_not_name_the_parts() {
     let list = "Item,Part Number,QTY\n3,Side plate,2\n1,Drive shaft,1\n5,Nut M6,12";
     assert_eq!(read(list), ["BOARD = 2 Side plate + 1 Drive shaft + 12 Nut M6"]);
+    let partly_numbered = "Item,Part Number,QTY\n3,,2\n1,A-100,1\n2,,12";
+    assert_eq!(read(partly_numbered), ["BOARD = 2 3 + 1 1 + 12 2"]);
 }
 
 #[test]
@@ -85,4 +87,7 @@ fn row_numbers_do_not_match_the_parts_of_two_files() {
     let error = import(b"SKU,Name,Qty\n1,Tar,50\n2,Glue,70").expect_err("other names");
     assert!(error.contains("Tar here but Bolt in another file"), "{error}");
     assert_eq!(import(b"SKU,Name,Qty\n1,bolt,50").expect("the same name").parts.len(), 3);
+    let described = [b"SKU,Description,Qty\n1,Tar,5", b"SKU,Description,Qty\n1,Oil,7"].map(|it| &it[..]);
+    let error = super::import(&super::options(&[], &described, None)).0.expect_err("other descriptions");
+    assert!(error.contains("Oil here but Tar in another file"), "{error}");
 }

@@ -200,4 +200,6 @@ fn a_worksheet_of_excel_4_is_not_taken_for_text() {
 fn a_worksheet_of_measures_is_not_dropped_from_all_worksheets() {
     let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("B", "Compound,Amount\nSalt,\nSalt,300 g\nSalt,150 g")]);
     assert!(error(&book, &[("sheet", "*")]).contains("has no recognized part column"));
+    let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("Notes", "Qty,Pieces per unit\n2024-03-01 first issue")]);
+    assert_eq!(read_with(&book, &[]).0, "BOARD = 2 Nut");
 }

@@ -59,7 +59,8 @@ fn built_in(word: &str, group_count: usize) -> Option<AccountType> {
 
 /// Returns the type that a question suggests for a name. It never types an account.
 pub fn likely_type(name: &str) -> Option<&'static str> {
-    name.split(" - ").find_map(likely_type_of_phrase)
+    let mut types = name.split(" - ").filter_map(likely_type_of_phrase);
+    types.next().filter(|first| types.all(|other| other == *first))
 }
 
 fn likely_type_of_phrase(name: &str) -> Option<&'static str> {
@@ -84,15 +85,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_suggestion_follows_the_subject_of_a_name() {
+    fn a_name_with_conflicting_phrases_suggests_no_type() {
         for (name, kind) in [
-            ("Cash - Payroll", "asset"),
-            ("1000 - Cash", "asset"),
-            ("Sales - Equipment", "revenue"),
-            ("Accrued Payroll Taxes", "liability"),
-            ("Accrued Interest Income", "asset"),
+            ("Cash - Payroll", None),
+            ("Salaries - Payable", None),
+            ("1000 - Cash", Some("asset")),
+            ("Accrued Payroll Taxes", Some("liability")),
+            ("Accrued Interest Income", Some("asset")),
         ] {
-            assert_eq!(likely_type(name), Some(kind), "{name}");
+            assert_eq!(likely_type(name), kind, "{name}");
         }
     }
 

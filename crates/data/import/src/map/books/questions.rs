@@ -323,13 +323,14 @@ pub fn find_types(sheet: &mut Sheet, options: &BooksOptions, is_type: impl Fn(&s
     sheet.columns.fields.extend(column.map(|column| (Field::Type, column)));
 }
 
-/// Assigns a journal's unread column that gives each account one type, if no heading names the types. A column without
-/// assets may classify whole transactions as income or expense.
+/// Assigns a journal's unread column that gives each account one type, if no heading names the types. Some posting
+/// must differ from both its neighbours, or the column may classify whole transactions.
 pub fn find_account_types(sheet: &mut Sheet, options: &BooksOptions, type_of: impl Fn(&str) -> Option<AccountType>) {
     let is_mapped = options.transactions.iter().flat_map(|file| &file.columns).any(|it| it.0 == "account-type");
     let is_open = !is_mapped && options.accounts.is_none() && !sheet.columns.has(Field::Type);
     let Some(column) = sheet.columns.of(Field::Account).next().filter(|_| is_open) else { return };
-    let rows = entry_rows(sheet);
+    let mut rows = entry_rows(sheet);
+    rows.retain(|row| sheet.amounts(row).next().is_some());
     // Words such as `Bank` and `Stock` are types only under a heading that says so.
     let is_type_name = |word: &str| {
         entries(&BOOKS["types"]).values().any(|it| groups(it).next().is_some_and(|names| set(names).contains(word)))
@@ -337,6 +338,7 @@ pub fn find_account_types(sheet: &mut Sheet, options: &BooksOptions, type_of: im
     let are_types = |it: &Values<'_>| {
         let types: Option<HashSet<AccountType>> = it.distinct_texts().into_iter().map(&type_of).collect();
         types.is_some_and(|types| types.len() > 1 && types.contains(&AccountType::Asset))
+            && rows.chunk_by(|one, next| one.cell(it.column) == next.cell(it.column)).any(|run| run.len() == 1)
             && it.all(|cell| words(&cell.text).any(|word| is_type_name(&word)))
             && it.distinct_texts().is_disjoint(&Values { column, ..*it }.distinct_texts())
             && Values { column, ..*it }.determine(it.column)
