@@ -286,7 +286,9 @@ async fn health_and_reflection_are_served() {
     assert!(!names.iter().any(|name| name.contains("raft")), "{names:?}");
     let response = responses.message().await.expect("no error").expect("a response");
     let Some(MessageResponse::FileDescriptorResponse(files)) = response.message_response else { panic!("no file") };
-    assert!(String::from_utf8_lossy(&files.file_descriptor_proto[0]).contains("market_id.base"), "options are lost");
+    let file = String::from_utf8_lossy(&files.file_descriptor_proto[0]);
+    assert!(file.contains("market_id.base"), "options are lost");
+    assert!(file.contains("Executes one command."), "comments are lost");
     cluster.stop().await;
 }
 

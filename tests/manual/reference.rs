@@ -3,7 +3,7 @@
 use clap::CommandFactory as _;
 use counterfoil::cli::Cli;
 use counterfoil_export::schema::{COMMON_COLUMNS, Column, SCHEMA_VERSION, Table, Type};
-use counterfoil_proto::schema::{self, FieldUnit, Meaning, PACKAGE, pool};
+use counterfoil_proto::schema::{self, FieldUnit, Meaning, PACKAGE, commented_pool};
 use prost_reflect::{EnumDescriptor, FieldDescriptor, FileDescriptor, Kind, MessageDescriptor, ServiceDescriptor};
 
 use super::{is_updating, root};
@@ -167,7 +167,7 @@ fn message_section(message: &MessageDescriptor) -> String {
 
 /// Returns whether superseded fields, and no others, contain this message.
 fn is_only_an_older_form(message: &MessageDescriptor) -> bool {
-    let fields = pool().all_messages().flat_map(|parent| parent.fields().collect::<Vec<_>>());
+    let fields = commented_pool().all_messages().flat_map(|parent| parent.fields().collect::<Vec<_>>());
     let uses: Vec<_> = fields.filter(|field| field.kind().as_message() == Some(message)).collect();
     !uses.is_empty() && uses.iter().all(|field| schema::superseded_by(field).is_some())
 }
@@ -221,10 +221,13 @@ fn the_api_reference_is_current() {
             .to_owned();
     for &(title, files) in API_SUBJECTS {
         let is_on_page = |file: FileDescriptor| file.package_name() == PACKAGE && api_subject(&file) == title;
-        let services: Vec<_> = pool().services().filter(|service| is_on_page(service.parent_file())).collect();
-        let enums =
-            pool().all_enums().filter(|values| is_on_page(values.parent_file()) && values.name() != "Rejection");
-        let mut messages: Vec<_> = pool().all_messages().filter(|message| is_on_page(message.parent_file())).collect();
+        let services: Vec<_> =
+            commented_pool().services().filter(|service| is_on_page(service.parent_file())).collect();
+        let enums = commented_pool()
+            .all_enums()
+            .filter(|values| is_on_page(values.parent_file()) && values.name() != "Rejection");
+        let mut messages: Vec<_> =
+            commented_pool().all_messages().filter(|message| is_on_page(message.parent_file())).collect();
         messages.sort_by(|a, b| a.full_name().cmp(b.full_name()));
         let (older, current): (Vec<_>, Vec<_>) = messages.into_iter().partition(is_only_an_older_form);
         let parts: [(&str, String); 4] = [
@@ -248,7 +251,7 @@ fn the_api_reference_is_current() {
 
 #[test]
 fn the_rejection_reference_is_current() {
-    let rejections = pool().get_enum_by_name("counterfoil.v1.Rejection").expect("the enum");
+    let rejections = commented_pool().get_enum_by_name("counterfoil.v1.Rejection").expect("the enum");
     let about = comment(&rejections.parent_file(), rejections.path());
     let prefix = "`ctl` prints the names without the prefix `REJECTION_`, and exits with status 3.";
     assert_current(

@@ -27,6 +27,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     compiler.include_imports(true).include_source_info(true).open_files(&files)?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("counterfoil.bin"), compiler.encode_file_descriptor_set())?;
+    std::fs::write(out.join("uncommented.bin"), compiler.include_source_info(false).encode_file_descriptor_set())?;
+    compiler.include_source_info(true);
     let pool = compiler.descriptor_pool();
     std::fs::write(out.join("shapes.rs"), shapes::generate(&pool))?;
 

@@ -17,12 +17,24 @@ pub use crate::v1::{Entity, FieldUnit};
 /// The protobuf package of the client API.
 pub const PACKAGE: &str = "counterfoil.v1";
 
-/// Returns the descriptors of all messages and services.
+/// Returns the descriptors of all messages and services. They omit the comments and source locations, which would
+/// take most of the time to decode at every start.
 #[must_use]
 pub fn pool() -> &'static DescriptorPool {
     static POOL: LazyLock<DescriptorPool> =
-        LazyLock::new(|| DescriptorPool::decode(crate::FILE_DESCRIPTOR_SET).expect("the build wrote the descriptors"));
+        LazyLock::new(|| decode(tonic::include_file_descriptor_set!("uncommented")));
     &POOL
+}
+
+/// Returns the same descriptors with their comments.
+#[must_use]
+pub fn commented_pool() -> &'static DescriptorPool {
+    static POOL: LazyLock<DescriptorPool> = LazyLock::new(|| decode(crate::FILE_DESCRIPTOR_SET));
+    &POOL
+}
+
+fn decode(files: &[u8]) -> DescriptorPool {
+    DescriptorPool::decode(files).expect("the build wrote the descriptors")
 }
 
 /// Returns the descriptor of a generated message.
@@ -155,7 +167,7 @@ pub fn comment(file: &FileDescriptor, path: &[i32]) -> &'static str {
 
 fn comments() -> HashMap<(String, Vec<i32>), String> {
     let mut comments = HashMap::new();
-    for file in pool().file_descriptor_protos() {
+    for file in commented_pool().file_descriptor_protos() {
         for location in file.source_code_info.iter().flat_map(|info| &info.location) {
             let Some(comment) = &location.leading_comments else { continue };
             let lines: Vec<_> = comment.lines().map(str::trim).collect();

@@ -30,7 +30,7 @@ struct Reflection {
 
 impl Reflection {
     fn find(&self, search: impl Fn(&DescriptorPool) -> Option<FileDescriptor>) -> Result<Vec<u8>, Status> {
-        let file = search(schema::pool()).or_else(|| search(&self.others));
+        let file = search(schema::commented_pool()).or_else(|| search(&self.others));
         file.map(|file| file.encode_to_vec()).ok_or_else(|| Status::not_found("no such file, symbol or extension"))
     }
 }

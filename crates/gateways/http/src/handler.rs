@@ -102,7 +102,9 @@ impl Handler {
         }
         if rpc_path == openapi::PATH {
             check_verb(request.method(), "GET, HEAD")?;
-            return Ok(response::json(StatusCode::OK, openapi::document()));
+            // The first request generates the document, which is a large conversion.
+            let document = self.reader.budget.work(usize::MAX, openapi::document).await?;
+            return Ok(response::json(StatusCode::OK, document));
         }
         if rpc_path == ticket::PATH {
             check_verb(request.method(), "POST")?;

@@ -131,7 +131,7 @@ pub async fn serve<S>(
 {
     // Load the protobuf descriptors now, on the blocking pool. Loading them on first use would block a runtime thread
     // and delay responses to other nodes.
-    let _ = machine::blocking(|| (openapi::document(), wire::prepare())).await;
+    let _ = machine::blocking(wire::prepare).await;
     let handler = Arc::new(Handler::new(config));
     let (stop, mut connections) = (CancellationToken::new(), JoinSet::new());
     let (mut incoming, mut stopping) = (pin!(incoming), pin!(stopping));

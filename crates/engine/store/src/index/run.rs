@@ -265,10 +265,15 @@ impl Run {
     /// Reads and verifies a block or fence page. `bytes` includes the leading checksum.
     pub(super) fn read_piece(&self, location: Fence, bytes: &mut Vec<u8>) -> Result<(), StoreError> {
         let corruption_error = |reason: &str| Err(StoreError::corrupt(self.path(), location.offset, reason));
-        if !(CHECKSUM_BYTES + 1..=PIECE_BYTES_MAX).contains(&(location.len as usize)) {
+        let len = location.len as usize;
+        if !(CHECKSUM_BYTES + 1..=PIECE_BYTES_MAX).contains(&len) {
             return corruption_error("invalid block or page length");
         }
-        bytes.resize(location.len as usize, 0);
+        // Growing the buffer would copy its old contents, and an unoptimised build would zero the rest byte by byte.
+        if bytes.capacity() < len {
+            *bytes = vec![0; len];
+        }
+        bytes.resize(len, 0);
         self.file.read_exact_at(bytes, location.offset)?;
         if piece::open(bytes, self.mark, location.offset).is_none() {
             return corruption_error("block or page checksum mismatch");
