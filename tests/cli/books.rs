@@ -322,6 +322,8 @@ fn all_questions_come_in_one_round_and_later_exports_are_checked() {
     books.assert_fails(open, &[], 1, &["--date-order", "SEK=", "CAD=", "--conversion-account", "no type: Till, Safe"]);
     let unbalanced = "Id,Date,Account,Amount\n1,2024-01-02,Till,5\n1,2024-01-02,Safe,-4\n";
     books.assert_fails(unbalanced, &[], 1, &["does not balance", "no type: Till, Safe"]);
+    let indented = "Entry No,Date,Description,,Dr,Cr\n1,mar 2,Till,,5,\n2,mar 2,,Sales,,5\n";
+    books.assert_fails(indented, &[], 1, &["debit-account=Description,credit-account=#4", "(year)=", "--columns id="]);
 
     let journal = "Id,Date,Debit,Credit,Amount,Status\n1,2024-03-01,assets:bank,income:sales,5,Posted\n";
     let chart = books.file("accounts.csv", "Name,Balance\nassets:bank,9\nincome:sales,5\n");
@@ -396,8 +398,9 @@ fn books_keep_the_reading_of_their_first_import() {
     assert_eq!(books.import(extended.replace("Voucher", "Voucher No"), &["--label", "new"]), [1, 1]);
     let repeated = journal + "2024-01-01,1,50,expenses:c,3\n2024-01-01,1,12,assets:d,-3\n";
     books.assert_fails(&repeated, &["--label", "repeated"], 1, &["--skip-rows 6-7"]);
-    let untyped = "Date,Account,Amount\n2024-01-01,Rent Expense,5\n2024-01-01,Prepaid Rent,5\n2024-01-01,Loan,-10";
-    books.assert_fails(untyped, &["--label", "types"], 1, &["Rent Expense=expense", "Prepaid Rent=asset"]);
+    let untyped = "Date,Account,Amount\n2024-01-01,Income Tax,5\n2024-01-01,Loan to Ann,5\n2024-01-01,Bank,-10";
+    let options = ["'Income Tax=TYPE'  required", "'Loan to Ann=TYPE'  required", "Bank=TYPE  optional"];
+    books.assert_fails(untyped, &["--label", "types"], 1, &options);
 }
 
 #[test]

@@ -207,7 +207,13 @@ impl Catalogue {
         for fact in &list.facts {
             let key = match &fact.export {
                 Some(export) => self.of_code(&export.code, &fact.part, &codes),
-                None => self.of_row(fact, &nearly)?,
+                None => match self.of_row(fact, &nearly) {
+                    Ok(key) => key,
+                    Err(question) => {
+                        self.conflicts.push((fact.line, question.at(format_args!("line {}", fact.line))));
+                        continue;
+                    }
+                },
             };
             let is_new = !self.parts.contains_key(&key);
             self.part(&key, &fact.part, fact.line)?;

@@ -131,6 +131,11 @@ impl<'a> Reader<'a> {
     /// Returns the row's quantity and the unit in the same cell, or `None` if the cell is empty.
     pub fn quantity(&self, row: &Row) -> Result<Option<Number>, Invalid> {
         let field = self.quantity_field();
+        if field == Field::Designators
+            && let Some(own) = self.sheet.settings.meaning(&self.sheet.line_name(row.line))
+        {
+            return self.parse(row, Field::Quantity, own).map(Some);
+        }
         let text = self.columns.text(row, field);
         if text.is_empty() {
             return Ok(None);

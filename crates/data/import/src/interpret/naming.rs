@@ -177,9 +177,11 @@ pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
     let mut attributes: Vec<(&'static str, String)> = Vec::new();
     for (field, cell) in columns.used(row).filter(|(field, cell)| is_identifying(field) && !is_placeholder(&cell.text))
     {
-        match attributes.iter_mut().find(|(name, _)| *name == field.name()) {
+        // One file's description can be another file's name.
+        let own = if may_count_rows && field == Field::Description { Field::Name.name() } else { field.name() };
+        match attributes.iter_mut().find(|(name, _)| *name == own) {
             Some((_, text)) => *text = format!("{text} {}", cell.text),
-            None => attributes.push((field.name(), cell.text.clone())),
+            None => attributes.push((own, cell.text.clone())),
         }
     }
     attributes

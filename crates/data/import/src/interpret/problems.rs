@@ -122,11 +122,8 @@ pub fn quantity_question(reader: &Reader<'_>, row: &Row, reason: &str) -> Questi
     if columns.kind == Kind::Stock {
         question = question.answer("--missing-quantity 0", "if none is in stock");
     }
-    let mut condition = "if each is one piece".to_owned();
-    if field == Field::Quantity {
-        condition += &format!("; {} sets another quantity", value_option(&reader.sheet.line_name("N"), "QUANTITY"));
-    }
-    question.answer("--missing-quantity 1", condition)
+    let other = value_option(&reader.sheet.line_name("N"), "QUANTITY");
+    question.answer("--missing-quantity 1", format!("if each is one piece; {other} sets another quantity"))
 }
 
 /// Returns whether a cell holds words, rather than a number, a price or a unit.

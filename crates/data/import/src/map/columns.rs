@@ -59,7 +59,8 @@ impl Columns {
                 && Values { rows: typical, column }.most(|cell| !evidence::is_number(cell))
         };
         let header = if header.names.iter().enumerate().any(is_text_id) {
-            Header::of_program(&header.row(), None, kind, &options.reading)
+            let generic = Header::of_program(&header.row(), None, kind, &options.reading);
+            Header { has_neighbours: header.has_neighbours, ..generic }
         } else {
             header
         };

@@ -41,6 +41,8 @@ pub struct Header {
     pub is_complete: bool,
     /// Whether the column of names was found by its values.
     pub has_inferred_name: bool,
+    /// Whether the import may have other tables, to which the same options apply.
+    pub has_neighbours: bool,
 }
 
 /// Returns the column that an option gives by position, such as `#3`.
@@ -49,12 +51,29 @@ pub fn position(wanted: &str) -> Option<usize> {
     number.checked_sub(1).filter(|column| *column < crate::base::limits::COLUMNS_MAX)
 }
 
+/// Returns a column's position with its heading, as in `#3:price`, or `#3:` if it has none. Unlike a bare position,
+/// it does not match a different column of another table.
+fn qualified_position(names: &[impl AsRef<str>], column: usize) -> String {
+    let letters = plain(names.get(column).map_or("", AsRef::as_ref));
+    format!("#{}:{}", column + 1, &letters[..letters.floor_char_boundary(HEADING_BYTES_MAX)])
+}
+
+/// Returns whether an option gives a column by its bare or qualified position.
+fn is_position(wanted: &str) -> bool {
+    wanted.split(':').next().and_then(position).is_some()
+}
+
 /// Returns the column that an option gives by heading or position.
 pub fn find(names: &[impl AsRef<str>], wanted: &str) -> Option<usize> {
-    let names = || names.iter().map(AsRef::as_ref);
+    let exactly = || names.iter().position(|name| name.as_ref() == wanted && !wanted.is_empty());
+    let qualified = wanted.split_once(':').and_then(|(number, heading)| Some((position(number)?, plain(heading))));
+    if let Some((column, heading)) = qualified {
+        let is_same = qualified_position(names, column) == format!("#{}:{heading}", column + 1);
+        return exactly().or(is_same.then_some(column));
+    }
     let letters = plain(wanted);
-    let nearly = || names().position(|name| !letters.is_empty() && plain(name) == letters);
-    position(wanted).or_else(|| names().position(|name| name == wanted && !name.is_empty())).or_else(nearly)
+    let nearly = || names.iter().position(|name| !letters.is_empty() && plain(name.as_ref()) == letters);
+    position(wanted).or_else(exactly).or_else(nearly)
 }
 
 /// Returns the heading of a column, or its position if an option cannot refer to that heading.
@@ -189,8 +208,8 @@ impl Header {
         dismissed.extend(settings.ignored_columns.iter().filter_map(|wanted| find(&names, wanted)));
         dismissed.extend(programs::order_columns(&plain_names));
         let is_location = |it: &usize| {
-            let meaning = || settings.meaning(&format!("#{}", it + 1)).or(settings.meaning(&names[*it]));
-            kind == Kind::Stock && meaning() == Some("location")
+            let references = || [qualified_position(&names, *it), format!("#{}", it + 1), names[*it].clone()];
+            kind == Kind::Stock && references().iter().find_map(|it| settings.meaning(it)) == Some("location")
         };
         let locations: Vec<usize> = (0..names.len()).filter(is_location).collect();
         if let Some(first) = locations.first() {
@@ -207,7 +226,7 @@ impl Header {
         let ignored = prices().filter(|it| dismissed.contains(&it.column)).map(|it| it.rank).min();
         dismissed.extend(prices().filter(|it| ignored.is_some_and(|rank| it.rank > rank)).map(|it| it.column));
         let mut known: Vec<usize> = candidates.iter().map(|candidate| candidate.column).collect();
-        let by_heading = assignments.iter().filter(|(_, wanted)| position(wanted).is_none());
+        let by_heading = assignments.iter().filter(|(_, wanted)| !is_position(wanted));
         known.extend(by_heading.filter_map(|(_, wanted)| find(&names, wanted)));
         known.sort_unstable();
         known.dedup();
@@ -248,6 +267,7 @@ impl Header {
             known: known.len(),
             is_complete,
             has_inferred_name: false,
+            has_neighbours: false,
         }
     }
 
@@ -273,7 +293,15 @@ impl Header {
 
     /// Returns the text by which an option can refer to a column.
     pub fn reference(&self, column: usize) -> String {
-        reference(&self.names, column)
+        let reference = reference(&self.names, column);
+        let is_ambiguous = self.has_neighbours && self.names.get(column) != Some(&reference);
+        if is_ambiguous { qualified_position(&self.names, column) } else { reference }
+    }
+
+    /// Returns a column's name in `--value`, where a repeated heading stands for all its columns.
+    pub fn value_name(&self, column: usize) -> String {
+        let has_heading = self.names.get(column).is_some_and(|name| !name.is_empty());
+        if has_heading { self.name(column) } else { self.reference(column) }
     }
 
     /// Returns the option that assigns a column to a field.
@@ -283,6 +311,6 @@ impl Header {
 
     /// Returns the option that ignores a column.
     pub fn ignore_option(&self, column: usize) -> String {
-        ignore_option(&self.names, column)
+        format!("--ignore-columns {}", report::argument(&self.reference(column)))
     }
 }

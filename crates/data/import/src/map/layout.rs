@@ -9,7 +9,7 @@ use crate::map::programs::SHOPIFY;
 use crate::map::sheet::{Block, Sheet};
 use crate::map::titles::Title;
 use crate::map::{inference, side_by_side};
-use crate::notation::{units, words};
+use crate::notation::{readings, words};
 use crate::read::{Cell, Row};
 
 /// The number of rows searched for the first header, which may be preceded by titles.
@@ -50,7 +50,7 @@ fn is_data(header: &Header, rows: &[Row]) -> bool {
 
 impl Sheet<'_> {
     fn header(&self, row: &Row) -> Header {
-        Header::read(row, self.kind, self.settings)
+        Header { has_neighbours: !self.scope.is_empty(), ..Header::read(row, self.kind, self.settings) }
     }
 
     /// Returns the first header and the index of the row after it. If the user assigned enough columns by position, the
@@ -137,10 +137,10 @@ impl Sheet<'_> {
     /// Returns whether rows without a complete header still have a heading for quantities above some numbers.
     pub fn has_quantities(&self, rows: &[Row]) -> bool {
         const ROWS_BELOW: usize = 5;
-        let is_amount = |cell: &Cell| {
-            let unit = cell.text.trim_start_matches(|it: char| it.is_numeric() || ",. ".contains(it));
-            is_number(cell) || cell.has_digit() && units::is_known(unit)
-        };
+        let starts_with_date =
+            |cell: &Cell| cell.text.split(' ').next().is_some_and(|it| !readings(it, None).is_empty());
+        let is_amount =
+            |cell: &Cell| is_number(cell) || cell.text.starts_with(char::is_numeric) && !starts_with_date(cell);
         rows.iter().enumerate().take(ROWS_BEFORE).any(|(index, row)| {
             let below = || rows[index + 1..].iter().take(ROWS_BELOW);
             let is_quantity =
@@ -235,8 +235,27 @@ impl Sheet<'_> {
         for block in blocks {
             tables.extend(side_by_side::split(self, block)?);
         }
-        tables.iter_mut().for_each(|block| self.fill_down(block));
+        let has_neighbours = tables.len() > 1 || !self.scope.is_empty();
+        for block in &mut tables {
+            self.drop_foreign_positions(block);
+            block.header.has_neighbours = has_neighbours;
+            self.fill_down(block);
+        }
         Ok(tables.into_iter().map(by_location).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
+    }
+
+    /// Reads the header again without the options such as `price=#4:` that point at no values. They are meant for
+    /// another table, and would displace this table's own column.
+    fn drop_foreign_positions(&self, block: &mut Block) {
+        let is_foreign = |wanted: &str| {
+            let column = wanted.strip_suffix(':').and_then(header::position);
+            column.is_some_and(|column| block.rows.iter().all(|row| row.cell(column).is_blank()))
+        };
+        let Some(settings) = self.settings.without_columns(is_foreign) else { return };
+        let header = Header::read(&block.header.row(), self.kind, &settings);
+        if header.chosen != block.header.chosen || header.locations != block.header.locations {
+            block.header = header;
+        }
     }
 
     /// Fails if the rows above the first recognized header contain a table: headings, and then rows with a number in

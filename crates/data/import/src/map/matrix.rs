@@ -64,21 +64,25 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
 
 /// Gives the headings of an assembly to the columns before `first` that would otherwise identify the component.
 fn head_products(header: &mut Row, rows: &[&Row], first: usize, settings: &ReadSettings) {
-    let are_positions = |column| Values { rows, column }.are_positions();
+    let mut has_distinct_names = false;
     let wanted = settings.columns.0.iter().map(|it| &it.1).chain(&settings.ignored_columns);
     let decided: Vec<usize> = wanted.filter_map(|it| header::find(&header.texts(), it)).collect();
     for (field, heading) in [(Field::Name, "Assembly"), (Field::Number, "Assembly number")] {
         let has_field = |column: &usize| {
             let meanings = Heading::parse(&header.cell(*column).text, Kind::Bill).meanings;
             let means = |field| meanings.iter().any(|it| it.0 == field);
-            if first == 1 {
-                field == Field::Name
-            } else {
-                means(field) && !(means(Field::ItemNumber) && are_positions(*column))
+            let is_position = means(Field::ItemNumber) && Values { rows, column: *column }.are_positions();
+            match field {
+                _ if first == 1 => field == Field::Name,
+                // Positions identify the products only if their names do not.
+                _ if is_position => field == Field::Number && !has_distinct_names,
+                _ => means(field),
             }
         };
         if let Some(column) = (0..first).filter(|it| !decided.contains(it)).find(has_field) {
             header.set(column, Cell::text(heading));
+            let names = Values { rows, column };
+            has_distinct_names = names.distinct() == names.cells().count();
         }
     }
 }

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::base::{Question, argument};
 use crate::map::evidence::{self, Values};
+use crate::map::flows::Flow;
 use crate::map::header::Header;
 use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::matrix::{COMPONENT_COLUMNS, PRODUCT_COLUMNS};
@@ -110,6 +111,10 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let is_vague =
             |it: &Values<'_>| mentions(&header.name(it.column), &VAGUE_QUANTITIES) && it.most(Cell::has_digit);
         let quantity = quantity.or_else(|| all().filter(has_no_currency).find(is_vague));
+        // Next to the opening stock, another column can hold a movement or the closing stock. Only the user knows.
+        let is_opening = |it: &Values<'_>| flows::flow(&header.name(it.column)) == Some(Flow::Opening);
+        let may_be_later = |it: Values<'_>| !is_opening(&it) && !mentions(&header.name(it.column), &LIMITS);
+        let quantity = quantity.filter(|it| !(is_opening(it) && numeric().any(may_be_later)));
         let is_other = |it: &Values<'_>| {
             is_free(it) && is_numeric(it) && !is_harmless(it) && quantity.is_none_or(|best| best.column != it.column)
         };
@@ -119,10 +124,11 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
                 alternatives.push((pairs.len(), format!("quantity={column}")));
             }
         }
-        let stocks: Vec<String> =
-            numeric().map(|it| header.name(it.column)).filter(|it| !mentions(it, &LIMITS)).collect();
+        let stocks: Vec<usize> =
+            numeric().map(|it| it.column).filter(|it| !mentions(&header.name(*it), &LIMITS)).collect();
         if kind == Kind::Stock && header.line > 0 && stocks.len() > 1 {
-            let option = format!("--value {}", argument(&(stocks.join("=location;") + "=location")));
+            let pairs = stocks.iter().map(|it| format!("{}=location", header.value_name(*it)));
+            let option = format!("--value {}", argument(&Vec::from_iter(pairs).join(";")));
             others.push((option, "instead of quantity=, if each of these columns holds the stock of one location"));
         }
         if kind == Kind::Bill && header.line > 0 && stocks.len() > 1 {
@@ -130,7 +136,7 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
                 (PRODUCT_COLUMNS, "instead, if each column from this one on holds the quantities for one product"),
                 (COMPONENT_COLUMNS, "instead, if each row is a product, and each column from this one on a component"),
             ] {
-                others.push((value_option(name, &stocks[0]), condition));
+                others.push((value_option(name, &header.name(stocks[0])), condition));
             }
         }
         if named.is_none() {

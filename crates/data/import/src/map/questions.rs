@@ -574,7 +574,7 @@ impl<'a> Audit<'a> {
         if kind == Kind::Stock && shape == Shape::Numbers && !is_cost(&name) {
             let condition = "if it holds the stock of one location; repeat it for each such column, and specify \
                              --unknown-locations add and, for empty cells, --missing-quantity 0";
-            question = question.answer(value_option(&name, "location"), condition);
+            question = question.answer(value_option(&self.header.value_name(column), "location"), condition);
         }
         let ignore = self.header.ignore_option(column);
         if suggested.contains(&Field::Unit) && !self.columns.has(Field::Unit) {

@@ -94,6 +94,15 @@ impl ReadSettings {
             .then(|| format!("--value has no effect for {names}: it is misspelled, or the files do not require it"))
     }
 
+    /// Returns the settings without the meanings of some columns, or `None` if no option gives them one.
+    pub(crate) fn without_columns(&self, is_dropped: impl Fn(&str) -> bool) -> Option<Self> {
+        self.columns.0.iter().map(|it| &it.1).chain(self.values.keys()).find(|it| is_dropped(it))?;
+        let mut settings = self.clone();
+        settings.columns.0.retain(|it| !is_dropped(&it.1));
+        settings.values.retain(|name, _| !is_dropped(name));
+        Some(settings)
+    }
+
     /// Returns whether `--sheet` selects all worksheets, or lists several.
     pub(crate) fn has_several_sheets(&self) -> bool {
         self.sheet.as_ref().is_some_and(|names| names == ALL_SHEETS || names.contains(SHEET_SEPARATOR))

@@ -199,3 +199,11 @@ fn loose_parts_can_precede_typed_assemblies() {
     let list = "Part,Type,Qty\nManual,Part,1\nFrame,Assembly,2\nTube,Part,4";
     assert_settled(list, ("columns", "level=Type"), "BOARD = 1 Manual + 2 Frame; Frame = 4 Tube");
 }
+
+#[test]
+fn every_later_version_of_a_recipe_is_a_question() {
+    let rows = "Malt,9 Water,70 Malt,8 Water,71 Hop,2 Oat,3 Yeast,4 Malt,7 Water,72 Hop,3 Oat,4 Yeast,5";
+    let rows: String = rows.split(' ').flat_map(|row| ["Ale,", row, "\n"]).collect();
+    let error = super::error(format!("assembly,part,quantity\n{rows}"), &[]);
+    assert!(error.contains("--skip-rows 4-13"), "{error}");
+}

@@ -4,6 +4,23 @@ use super::stock_and_suppliers::stock;
 use super::{assert_settled, catalogue, error, read_with};
 
 #[test]
+fn the_answer_for_a_column_without_a_heading_leaves_other_tables_alone() {
+    let file = "Part,Package,Qty,\nA,,40,Reel\nB,,3,\n\nMPN,Name,,Qty\nX1,C,TH,5\nY2,D,,42\n";
+    let error = stock(file, &[]).expect_err("two unread columns");
+    assert!(error.contains("--ignore-columns '#4:'") && error.contains("--ignore-columns '#3:'"), "{error}");
+    let answers = [("ignore-columns", "#3:,#4:"), ("missing-quantity", "0")];
+    assert_eq!(stock(file, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
+}
+
+#[test]
+fn the_answer_for_a_repeated_heading_leaves_other_tables_alone() {
+    let file = "Part,Qty,Qty\nA,1,40\nB,2,3\n\nName,Stock,Price\nC,5,9\nD,42,8\n";
+    let error = stock(file, &[]).expect_err("two quantity columns");
+    assert!(error.contains("--columns 'quantity=#3:qty'"), "{error}");
+    assert_eq!(stock(file, &[("columns", "quantity=#3:Qty")]).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
+}
+
+#[test]
 fn lines_that_a_product_does_not_require_are_left_out() {
     for list in ["Part,Qty,Alternate For\nA,4,\nB,4,A", "Part,Qty,Status\nB,4,Removed\nA,4,Active"] {
         assert_eq!(read_with(list, &[]).0, "BOARD = 4 A");
@@ -136,4 +153,14 @@ fn a_line_is_neither_dropped_nor_added_by_a_guess() {
 fn flags_and_ratings_that_cannot_change_a_row_are_no_reason_to_stop() {
     assert_eq!(stock("Part,Qty,Zork,is_taxable\nA,4,0,1\nB,2,0,0", &[]).as_deref(), Ok("4 A; 2 B"));
     assert_eq!(read_with("Designator,Value,Footprint,Body\nR1,1k,R,3.3mm\nR2,1k,R,", &[]).0, "BOARD = 2 1k R");
+}
+
+#[test]
+fn a_column_without_a_heading_does_not_replace_one_in_a_narrower_table() {
+    let file = "Part,Qty,\nA,1,40\nB,2,3\n\nName,Stock\nC,5\nD,42\n";
+    let answers = [("columns", "quantity=#3:"), ("missing-quantity", "0")];
+    assert_eq!(stock(file, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
+    let beside = "Part,Qty,Qty,,Part,Qty\nA,1,40,,C,5\nB,2,3,,D,42\n";
+    let answers = [("table", "all"), ("columns", "quantity=#3:qty")];
+    assert_eq!(stock(beside, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
 }

@@ -74,7 +74,7 @@ fn the_only_free_text_is_the_memo_and_changes_no_key() {
 
 #[test]
 fn a_journal_without_a_layout_gets_its_corrections_at_once() {
-    let journal = "Date,Description,,DR+,CR+\nmay 2,cash,,5,\nmay 2,,sales,,5";
+    let journal = "Date,Description,DR+,CR+\nmay 2,,5,\nmay 2,,,5";
     let error = books::read_with("", journal, books::options()).expect_err("no accounts");
-    assert_contains(&error, &["\"DR+\" as debit", "both hold accounts", "with their year"]);
+    assert_contains(&error, &["\"DR+\" as debit", "with their year"]);
 }

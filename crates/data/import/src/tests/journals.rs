@@ -267,7 +267,9 @@ fn a_column_of_account_types_requires_no_usual_heading() {
     assert_eq!(accounts(counter_accounts), ["Bank Unspecified false", "Sales Unspecified false"]);
     let of_transactions = "Date,Account,Debit,Credit,Category\n2024-03-01,Till,5,,Income\n2024-03-01,Fees,,5,Income\n\
                            2024-03-02,Fuel,5,,Expense\n2024-03-02,Card,,5,Expense";
-    for journal in [of_transactions.to_owned(), of_transactions.replace("Income", "Fixed Assets")] {
+    let of_assets = of_transactions.replace("Expense", "Fixed Assets");
+    let in_first_rows = of_assets.replace(",,5,Income", ",,5,").replace(",,5,Fixed Assets", ",,5,");
+    for journal in [of_transactions.to_owned(), of_transactions.replace("Income", "Fixed Assets"), in_first_rows] {
         assert!(accounts(&journal).iter().all(|it| it.contains("Unspecified")));
     }
 }

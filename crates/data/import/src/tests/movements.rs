@@ -47,6 +47,14 @@ fn a_summary_of_movements_gives_the_closing_balance() {
 }
 
 #[test]
+fn no_quantity_is_suggested_next_to_the_opening_stock() {
+    for headings in ["Opening Stock,Final", "Opening Balance,Sold"] {
+        let error = stock(&format!("Part,{headings}\nGlue,5,7\nTape,7,6"), &[]).expect_err("no quantity column");
+        assert!(error.contains("as in --columns quantity=HEADING"), "{error}");
+    }
+}
+
+#[test]
 fn a_second_header_row_subdivides_the_headings() {
     assert_eq!(stock("Part,Stock,,\n,In,Out,Balance\nGlue,10,3,7", &[]).as_deref(), Ok("7 Glue"));
     assert_eq!(stock("Part,March,\n,Price,Qty\nGlue,10,3", &[]).as_deref(), Ok("3 Glue"));

@@ -91,3 +91,30 @@ fn row_numbers_do_not_match_the_parts_of_two_files() {
     let error = super::import(&super::options(&[], &described, None)).0.expect_err("other descriptions");
     assert!(error.contains("Oil here but Tar in another file"), "{error}");
 }
+
+#[test]
+fn a_row_number_is_compared_with_the_description_in_another_file() {
+    let files = [&b"SKU,Name,Qty\n1,Tar,5"[..], b"SKU,Description,Qty\n1,Oil,7"];
+    let error = super::import(&super::options(&[], &files, None)).0.expect_err("another text");
+    assert!(error.contains("Oil here but Tar in another file"), "{error}");
+}
+
+#[test]
+fn a_line_without_designators_can_be_given_its_quantity() {
+    let list = "Designator,Name\n\"R1,R2\",Resistor\n,Tube\n";
+    let answers = [("keep-rows", "3"), ("missing-quantity", "1"), ("value", "(line 3)=4")];
+    assert_eq!(super::read_with(list, &answers).0, "BOARD = 2 Resistor + 4 Tube");
+}
+
+#[test]
+fn positions_identify_products_that_share_a_name() {
+    let matrix = "Item,Product,Oats,Honey\n10,Bar,2,0\n20,Bar,0,3\n";
+    let options = super::with(super::options(&[matrix.as_bytes()], &[], None), &[("value", "(components)=Oats")]);
+    assert_eq!(super::bills(&super::import(&options).0.expect("two products")), ["Bar = 2 Oats", "Bar = 3 Honey"]);
+}
+
+#[test]
+fn a_name_that_several_numbered_parts_share_is_a_question_about_its_line() {
+    let error = super::answers::stock_error("Part,MPN,Qty\nRadio,R-1,1\nRadio,R-2,6\nRadio,,2", &[]);
+    assert!(error.contains("line 4: refers to \"Radio\"") && error.contains("--skip-rows 4"), "{error}");
+}

@@ -171,7 +171,7 @@ fn each_worksheet_has_its_own_questions() {
         xlsx(&[("A", "Part,Qty\nNut,"), ("B", "Part,Count,Count,Count\nPin,=1,=2,=3\nCap,=4,=4,=5\nRod,=2,=2,")]);
     let error = error(&book, &[]);
     assert!(error.contains("only with --sheet A"), "{error}");
-    assert!(error.contains("only with --sheet B and --columns 'quantity=#4'"), "{error}");
+    assert!(error.contains("only with --sheet B and --columns 'quantity=#4:count'"), "{error}");
 }
 
 #[test]
@@ -202,4 +202,11 @@ fn a_worksheet_of_measures_is_not_dropped_from_all_worksheets() {
     assert!(error(&book, &[("sheet", "*")]).contains("has no recognized part column"));
     let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("Notes", "Qty,Pieces per unit\n2024-03-01 first issue")]);
     assert_eq!(read_with(&book, &[]).0, "BOARD = 2 Nut");
+}
+
+#[test]
+fn a_worksheet_of_fractions_is_not_left_out() {
+    let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("B", "Compound,Qty\nSalt,1/2 kg\nSugar,2 x 500 g")]);
+    let error = error(&book, &[("sheet", "*")]);
+    assert!(error.contains("Compound"), "{error}");
 }

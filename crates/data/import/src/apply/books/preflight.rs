@@ -11,7 +11,6 @@ use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;
 use crate::base::{ImportError, Question, argument, list, listed};
-use crate::interpret::books::account_types::likely_type;
 use crate::interpret::books::{AccountIndex, Leg};
 
 /// The feature level that introduced named accounts and transactions.
@@ -326,29 +325,12 @@ impl PreparedBooks {
             self.chart.accounts.iter().any(|it| matches!(it.open.r#type(), AccountType::Asset | AccountType::Expense));
         let short: BTreeSet<&str> = shortfalls.iter().map(|it| self.chart.name(it.balance.0)).collect();
         if !has_debit_side && short.iter().all(|name| untyped.contains(name)) {
-            let text = format!(
-                "these new accounts have no type: {}. Specify --accounts or --type NAME=TYPE (NAME can end in *), at \
-                 least for those with a debit balance",
-                untyped.join(", ")
-            );
             // A transaction stops at its first shortfall, which hides those of its other accounts.
             let overdrawn = deficits
                 .keys()
                 .filter(|it| self.terms(it.0).1 == AccountType::Unspecified && self.existing[it.0].is_none());
             let overdrawn: BTreeSet<&str> = overdrawn.map(|it| self.chart.name(it.0)).collect();
-            let question = untyped.iter().fold(Question::new(text), |question, name| {
-                let (kind, condition) = match likely_type(name) {
-                    Some(kind) => {
-                        (kind, "only a guess from its name: choose asset, expense, liability, equity or revenue")
-                    }
-                    None if overdrawn.contains(name) => {
-                        ("asset", "or expense, if debits increase it; otherwise another type")
-                    }
-                    None => ("liability", "or revenue or equity, if credits increase it; otherwise another type"),
-                };
-                question.answer(format!("--type {}", argument(&format!("{name}={kind}"))), condition)
-            });
-            return ImportError::in_file(&self.path, question.assuming("--type *=asset"));
+            return ImportError::in_file(&self.path, types_question(&untyped, &overdrawn));
         }
         if !untyped.is_empty() {
             detail = format!("{detail}. These new accounts have no type: {}", untyped.join(", "));
@@ -358,4 +340,19 @@ impl PreparedBooks {
         }
         rejected(Rejection::InsufficientAvailable, &detail)
     }
+}
+
+/// Asks for the types of new accounts. It suggests none, because neither a name nor a balance settles a type:
+/// `Income Tax` is an expense, and `Sales Returns` has a debit balance.
+fn types_question(untyped: &[&str], overdrawn: &BTreeSet<&str>) -> Question {
+    let mut text = format!(
+        "these new accounts have no type: {}. Specify --accounts, or these options. TYPE is asset, expense, \
+         liability, equity or revenue, and a name can end in *",
+        untyped.join(", ")
+    );
+    for name in untyped {
+        let condition = if overdrawn.contains(name) { "required, because it has a debit balance" } else { "optional" };
+        text += &format!("\n    --type {}  {condition}", argument(&format!("{name}=TYPE")));
+    }
+    Question::new(text).assuming("--type *=asset")
 }

@@ -48,54 +48,15 @@ impl TypeWords {
 }
 
 /// Returns the type that has a word in one of its first `group_count` groups of the vocabulary.
-fn type_name(word: &str, group_count: usize) -> Option<&'static str> {
-    let has_word = |words| groups(words).take(group_count).flat_map(str::split_whitespace).any(|known| known == word);
-    entries(&BOOKS["types"]).iter().find(|(_, words)| has_word(words)).map(|(name, _)| name.as_str())
-}
-
 fn built_in(word: &str, group_count: usize) -> Option<AccountType> {
-    account_type(type_name(word, group_count)?)
-}
-
-/// Returns the type that a question suggests for a name. It never types an account.
-pub fn likely_type(name: &str) -> Option<&'static str> {
-    let mut types = name.split(" - ").filter_map(likely_type_of_phrase);
-    types.next().filter(|first| types.all(|other| other == *first))
-}
-
-fn likely_type_of_phrase(name: &str) -> Option<&'static str> {
-    let mut subject: Vec<String> =
-        words(name).take_while(|word| !["of", "at", "on"].contains(&word.as_str())).collect();
-    subject.retain(|word| word.len() > 1 && !word.starts_with(char::is_numeric));
-    let last = || subject.iter().rev().find_map(|word| type_name(word, 3));
-    let first = subject.first()?;
-    match first.as_str() {
-        "prepaid" | "prepaids" | "accumulated" => Some("asset"),
-        "unearned" | "deferred" | "outstanding" => Some("liability"),
-        "accrued" => match last()? {
-            "revenue" | "asset" => Some("asset"),
-            _ => Some("liability"),
-        },
-        _ => type_name(&plain(name), 3).or_else(last),
-    }
+    let has_word = |words| groups(words).take(group_count).flat_map(str::split_whitespace).any(|known| known == word);
+    let (name, _) = entries(&BOOKS["types"]).iter().find(|(_, words)| has_word(words))?;
+    account_type(name)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_name_with_conflicting_phrases_suggests_no_type() {
-        for (name, kind) in [
-            ("Cash - Payroll", None),
-            ("Salaries - Payable", None),
-            ("1000 - Cash", Some("asset")),
-            ("Accrued Payroll Taxes", Some("liability")),
-            ("Accrued Interest Income", Some("asset")),
-        ] {
-            assert_eq!(likely_type(name), kind, "{name}");
-        }
-    }
 
     #[test]
     fn types_are_recognized_by_their_usual_words() {

@@ -184,6 +184,12 @@ impl Columns {
         }
         question = suggestions.iter().fold(question, |question, pairs| question.answer(option(pairs), IF_SUGGESTED));
         if is_journal {
+            if let Some(credit) = self.indented_accounts(headings.len(), &rows).filter(|_| question.answers.is_empty())
+            {
+                let [debit, credit] = [credit - 1, credit].map(|column| header::reference(&headings, column));
+                let pairs = vec![format!("debit-account={debit}"), format!("credit-account={credit}")];
+                question = question.answer(option(&pairs), "if they hold the debited and the credited accounts");
+            }
             if question.answers.is_empty() {
                 question.text += &self.diagnosis(&headings, &rows);
             }
@@ -199,12 +205,8 @@ impl Columns {
         question.or_assuming(alternatives).or_assuming(others.take(ALTERNATIVES_MAX).map(|pairs| option(&pairs)))
     }
 
-    /// Returns sentences about a journal for which no layout can be suggested, so that no further pass can read it.
-    fn diagnosis(&self, headings: &[&str], rows: &[&Row]) -> String {
-        let name = |column| header::reference(headings, column);
-        let known = JOURNAL.fields().filter_map(|it| Some(format!("{:?} as {}", name(self.of(it.0).next()?), it.1)));
-        let mut sentences =
-            Vec::from_iter((!self.fields.is_empty()).then(|| format!(". Recognized: {}", listed(known, ", "))));
+    /// Returns the second of two adjacent columns of text that no row fills both. Textbooks indent credits that way.
+    fn indented_accounts(&self, width: usize, rows: &[&Row]) -> Option<usize> {
         let is_text = |column| Values { rows, column }.all(|cell| cell.text.starts_with(char::is_alphabetic));
         let alternates = |it: &usize| {
             is_text(it - 1)
@@ -212,12 +214,15 @@ impl Columns {
                 && rows.iter().all(|row| row.cell(it - 1).is_blank() || row.cell(*it).is_blank())
         };
         let is_open = |it: &usize| self.of(Field::Account).all(|account| account + 1 == *it || account == *it);
-        if let Some(column) = (1..headings.len()).filter(is_open).find(alternates) {
-            let (debited, credited) = (name(column - 1), name(column));
-            sentences.push(format!(
-                ". If {debited:?} and {credited:?} both hold accounts, assign them as debit-account and credit-account"
-            ));
-        }
+        (1..width).filter(is_open).find(alternates)
+    }
+
+    /// Returns sentences about a journal for which no layout can be suggested, so that no further pass can read it.
+    fn diagnosis(&self, headings: &[&str], rows: &[&Row]) -> String {
+        let name = |column| header::reference(headings, column);
+        let known = JOURNAL.fields().filter_map(|it| Some(format!("{:?} as {}", name(self.of(it.0).next()?), it.1)));
+        let mut sentences =
+            Vec::from_iter((!self.fields.is_empty()).then(|| format!(". Recognized: {}", listed(known, ", "))));
         if !self.has(Field::Date) && !rows.iter().flat_map(|row| &row.cells).any(|it| looks_like_date(&it.text)) {
             sentences.push(". No row below the header has a date: add a column with each entry's date".to_owned());
         }
