@@ -51,11 +51,17 @@ pub fn position(wanted: &str) -> Option<usize> {
     number.checked_sub(1).filter(|column| *column < crate::base::limits::COLUMNS_MAX)
 }
 
-/// Returns a column's position with its heading, as in `#3:price`, or `#3:` if it has none. Unlike a bare position,
-/// it does not match a different column of another table.
+/// Returns a column's position with its heading, as in `#3:price`, or else with the previous one, as in
+/// `#4:after-price`. Unlike a bare position, it does not match a different column of another table.
 fn qualified_position(names: &[impl AsRef<str>], column: usize) -> String {
-    let letters = plain(names.get(column).map_or("", AsRef::as_ref));
-    format!("#{}:{}", column + 1, &letters[..letters.floor_char_boundary(HEADING_BYTES_MAX)])
+    /// The number of columns that are searched for a heading.
+    const DISTANCE_MAX: usize = 8;
+    let heading = |index: usize| Some((index, plain(names.get(index)?.as_ref()))).filter(|it| !it.1.is_empty());
+    let Some((index, letters)) = (0..=column).rev().take(DISTANCE_MAX).find_map(heading) else {
+        return format!("#{}:", column + 1);
+    };
+    let prefix = if index == column { "" } else { "after-" };
+    format!("#{}:{prefix}{}", column + 1, &letters[..letters.floor_char_boundary(HEADING_BYTES_MAX)])
 }
 
 /// Returns whether an option gives a column by its bare or qualified position.
@@ -66,9 +72,8 @@ fn is_position(wanted: &str) -> bool {
 /// Returns the column that an option gives by heading or position.
 pub fn find(names: &[impl AsRef<str>], wanted: &str) -> Option<usize> {
     let exactly = || names.iter().position(|name| name.as_ref() == wanted && !wanted.is_empty());
-    let qualified = wanted.split_once(':').and_then(|(number, heading)| Some((position(number)?, plain(heading))));
-    if let Some((column, heading)) = qualified {
-        let is_same = qualified_position(names, column) == format!("#{}:{heading}", column + 1);
+    if let Some(column) = wanted.split_once(':').and_then(|(number, _)| position(number)) {
+        let is_same = plain(&qualified_position(names, column)) == plain(wanted);
         return exactly().or(is_same.then_some(column));
     }
     let letters = plain(wanted);

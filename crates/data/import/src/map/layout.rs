@@ -139,8 +139,10 @@ impl Sheet<'_> {
         const ROWS_BELOW: usize = 5;
         let starts_with_date =
             |cell: &Cell| cell.text.split(' ').next().is_some_and(|it| !readings(it, None).is_empty());
-        let is_amount =
-            |cell: &Cell| is_number(cell) || cell.text.starts_with(char::is_numeric) && !starts_with_date(cell);
+        let is_amount = |cell: &Cell| {
+            is_number(cell)
+                || cell.text.trim_start_matches(['.', ',']).starts_with(char::is_numeric) && !starts_with_date(cell)
+        };
         rows.iter().enumerate().take(ROWS_BEFORE).any(|(index, row)| {
             let below = || rows[index + 1..].iter().take(ROWS_BELOW);
             let is_quantity =
@@ -244,11 +246,11 @@ impl Sheet<'_> {
         Ok(tables.into_iter().map(by_location).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
     }
 
-    /// Reads the header again without the options such as `price=#4:` that point at no values. They are meant for
+    /// Reads the header again without the options such as `price=#4:after-qty` that point at no values. They are meant for
     /// another table, and would displace this table's own column.
     fn drop_foreign_positions(&self, block: &mut Block) {
         let is_foreign = |wanted: &str| {
-            let column = wanted.strip_suffix(':').and_then(header::position);
+            let column = wanted.split_once(':').and_then(|it| header::position(it.0));
             column.is_some_and(|column| block.rows.iter().all(|row| row.cell(column).is_blank()))
         };
         let Some(settings) = self.settings.without_columns(is_foreign) else { return };

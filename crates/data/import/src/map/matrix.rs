@@ -4,9 +4,9 @@ use std::ops::Range;
 
 use crate::base::{CELLS_MAX, Question, too_many_cells};
 use crate::map::evidence::{Values, amount, is_number};
-use crate::map::header;
-use crate::map::headings::{Field, Heading, Kind};
-use crate::map::settings::ReadSettings;
+use crate::map::header::{self, Header};
+use crate::map::headings::{Field, Heading, Kind, PARENTS};
+use crate::map::settings::{ReadSettings, SimilarRows};
 use crate::map::values::value_option;
 use crate::notation::vocabulary::{COSTS, MONEY, TOTALS, folded};
 use crate::notation::words::is_placeholder;
@@ -38,6 +38,7 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
         table.rows.push(with_pair(header, [heading, "Quantity"].map(Cell::text)));
         if option == COMPONENT_COLUMNS {
             head_products(&mut table.rows[index], &body, first, settings);
+            check_products(&table.rows[index], &body, first, settings)?;
         }
         let mut cells = 0;
         for row in without_total(&rows[1..], first..end) {
@@ -64,27 +65,38 @@ pub fn unfold(table: &mut Table, settings: &ReadSettings) -> Result<(), Question
 
 /// Gives the headings of an assembly to the columns before `first` that would otherwise identify the component.
 fn head_products(header: &mut Row, rows: &[&Row], first: usize, settings: &ReadSettings) {
-    let mut has_distinct_names = false;
+    let are_positions = |column| Values { rows, column }.are_positions();
     let wanted = settings.columns.0.iter().map(|it| &it.1).chain(&settings.ignored_columns);
     let decided: Vec<usize> = wanted.filter_map(|it| header::find(&header.texts(), it)).collect();
     for (field, heading) in [(Field::Name, "Assembly"), (Field::Number, "Assembly number")] {
         let has_field = |column: &usize| {
             let meanings = Heading::parse(&header.cell(*column).text, Kind::Bill).meanings;
             let means = |field| meanings.iter().any(|it| it.0 == field);
-            let is_position = means(Field::ItemNumber) && Values { rows, column: *column }.are_positions();
-            match field {
-                _ if first == 1 => field == Field::Name,
-                // Positions identify the products only if their names do not.
-                _ if is_position => field == Field::Number && !has_distinct_names,
-                _ => means(field),
+            if first == 1 {
+                field == Field::Name
+            } else {
+                means(field) && !(means(Field::ItemNumber) && are_positions(*column))
             }
         };
         if let Some(column) = (0..first).filter(|it| !decided.contains(it)).find(has_field) {
             header.set(column, Cell::text(heading));
-            let names = Values { rows, column };
-            has_distinct_names = names.distinct() == names.cells().count();
         }
     }
+}
+
+/// Fails if only a column of positions tells the products apart. Another file would give the same positions to others.
+fn check_products(header: &Row, rows: &[&Row], first: usize, settings: &ReadSettings) -> Result<(), Question> {
+    let header = Header::read(header, Kind::Bill, settings);
+    let values = |column| Values { rows, column };
+    let fields = || header.fields().filter(|it| it.1 < first);
+    let positions = fields().find(|it| it.0 == Field::ItemNumber && values(it.1).are_positions());
+    let mut products = fields().filter(|it| PARENTS.contains(&it.0)).map(|it| values(it.1));
+    let is_settled =
+        settings.similar_rows == Some(SimilarRows::Merge) || products.any(|it| it.distinct() == it.cells().count());
+    let Some((_, column)) = positions.filter(|_| rows.len() > 1 && !is_settled) else { return Ok(()) };
+    Err(Question::new(format!("only {:?} tells the products apart: give each its own name", header.name(column)))
+        .answer(header.assign_option(Field::ParentNumber, column), "if it holds their part numbers")
+        .answer("--similar-rows merge", "if such rows are one product"))
 }
 
 /// Removes a last row that is labelled as a total, and has the sum of each column.

@@ -137,24 +137,22 @@ impl PartsTable<'_> {
         for adjacent in entries.chunk_by(|one, next| one.group == next.group) {
             let first = usage(adjacent[0]);
             let has_row_per_piece = adjacent.iter().all(|it| it.quantity == Some(Decimal::ONE));
-            let mut counts = BTreeMap::new();
-            adjacent.iter().for_each(|it| *counts.entry(usage(it)).or_insert(0) += 1);
-            // If every part repeats, each version starts at a repetition, whatever the order of its parts.
-            let has_versions = counts.values().all(|count| *count > 1);
-            let (mut version, mut starts) = (BTreeSet::new(), BTreeSet::new());
-            for entry in adjacent {
-                let is_start = if has_versions { version.contains(&usage(entry)) } else { usage(entry) == first };
-                if is_start {
-                    starts.insert(entry.row.line);
-                    version.clear();
-                }
-                version.insert(usage(entry));
+            // A second version in another order starts at the first repetition.
+            let (mut once, mut again) = (BTreeSet::new(), BTreeMap::new());
+            for entry in adjacent.iter().filter(|it| !once.insert(usage(it))) {
+                again.entry(usage(entry)).or_insert(entry.row.line);
             }
-            let runs = adjacent.chunk_by(|_, next| has_row_per_piece || !starts.contains(&next.row.line));
-            for (index, run) in runs.enumerate() {
+            let has_versions = again.len() == once.len();
+            let restart = adjacent.iter().position(|it| again.get(&usage(it)) == Some(&it.row.line)).filter(|index| {
+                let is_reordered = usage(adjacent[*index]) != first;
+                has_versions || is_reordered && adjacent[..*index].iter().all(|it| again.contains_key(&usage(it)))
+            });
+            let starts_run =
+                |it: &Entry<'_>| restart.map_or(usage(it) == first, |own| adjacent[own].row.line == it.row.line);
+            for (index, run) in adjacent.chunk_by(|_, next| has_row_per_piece || !starts_run(next)).enumerate() {
                 let repeated = run.iter().filter(|it| listed.contains(&usage(it))).count();
-                let is_similar = has_versions || repeated * 2 >= run.len();
-                if is_similar && repeated > 1 || index == 0 && (repeated, run.len()) == (1, 2) {
+                let is_similar = repeated * 2 >= run.len() || has_versions && repeated > 1;
+                if is_similar && (repeated > 1 || index == 0 && run.len() > 1) {
                     lines.extend(run.iter().map(|it| it.row.line));
                 }
                 listed.extend(run.iter().map(|it| usage(it)));

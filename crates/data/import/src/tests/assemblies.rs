@@ -202,8 +202,14 @@ fn loose_parts_can_precede_typed_assemblies() {
 
 #[test]
 fn every_later_version_of_a_recipe_is_a_question() {
-    let rows = "Malt,9 Water,70 Malt,8 Water,71 Hop,2 Oat,3 Yeast,4 Malt,7 Water,72 Hop,3 Oat,4 Yeast,5";
-    let rows: String = rows.split(' ').flat_map(|row| ["Ale,", row, "\n"]).collect();
-    let error = super::error(format!("assembly,part,quantity\n{rows}"), &[]);
-    assert!(error.contains("--skip-rows 4-13"), "{error}");
+    for (rows, lines) in [
+        ("Malt,9 Water,70 Malt,8 Water,71 Hop,2 Oat,3 Yeast,4 Malt,7 Water,72 Hop,3 Oat,4 Yeast,5", "4-13"),
+        ("Malt,9 Water,70 Malt,8 Water,71 Malt,7", "4-6"),
+        ("Malt,9 Malt,8 Malt,7", "3-4"),
+        ("Malt,9 Water,70 Water,71 Malt,8 Hop,2", "4-6"),
+    ] {
+        let rows: String = rows.split(' ').flat_map(|row| ["Ale,", row, "\n"]).collect();
+        let error = super::error(format!("assembly,part,quantity\n{rows}"), &[]);
+        assert!(error.contains(&format!("--skip-rows {lines}")), "{error}");
+    }
 }

@@ -7,8 +7,8 @@ use super::{assert_settled, catalogue, error, read_with};
 fn the_answer_for_a_column_without_a_heading_leaves_other_tables_alone() {
     let file = "Part,Package,Qty,\nA,,40,Reel\nB,,3,\n\nMPN,Name,,Qty\nX1,C,TH,5\nY2,D,,42\n";
     let error = stock(file, &[]).expect_err("two unread columns");
-    assert!(error.contains("--ignore-columns '#4:'") && error.contains("--ignore-columns '#3:'"), "{error}");
-    let answers = [("ignore-columns", "#3:,#4:"), ("missing-quantity", "0")];
+    assert!(error.contains("'#4:after-qty'") && error.contains("'#3:after-name'"), "{error}");
+    let answers = [("ignore-columns", "#3:after-name,#4:after-qty"), ("missing-quantity", "0")];
     assert_eq!(stock(file, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
 }
 
@@ -156,10 +156,13 @@ fn flags_and_ratings_that_cannot_change_a_row_are_no_reason_to_stop() {
 }
 
 #[test]
-fn a_column_without_a_heading_does_not_replace_one_in_a_narrower_table() {
-    let file = "Part,Qty,\nA,1,40\nB,2,3\n\nName,Stock\nC,5\nD,42\n";
-    let answers = [("columns", "quantity=#3:"), ("missing-quantity", "0")];
-    assert_eq!(stock(file, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
+fn a_column_without_a_heading_does_not_replace_one_in_another_table() {
+    let answers =
+        [("columns", "quantity=#3:after-qty"), ("ignore-columns", "#3:after-stock"), ("missing-quantity", "0")];
+    for other in ["Name,Qty\nC,5\nD,42", "Name,Stock,\nC,5,9\nD,42,8"] {
+        let file = format!("Part,Qty,\nA,1,40\nB,2,3\n\n{other}");
+        assert_eq!(stock(&file, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));
+    }
     let beside = "Part,Qty,Qty,,Part,Qty\nA,1,40,,C,5\nB,2,3,,D,42\n";
     let answers = [("table", "all"), ("columns", "quantity=#3:qty")];
     assert_eq!(stock(beside, &answers).as_deref(), Ok("40 A; 3 B; 5 C; 42 D"));

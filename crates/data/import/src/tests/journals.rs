@@ -262,6 +262,8 @@ fn a_column_of_account_types_requires_no_usual_heading() {
     let accounts = |journal: &str| read_with("", journal, options()).expect("valid books").accounts;
     let journal = "Date,Account,Debit,Credit,Category\n2024-03-01,Till,5,,Asset\n2024-03-01,Owed,,5,Liability";
     assert_eq!(accounts(journal), ["Till Asset false", "Owed Liability false"]);
+    let with_gap = format!("{journal}\n2024-03-02,Till,5,,\n2024-03-02,Owed,,5,Liability");
+    assert_eq!(accounts(&with_gap), accounts(journal));
 
     let counter_accounts = "Date,Account,Split,Debit,Credit\n2024-03-01,Bank,Sales,5,\n2024-03-01,Sales,Bank,,5";
     assert_eq!(accounts(counter_accounts), ["Bank Unspecified false", "Sales Unspecified false"]);

@@ -96,6 +96,8 @@ fn row_numbers_do_not_match_the_parts_of_two_files() {
 fn a_row_number_is_compared_with_the_description_in_another_file() {
     let files = [&b"SKU,Name,Qty\n1,Tar,5"[..], b"SKU,Description,Qty\n1,Oil,7"];
     let error = super::import(&super::options(&[], &files, None)).0.expect_err("another text");
+    let extended = [files[0], b"SKU,Description,Qty\n1,Tar in cans,7"];
+    assert_eq!(super::import(&super::options(&[], &extended, None)).0.expect("one part").parts.len(), 1);
     assert!(error.contains("Oil here but Tar in another file"), "{error}");
 }
 
@@ -107,10 +109,14 @@ fn a_line_without_designators_can_be_given_its_quantity() {
 }
 
 #[test]
-fn positions_identify_products_that_share_a_name() {
-    let matrix = "Item,Product,Oats,Honey\n10,Bar,2,0\n20,Bar,0,3\n";
-    let options = super::with(super::options(&[matrix.as_bytes()], &[], None), &[("value", "(components)=Oats")]);
-    assert_eq!(super::bills(&super::import(&options).0.expect("two products")), ["Bar = 2 Oats", "Bar = 3 Honey"]);
+fn products_that_differ_only_in_their_position_are_a_question() {
+    let matrix = b"Item,Product,Oats,Honey\n10,Bar,2,0\n20,Bar,0,3\n";
+    let import = |columns| {
+        let settings = [("value", "(components)=Oats"), ("columns", columns)];
+        super::import(&super::with(super::options(&[matrix], &[], None), &settings)).0
+    };
+    assert!(import("").expect_err("one name").contains("--columns assembly-number=Item"));
+    assert_eq!(super::bills(&import("assembly-number=Item").expect("two products")), ["Bar = 2 Oats", "Bar = 3 Honey"]);
 }
 
 #[test]

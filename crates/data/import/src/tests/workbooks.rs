@@ -206,7 +206,9 @@ fn a_worksheet_of_measures_is_not_dropped_from_all_worksheets() {
 
 #[test]
 fn a_worksheet_of_fractions_is_not_left_out() {
-    let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("B", "Compound,Qty\nSalt,1/2 kg\nSugar,2 x 500 g")]);
-    let error = error(&book, &[("sheet", "*")]);
-    assert!(error.contains("Compound"), "{error}");
+    for amount in ["1/2 kg", "2 x 500 g", ".5 kg"] {
+        let book = xlsx(&[("A", "Part,Qty\nNut,=2"), ("B", &format!("Compound,Qty\nSalt,{amount}"))]);
+        let error = error(&book, &[("sheet", "*")]);
+        assert!(error.contains("Compound"), "{error}");
+    }
 }

@@ -335,10 +335,14 @@ pub fn find_account_types(sheet: &mut Sheet, options: &BooksOptions, type_of: im
     let is_type_name = |word: &str| {
         entries(&BOOKS["types"]).values().any(|it| groups(it).next().is_some_and(|names| set(names).contains(word)))
     };
+    let has_every_account = |types: usize| {
+        let typed: Vec<&Row> = rows.iter().copied().filter(|row| !row.cell(types).is_blank()).collect();
+        Values { rows: &typed, column }.distinct() == Values { rows: &rows, column }.distinct()
+    };
     let are_types = |it: &Values<'_>| {
         let types: Option<HashSet<AccountType>> = it.distinct_texts().into_iter().map(&type_of).collect();
         types.is_some_and(|types| types.len() > 1 && types.contains(&AccountType::Asset))
-            && it.is_complete()
+            && has_every_account(it.column)
             && rows.chunk_by(|one, next| one.cell(it.column) == next.cell(it.column)).any(|run| run.len() == 1)
             && it.all(|cell| words(&cell.text).any(|word| is_type_name(&word)))
             && it.distinct_texts().is_disjoint(&Values { column, ..*it }.distinct_texts())
