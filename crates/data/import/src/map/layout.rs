@@ -246,8 +246,8 @@ impl Sheet<'_> {
         Ok(tables.into_iter().map(by_location).collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect())
     }
 
-    /// Reads the header again without the options such as `price=#4:after-qty` that point at no values. They are meant for
-    /// another table, and would displace this table's own column.
+    /// Reads the header again without the options such as `price=#4:after-qty` that point at no values. They are
+    /// meant for another table, and would displace this table's own column.
     fn drop_foreign_positions(&self, block: &mut Block) {
         let is_foreign = |wanted: &str| {
             let column = wanted.split_once(':').and_then(|it| header::position(it.0));

@@ -342,8 +342,8 @@ impl PreparedBooks {
     }
 }
 
-/// Asks for the types of new accounts. It suggests none, because neither a name nor a balance settles a type:
-/// `Income Tax` is an expense, and `Sales Returns` has a debit balance.
+/// Returns the question about the types of new accounts. It suggests none, because neither a name nor a balance
+/// determines a type: `Income Tax` is an expense, and `Sales Returns` has a debit balance.
 fn types_question(untyped: &[&str], overdrawn: &BTreeSet<&str>) -> Question {
     let mut text = format!(
         "these new accounts have no type: {}. Specify --accounts, or these options. TYPE is asset, expense, \

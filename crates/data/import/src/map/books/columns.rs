@@ -205,7 +205,7 @@ impl Columns {
         question.or_assuming(alternatives).or_assuming(others.take(ALTERNATIVES_MAX).map(|pairs| option(&pairs)))
     }
 
-    /// Returns the second of two adjacent columns of text that no row fills both. Textbooks indent credits that way.
+    /// Returns the second of two adjacent text columns, if no row fills both. Textbooks indent credits that way.
     fn indented_accounts(&self, width: usize, rows: &[&Row]) -> Option<usize> {
         let is_text = |column| Values { rows, column }.all(|cell| cell.text.starts_with(char::is_alphabetic));
         let alternates = |it: &usize| {
