@@ -14,7 +14,7 @@ use crate::base::question::{Question, split_option};
 const PASSES_MAX: usize = 64;
 /// Branches start until this many passes have run, or longer while the passes have read less than [`BRANCH_BYTES`].
 const BRANCH_PASSES: usize = 3;
-const BRANCH_BYTES: usize = 1 << 20;
+const BRANCH_BYTES: usize = 8 << 20;
 /// The option that chooses a worksheet. Each worksheet has its own branches, and is read at least once.
 const SHEET: &str = "--sheet ";
 /// The assumed answers to the errors that request an option.

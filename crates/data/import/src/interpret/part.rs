@@ -4,8 +4,8 @@ use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
 use crate::interpret::prices::Price;
-use crate::map::{Field, Kind};
-use crate::notation::{Decimal, alike, canonical, words};
+use crate::map::Kind;
+use crate::notation::{Decimal, alike, canonical};
 
 /// Both fields that can give a cost, as `--columns` disables them.
 const COST_FIELDS: &str = "price=,line-total";
@@ -288,14 +288,9 @@ impl Part {
             return Err(format!("has part number {} here but {} in an earlier row", row.own_number, self.own_number));
         }
         for (name, text) in &row.attributes {
-            // A description often extends the name.
-            let extends = |long: &str, short: &str| {
-                *name == Field::Name.name() && words(short).all(|word| words(long).any(|it| it == word))
-            };
-            let agrees = |known: &str| alike(known) == alike(text) || extends(known, text) || extends(text, known);
             match self.attributes.iter().find(|(other, ..)| other == name) {
                 // The reader of a file has already compared that file's rows.
-                Some((_, known, from)) if *from != file && !agrees(known) => {
+                Some((_, known, from)) if *from != file && alike(known) != alike(text) => {
                     return Err(format!(
                         "has {name} {text} here but {known} in another file. Give different parts different names and \
                          numbers, or specify --similar-rows merge if they are the same part"

@@ -201,8 +201,13 @@ impl<'a> Choice<'a> {
             self.key(it.column) == "instock" && self.values(it.column).all(|cell| words::flag(&cell.text).is_some())
         };
         let (flags, counts): (Vec<_>, Vec<_>) = self.of(Field::Quantity).into_iter().partition(is_flag);
-        if counts.iter().any(|it| !self.is_weak_quantity(*it)) {
-            flags.into_iter().for_each(|flag| self.remove(flag));
+        let has_count = counts.iter().any(|it| !self.is_weak_quantity(*it));
+        let has_balance = counts.iter().any(|it| lookup("stock-otherwise", &self.key(it.column)).is_some());
+        for flag in flags {
+            // Flags such as 0 and 1 can be quantities, but words cannot.
+            if has_count || has_balance && !self.values(flag.column).cells().any(Cell::has_digit) {
+                self.remove(flag);
+            }
         }
         for candidate in self.of(Field::Quantity) {
             let values = self.values(candidate.column);

@@ -187,6 +187,30 @@ fn columns_can_be_assigned_by_position() {
 }
 
 #[test]
+fn the_suggested_accounts_are_those_that_differ_between_the_sides() {
+    let journal = "2024-03-01,J1,Rent,60,Rent,5.00,0.00\n2024-03-01,J1,Rent,10,Bank,0.00,5.00\n\
+                   2024-03-02,J2,Sale,10,Bank,9.00,0.00\n2024-03-02,J2,Sale,40,Sales,0.00,9.00";
+    for title in ["", ",,Journal of March,,,,\n"] {
+        let error = legs("", format!("{title}{journal}"), &[]);
+        let suggestions: Vec<&str> = error.lines().filter(|line| line.contains("date=#1")).collect();
+        assert_eq!(suggestions.len(), 1, "{error}");
+        assert_contains(suggestions[0], &["account=#5", "account-code=#4", "debit=#6", "credit=#7"]);
+    }
+}
+
+#[test]
+fn recurring_texts_without_a_heading_are_memos() {
+    let memos = ["携帯電話", "家賃", "書籍", "切手代", "交通費", "文房具"].repeat(3);
+    let journal: String = (1..).zip(memos).map(|(day, memo)| format!("2024-03-{day:02},a,b,5,{memo}\n")).collect();
+    let mut options = BooksOptions { transactions: Some(InputFile::default()), ..options() };
+    options.set("columns", "date=#1,debit-account=#2,credit-account=#3,amount=#4").expect("a valid option");
+    assert_contains(&read_with("", &journal, options.clone()).expect("books").transactions[1], &["[家賃]"]);
+    let described: String =
+        (1..).zip(journal.lines()).map(|(day, row)| format!("{row},Paid invoice no {day}\n")).collect();
+    assert_contains(&read_with("", &described, options).expect("books").transactions[1], &["[Paid invoice no 2]"]);
+}
+
+#[test]
 fn a_datev_row_is_a_movement() {
     let journal = "Umsatz;S/H;Konto;Gegenkonto;Datum\n5,00;S;a;b;31.01.2024\n7,00;H;a;c;31.01.2024";
     assert_eq!(legs("", journal, &[]), "a > b 500 USD, c > a 700 USD");

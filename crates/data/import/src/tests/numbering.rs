@@ -96,9 +96,19 @@ fn row_numbers_do_not_match_the_parts_of_two_files() {
 fn a_row_number_is_compared_with_the_description_in_another_file() {
     let files = [&b"SKU,Name,Qty\n1,Tar,5"[..], b"SKU,Description,Qty\n1,Oil,7"];
     let error = super::import(&super::options(&[], &files, None)).0.expect_err("another text");
-    let extended = [files[0], b"SKU,Description,Qty\n1,Tar in cans,7"];
-    assert_eq!(super::import(&super::options(&[], &extended, None)).0.expect("one part").parts.len(), 1);
     assert!(error.contains("Oil here but Tar in another file"), "{error}");
+}
+
+#[test]
+fn a_longer_name_with_the_same_row_number_may_be_another_part() {
+    for heading in ["Name", "Description"] {
+        let longer = format!("SKU,{heading},Qty\n1,Leg bracket,5");
+        let options = super::options(&[], &[b"SKU,Name,Qty\n1,Leg,5", longer.as_bytes()], None);
+        let error = super::import(&options).0.expect_err("another text");
+        assert!(error.contains("Leg bracket here but Leg in another file"), "{error}");
+        let merged = super::import(&super::with(options, &[("similar-rows", "merge")])).0.expect("one part");
+        assert_eq!(merged.parts.len(), 1);
+    }
 }
 
 #[test]

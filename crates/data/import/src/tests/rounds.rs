@@ -32,7 +32,7 @@ fn the_fields_that_a_table_is_missing_are_tried() {
 
 #[test]
 fn a_large_file_gets_fewer_passes() {
-    for (file_bytes, expected) in [(1_000, 21), (1 << 20, 3)] {
+    for (file_bytes, expected) in [(1_000, 21), (1 << 20, 8), (8 << 20, 3)] {
         let others = (1..=20).map(|line| format!("--skip-rows {line}"));
         let question = Question::new("is doubtful").assuming("--keep-rows all").or_assuming(others);
         let mut round = Round::new(ImportError::Questions(vec![question]), file_bytes);

@@ -181,6 +181,13 @@ fn a_part_id_next_to_a_name_is_the_part_number() {
 }
 
 #[test]
+fn yes_or_no_is_not_the_quantity() {
+    let text = "part,in_stock,quantity_available\nPump,Yes,150\nSeal,No,0";
+    assert_eq!(stock(text, &[]).as_deref(), Ok("150 Pump; 0 Seal"));
+    stock("Product,Amount,In Stock\nMouse,29.99,Yes\nLamp,12.50,Yes", &[]).expect_err("no quantity");
+}
+
+#[test]
 fn no_term_of_a_supplier_is_dropped() {
     for (headings, cells, advice) in [
         ("Price,Curr", "100,JPY", "currency=Curr"),

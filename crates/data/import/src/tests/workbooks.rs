@@ -19,7 +19,8 @@ fn archive(files: impl IntoIterator<Item = (String, String)>) -> Vec<u8> {
 
 /// Builds an XLSX workbook from sheets with a row on each line and commas between the cells. A cell's first character
 /// can make it a number (`=`), a percentage (`%`), a date (`@`), an error (`#`) or struck out (`~`). A row that starts
-/// with `!` is hidden, and a line such as `&A2:A3` merges cells. `^` formats a number as euros.
+/// with `!` is hidden, and a line such as `&A2:A3` merges cells. `^` formats a number as euros, and `*` makes a
+/// text bold.
 fn xlsx(sheets: &[(&str, &str)]) -> Vec<u8> {
     let cell = |text: &str| match text.split_at_checked(1).unwrap_or_default() {
         ("=", number) => format!("<c><v>{number}</v></c>"),
@@ -27,6 +28,7 @@ fn xlsx(sheets: &[(&str, &str)]) -> Vec<u8> {
         ("@", number) => format!("<c s=\"2\"><v>{number}</v></c>"),
         ("^", number) => format!("<c s=\"4\"><v>{number}</v></c>"),
         ("#", _) => format!("<c t=\"e\"><v>{text}</v></c>"),
+        ("*", text) => format!("<c s=\"5\" t=\"inlineStr\"><is><t>{text}</t></is></c>"),
         ("~", text) => format!("<c s=\"3\" t=\"inlineStr\"><is><t>{text}</t></is></c>"),
         _ => format!("<c t=\"inlineStr\"><is><t>{text}</t></is></c>"),
     };
@@ -49,8 +51,9 @@ fn xlsx(sheets: &[(&str, &str)]) -> Vec<u8> {
         ));
     }
     let styles = "<numFmts><numFmt numFmtId=\"164\" formatCode=\"0.00 [$€-407]\"/></numFmts>\
-                  <fonts><font></font><font><strike/></font></fonts><cellXfs><xf numFmtId=\"0\"/><xf numFmtId=\"9\"/>\
-                  <xf numFmtId=\"16\"/><xf numFmtId=\"0\" fontId=\"1\"/><xf numFmtId=\"164\"/></cellXfs>";
+                  <fonts><font></font><font><strike/></font><font><b/></font></fonts>\
+                  <cellXfs><xf numFmtId=\"0\"/><xf numFmtId=\"9\"/><xf numFmtId=\"16\"/>\
+                  <xf numFmtId=\"0\" fontId=\"1\"/><xf numFmtId=\"164\"/><xf numFmtId=\"0\" fontId=\"2\"/></cellXfs>";
     let book = format!("<Relationship Id=\"b\" Type=\"{RELATIONS}/officeDocument\" Target=\"xl/workbook.xml\"/>");
     let parts = [
         (
@@ -211,4 +214,50 @@ fn a_worksheet_of_fractions_is_not_left_out() {
         let error = error(&book, &[("sheet", "*")]);
         assert!(error.contains("Compound"), "{error}");
     }
+}
+
+#[test]
+fn a_bold_row_with_a_quantity_may_be_an_assembly() {
+    let book =
+        sheet("Part,Qty,Notes\n*Frame\nPost,=6,welded\n*Roller,=8\nWheel,=1,23 mm\nWasher,=4,M5\n*Drive\nBelt,=1,T5");
+    let nested = "BOARD = 6 Post + 8 Roller + 1 Belt; Roller = 1 Wheel + 4 Washer";
+    assert_settled(&book, ("value", "Roller=assembly"), nested);
+    assert_settled(&book, ("value", "Roller=include"), "BOARD = 6 Post + 8 Roller + 1 Wheel + 4 Washer + 1 Belt");
+}
+
+#[test]
+fn a_part_that_is_only_emphasized_is_no_assembly() {
+    for rows in [
+        "*Motor,=1,NEMA\nNut,=2,M5\n*Belt,=3,T5",
+        "*Motor,=1\nNut,=2\nBelt,=3",
+        "*Motor,=1\n*Nut,=2\n*Belt,=3",
+        "*Motor,=1\nNut,=2\nBelt,=3\n*Total,=6",
+    ] {
+        let book = sheet(&format!("Part,Qty,Notes\n{rows}"));
+        assert_eq!(read_with(book, &[]).0, "BOARD = 1 Motor + 2 Nut + 3 Belt");
+    }
+}
+
+#[test]
+fn the_parts_of_a_bold_component_end_at_the_next_bold_name() {
+    let book = sheet("Part number,Part,Qty,Notes\nA-1,*Roller,=8\nB-1,Wheel,=1\nA-2,*Frame,=2,welded\nB-2,Post,=3");
+    let answers = [("value", "Roller=assembly"), ("value", "Frame=assembly")];
+    assert_eq!(read_with(book, &answers).0, "BOARD = 8 Roller + 2 Frame; Frame = 3 Post; Roller = 1 Wheel");
+    let single = sheet("Part,Qty\n*Roller,=8\nWheel,=1");
+    assert_eq!(read_with(single, &answers).0, "BOARD = 8 Roller; Roller = 1 Wheel");
+}
+
+#[test]
+fn a_section_contains_its_bold_components() {
+    let book = sheet("Part,Qty\nGearbox,=2\n*Gearbox parts\nGear,=4\n*Motor,=1\nShaft,=2");
+    let read = |motor| read_with(&book, &[("value", "Gearbox parts=assembly"), ("value", motor)]).0;
+    assert_eq!(read("Motor=include"), "BOARD = 2 Gearbox; Gearbox = 4 Gear + 1 Motor + 2 Shaft");
+    assert_eq!(read("Motor=assembly"), "BOARD = 2 Gearbox; Gearbox = 4 Gear + 1 Motor; Motor = 2 Shaft");
+}
+
+#[test]
+fn the_parts_of_an_unused_bold_component_are_a_question() {
+    let book = sheet("Part,Qty\n*Roller,=0\nWheel,=1\nWasher,=4\n*Frame\nPost,=3");
+    assert_settled(&book, ("skip-rows", "3-4"), "BOARD = 3 Post");
+    assert_settled(&book, ("keep-rows", "3-4"), "BOARD = 1 Wheel + 4 Washer + 3 Post");
 }

@@ -13,6 +13,7 @@ pub mod reading;
 pub mod roles;
 mod sections;
 pub mod sheet;
+mod suggestions;
 mod swapped_dates;
 
 pub use headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, CHART, Field, JOURNAL};

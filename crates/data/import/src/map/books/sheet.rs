@@ -14,7 +14,7 @@ use crate::map::books::{numbered, sections};
 use crate::map::evidence::Values;
 use crate::map::header::reference;
 use crate::map::settings::{Numbers, Selection};
-use crate::map::shape::{Shape, has_harmless_noun, is_harmless_heading};
+use crate::map::shape::{Shape, are_categories, has_harmless_noun, is_harmless_heading};
 use crate::map::shifted;
 use crate::notation::vocabulary::{DESCRIPTIONS, HARMLESS, HARMLESS_IN_BOOKS, JOURNAL_TOTALS, folded};
 use crate::notation::{currencies, in_english, plain};
@@ -235,7 +235,7 @@ impl Sheet {
     fn find_description(&self, ignored: &[String]) -> Option<usize> {
         let excluded = [&find_all(&self.header, ignored)[..], &self.metadata, &self.overridden].concat();
         let heading = |column: usize| self.header.cell(column).text.as_str();
-        let is_free_text = |&column: &usize| {
+        let has_texts = |column: usize, fits: fn(&str, Values<'_>) -> bool| {
             let mut rows: Vec<&Row> = self.rows.iter().collect();
             rows.dedup_by_key(|row| row.cell(column));
             let (name, values) = (heading(column), Values { rows: &rows, column });
@@ -243,7 +243,7 @@ impl Sheet {
                 && !has_harmless_noun(name)
                 && !values.most(|cell| cell.text.starts_with('{'))
                 && values.most(|cell| cell.text.contains(' ') || !cell.text.is_ascii())
-                && Shape::of(name, values) == Shape::Text
+                && fits(name, values)
         };
         let unread = self.unread_columns().into_iter().filter(|it| !excluded.contains(it));
         let (mut columns, others): (Vec<_>, Vec<_>) = unread.partition(|it| {
@@ -252,9 +252,15 @@ impl Sheet {
         columns.retain(|column| self.rows.iter().any(|row| !row.cell(*column).is_blank()));
         columns.truncate(1);
         if columns.is_empty() && !self.columns.has(Field::Memo) {
-            columns.extend(others.into_iter().filter(is_free_text));
-            // Sage 50 has a source and then a comment, both without a heading.
-            if columns.iter().all(|column| heading(*column).is_empty()) {
+            columns.extend(
+                others.iter().filter(|it| has_texts(**it, |name, texts| Shape::of(name, texts) == Shape::Text)),
+            );
+            // Recurring entries repeat their memos.
+            if columns.is_empty() {
+                let unheaded = others.iter().filter(|it| self.header.line == 0 || heading(**it).is_empty());
+                columns.extend(unheaded.filter(|it| has_texts(**it, are_categories)));
+            } else if columns.iter().all(|column| heading(*column).is_empty()) {
+                // Sage 50 has a source and then a comment, both without a heading.
                 return columns.pop();
             }
         }
