@@ -10,8 +10,8 @@ use crate::interpret::bills::{self, Bills};
 use crate::interpret::conflicts::separate_lots;
 use crate::interpret::member::Member;
 use crate::interpret::sections::isolate_new_assemblies;
-use crate::interpret::subassemblies::Subassemblies;
-use crate::interpret::{Entry, List, Reader, duplicates, exports, portions, row_questions, rows, spellings};
+use crate::interpret::subassemblies::{Subassemblies, titles};
+use crate::interpret::{Entry, List, Reader, bold, duplicates, exports, portions, row_questions, rows, spellings};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
 use crate::map::settings::ALL_SHEETS;
@@ -452,6 +452,7 @@ fn interpret(
 ) -> Result<Vec<List>, Question> {
     let readers: Vec<Reader<'_>> =
         sections.iter().map(|it| Reader::new(&it.columns, it.sheet, &it.rows, &options.currency)).collect();
+    let titles = titles(sections.iter().flat_map(|section| &section.rows));
     let mut entries: Vec<Vec<Entry<'_>>> = Vec::new();
     for (index, (section, reader)) in sections.iter().zip(&readers).enumerate() {
         let mut problems = Vec::new();
@@ -460,6 +461,7 @@ fn interpret(
         totals.retain(|_| problems.is_empty());
         questions.extend(row_questions(&problems, &section.sheet.scope));
         bills::arrange(reader, &mut table, index, &mut remarks[index])?;
+        questions.extend(bold::nest(reader, &section.rows, &mut table, index, &titles));
         bills::divide_totals(reader, &mut table)?;
         questions.extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
         questions.extend(portions::split(reader, &mut table, &mut remarks[index]));

@@ -1,65 +1,124 @@
-//! Components whose bold names make them look like headings. The rows below such a component may be its parts.
+//! Components whose bold names make them look like headings. The plain rows below such a component may be its parts.
+
+use std::collections::HashSet;
+use std::ops::Range;
 
 use crate::base::{Question, lines, ranges};
+use crate::interpret::bills::hash;
 use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
-use crate::map::{Field, Kind, PARENTS, value_option};
-use crate::read::Row;
+use crate::interpret::subassemblies::key;
+use crate::map::{Columns, Field, Kind, PARENTS, ReadSettings, value_option};
+use crate::read::{Cell, Row};
 
-/// The fields of a row that only summarizes an assembly.
-const SUMMARY: [Field; 6] =
-    [Field::ItemNumber, Field::Number, Field::Name, Field::Quantity, Field::Unit, Field::LineTotal];
+/// The meaning in `--value` of a component that is made from the rows below it.
+const ASSEMBLY: &str = "assembly";
+const NAMES: [Field; 3] = [Field::Name, Field::Description, Field::Number];
 
-/// The rows below a heading.
-pub struct Span<'a> {
-    pub heading: &'a str,
-    /// The line of the heading.
-    pub line: usize,
-    /// The first line after the rows.
-    pub end: usize,
+/// A bold name, and the entries up to the next bold name or heading.
+struct Group<'a> {
+    row: &'a Row,
+    name: &'a str,
+    /// The row's own entry. A heading and an ignored component have none.
+    entry: Option<usize>,
+    parts: Range<usize>,
 }
 
-/// Returns the bold components of a flat list that are followed by plain ones, each with the rows up to the next bold
-/// name or heading. Bold is only emphasis unless several rows use it in that way, and one of them has no details.
-pub fn spans<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>], headings: &[Span<'_>]) -> Vec<Span<'a>> {
-    let columns = reader.columns;
+fn bold_name<'a>(columns: &Columns, row: &'a Row) -> Option<&'a Cell> {
+    NAMES.iter().map(|field| columns.cell(row, *field)).find(|cell| !cell.is_blank()).filter(|cell| cell.is_bold)
+}
+
+/// Returns whether a row has a bold name that the user declared to be an assembly.
+pub fn is_assembly(columns: &Columns, settings: &ReadSettings, row: &Row) -> bool {
+    row.filled().nth(1).is_some()
+        && bold_name(columns, row).is_some_and(|name| settings.meaning(&name.text) == Some(ASSEMBLY))
+}
+
+fn groups<'a>(columns: &Columns, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<Group<'a>> {
+    // A lone text to the right of the names is a note.
+    let last_name = NAMES.iter().find_map(|field| columns.column(*field)).unwrap_or_default();
+    let is_heading = |row: &Row| row.filled().count() == 1 && row.filled().all(|it| it.0 <= last_name || it.1.is_bold);
+    let starts: Vec<&Row> = rows.iter().filter(|row| is_heading(row) || bold_name(columns, row).is_some()).collect();
+    let ends = starts.iter().skip(1).map(|row| row.line).chain([usize::MAX]);
+    let index = |line: usize| entries.partition_point(|entry| entry.row.line < line);
+    let group = |(&row, end): (&&'a Row, usize)| {
+        let entry = entries.binary_search_by_key(&row.line, |entry| entry.row.line).ok();
+        Some(Group { row, name: &bold_name(columns, row)?.text, entry, parts: index(row.line + 1)..index(end) })
+    };
+    starts.iter().zip(ends).filter_map(group).collect()
+}
+
+/// Returns whether bold names seem to give the structure, rather than emphasis: several components have plain rows
+/// below them, or one does and looks like the list's headings.
+fn is_structure(columns: &Columns, groups: &[Group<'_>], components: &[&Group<'_>]) -> bool {
+    const SUMMARY: [Field; 4] = [Field::ItemNumber, Field::Quantity, Field::Unit, Field::LineTotal];
+    let is_summary = |column| NAMES.iter().chain(&SUMMARY).any(|field| columns.column(*field) == Some(column));
+    let leaders: Vec<_> = components.iter().filter(|it| !it.parts.is_empty()).collect();
+    match leaders[..] {
+        [] => false,
+        [only] => {
+            only.row.filled().all(|it| is_summary(it.0)) && groups.iter().filter(|it| !it.parts.is_empty()).count() > 1
+        }
+        _ => true,
+    }
+}
+
+/// Nests the rows of a flat list below the bold components that the user declared to be assemblies, and asks about the
+/// undecided ones. A component in `titles` has its parts in a section of its own.
+pub fn nest(
+    reader: &Reader<'_>,
+    rows: &[Row],
+    entries: &mut [Entry<'_>],
+    table: usize,
+    titles: &HashSet<String>,
+) -> Vec<Question> {
+    let Reader { columns, sheet, .. } = reader;
     if columns.kind != Kind::Bill || columns.has_any(PARENTS) || entries.iter().any(|entry| entry.parent.is_some()) {
         return Vec::new();
     }
-    let name = |row: &'a Row| columns.cell(row, Field::Name);
-    let is_bold = |row: &'a Row| name(row).is_bold && !name(row).is_blank();
-    let is_entry = |row: &Row| entries.binary_search_by_key(&row.line, |it| it.row.line).is_ok();
-    let pairs = rows.iter().zip(rows.iter().skip(1));
-    let leaders: Vec<&Row> =
-        pairs.filter(|(row, next)| is_bold(row) && !is_bold(next) && is_entry(next)).map(|it| it.0).collect();
-
+    let groups = groups(columns, rows, entries);
     let is_unused = |row: &Row| matches!(reader.quantity(row), Ok(Some(quantity)) if quantity.value.is_zero());
-    let components = || leaders.iter().filter(|row| row.filled().count() > 1 && (is_entry(row) || is_unused(row)));
-    let is_summary =
-        |row: &Row| row.filled().all(|it| SUMMARY.iter().any(|field| columns.column(*field) == Some(it.0)));
-    let is_declared = |row: &'a Row| reader.sheet.settings.meaning(&name(row).text) == Some("assembly");
-    let is_structure = leaders.len() > 1 && components().any(|row| is_summary(row));
-
-    let mut ends: Vec<usize> = rows.iter().filter(|row| is_bold(row)).map(|row| row.line).collect();
-    ends.extend(headings.iter().map(|heading| heading.line));
-    ends.sort_unstable();
-    let span = |row: &'a Row| {
-        let end = ends.get(ends.partition_point(|line| *line <= row.line)).copied().unwrap_or(usize::MAX);
-        Span { heading: &name(row).text, line: row.line, end }
+    let is_component = |it: &&Group<'_>| {
+        it.row.filled().count() > 1 && (it.entry.is_some() || is_unused(it.row)) && !titles.contains(&key(it.name))
     };
-    components().filter(|row| is_structure || is_declared(row)).map(|row| span(row)).collect()
+    let components: Vec<&Group<'_>> = groups.iter().filter(is_component).collect();
+    let is_structure = is_structure(columns, &groups, &components);
+
+    let mut questions = Vec::new();
+    for &Group { row, name, entry, ref parts } in components {
+        let parts = &mut entries[parts.clone()];
+        let part_lines: Vec<usize> = parts.iter().filter(|it| it.fact.is_some()).map(|it| it.row.line).collect();
+        let question = match (sheet.settings.meaning(name), entry) {
+            (Some("include"), _) => None,
+            (Some(ASSEMBLY), Some(_)) if part_lines.is_empty() => Some(Question::new(format!(
+                "{name:?} has no plain rows below it. Assemblies within assemblies require a column of levels"
+            ))),
+            (Some(ASSEMBLY), Some(parent)) => {
+                for part in parts {
+                    part.parent = Some(parent);
+                    part.group = part.group.map(|_| hash((table, parent, part.optional)));
+                }
+                None
+            }
+            (None, _) if !is_structure || part_lines.is_empty() => None,
+            (_, Some(_)) => Some(of_component(name, &part_lines)),
+            (_, None) => of_unused(reader, name, &part_lines),
+        };
+        questions.extend(question.map(|it| it.at(format_args!("line {}", row.line))));
+    }
+    questions
 }
 
-pub fn question(name: &str, part_lines: &[usize]) -> Question {
+fn of_component(name: &str, part_lines: &[usize]) -> Question {
     let include = value_option(name, "include");
     Question::new(format!("{name:?} is bold, so its parts may be in {}", lines(part_lines)))
-        .answer(value_option(name, "assembly"), "if one unit of it is made from these parts")
+        .answer(value_option(name, ASSEMBLY), "if one unit of it is made from these parts")
         .answer(&include, "if the product requires both the component and these parts")
         .or_assuming([include])
 }
 
 /// Asks about the rows below a component with quantity 0.
-pub fn of_unused(reader: &Reader<'_>, name: &str, part_lines: &[usize]) -> Option<Question> {
+fn of_unused(reader: &Reader<'_>, name: &str, part_lines: &[usize]) -> Option<Question> {
     let open: Vec<usize> = part_lines.iter().copied().filter(|line| !reader.sheet.kept.contains(*line)).collect();
     let reason = format!("may be the parts of {name:?}, which is bold and has quantity 0");
     Question::keep_or_skip(&reader.sheet.scope, &ranges(&open), &reason)

@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use counterfoil_core::types::LongText;
 
 use crate::base::{LineRemarks, Question};
+use crate::interpret::bold;
 use crate::interpret::conversion::is_convertible;
 use crate::interpret::currency::TableCurrencies;
 use crate::interpret::lists::{Loss, PartRow};
@@ -71,7 +72,8 @@ impl<'a> Reader<'a> {
 
         // In a nested list, a total may cover several assemblies. A bare `Total` may be a quantity.
         let is_nested = columns.has_any(&[Field::Level, Field::Times, Field::TotalQuantity])
-            || rows().any(|row| evidence::position(columns.text(row, Field::ItemNumber)).contains('.'));
+            || rows().any(|row| evidence::position(columns.text(row, Field::ItemNumber)).contains('.'))
+            || rows().any(|row| bold::is_assembly(columns, sheet.settings, row));
         let total = columns.name(Field::LineTotal);
         let is_money =
             !TOTALS.contains(&folded(&total)) || currencies::in_heading(&total).is_some() || currencies.are_in_cells();

@@ -2,7 +2,7 @@
 
 pub mod assemblies;
 pub mod bills;
-mod bold;
+pub mod bold;
 pub mod books;
 pub mod catalogue;
 pub mod cells;

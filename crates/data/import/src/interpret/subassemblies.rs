@@ -1,11 +1,10 @@
-//! Sections and tables whose heading names a component, which is listed elsewhere or in the heading itself. Their rows
-//! may be the parts of that component, which a flat import would count twice and would not multiply.
+//! Sections and tables whose heading names a component that is listed elsewhere. Their rows may be the parts of that
+//! component, which a flat import would count twice.
 
 use std::collections::{BTreeMap, HashMap, HashSet};
 
 use crate::base::{LineRemarks, Question, lines};
 use crate::interpret::bills::{hash, usage};
-use crate::interpret::bold::{self, Span};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, Usage};
 use crate::interpret::rows::Entry;
@@ -23,9 +22,14 @@ type Position = (usize, usize);
 pub struct Subassemblies(BTreeMap<Position, Vec<Position>>);
 
 /// Normalizes a heading or a name: `2. Unit B parts` becomes `unitb`.
-fn key(text: &str) -> String {
+pub fn key(text: &str) -> String {
     let name = text.split_once(". ").filter(|it| it.0.parse::<u8>().is_ok()).map_or(text, |it| it.1);
     words(name).filter(|word| !ASSEMBLY_LABELS.contains(word)).collect()
+}
+
+/// Returns the keys of the texts that are alone in their rows, as headings are.
+pub fn titles<'a>(rows: impl Iterator<Item = &'a Row>) -> HashSet<String> {
+    rows.filter(|row| row.filled().count() == 1).flat_map(Row::filled).map(|it| key(&it.1.text)).collect()
 }
 
 /// Returns the keys by which a heading can refer to an entry's part.
@@ -35,13 +39,12 @@ fn keys(reader: &Reader<'_>, entry: &Entry<'_>) -> Vec<String> {
     [name, value, &fact.part.name, &fact.part.number].into_iter().map(key).filter(|it| !it.is_empty()).collect()
 }
 
-/// Returns the sections of a table without an assembly column.
-fn headings<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<Span<'a>> {
+/// Returns the line and the text of each heading of a table without an assembly column.
+fn headings<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<(usize, &'a str)> {
     if reader.columns.kind != Kind::Bill || reader.columns.has_any(PARENTS) {
         return Vec::new();
     }
-    let headings: Vec<_> = rows
-        .iter()
+    rows.iter()
         .filter(|row| row.filled().count() == 1)
         .filter(|row| {
             is_new_assembly(row, reader.sheet.settings)
@@ -49,9 +52,7 @@ fn headings<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> 
         })
         .filter_map(|row| row.filled().find(|it| !is_number(it.1)).map(|it| (row.line, it.1.text.as_str())))
         .filter(|(_, text)| text.contains(char::is_alphanumeric))
-        .collect();
-    let ends = headings.iter().skip(1).map(|it| it.0).chain([usize::MAX]);
-    headings.iter().zip(ends).map(|(&(line, heading), end)| Span { heading, line, end }).collect()
+        .collect()
 }
 
 fn question(heading: &str, part_lines: &[usize], is_unique: bool) -> Question {
@@ -79,42 +80,27 @@ impl Subassemblies {
     ) -> Self {
         let mut found = Self::default();
         let headings: Vec<_> = tables.iter().zip(&*entries).map(|(it, own)| headings(it.0, it.1, own)).collect();
-        // The parts of such a component are in their own section.
-        let titles: HashSet<String> = headings.iter().flatten().map(|it| key(it.heading)).collect();
-        let mut bold = Vec::new();
-        for ((&(reader, rows), own), headings) in tables.iter().zip(&*entries).zip(&headings) {
-            let spans = bold::spans(reader, rows, own, headings).into_iter();
-            bold.push(Vec::from_iter(spans.filter(|it| !titles.contains(&key(it.heading)))));
-        }
-        if headings.iter().chain(&bold).all(Vec::is_empty) {
+        if headings.iter().all(Vec::is_empty) {
             return found;
         }
         let components = components(tables, entries);
-        for (table, (reader, _)) in tables.iter().enumerate() {
-            // A section can contain bold components, so these take their parts first.
-            let mut taken = HashSet::new();
-            for (position, &Span { heading, line, end }) in bold[table].iter().chain(&headings[table]).enumerate() {
-                let is_bold = position < bold[table].len();
+        for (table, ((reader, _), headings)) in tables.iter().zip(headings).enumerate() {
+            let ends = headings.iter().skip(1).map(|it| it.0).chain([usize::MAX]);
+            for (&(line, heading), end) in headings.iter().zip(ends) {
                 let (own, name) = (&mut entries[table], key(heading));
                 let [start, end] = [line + 1, end].map(|line| own.partition_point(|it| it.row.line < line));
-                let is_free = |it: &usize| own[*it].parent.is_none() && own[*it].group.is_some() && !taken.contains(it);
-                let parts: Vec<usize> = (start..end).filter(is_free).collect();
-                let part_lines: Vec<usize> = parts.iter().map(|it| own[*it].row.line).collect();
+                let parts: Vec<usize> =
+                    (start..end).filter(|it| own[*it].parent.is_none() && own[*it].group.is_some()).collect();
                 // A heading that names one of its own rows is a category.
                 let component =
                     components.get(&name).filter(|_| parts.iter().all(|it| !keys(reader, &own[*it]).contains(&name)));
                 let own_row = start.checked_sub(1).filter(|it| own[*it].row.line == line).map(|it| ((table, it), true));
                 let question = match (reader.sheet.settings.meaning(heading), own_row.as_ref().or(component)) {
                     _ if parts.is_empty() => continue,
-                    _ if is_bold && own_row.is_none() => {
-                        questions.extend(bold::of_unused(reader, heading, &part_lines));
-                        continue;
-                    }
                     (Some("assembly" | NEW_ASSEMBLY), Some(&(component, true))) => {
                         for index in parts {
                             own[index].group = Some(hash((component, own[index].optional)));
                             remarks[table].add(own[index].row.line, format!("part of the assembly {heading:?}"));
-                            taken.insert(index);
                             found.0.entry(component).or_default().push((table, index));
                         }
                         continue;
@@ -123,12 +109,13 @@ impl Subassemblies {
                         Question::new(format!("{heading:?} names no component of another section"))
                             .answer(value_option(heading, NEW_ASSEMBLY), "if the product requires one unit of it")
                     }
-                    (Some("include"), _) | (_, None) => continue,
-                    _ if is_bold => bold::question(heading, &part_lines),
                     (Some("exclude"), Some(_)) => {
                         format!("{heading:?} cannot exclude rows while it is in --skip-rows or --keep-rows").into()
                     }
-                    (_, Some(&(_, is_unique))) => question(heading, &part_lines, is_unique),
+                    (Some("include"), _) | (_, None) => continue,
+                    (_, Some(&(_, is_unique))) => {
+                        question(heading, &Vec::from_iter(parts.iter().map(|it| own[*it].row.line)), is_unique)
+                    }
                 };
                 questions.push(Question::at(question, format_args!("line {line}")));
             }

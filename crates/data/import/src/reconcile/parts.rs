@@ -187,12 +187,17 @@ impl PartsTable<'_> {
         (sum < Decimal::whole(count).at_finest_scale()).then_some((line, reason))
     }
 
+    /// Returns each entry's parent. Next to an assembly column, only the positions give it.
+    fn parents(&self) -> Vec<Option<usize>> {
+        let rows: Vec<&Row> = self.entries.iter().map(|entry| entry.row).collect();
+        let positioned = tree::parents(self.reader.columns, &rows).unwrap_or_else(|_| vec![None; rows.len()]);
+        positioned.into_iter().zip(self.entries).map(|(parent, entry)| parent.or(entry.parent)).collect()
+    }
+
     /// Returns for each entry how many of its assembly the product contains.
     fn multipliers(&self) -> Vec<f64> {
-        let rows: Vec<&Row> = self.entries.iter().map(|entry| entry.row).collect();
-        let parents = tree::parents(self.reader.columns, &rows).unwrap_or_else(|_| vec![None; rows.len()]);
-        let mut multipliers: Vec<f64> = Vec::with_capacity(rows.len());
-        for (row, parent) in rows.into_iter().zip(parents) {
+        let mut multipliers: Vec<f64> = Vec::with_capacity(self.entries.len());
+        for (Entry { row, .. }, parent) in self.entries.iter().zip(self.parents()) {
             multipliers.push(match parent {
                 Some(parent) => multipliers[parent] * self.entries[parent].quantity.map_or(1.0, Decimal::approximate),
                 None => self.reader.figure(row, Field::Times).map_or(1.0, Decimal::approximate),
@@ -234,8 +239,7 @@ impl PartsTable<'_> {
         if columns.kind != Kind::Bill || columns.header.is_declined(Field::Price, sheet.settings) {
             return None;
         }
-        let rows: Vec<&Row> = self.entries.iter().map(|entry| entry.row).collect();
-        let assemblies: BTreeSet<usize> = tree::parents(columns, &rows).into_iter().flatten().flatten().collect();
+        let assemblies: BTreeSet<usize> = self.parents().into_iter().flatten().collect();
         let mut leaves = self.entries.iter().enumerate().filter(|it| !assemblies.contains(&it.0)).map(|it| it.1);
         leaves.find(|entry| {
             entry.fact.as_ref().is_some_and(|fact| fact.price.is_none())

@@ -261,3 +261,29 @@ fn the_parts_of_an_unused_bold_component_are_a_question() {
     assert_settled(&book, ("skip-rows", "3-4"), "BOARD = 3 Post");
     assert_settled(&book, ("keep-rows", "3-4"), "BOARD = 1 Wheel + 4 Washer + 3 Post");
 }
+
+#[test]
+fn bold_assemblies_are_found_in_lists_with_notes_prices_and_totals() {
+    for list in [
+        "Part,Qty,Total Qty\n*Roller,=8,=8\nWheel,=1,=8\nWasher,=4,=32\n*Frame,=2,=2\nPost,=3,=6",
+        "Part,Qty,Notes\n*Roller,=8\nSpacer,=0\nWheel,=1\n,,Grease it first\nWasher,=4\n*Frame,=2\nPost,=3",
+        "Description,Qty,Price\n*Roller,=8,=6\nWheel,=1,=2\nWasher,=4,=1\n*Frame,=2,=9\nPost,=3,=3",
+    ] {
+        let book = sheet(list);
+        assert!(error(&book, &[]).contains("--value Roller=assembly"), "{list}");
+        let (bills, _) = read_with(&book, &[("value", "Roller=assembly"), ("value", "Frame=assembly")]);
+        assert_eq!(bills, "BOARD = 8 Roller + 2 Frame; Frame = 3 Post; Roller = 1 Wheel + 4 Washer", "{list}");
+    }
+}
+
+#[test]
+fn a_declared_assembly_requires_parts() {
+    let book = sheet("Part,Qty\n*Drive,=2\n*Roller,=8\nWheel,=1");
+    assert!(error(book, &[("value", "Drive=assembly")]).contains("column of levels"));
+}
+
+#[test]
+fn a_line_total_below_a_bold_assembly_is_no_unit_price() {
+    let book = sheet("Part,Qty,Total cost\n*Roller,=8,=16\nWheel,=1,=16");
+    assert!(error(book, &[("value", "Roller=assembly")]).contains("Total cost"));
+}
