@@ -9,6 +9,8 @@ use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
 use crate::interpret::subassemblies::key;
 use crate::map::{Columns, Field, Kind, PARENTS, ReadSettings, value_option};
+use crate::notation::mentions;
+use crate::notation::vocabulary::TOTALS;
 use crate::read::{Cell, Row};
 
 /// The meaning in `--value` of a component that is made from the rows below it.
@@ -28,21 +30,27 @@ fn bold_name<'a>(columns: &Columns, row: &'a Row) -> Option<&'a Cell> {
     NAMES.iter().map(|field| columns.cell(row, *field)).find(|cell| !cell.is_blank()).filter(|cell| cell.is_bold)
 }
 
+fn lone_cell(row: &Row) -> Option<&Cell> {
+    row.filled().next().filter(|_| row.filled().nth(1).is_none()).map(|it| it.1)
+}
+
 /// Returns whether a row has a bold name that the user declared to be an assembly.
 pub fn is_assembly(columns: &Columns, settings: &ReadSettings, row: &Row) -> bool {
-    row.filled().nth(1).is_some()
+    lone_cell(row).is_none()
         && bold_name(columns, row).is_some_and(|name| settings.meaning(&name.text) == Some(ASSEMBLY))
 }
 
-fn groups<'a>(columns: &Columns, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<Group<'a>> {
-    // A lone text to the right of the names is a note.
-    let last_name = NAMES.iter().find_map(|field| columns.column(*field)).unwrap_or_default();
-    let is_heading = |row: &Row| row.filled().count() == 1 && row.filled().all(|it| it.0 <= last_name || it.1.is_bold);
-    let starts: Vec<&Row> = rows.iter().filter(|row| is_heading(row) || bold_name(columns, row).is_some()).collect();
+fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<Group<'a>> {
+    let Reader { columns, sheet, .. } = reader;
+    // Any other lone text may be a note.
+    let is_heading = |cell: &Cell| cell.is_bold || sheet.settings.meaning(&cell.text).is_some();
+    let is_start = |row: &&Row| lone_cell(row).is_some_and(is_heading) || bold_name(columns, row).is_some();
+    let starts: Vec<&Row> = rows.iter().filter(is_start).collect();
     let ends = starts.iter().skip(1).map(|row| row.line).chain([usize::MAX]);
     let index = |line: usize| entries.partition_point(|entry| entry.row.line < line);
     let group = |(&row, end): (&&'a Row, usize)| {
         let entry = entries.binary_search_by_key(&row.line, |entry| entry.row.line).ok();
+        let entry = entry.filter(|index| entries[*index].fact.is_some());
         Some(Group { row, name: &bold_name(columns, row)?.text, entry, parts: index(row.line + 1)..index(end) })
     };
     starts.iter().zip(ends).filter_map(group).collect()
@@ -76,10 +84,16 @@ pub fn nest(
     if columns.kind != Kind::Bill || columns.has_any(PARENTS) || entries.iter().any(|entry| entry.parent.is_some()) {
         return Vec::new();
     }
-    let groups = groups(columns, rows, entries);
-    let is_unused = |row: &Row| matches!(reader.quantity(row), Ok(Some(quantity)) if quantity.value.is_zero());
+    let groups = groups(reader, rows, entries);
+    let headings: Vec<(usize, &Cell)> = rows.iter().filter_map(|row| Some((row.line, lone_cell(row)?))).collect();
+    let has_own_section = |it: &Group<'_>| {
+        let enclosing = headings[..headings.partition_point(|heading| heading.0 < it.row.line)].last();
+        titles.contains(&key(it.name)) && enclosing.is_none_or(|heading| key(&heading.1.text) != key(it.name))
+    };
+    let is_ignored_part =
+        |it: &Group<'_>| matches!(reader.quantity(it.row), Ok(Some(_))) && !mentions(it.name, &TOTALS);
     let is_component = |it: &&Group<'_>| {
-        it.row.filled().count() > 1 && (it.entry.is_some() || is_unused(it.row)) && !titles.contains(&key(it.name))
+        lone_cell(it.row).is_none() && (it.entry.is_some() || is_ignored_part(it)) && !has_own_section(it)
     };
     let components: Vec<&Group<'_>> = groups.iter().filter(is_component).collect();
     let is_structure = is_structure(columns, &groups, &components);
@@ -102,7 +116,7 @@ pub fn nest(
             }
             (None, _) if !is_structure || part_lines.is_empty() => None,
             (_, Some(_)) => Some(of_component(name, &part_lines)),
-            (_, None) => of_unused(reader, name, &part_lines),
+            (_, None) => of_ignored(reader, name, &part_lines),
         };
         questions.extend(question.map(|it| it.at(format_args!("line {}", row.line))));
     }
@@ -117,9 +131,9 @@ fn of_component(name: &str, part_lines: &[usize]) -> Question {
         .or_assuming([include])
 }
 
-/// Asks about the rows below a component with quantity 0.
-fn of_unused(reader: &Reader<'_>, name: &str, part_lines: &[usize]) -> Option<Question> {
+/// Asks about the rows below a component that is ignored, for example because its quantity is 0.
+fn of_ignored(reader: &Reader<'_>, name: &str, part_lines: &[usize]) -> Option<Question> {
     let open: Vec<usize> = part_lines.iter().copied().filter(|line| !reader.sheet.kept.contains(*line)).collect();
-    let reason = format!("may be the parts of {name:?}, which is bold and has quantity 0");
+    let reason = format!("may be the parts of {name:?}, which is bold and is ignored");
     Question::keep_or_skip(&reader.sheet.scope, &ranges(&open), &reason)
 }

@@ -202,9 +202,9 @@ impl<'a> Choice<'a> {
         };
         let (flags, counts): (Vec<_>, Vec<_>) = self.of(Field::Quantity).into_iter().partition(is_flag);
         let has_count = counts.iter().any(|it| !self.is_weak_quantity(*it));
-        let has_balance = counts.iter().any(|it| {
-            lookup("stock-otherwise", &self.key(it.column)).is_some() && self.values(it.column).most(Cell::has_digit)
-        });
+        let is_balance = |column| lookup("stock-otherwise", &self.key(column)).is_some();
+        let has_balance =
+            matches!(counts[..], [it] if is_balance(it.column) && self.values(it.column).most(Cell::has_digit));
         for flag in flags {
             // Flags such as 0 and 1 can be quantities, but words cannot.
             if has_count || has_balance && !self.values(flag.column).cells().any(Cell::has_digit) {

@@ -185,6 +185,7 @@ fn yes_or_no_is_not_the_quantity() {
     let text = "part,in_stock,quantity_available\nPump,Yes,150\nSeal,No,0";
     assert_eq!(stock(text, &[]).as_deref(), Ok("150 Pump; 0 Seal"));
     stock("Product,Amount,In Stock\nMouse,29.99,Yes\nLamp,12.50,Yes", &[]).expect_err("no quantity");
+    stock("Product,Amount,In Stock,Available\nMouse,29.99,Yes,40\nLamp,12.50,Yes,7", &[]).expect_err("a question");
     stock("Product,Amount,Available,In Stock\nMouse,29.99,Yes,Yes\nLamp,12.50,Yes,Yes", &[]).expect_err("no quantity");
 }
 

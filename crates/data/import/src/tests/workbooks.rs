@@ -256,10 +256,21 @@ fn a_section_contains_its_bold_components() {
 }
 
 #[test]
-fn the_parts_of_an_unused_bold_component_are_a_question() {
-    let book = sheet("Part,Qty\n*Roller,=0\nWheel,=1\nWasher,=4\n*Frame\nPost,=3");
-    assert_settled(&book, ("skip-rows", "3-4"), "BOARD = 3 Post");
-    assert_settled(&book, ("keep-rows", "3-4"), "BOARD = 1 Wheel + 4 Washer + 3 Post");
+fn the_parts_of_an_ignored_bold_component_are_a_question() {
+    for roller in ["=0", "=8,DNP"] {
+        let book = sheet(&format!("Part,Qty,Notes\n*Roller,{roller}\nWheel,=1\nWasher,=4\n*Frame,=2\nPost,=3"));
+        assert!(error(&book, &[]).contains("--skip-rows 3-4"), "{roller}");
+        let read = |option| read_with(&book, &[(option, "3-4"), ("value", "Frame=assembly")]).0;
+        assert_eq!(read("skip-rows"), "BOARD = 2 Frame; Frame = 3 Post");
+        assert_eq!(read("keep-rows"), "BOARD = 1 Wheel + 4 Washer + 2 Frame; Frame = 3 Post");
+    }
+}
+
+#[test]
+fn skipped_texts_do_not_change_a_bold_assembly() {
+    let book = sheet("Part,Qty\nRoller assembly\n*Roller,=8\nWheel,=1\nGrease it first\nWasher,=4");
+    let (bills, _) = read_with(book, &[("skip-rows", "2,5"), ("value", "Roller=assembly")]);
+    assert_eq!(bills, "BOARD = 8 Roller; Roller = 1 Wheel + 4 Washer");
 }
 
 #[test]
