@@ -7,15 +7,12 @@ use crate::base::{Question, lines, ranges};
 use crate::interpret::bills::hash;
 use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
+use crate::interpret::sections::{ASSEMBLY, NAMES, bold_name, lone_cell};
 use crate::interpret::subassemblies::key;
-use crate::map::{Columns, Field, Kind, PARENTS, ReadSettings, value_option};
+use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::mentions;
 use crate::notation::vocabulary::TOTALS;
 use crate::read::{Cell, Row};
-
-/// The meaning in `--value` of a component that is made from the rows below it.
-const ASSEMBLY: &str = "assembly";
-const NAMES: [Field; 3] = [Field::Name, Field::Description, Field::Number];
 
 /// A bold name, and the entries up to the next bold name or heading.
 struct Group<'a> {
@@ -24,20 +21,6 @@ struct Group<'a> {
     /// The row's own entry. A heading and an ignored component have none.
     entry: Option<usize>,
     parts: Range<usize>,
-}
-
-fn bold_name<'a>(columns: &Columns, row: &'a Row) -> Option<&'a Cell> {
-    NAMES.iter().map(|field| columns.cell(row, *field)).find(|cell| !cell.is_blank()).filter(|cell| cell.is_bold)
-}
-
-fn lone_cell(row: &Row) -> Option<&Cell> {
-    row.filled().next().filter(|_| row.filled().nth(1).is_none()).map(|it| it.1)
-}
-
-/// Returns whether a row has a bold name that the user declared to be an assembly.
-pub fn is_assembly(columns: &Columns, settings: &ReadSettings, row: &Row) -> bool {
-    lone_cell(row).is_none()
-        && bold_name(columns, row).is_some_and(|name| settings.meaning(&name.text) == Some(ASSEMBLY))
 }
 
 fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<Group<'a>> {

@@ -5,11 +5,11 @@ use std::collections::HashSet;
 use counterfoil_core::types::LongText;
 
 use crate::base::{LineRemarks, Question};
-use crate::interpret::bold;
 use crate::interpret::conversion::is_convertible;
 use crate::interpret::currency::TableCurrencies;
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
+use crate::interpret::sections::is_bold_assembly;
 use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::dates::end_of_month;
 use crate::notation::numbers::{without_excess_places, without_float_error};
@@ -73,7 +73,7 @@ impl<'a> Reader<'a> {
         // In a nested list, a total may cover several assemblies. A bare `Total` may be a quantity.
         let is_nested = columns.has_any(&[Field::Level, Field::Times, Field::TotalQuantity])
             || rows().any(|row| evidence::position(columns.text(row, Field::ItemNumber)).contains('.'))
-            || rows().any(|row| bold::is_assembly(columns, sheet.settings, row));
+            || rows().any(|row| is_bold_assembly(columns, sheet.settings, row));
         let total = columns.name(Field::LineTotal);
         let is_money =
             !TOTALS.contains(&folded(&total)) || currencies::in_heading(&total).is_some() || currencies.are_in_cells();

@@ -8,6 +8,24 @@ use crate::read::{Cell, Row};
 
 /// The meaning in `--value` of a heading that stands for one unit of an assembly, which no other row lists.
 pub const NEW_ASSEMBLY: &str = "new-assembly";
+/// The meaning in `--value` of a component that is made from the rows below it.
+pub const ASSEMBLY: &str = "assembly";
+/// The fields that can name a component, the preferred one first.
+pub const NAMES: [Field; 3] = [Field::Name, Field::Description, Field::Number];
+
+pub fn bold_name<'a>(columns: &Columns, row: &'a Row) -> Option<&'a Cell> {
+    NAMES.iter().map(|field| columns.cell(row, *field)).find(|cell| !cell.is_blank()).filter(|cell| cell.is_bold)
+}
+
+pub fn lone_cell(row: &Row) -> Option<&Cell> {
+    row.filled().next().filter(|_| row.filled().nth(1).is_none()).map(|it| it.1)
+}
+
+/// Returns whether a row has a bold name that the user declared to be an assembly.
+pub fn is_bold_assembly(columns: &Columns, settings: &ReadSettings, row: &Row) -> bool {
+    lone_cell(row).is_none()
+        && bold_name(columns, row).is_some_and(|name| settings.meaning(&name.text) == Some(ASSEMBLY))
+}
 
 pub fn is_new_assembly(row: &Row, settings: &ReadSettings) -> bool {
     row.filled().nth(1).is_none() && row.filled().any(|it| settings.meaning(&it.1.text) == Some(NEW_ASSEMBLY))
