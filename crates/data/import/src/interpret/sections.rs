@@ -28,7 +28,7 @@ pub fn is_bold_assembly(columns: &Columns, settings: &ReadSettings, row: &Row) -
 }
 
 pub fn is_new_assembly(row: &Row, settings: &ReadSettings) -> bool {
-    row.filled().nth(1).is_none() && row.filled().any(|it| settings.meaning(&it.1.text) == Some(NEW_ASSEMBLY))
+    lone_cell(row).is_some_and(|cell| settings.meaning(&cell.text) == Some(NEW_ASSEMBLY))
 }
 
 /// Removes the other cells, such as a subtotal, from each heading that the user makes an assembly.
@@ -58,7 +58,7 @@ impl<'a> Section<'a> {
     /// Returns the meaning that the user gave to a heading.
     pub fn of(heading: &'a str, settings: &ReadSettings) -> Option<Self> {
         match settings.meaning(heading)? {
-            "include" | "available" | "assembly" => Some(Self::Plain),
+            "include" | "available" | ASSEMBLY => Some(Self::Plain),
             "exclude" => Some(Self::Excluded),
             "optional" => Some(Self::Optional),
             "blocked" => Some(Self::Blocked),

@@ -8,7 +8,7 @@ use crate::interpret::bills::{hash, usage};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, Usage};
 use crate::interpret::rows::Entry;
-use crate::interpret::sections::{NEW_ASSEMBLY, is_new_assembly};
+use crate::interpret::sections::{ASSEMBLY, NEW_ASSEMBLY, is_new_assembly, lone_cell};
 use crate::map::{Field, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::ASSEMBLY_LABELS;
 use crate::notation::{Decimal, words};
@@ -29,7 +29,7 @@ pub fn key(text: &str) -> String {
 
 /// Returns the keys of the texts that are alone in their rows, as headings are.
 pub fn titles<'a>(rows: impl Iterator<Item = &'a Row>) -> HashSet<String> {
-    rows.filter(|row| row.filled().count() == 1).flat_map(Row::filled).map(|it| key(&it.1.text)).collect()
+    rows.filter_map(lone_cell).map(|cell| key(&cell.text)).collect()
 }
 
 /// Returns the keys by which a heading can refer to an entry's part.
@@ -59,7 +59,7 @@ fn question(heading: &str, part_lines: &[usize], is_unique: bool) -> Question {
     let mut question =
         Question::new(format!("{heading:?} is also a component, whose parts may be in {}", lines(part_lines)));
     if is_unique {
-        question = question.answer(value_option(heading, "assembly"), "if one unit of it is made from these parts");
+        question = question.answer(value_option(heading, ASSEMBLY), "if one unit of it is made from these parts");
     } else {
         question.text += ". Several components have that name, so an assembly requires its part number as the heading";
     }
@@ -97,7 +97,7 @@ impl Subassemblies {
                 let own_row = start.checked_sub(1).filter(|it| own[*it].row.line == line).map(|it| ((table, it), true));
                 let question = match (reader.sheet.settings.meaning(heading), own_row.as_ref().or(component)) {
                     _ if parts.is_empty() => continue,
-                    (Some("assembly" | NEW_ASSEMBLY), Some(&(component, true))) => {
+                    (Some(ASSEMBLY | NEW_ASSEMBLY), Some(&(component, true))) => {
                         for index in parts {
                             own[index].group = Some(hash((component, own[index].optional)));
                             remarks[table].add(own[index].row.line, format!("part of the assembly {heading:?}"));
@@ -105,7 +105,7 @@ impl Subassemblies {
                         }
                         continue;
                     }
-                    (Some("assembly"), None) => {
+                    (Some(ASSEMBLY), None) => {
                         Question::new(format!("{heading:?} names no component of another section"))
                             .answer(value_option(heading, NEW_ASSEMBLY), "if the product requires one unit of it")
                     }
