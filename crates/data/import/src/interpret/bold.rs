@@ -82,7 +82,8 @@ pub fn nest(
     let is_structure = is_structure(columns, &groups, &components);
 
     let mut questions = Vec::new();
-    for &Group { row, name, entry, ref parts } in components {
+    for (index, &&Group { row, name, entry, ref parts }) in components.iter().enumerate() {
+        let next = components.get(index + 1).filter(|it| it.entry == Some(parts.start) && !it.parts.is_empty());
         let parts = &mut entries[parts.clone()];
         let part_lines: Vec<usize> = parts.iter().filter(|it| it.fact.is_some()).map(|it| it.row.line).collect();
         let question = match (sheet.settings.meaning(name), entry) {
@@ -97,7 +98,8 @@ pub fn nest(
                 }
                 None
             }
-            (None, _) if !is_structure || part_lines.is_empty() => None,
+            (None, _) if !is_structure => None,
+            (None, _) if part_lines.is_empty() => entry.and(next).map(|next| of_outer_assembly(name, next.name)),
             (_, Some(_)) => Some(of_component(name, &part_lines)),
             (_, None) => of_ignored(reader, name, &part_lines),
         };
@@ -112,6 +114,11 @@ fn of_component(name: &str, part_lines: &[usize]) -> Question {
         .answer(value_option(name, ASSEMBLY), "if one unit of it is made from these parts")
         .answer(&include, "if the product requires both the component and these parts")
         .or_assuming([include])
+}
+
+fn of_outer_assembly(name: &str, next: &str) -> Question {
+    let text = format!("{name:?} is bold, so {next:?} may be one of its parts. If so, add a column of levels");
+    Question::new(text).answer(value_option(name, "include"), "if the rows below it are not its parts")
 }
 
 /// Asks about the rows below a component that is ignored, for example because its quantity is 0.

@@ -1,9 +1,11 @@
 //! Extracts the identifiers of a row's part and assembly.
 
+use std::collections::HashSet;
+
 use crate::map::headings::Kind as ListKind;
 use crate::map::{Columns, Field, IDENTITY};
-use crate::notation::is_placeholder;
 use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, DEVICE_NAMES, folded};
+use crate::notation::{alike, is_placeholder, words};
 use crate::read::{Cell, Kind, Row};
 
 /// The identifiers of a part. Unspecified identifiers are empty.
@@ -35,6 +37,10 @@ impl PartName {
 
 /// The fields that hold part numbers, with the company's own number first.
 const NUMBERS: [Field; 3] = [Field::Number, Field::MakerNumber, Field::CatalogNumber];
+
+/// The attribute that holds the name and the description of numbered stock. Each site words these differently, so two
+/// files only have to share one word.
+const STOCK_LABEL: &str = "the name";
 
 /// Returns the identifiers of a row's part, or the invalid field and the cause. A row that the user keeps can be
 /// named after another cell.
@@ -184,7 +190,18 @@ pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
             None => attributes.push((own, cell.text.clone())),
         }
     }
+    if columns.kind == ListKind::Stock && !columns.text(row, Field::Number).is_empty() {
+        let texts = [Field::Name, Field::Description].map(|field| columns.text(row, field));
+        let label = texts.join(" ").trim().to_owned();
+        attributes.extend((!label.is_empty()).then_some((STOCK_LABEL, label)));
+    }
     attributes
+}
+
+/// Returns whether two files agree about one of the [`attributes`].
+pub fn is_same_attribute(name: &str, one: &str, other: &str) -> bool {
+    let shares_word = || !words(one).collect::<HashSet<_>>().is_disjoint(&words(other).collect());
+    alike(one) == alike(other) || name == STOCK_LABEL && shares_word()
 }
 
 /// Appends a word unless the name already contains it.

@@ -3,6 +3,7 @@
 use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
+use crate::interpret::naming::is_same_attribute;
 use crate::interpret::prices::Price;
 use crate::map::Kind;
 use crate::notation::{Decimal, alike, canonical};
@@ -290,7 +291,7 @@ impl Part {
         for (name, text) in &row.attributes {
             match self.attributes.iter().find(|(other, ..)| other == name) {
                 // The reader of a file has already compared that file's rows.
-                Some((_, known, from)) if *from != file && alike(known) != alike(text) => {
+                Some((_, known, from)) if *from != file && !is_same_attribute(name, known, text) => {
                     return Err(format!(
                         "has {name} {text} here but {known} in another file. Give different parts different names and \
                          numbers, or specify --similar-rows merge if they are the same part"

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use crate::base::{Question, argument};
 use crate::map::columns::Columns;
-use crate::map::evidence::{Values, whole};
+use crate::map::evidence::{Values, is_number, whole};
 use crate::map::headings::{Field, Kind, PARENTS, is_ratio};
 use crate::map::row_types;
 use crate::map::settings::ReadSettings;
 use crate::map::values::{MAKES, value_option};
-use crate::notation::vocabulary::{MODELS, PLACEMENTS};
+use crate::notation::vocabulary::{MODELS, MONEY, PLACEMENTS, REQUIREMENTS};
 use crate::notation::words::mentions;
 use crate::notation::{designators, in_english};
 use crate::read::{Cell, Row};
@@ -20,6 +20,8 @@ const INDENT_MIN: u8 = 2;
 pub fn questions(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> impl Iterator<Item = Question> {
     let all = [
         missing_supplier(columns, settings),
+        amounts_of_money(columns, rows),
+        required_stock(columns),
         counted_designators(columns, rows),
         further_designators(columns, rows),
         several_boards(columns, rows, settings),
@@ -46,6 +48,40 @@ fn missing_supplier(columns: &Columns, settings: &ReadSettings) -> Option<Questi
         question = question.answer(columns.header.assign_option(Field::Supplier, column), "if it names the suppliers");
     }
     Some(question.answer("--columns supplier=", "to import only the items, with their costs and lead times"))
+}
+
+/// Asks about an `Amount` that has cents and no unit, in a list without assemblies.
+fn amounts_of_money(columns: &Columns, rows: &[&Row]) -> Option<Question> {
+    let header = &columns.header;
+    let column = columns.column(Field::Quantity).filter(|_| !columns.is_chosen(Field::Quantity))?;
+    let has_unit = columns.has(Field::Unit) || !header.headings[column].unit.is_empty();
+    if !MONEY.contains(&header.keys[column]) || has_unit || columns.has_any(PARENTS) {
+        return None;
+    }
+    let has_cents =
+        |cell: &&Cell| is_number(cell) && cell.text.rsplit_once(['.', ',']).is_some_and(|(_, cents)| cents.len() == 2);
+    let cell = Values { rows, column }.cells().find(has_cents)?;
+    Some(
+        Question::new(format!("column {:?} may hold money, such as {:?}", header.name(column), cell.text))
+            .answer(header.assign_option(Field::Quantity, column), "if it holds the quantities")
+            .answer(
+                header.assign_option(Field::Price, column),
+                "if it holds unit prices; also specify --columns quantity=HEADING, or --missing-quantity 1",
+            ),
+    )
+}
+
+/// Asks before it counts a column such as `Qty needed` as stock.
+fn required_stock(columns: &Columns) -> Option<Question> {
+    let column = columns.column(Field::Quantity).filter(|_| !columns.is_chosen(Field::Quantity))?;
+    let name = columns.header.name(column);
+    (columns.kind == Kind::Stock && mentions(&in_english(&name), &REQUIREMENTS)).then(|| {
+        let text = format!(
+            "column {name:?} may not hold the stock on hand. If so, name that column with --columns \
+             quantity=HEADING, or import the file with --bom"
+        );
+        Question::new(text).answer(columns.header.assign_option(Field::Quantity, column), "if it holds the stock")
+    })
 }
 
 /// Asks before it counts the entries of a column that may not hold designators.

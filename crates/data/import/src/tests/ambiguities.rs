@@ -1,5 +1,7 @@
 //! Files that could be misread. Each stops the import with an error that names the option that settles it.
 
+use super::answers::stock_error;
+use super::stock_and_suppliers::stock;
 use super::{assert_settled, error, file, import, options, read_with, with};
 
 #[test]
@@ -227,5 +229,28 @@ fn a_price_with_a_leading_zero_may_lack_its_separator() {
         let parts = catalogue.expect("a catalogue").parts;
         let part = parts.values().find(|it| it.name == "B").expect("the part");
         assert_eq!(part.cost.as_ref().map(|it| it.amount.to_string()).as_deref(), Some(price));
+    }
+}
+
+#[test]
+fn an_amount_with_cents_may_be_money() {
+    let list = "Product,Amount\nLamp,29.99\nShade,5";
+    assert_settled(list, ("columns", "quantity=Amount"), "BOARD = 29.99 Lamp + 5 Shade");
+    let message = stock_error(list, &[]);
+    assert!(message.contains("--columns price=Amount"), "{message}");
+    let priced = stock(list, &[("columns", "price=Amount"), ("missing-quantity", "1")]);
+    assert_eq!(priced.as_deref(), Ok("1 Lamp; 1 Shade"));
+    for list in ["Product,Amount,Unit\nTar,29.99,kg", "Product,Amount (kg)\nTar,29.99", "Product,Amount\nTar,29.99 kg"]
+    {
+        assert_eq!(stock(list, &[]).as_deref(), Ok("29.99 Tar"), "{list}");
+    }
+}
+
+#[test]
+fn a_requirement_is_not_counted_as_stock_without_an_answer() {
+    for heading in ["Qty needed", "Required", "QtyPerBoard", "Quantity used"] {
+        let (list, option) = (format!("Part,{heading}\nBolt,4"), format!("quantity={heading}"));
+        assert!(stock_error(&list, &[]).contains(&option), "{heading}");
+        assert_eq!(stock(&list, &[("columns", &option)]).as_deref(), Ok("4 Bolt"));
     }
 }

@@ -330,3 +330,9 @@ fn a_total_can_include_a_skipped_entry() {
     assert_eq!(legs("", journal, &[("skip-rows", "2")]), "b > c 2000 USD");
     assert_contains(&legs("", journal.replace("120", "130"), &[("skip-rows", "2")]), &["the total is 130"]);
 }
+
+#[test]
+fn an_entry_with_a_word_that_is_also_a_heading_is_no_header() {
+    let journal = "2024-03-01,a,Asset,5\n2024-03-01,b,Income,-5\n2024-03-02,b,Income,2\n2024-03-02,a,Asset,-2";
+    assert_contains(&legs("", journal, &[]), &["has the headings \"#1\"", "date=#1"]);
+}

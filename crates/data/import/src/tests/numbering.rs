@@ -134,3 +134,15 @@ fn a_name_that_several_numbered_parts_share_is_a_question_about_its_line() {
     let error = super::answers::stock_error("Part,MPN,Qty\nRadio,R-1,1\nRadio,R-2,6\nRadio,,2", &[]);
     assert!(error.contains("line 4: refers to \"Radio\"") && error.contains("--skip-rows 4"), "{error}");
 }
+
+#[test]
+fn stock_with_one_number_and_unrelated_names_is_not_added_up() {
+    let first = b"Part No,Name,Qty\nA-100,Hex bolt,5";
+    let options = super::options(&[], &[first, b"Part No,Description,Qty\nA-100,Glue,7"], None);
+    let error = super::import(&options).0.expect_err("an unrelated name");
+    assert!(error.contains("Glue here but Hex bolt in another file"), "{error}");
+    let merged = super::import(&super::with(options, &[("similar-rows", "merge")])).0.expect("one part");
+    assert_eq!(merged.parts.len(), 1);
+    assert_eq!(catalogue(&[], &[first, b"Part No,Name,Qty\nA-100,BOLT M4,7"], None).parts.len(), 1);
+    assert_eq!(catalogue(&[first], &[b"Part No,Name,Qty\nA-100,Schraube,7"], Some("P")).parts.len(), 2);
+}

@@ -298,3 +298,11 @@ fn a_line_total_below_a_bold_assembly_is_no_unit_price() {
     let book = sheet("Part,Qty,Total cost\n*Roller,=8,=16\nWheel,=1,=16");
     assert!(error(book, &[("value", "Roller=assembly")]).contains("Total cost"));
 }
+
+#[test]
+fn a_bold_component_directly_above_another_may_contain_it() {
+    let book = sheet("Part,Qty\n*Drive,=2\n*Roller,=8\nWheel,=1\n*Frame,=2\nPost,=3");
+    assert!(error(&book, &[]).contains("--value Drive=include"));
+    let (bills, _) = read_with(book, &[("value", "Drive=include;Roller=assembly;Frame=assembly")]);
+    assert_eq!(bills, "BOARD = 2 Drive + 8 Roller + 2 Frame; Frame = 3 Post; Roller = 1 Wheel");
+}

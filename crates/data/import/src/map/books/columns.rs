@@ -12,6 +12,8 @@ use crate::read::{Cell, Row, Table};
 
 /// The number of rows at the top of a table in which the header is searched for.
 pub const HEADER_ROWS_MAX: usize = 50;
+/// A row with this many known headings is a header, even if a date and a number follow them.
+const HEADINGS_MIN: usize = 3;
 /// The length of an ISO 4217 currency code.
 const CURRENCY_CODE_LEN: usize = 3;
 
@@ -47,7 +49,7 @@ impl Columns {
             if has_positions(mapping) {
                 (may_be_header(row), it.fields.len(), 0)
             } else {
-                (true, it.fields.len(), row.cells.len())
+                (it.fields.len() >= HEADINGS_MIN || !is_entry(row), it.fields.len(), row.cells.len())
             }
         };
         let mut best = candidates.max_by_key(rank).ok_or(Question::new("is empty"))?;
@@ -380,6 +382,11 @@ pub fn has_positions(mapping: &Mapping) -> bool {
 
 fn may_be_header(row: &Row) -> bool {
     row.filled().nth(1).is_some() && !row.cells.iter().any(|cell| is_number(cell) || looks_like_date(&cell.text))
+}
+
+fn is_entry(row: &Row) -> bool {
+    let is_date = |cell: &Cell| looks_like_date(&cell.text);
+    row.cells.iter().any(is_date) && row.cells.iter().any(|cell| is_number(cell) && !is_date(cell))
 }
 
 /// Gives a table without a header the headings `#1`, `#2` and so on.
