@@ -78,7 +78,7 @@ fn run(arguments: &[&str], should_succeed: bool) -> String {
 
 impl Cluster {
     /// Runs `ctl cluster` with these arguments and the endpoints of all running nodes.
-    fn ctl(&self, arguments: &[&str], should_succeed: bool) -> String {
+    pub fn ctl(&self, arguments: &[&str], should_succeed: bool) -> String {
         let running = self.members.iter().filter(|member| member.is_running());
         let endpoints = running.map(|member| member.client_endpoint.clone()).collect::<Vec<_>>().join(",");
         run(&[&["ctl", "--endpoint", &endpoints, "--timeout", "30", "cluster"], arguments].concat(), should_succeed)

@@ -144,6 +144,19 @@ async fn member_that_never_joined_is_reported() {
     assert!(!serves && table.contains("missing") && table.contains("ctl cluster add"), "{table}");
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn removed_node_is_no_longer_missing() {
+    let mut cluster = Cluster::start(3, SMALL).await;
+    let leader = cluster.leader().await;
+    let dead = (leader + 1) % 3;
+    cluster.wait_for_contact().await;
+    cluster.kill(&[dead]);
+    cluster.expect_logged(leader, "a node is missing").await;
+    cluster.ctl(&["remove", &cluster.members[dead].id.to_string()], true);
+    let status = cluster.status(leader).await.expect("the node is running");
+    assert_eq!(status.absent, []);
+}
+
 /// Each remaining node logs one line when a follower dies, and one when it returns.
 #[tokio::test(flavor = "multi_thread")]
 async fn dead_follower_logs_one_line_and_clean_shutdown_logs_no_error() {

@@ -126,9 +126,11 @@ pub(crate) fn status(
     measured: ReplicaMetrics,
     repair: RepairStatus,
     under_repair: &BTreeSet<NodeId>,
-    absent: BTreeMap<NodeId, MissingNode>,
+    mut absent: BTreeMap<NodeId, MissingNode>,
 ) -> Status {
     let metrics = metrics(raft);
+    // The membership may have changed since the last check for missing nodes.
+    absent.retain(|id, it| it.why.is_of_member() == metrics.membership_config.get_node(id).is_some());
     let index = |id: Option<LogId>| id.map(|id| LogIndex(id.index));
     let voters: Vec<NodeId> = metrics.membership_config.voter_ids().collect();
     let member = |id: &NodeId, node: &Node| PeerStatus {

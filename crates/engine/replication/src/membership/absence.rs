@@ -20,6 +20,13 @@ pub enum Absence {
     Lost,
 }
 
+impl Absence {
+    /// Returns whether the reason applies to members, rather than to nodes outside the cluster.
+    pub(crate) fn is_of_member(self) -> bool {
+        matches!(self, Self::NeverContacted | Self::Lost)
+    }
+}
+
 impl std::fmt::Display for Absence {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {

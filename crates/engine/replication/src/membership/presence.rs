@@ -5,7 +5,7 @@
 //! which then waits indefinitely to be added. Only the waiting node, and the nodes whose configuration lists it, can
 //! report that problem.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -24,28 +24,30 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// missing. Every node sends these requests to every other node.
 const MISSED_RESPONSES_MAX: u32 = 5;
 
-/// Grace period for nodes that start together to find each other.
+/// Grace period for nodes that start together, or a new member and the others, to find each other.
 const START: Duration = Duration::from_secs(5);
 
 /// Returns the missing nodes of a cluster that has formed: unreachable members, and configured nodes that are not
-/// members.
+/// members. `used` has the ids of all applied memberships, which can lag behind the membership in `status`.
+/// `known_for` returns how long this node has known a member.
 fn missing(
     status: &Status,
     configured: &BTreeMap<NodeId, Node>,
-    removed: impl Fn(NodeId) -> bool,
-    (silence_max, since_start): (Duration, Duration),
+    used: &BTreeSet<NodeId>,
+    silence_max: Duration,
+    known_for: impl Fn(NodeId) -> Duration,
 ) -> BTreeMap<NodeId, MissingNode> {
     let others = status.members.iter().filter(|(id, _)| **id != status.node);
     let silent = others.filter_map(|(id, member)| {
         let why = match status.measured.peers.get(id) {
             Some(life) if life.silence <= silence_max => return None,
             Some(_) => Absence::Lost,
-            None if since_start <= START + silence_max => return None,
+            None if known_for(*id) <= START + silence_max => return None,
             None => Absence::NeverContacted,
         };
         Some((*id, MissingNode { node: member.node.clone(), why }))
     });
-    let non_members = configured.iter().filter(|(id, _)| !status.members.contains_key(id) && !removed(**id));
+    let non_members = configured.iter().filter(|(id, _)| !status.members.contains_key(id) && !used.contains(id));
     let non_members = non_members.map(|(id, node)| (*id, MissingNode { node: node.clone(), why: Absence::NotMember }));
     silent.chain(non_members).collect()
 }
@@ -58,12 +60,17 @@ impl Replica {
     pub async fn watch_presence(&self, configured: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
         let started = Instant::now();
         let silence_max = self.shared.peers.config().digest_interval * MISSED_RESPONSES_MAX;
+        let mut known_since = BTreeMap::new();
         loop {
+            let previous_check = Instant::now();
             sleep(CHECK_INTERVAL).await;
             let status = self.status();
+            for id in status.members.keys() {
+                known_since.entry(*id).or_insert(previous_check);
+            }
             let absent = if !status.members.is_empty() {
-                let removed = |id| self.shared.apply.removed(id);
-                missing(&status, configured, removed, (silence_max, started.elapsed()))
+                let used = self.shared.apply.member_ids().used;
+                missing(&status, configured, &used, silence_max, |id| known_since[&id].elapsed())
             } else if started.elapsed() > START {
                 self.awaited(configured).await
             } else {
@@ -126,12 +133,12 @@ mod tests {
     #[test]
     fn missing_nodes_are_reported_with_a_reason() {
         let configured = (1..=5).map(|id| (id, Node::at(format!("n{id}:2"), format!("n{id}:1")))).collect();
-        let observe = |started| {
+        let observe = |age| {
             let status = status(&[1, 2, 3, 6], &[(2, 1), (3, 9)]);
-            let limits = (Duration::from_secs(5), Duration::from_secs(started));
-            missing(&status, &configured, |id| id == 5, limits)
+            let known_for = |id| Duration::from_secs(if id == 6 { age } else { 3_600 });
+            missing(&status, &configured, &BTreeSet::from([1, 2, 3, 5]), Duration::from_secs(5), known_for)
         };
-        let whys = |started| observe(started).into_iter().map(|(id, absent)| (id, absent.why)).collect::<Vec<_>>();
+        let whys = |age| observe(age).into_iter().map(|(id, absent)| (id, absent.why)).collect::<Vec<_>>();
         assert_eq!(
             whys(6),
             [(3, Absence::Lost), (4, Absence::NotMember)],
