@@ -461,9 +461,14 @@ fn interpret(
         totals.retain(|_| problems.is_empty());
         questions.extend(row_questions(&problems, &section.sheet.scope));
         bills::arrange(reader, &mut table, index, &mut remarks[index])?;
-        questions.extend(bold::nest(reader, &section.rows, &mut table, index, &titles));
+        let of_structure = bold::nest(reader, &section.rows, &mut table, index, &titles);
         bills::divide_totals(reader, &mut table)?;
-        questions.extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
+        // The totals depend on the structure, so a later pass checks them.
+        if of_structure.is_empty() {
+            questions
+                .extend(PartsTable { reader, rows: &section.rows, entries: &table, totals: &totals }.differences());
+        }
+        questions.extend(of_structure);
         questions.extend(portions::split(reader, &mut table, &mut remarks[index]));
         entries.push(table);
     }

@@ -7,7 +7,7 @@ use crate::base::{Question, lines, ranges};
 use crate::interpret::bills::hash;
 use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
-use crate::interpret::sections::{ASSEMBLY, NAMES, bold_name, lone_cell};
+use crate::interpret::sections::{ASSEMBLY, NAMES, bold_name, lone_cell, name_cell};
 use crate::interpret::subassemblies::key;
 use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::mentions;
@@ -27,20 +27,32 @@ fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Ve
     let Reader { columns, sheet, .. } = reader;
     // Any other lone text may be a note.
     let is_heading = |cell: &Cell| cell.is_bold || sheet.settings.meaning(&cell.text).is_some();
-    let is_start = |row: &&Row| lone_cell(row).is_some_and(is_heading) || bold_name(columns, row).is_some();
-    let starts: Vec<&Row> = rows.iter().filter(is_start).collect();
+    let marks_numbers = rows.iter().all(|row| lone_cell(row).is_some() || bold_name(columns, row).is_none())
+        && rows.iter().map(|row| columns.cell(row, Field::Number)).any(|cell| !cell.is_blank() && !cell.is_bold);
+    let bold_name = |row: &'a Row| {
+        let has_bold_number = marks_numbers && columns.cell(row, Field::Number).is_bold;
+        name_cell(columns, row).filter(|name| name.is_bold || has_bold_number)
+    };
+    let is_component = |row: &'a Row| lone_cell(row).is_none() && bold_name(row).is_some();
+    let is_start = |&(index, row): &(usize, &'a Row)| match lone_cell(row) {
+        // A heading directly below a bold component subdivides its parts.
+        Some(cell) if index > 0 && is_component(&rows[index - 1]) => sheet.settings.meaning(&cell.text).is_some(),
+        Some(cell) => is_heading(cell),
+        None => is_component(row),
+    };
+    let starts: Vec<&Row> = rows.iter().enumerate().filter(is_start).map(|it| it.1).collect();
     let ends = starts.iter().skip(1).map(|row| row.line).chain([usize::MAX]);
     let index = |line: usize| entries.partition_point(|entry| entry.row.line < line);
     let group = |(&row, end): (&&'a Row, usize)| {
         let entry = entries.binary_search_by_key(&row.line, |entry| entry.row.line).ok();
         let entry = entry.filter(|index| entries[*index].fact.is_some());
-        Some(Group { row, name: &bold_name(columns, row)?.text, entry, parts: index(row.line + 1)..index(end) })
+        Some(Group { row, name: &bold_name(row)?.text, entry, parts: index(row.line + 1)..index(end) })
     };
     starts.iter().zip(ends).filter_map(group).collect()
 }
 
 /// Returns whether bold names seem to give the structure, rather than emphasis: several components have plain rows
-/// below them, or one does and looks like the list's headings.
+/// below them, or one does and looks like the list's headings or directly follows another.
 fn is_structure(columns: &Columns, groups: &[Group<'_>], components: &[&Group<'_>]) -> bool {
     const SUMMARY: [Field; 4] = [Field::ItemNumber, Field::Quantity, Field::Unit, Field::LineTotal];
     let is_summary = |column| NAMES.iter().chain(&SUMMARY).any(|field| columns.column(*field) == Some(column));
@@ -48,7 +60,9 @@ fn is_structure(columns: &Columns, groups: &[Group<'_>], components: &[&Group<'_
     match leaders[..] {
         [] => false,
         [only] => {
-            only.row.filled().all(|it| is_summary(it.0)) && groups.iter().filter(|it| !it.parts.is_empty()).count() > 1
+            let has_headings = groups.iter().filter(|it| !it.parts.is_empty()).count() > 1;
+            let follows_another = components.iter().any(|it| only.entry == Some(it.parts.start));
+            only.row.filled().all(|it| is_summary(it.0)) && (has_headings || follows_another)
         }
         _ => true,
     }
@@ -63,10 +77,40 @@ pub fn nest(
     table: usize,
     titles: &HashSet<String>,
 ) -> Vec<Question> {
-    let Reader { columns, sheet, .. } = reader;
-    if columns.kind != Kind::Bill || columns.has_any(PARENTS) || entries.iter().any(|entry| entry.parent.is_some()) {
+    if reader.columns.kind != Kind::Bill || reader.columns.has_any(PARENTS) {
         return Vec::new();
     }
+    let is_flat = entries.iter().all(|entry| entry.parent.is_none());
+    let mut questions = if is_flat { nest_flat(reader, rows, entries, table, titles) } else { Vec::new() };
+    questions.extend(of_empty_assemblies(reader, entries, titles));
+    questions
+}
+
+/// Returns a question for each declared assembly that has no parts, because ignoring the answer would flatten the list.
+fn of_empty_assemblies(reader: &Reader<'_>, entries: &[Entry<'_>], titles: &HashSet<String>) -> Vec<Question> {
+    let name_of = |entry: &Entry<'_>| name_cell(reader.columns, entry.row).map(|name| name.text.clone());
+    let parents = entries.iter().filter_map(|entry| name_of(&entries[entry.parent?]));
+    let assemblies: HashSet<String> = parents.map(|name| key(&name)).collect();
+    let question = |entry: &Entry<'_>| {
+        let name = name_of(entry).filter(|name| reader.sheet.settings.meaning(name) == Some(ASSEMBLY))?;
+        let text = format!(
+            "line {}: {name:?} is declared an assembly, but is not a bold component above plain rows in a flat list. \
+             Add a column of levels, or remove the option",
+            entry.row.line
+        );
+        (!assemblies.contains(&key(&name)) && !titles.contains(&key(&name))).then(|| Question::new(text))
+    };
+    entries.iter().filter(|entry| entry.fact.is_some()).filter_map(question).collect()
+}
+
+fn nest_flat(
+    reader: &Reader<'_>,
+    rows: &[Row],
+    entries: &mut [Entry<'_>],
+    table: usize,
+    titles: &HashSet<String>,
+) -> Vec<Question> {
+    let Reader { columns, sheet, .. } = reader;
     let groups = groups(reader, rows, entries);
     let headings: Vec<(usize, &Cell)> = rows.iter().filter_map(|row| Some((row.line, lone_cell(row)?))).collect();
     let has_own_section = |it: &Group<'_>| {
@@ -84,13 +128,12 @@ pub fn nest(
     let mut questions = Vec::new();
     for (index, &&Group { row, name, entry, ref parts }) in components.iter().enumerate() {
         let next = components.get(index + 1).filter(|it| it.entry == Some(parts.start) && !it.parts.is_empty());
+        // The user may have skipped the parts of an ignored component.
+        let next = next.filter(|next| entry.is_some() || next.row.line == row.line + 1);
         let parts = &mut entries[parts.clone()];
         let part_lines: Vec<usize> = parts.iter().filter(|it| it.fact.is_some()).map(|it| it.row.line).collect();
         let question = match (sheet.settings.meaning(name), entry) {
             (Some("include"), _) => None,
-            (Some(ASSEMBLY), Some(_)) if part_lines.is_empty() => Some(Question::new(format!(
-                "{name:?} has no plain rows below it. Assemblies within assemblies require a column of levels"
-            ))),
             (Some(ASSEMBLY), Some(parent)) => {
                 for part in parts {
                     part.parent = Some(parent);
@@ -99,8 +142,15 @@ pub fn nest(
                 None
             }
             (None, _) if !is_structure => None,
-            (None, _) if part_lines.is_empty() => entry.and(next).map(|next| of_outer_assembly(name, next.name)),
-            (_, Some(_)) => Some(of_component(name, &part_lines)),
+            (None, _) if part_lines.is_empty() => next.map(|next| of_outer_assembly(name, next.name)),
+            (_, Some(_)) => {
+                let after = |line: usize| headings.partition_point(|heading| heading.0 < line);
+                let inner = part_lines.first().zip(part_lines.last()).map(|(first, last)| after(*first)..after(*last));
+                let heading = inner.and_then(|inner| headings[inner].first());
+                // Each alternative costs a pass over the files.
+                let alternative = questions.is_empty().then(|| value_option(name, "include"));
+                Some(of_component(name, &part_lines, heading.map(|it| it.1)).or_assuming(alternative))
+            }
             (_, None) => of_ignored(reader, name, &part_lines),
         };
         questions.extend(question.map(|it| it.at(format_args!("line {}", row.line))));
@@ -108,12 +158,13 @@ pub fn nest(
     questions
 }
 
-fn of_component(name: &str, part_lines: &[usize]) -> Question {
-    let include = value_option(name, "include");
-    Question::new(format!("{name:?} is bold, so its parts may be in {}", lines(part_lines)))
+/// `heading` is the first lone text between the parts.
+fn of_component(name: &str, part_lines: &[usize], heading: Option<&Cell>) -> Question {
+    let end =
+        heading.map(|it| format!(". If they end at {:?}, also specify {}", it.text, value_option(&it.text, "include")));
+    Question::new(format!("{name:?} is bold, so its parts may be in {}{}", lines(part_lines), end.unwrap_or_default()))
         .answer(value_option(name, ASSEMBLY), "if one unit of it is made from these parts")
-        .answer(&include, "if the product requires both the component and these parts")
-        .or_assuming([include])
+        .answer(value_option(name, "include"), "if the product requires both the component and these parts")
 }
 
 fn of_outer_assembly(name: &str, next: &str) -> Question {

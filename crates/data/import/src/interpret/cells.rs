@@ -512,7 +512,9 @@ impl<'a> Reader<'a> {
         if let Some((field, cell)) =
             columns.used(row).find(|(field, cell)| is_exact(*field) && words::is_formula_error(&cell.text))
         {
-            return Err((field, format!("contains the error {}", cell.text)));
+            let is_optional = matches!(field, Field::Description | Field::Maker);
+            let advice = is_optional.then(|| format!(". Correct it, or specify {}", columns.ignore_option(field)));
+            return Err((field, format!("contains the error {}{}", cell.text, advice.unwrap_or_default())));
         }
         let text = |field| columns.text(row, field).to_owned();
         let (unit, is_pieces) = self.unit(row, quantity.map_or("", |number| &number.unit))?;

@@ -13,8 +13,12 @@ pub const ASSEMBLY: &str = "assembly";
 /// The fields that can name a component, the preferred one first.
 pub const NAMES: [Field; 3] = [Field::Name, Field::Description, Field::Number];
 
+pub fn name_cell<'a>(columns: &Columns, row: &'a Row) -> Option<&'a Cell> {
+    NAMES.iter().map(|field| columns.cell(row, *field)).find(|cell| !cell.is_blank())
+}
+
 pub fn bold_name<'a>(columns: &Columns, row: &'a Row) -> Option<&'a Cell> {
-    NAMES.iter().map(|field| columns.cell(row, *field)).find(|cell| !cell.is_blank()).filter(|cell| cell.is_bold)
+    name_cell(columns, row).filter(|cell| cell.is_bold)
 }
 
 pub fn lone_cell(row: &Row) -> Option<&Cell> {

@@ -129,7 +129,9 @@ impl ReadSettings {
             ("columns", _) => self.columns.extend(ColumnMapping::parse(value)?),
             ("ignore-columns", _) => self.ignored_columns.extend(headings()),
             ("value", _) => {
-                for pair in value.split(';') {
+                // A semicolon before the first `=` of a pair belongs to the value.
+                let pieces: Vec<&str> = value.split(';').collect();
+                for pair in pieces.split_inclusive(|piece| piece.contains('=')).map(|pieces| pieces.join(";")) {
                     let (text, meaning) = pair.rsplit_once('=').ok_or_else(|| expected("--value", "VALUE=MEANING"))?;
                     let meaning = Meaning { text: meaning.trim().to_owned(), is_used: Arc::default() };
                     self.values.insert(text.trim().to_lowercase(), meaning);

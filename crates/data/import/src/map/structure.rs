@@ -11,8 +11,8 @@ use crate::map::settings::ReadSettings;
 use crate::map::values::{MAKES, value_option};
 use crate::notation::vocabulary::{MODELS, MONEY, PLACEMENTS, REQUIREMENTS};
 use crate::notation::words::mentions;
-use crate::notation::{designators, in_english};
-use crate::read::{Cell, Row};
+use crate::notation::{designators, in_english, units};
+use crate::read::{Cell, Kind as CellKind, Row};
 
 /// The number of spaces by which a name must be indented to suggest a level. One space is usually an accident.
 const INDENT_MIN: u8 = 2;
@@ -50,17 +50,23 @@ fn missing_supplier(columns: &Columns, settings: &ReadSettings) -> Option<Questi
     Some(question.answer("--columns supplier=", "to import only the items, with their costs and lead times"))
 }
 
-/// Asks about an `Amount` that has cents and no unit, in a list without assemblies.
+/// Asks about an `Amount` that has cents and no unit of measure, in a list without assemblies.
 fn amounts_of_money(columns: &Columns, rows: &[&Row]) -> Option<Question> {
     let header = &columns.header;
     let column = columns.column(Field::Quantity).filter(|_| !columns.is_chosen(Field::Quantity))?;
-    let has_unit = columns.has(Field::Unit) || !header.headings[column].unit.is_empty();
+    let has_unit = !header.headings[column].unit.is_empty();
     if !MONEY.contains(&header.keys[column]) || has_unit || columns.has_any(PARENTS) {
         return None;
     }
-    let has_cents =
-        |cell: &&Cell| is_number(cell) && cell.text.rsplit_once(['.', ',']).is_some_and(|(_, cents)| cents.len() == 2);
-    let cell = Values { rows, column }.cells().find(has_cents)?;
+    let has_cents = |cell: &&Cell| {
+        let Some((units, cents)) = cell.text.rsplit_once(['.', ',']).filter(|_| is_number(cell)) else { return false };
+        // A workbook drops trailing zeros. A fraction of one unit is common in a bill of materials.
+        let is_stock = columns.kind == Kind::Stock;
+        let has_places = cents.len() == 2 || cents.len() == 1 && is_stock && cell.kind == CellKind::Number;
+        has_places && cents != "00" && (is_stock || !matches!(units, "" | "0"))
+    };
+    let counted = rows.iter().filter(|row| units::canonical(columns.text(row, Field::Unit)).is_empty());
+    let cell = counted.map(|row| row.cell(column)).find(has_cents)?;
     Some(
         Question::new(format!("column {:?} may hold money, such as {:?}", header.name(column), cell.text))
             .answer(header.assign_option(Field::Quantity, column), "if it holds the quantities")

@@ -226,11 +226,16 @@ impl PartsTable<'_> {
         }
         let wrong = self.entries.iter().zip(multipliers).filter_map(|(entry, times)| self.line_total(entry, *times));
         let reasons = listed(wrong, "; ");
-        (!reasons.is_empty()).then(|| {
-            Question::new(reasons + ". If a quantity is wrong, correct the file")
-                .answer(trust_totals, "if the quantities and totals are correct, to derive the prices")
-                .answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct")
-        })
+        let mut question =
+            (!reasons.is_empty()).then(|| Question::new(reasons + ". If a quantity is wrong, correct the file"))?;
+        // A derived price is the total divided by the row's own quantity.
+        let counts_assemblies = |(entry, times): (&Entry<'_>, &f64)| {
+            self.line_total(entry, *times).is_none() && self.line_total(entry, 1.0).is_some()
+        };
+        if !self.entries.iter().zip(multipliers).any(counts_assemblies) {
+            question = question.answer(trust_totals, "if the quantities and totals are correct, to derive the prices");
+        }
+        Some(question.answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct"))
     }
 
     /// Returns a purchased component that has a total, but no price.

@@ -240,6 +240,9 @@ fn an_amount_with_cents_may_be_money() {
     assert!(message.contains("--columns price=Amount"), "{message}");
     let priced = stock(list, &[("columns", "price=Amount"), ("missing-quantity", "1")]);
     assert_eq!(priced.as_deref(), Ok("1 Lamp; 1 Shade"));
+    assert!(stock_error("Product,Unit,Amount\nLamp,pcs,29.99", &[]).contains("may hold money"));
+    assert_eq!(stock("Product,Amount\nLamp,4.00", &[]).as_deref(), Ok("4 Lamp"));
+    assert_eq!(read_with("Part,Amount\nPaint,0.25\nScrew,4", &[]).0, "BOARD = 0.25 Paint + 4 Screw");
     for list in ["Product,Amount,Unit\nTar,29.99,kg", "Product,Amount (kg)\nTar,29.99", "Product,Amount\nTar,29.99 kg"]
     {
         assert_eq!(stock(list, &[]).as_deref(), Ok("29.99 Tar"), "{list}");

@@ -336,3 +336,9 @@ fn an_entry_with_a_word_that_is_also_a_heading_is_no_header() {
     let journal = "2024-03-01,a,Asset,5\n2024-03-01,b,Income,-5\n2024-03-02,b,Income,2\n2024-03-02,a,Asset,-2";
     assert_contains(&legs("", journal, &[]), &["has the headings \"#1\"", "date=#1"]);
 }
+
+#[test]
+fn a_header_may_have_a_date_and_a_year() {
+    let chart = "Name,Type,2024-12-31,2023\na,Asset,,\nb,Equity,,";
+    assert_eq!(legs(chart, "Date,Account,Amount\n2024-03-01,a,5\n2024-03-01,b,-5", &[]), "a > b 500 USD");
+}

@@ -146,3 +146,19 @@ fn stock_with_one_number_and_unrelated_names_is_not_added_up() {
     assert_eq!(catalogue(&[], &[first, b"Part No,Name,Qty\nA-100,BOLT M4,7"], None).parts.len(), 1);
     assert_eq!(catalogue(&[first], &[b"Part No,Name,Qty\nA-100,Schraube,7"], Some("P")).parts.len(), 2);
 }
+
+#[test]
+fn the_names_of_one_part_in_two_stock_files_share_a_noun() {
+    let is_one_part = |names: [&str; 2]| {
+        let [one, other] = names.map(|name| format!("Part No,Name,Description,Qty\nA-100,{name},5"));
+        super::import(&super::options(&[], &[one.as_bytes(), other.as_bytes()], None)).0.is_ok()
+    };
+    for names in [["Bolt,", "Bolts,"], ["六角螺栓,", "螺栓,"], ["10k,", "10k 0603,"]] {
+        assert!(is_one_part(names), "{names:?}");
+    }
+    for names in
+        [["Bolt,Spare part", "Glue,Spare part"], [",Bolt for line", ",Glue for wood"], ["Bolt M4,", "Washer M4,"]]
+    {
+        assert!(!is_one_part(names), "{names:?}");
+    }
+}

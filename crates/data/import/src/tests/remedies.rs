@@ -347,3 +347,11 @@ fn words_that_may_exclude_a_row_are_questions() {
     assert_contains(&stock_error("Item,Qty,Amazon Disposition\nA,1,Sellable\nB,2,Unsellable", &[]), &["Disposition"]);
     assert_contains(&error("Part,Qty,Notes\nA,1,\nB,1,Do not mount on this board", &[]), &["--skip-rows 3"]);
 }
+
+#[test]
+fn a_code_that_differs_from_the_chart_can_be_another_account() {
+    let chart = "code,name,type\n1000,Cash,asset\n5100,Rent,expense";
+    let journal = "date,account_code,account_name,debit,credit\n2024-01-31,6000,Rent,5,\n2024-01-31,1000,Cash,,5";
+    assert_contains(&legs(chart, journal, &[]), &["--value '(codes)=separate'"]);
+    assert_contains(&legs(chart, journal, &[("value", "(codes)=separate")]), &["Rent (6000)", "500 USD"]);
+}

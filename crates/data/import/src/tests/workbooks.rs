@@ -306,3 +306,42 @@ fn a_bold_component_directly_above_another_may_contain_it() {
     let (bills, _) = read_with(book, &[("value", "Drive=include;Roller=assembly;Frame=assembly")]);
     assert_eq!(bills, "BOARD = 2 Drive + 8 Roller + 2 Frame; Frame = 3 Post; Roller = 1 Wheel");
 }
+
+#[test]
+fn less_regular_bold_structures_are_questions() {
+    for (list, option) in [
+        ("Part,Qty\n*Drive,=0\n*Roller,=8\nWheel,=1\n*Frame,=2\nPost,=3", "Drive=include"),
+        ("Part,Qty\n*Drive,=2\n*Roller,=8\nWheel,=1\nWasher,=4", "Drive=include"),
+        ("Part No,Part,Qty\n*A-1,Roller,=8\nB-1,Wheel,=1\n*A-2,Frame,=2\nB-2,Post,=3", "Roller=assembly"),
+        ("Part,Qty\n*Roller,=8\n*Hardware\nWheel,=1\n*Frame,=2\n*Hardware\nPost,=3", "Roller=assembly"),
+        ("Part,Qty\n*Roller,=8\nWheel,=1\n*Frame,=2\nPost,=3\nFasteners:\nScrew,=20", "Fasteners:=include"),
+    ] {
+        let message = error(sheet(list), &[]);
+        assert!(message.contains(option), "{list}: {message}");
+    }
+}
+
+#[test]
+fn an_answer_about_an_assembly_is_never_dropped() {
+    let answers = [("value", "Roller; left=assembly;Frame=assembly")];
+    let (bills, _) = read_with(sheet("Part,Qty\n*Roller; left,=8\nWheel,=1\n*Frame,=2\nPost,=3"), &answers);
+    assert_eq!(bills, "BOARD = 8 Roller; left + 2 Frame; Frame = 3 Post; Roller; left = 1 Wheel");
+    assert!(error("Part,Qty\nFrame,2\nPost,3", &answers).contains("\"Frame\" is declared an assembly"));
+}
+
+#[test]
+fn totals_that_count_assemblies_are_not_offered_as_prices() {
+    let book = sheet("Part,Qty,Unit price,Total cost\n*Roller,=8\nWheel,=1,=2,=16\n*Frame,=2\nPost,=3,=5,=30");
+    let nested = "Level,Part,Qty,Unit price,Total cost\n1,Roller,8,,\n2,Wheel,1,2,16\n2,Washer,1,1,9";
+    for message in [error(book, &[]), error(nested, &[])] {
+        let mut unconditional = message.split("only with").take(1);
+        assert!(unconditional.all(|it| !it.contains("to derive the prices")), "{message}");
+    }
+}
+
+#[test]
+fn an_amount_in_a_workbook_may_be_money_without_its_last_zero() {
+    let book = sheet("Product,Amount\nLamp,=29.9\nShade,=5.5");
+    let message = super::import(&super::options(&[], &[&book], None)).0.expect_err("a question");
+    assert!(message.contains("may hold money"), "{message}");
+}

@@ -57,6 +57,8 @@ pub struct Chart {
     adds_codes: bool,
     /// The user's choice for a row whose name and code belong to different accounts.
     conflicts: String,
+    /// Whether a known name with another code is another account.
+    separates_codes: bool,
     types: TypeWords,
     issuers: Vec<AccountName>,
 }
@@ -70,6 +72,7 @@ impl Chart {
         Ok(Self {
             adds_codes: options.adds_unknown_accounts,
             conflicts: options.reading.meaning(CONFLICTS).unwrap_or_default().to_owned(),
+            separates_codes: options.reading.meaning(CODES) == Some("separate"),
             types: TypeWords::new(&options.types),
             issuers: options.issuers.iter().map(prefix).collect::<Result<_, _>>()?,
             ..Self::default()
@@ -192,6 +195,10 @@ impl Chart {
             })?;
         }
         skipped.report(&sheet.path, notes);
+        if !sheet.columns.has(Field::Code) && sheet.rows.iter().any(|row| sheet.cell(row, Field::Id).has_digit()) {
+            let advice = "--account-columns code=HEADING stores them as codes";
+            notes.push(format!("{}: the accounts' ids are not stored; {advice}", sheet.path.display()));
+        }
         Ok(())
     }
 
@@ -295,6 +302,9 @@ impl Chart {
             && let first = account.journal_code.get_or_insert_with(|| code.to_owned())
             && first != code
         {
+            if self.separates_codes {
+                return self.resolve_described(&format!("{name} ({code})"), code, kind);
+            }
             return conflict(format!("codes {first} and {code}"), "account-code");
         }
         if account.line.is_none() && account.open.metadata.is_empty() && code.len() <= CODE_BYTES_MAX {

@@ -49,7 +49,9 @@ impl Columns {
             if has_positions(mapping) {
                 (may_be_header(row), it.fields.len(), 0)
             } else {
-                (it.fields.len() >= HEADINGS_MIN || !is_entry(row), it.fields.len(), row.cells.len())
+                let neighbours = [it.header.wrapping_sub(1), it.header + 1].map(|index| table.rows.get(index));
+                let is_among_entries = is_entry(row) && neighbours.into_iter().flatten().any(is_entry);
+                (it.fields.len() >= HEADINGS_MIN || !is_among_entries, it.fields.len(), row.cells.len())
             }
         };
         let mut best = candidates.max_by_key(rank).ok_or(Question::new("is empty"))?;
