@@ -347,7 +347,9 @@ impl View<'_> {
                 Body::WorkOrderCompleted(it) => order = it.work_order.as_ref(),
                 Body::CustomerOrderPlaced(_) => plans.extend([(event.sequence, 0)]),
                 Body::PlanLinesSet(it) => plans.extend([(it.plan_id, 0)]),
-                Body::DemandDelivered(it) => plans.extend(it.lines.iter().map(|it| (it.plan_id, it.delivered))),
+                Body::DemandDelivered(it) | Body::DemandRestored(it) => {
+                    plans.extend(it.lines.iter().map(|it| (it.plan_id, it.delivered)))
+                }
                 Body::ItemDefined(it) => items.extend([it.asset_id]),
                 Body::StockMoved(it) => {
                     let is_party = self.reads_location(it.from_account_id) || self.reads_location(it.to_account_id);

@@ -108,6 +108,7 @@ impl Coverage {
                 EventBody::WorkOrderReplanned(_) => self.see("WorkOrderReplanned once released"),
                 EventBody::CompletionUndone(_) => self.see("CompletionUndone"),
                 EventBody::DemandDelivered(_) => self.see("DemandDelivered"),
+                EventBody::DemandRestored(_) => self.see("DemandRestored"),
                 EventBody::RoleSet(set) if set.prefix.is_some() => self.see("RoleSet over a prefix"),
                 EventBody::RoleSet(_)
                 | EventBody::PrincipalSuspended(_)

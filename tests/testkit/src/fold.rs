@@ -6,6 +6,7 @@
 
 mod accounting;
 mod bills;
+mod deliveries;
 mod leases;
 mod lots;
 mod master_data;
@@ -26,7 +27,7 @@ use counterfoil_core::command::{
 use counterfoil_core::event::{Event, EventBody, Posting, Record};
 use counterfoil_core::types::{
     AccountId, AccountState, Amount, AssetId, CommandId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side,
-    StockMoveKind, Timestamp,
+    Timestamp,
 };
 
 pub use accounting::{Accounting, FoldLeg};
@@ -169,6 +170,7 @@ impl Fold {
         };
         let cancellation = record.view().events().filter(|(_, body, _)| is_of_cancellation(body));
         let cancellation: Vec<_> = cancellation.map(|(_, body, postings)| (body, postings)).collect();
+        self.begin_deliveries(record.view());
         for (sequence, body, postings) in record.view().events() {
             self.sequence = sequence.0;
             let is_forced = matches!(body, EventBody::LegChanged(it) if it.forced);
@@ -193,11 +195,7 @@ impl Fold {
             if cancellation.last().is_some_and(|(last, _)| *last == body) {
                 self.check_cancellation(&cancellation);
             }
-            // Neither a return to a supplier nor a cancellation is a delivery to a customer.
-            let is_return = matches!(body, EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return);
-            if !is_return && !is_of_cancellation(body) {
-                self.note_taken(postings);
-            }
+            self.note_delivery(sequence, body, postings);
         }
         self.note_overdrafts(record, command);
         self.audit_leases(record, command);
@@ -396,9 +394,12 @@ impl Fold {
             | EventBody::CustomerOrderPlaced(_)
             | EventBody::PurchaseOrdered(_)
             | EventBody::PurchaseConfirmed(_)
-            | EventBody::PurchaseReturned(_)
-            | EventBody::DemandDelivered(_) => {
+            | EventBody::PurchaseReturned(_) => {
                 self.planning_event(sequence, body);
+                expect(postings, &[]);
+            }
+            EventBody::DemandDelivered(demand) | EventBody::DemandRestored(demand) => {
+                self.change_demand(demand, matches!(body, EventBody::DemandRestored(_)));
                 expect(postings, &[]);
             }
             EventBody::RoleSet(_)

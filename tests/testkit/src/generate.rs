@@ -148,6 +148,7 @@ impl Generator {
             Kind::ReportOperation => self.report_operation(rng, fold),
             Kind::Complete => self.complete(rng, fold),
             Kind::Planning => self.vary_inventory(self.planning(rng, fold), rng, fold),
+            Kind::CustomerOrder => self.customer_order(rng),
             Kind::Accounting(kind) => self.accounting(kind, rng, fold),
             Kind::Venue(kind) => self.venue(kind, rng, fold),
             Kind::Tick => {

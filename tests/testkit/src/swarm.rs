@@ -68,6 +68,8 @@ pub enum Kind {
     ReportOperation,
     Complete,
     Planning,
+    /// A customer order, which [`Self::Planning`] generates only rarely.
+    CustomerOrder,
     Accounting(AccountingKind),
     Venue(VenueKind),
 }
@@ -210,6 +212,25 @@ impl Kind {
         (Self::Planning, 30),
     ];
     const PRODUCTION_ALWAYS: usize = 2;
+
+    /// The kinds that create demand, deliver goods and undo deliveries.
+    const DELIVERIES: [(Self, u64); 15] = [
+        (Self::CustomerOrder, 14),
+        (Self::Planning, 10),
+        (Self::Limit, 20),
+        (Self::Transfer, 10),
+        (Self::Pending, 3),
+        (Self::Post, 3),
+        (Self::Reverse, 14),
+        (Self::Chain, 4),
+        (Self::Accounting(AccountingKind::Transaction), 8),
+        (Self::Accounting(AccountingKind::Hold), 4),
+        (Self::Accounting(AccountingKind::ChangeHold), 8),
+        (Self::Accounting(AccountingKind::Refund), 20),
+        (Self::Venue(VenueKind::Report), 8),
+        (Self::Venue(VenueKind::Confirm), 4),
+        (Self::Venue(VenueKind::CancelTrade), 14),
+    ];
 }
 
 /// The configuration of one sequence.
@@ -332,6 +353,12 @@ impl Swarm {
         }
         swarm.price_span += 2;
         swarm
+    }
+
+    /// Creates a configuration for `seed` in which goods are often delivered against demand, and then taken back.
+    pub fn deliveries(seed: u64) -> Self {
+        let weights = Kind::DELIVERIES.to_vec();
+        Self { weights, production: Some(seed), traders: 4, wealth: 1_000_000, huge: false, ..Self::new(seed) }
     }
 
     /// Enables most kinds of market administration and trade capture, and the order terms of the same feature level.

@@ -530,7 +530,7 @@ class Rejection(OpenEnum):
     # The command refers to archived history. An archived trade cannot be cancelled or corrected. For a reversal, the
     # request may have needed too much archived data: retry with a new id, in a request with fewer reversals. For a
     # disassembly, an undone completion or a return to a supplier, the history of the lots is lost. An undo of stock
-    # also gets it if the original cost can no longer be read: receive or issue the goods instead.
+    # also gets it if the original cost or demand can no longer be read: receive or issue the goods instead.
     HISTORY_ARCHIVED = 170
     # The market has no calendar in the edit's time zone. If the market has a fixed schedule, the edit must specify the
     # zone.
@@ -582,7 +582,8 @@ class Rejection(OpenEnum):
     BALANCE_VERSION_DIFFERS = 191
     # The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
     UNDO_IS_FINAL = 192
-    # The reversal moved lots, and its original has a later reversal or change. Undo a later reversal first.
+    # The reversal moved lots or returned stock, and its original has a later reversal or change. Undo a later reversal
+    # first.
     LATER_REVERSAL_STANDS = 193
     # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
     # prefix has opened cannot create money outside it.
@@ -2533,8 +2534,10 @@ class DemandDelivered:
     The preceding events of the same record moved the delivered goods out of the plant.
     """
 
-    # Up to 10,000 lines, in the order in which they were consumed.
+    # Up to 10,000 lines, in the order in which they changed.
     lines: Sequence[DeliveredLine] = ()
+    # The event that moved the goods. Below feature level 4, it is 0, and the lines are those of the whole record.
+    movement: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6811,6 +6814,7 @@ EventKind: TypeAlias = Literal[
     "purchase_closed",
     "purchase_linked",
     "demand_delivered",
+    "demand_restored",
     "role_set",
     "principal_suspended",
     "token_added",

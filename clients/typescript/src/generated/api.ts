@@ -2590,8 +2590,10 @@ export interface DeliveredLine {
 
 /** A delivery consumed demand. The preceding events of the same record moved the delivered goods out of the plant. */
 export interface DemandDelivered {
-  /** Up to 10,000 lines, in the order in which they were consumed. */
+  /** Up to 10,000 lines, in the order in which they changed. */
   lines: DeliveredLine[];
+  /** The event that moved the goods. Below feature level 4, it is 0, and the lines are those of the whole record. */
+  movement: bigint;
 }
 
 /** A plan was closed. */
@@ -5127,6 +5129,9 @@ export interface Event {
   purchaseClosed?: PurchaseClosed;
   purchaseLinked?: PurchaseLinked;
   demandDelivered?: DemandDelivered;
+  /** A reversal, or a cancelled or corrected trade, reopened the demand that its original had consumed. Each line's
+   * `quantity` is no longer delivered. */
+  demandRestored?: DemandDelivered;
   roleSet?: RoleSet;
   principalSuspended?: PrincipalSuspended;
   tokenAdded?: TokenAdded;

@@ -210,6 +210,8 @@ tagged! {
         67 => PurchaseLinked(Box<PurchaseLinked>),
         /// Goods that left a plant in the preceding events were counted as deliveries against the plant's demand lines.
         68 => DemandDelivered(Box<DemandDelivered>),
+        /// A delivery was undone. The lines' quantities are no longer delivered.
+        69 => DemandRestored(Box<DemandDelivered>),
         /// A role was granted or revoked.
         70 => RoleSet(Box<RoleSet>),
         /// A principal was suspended or reinstated.

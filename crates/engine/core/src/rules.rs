@@ -167,6 +167,9 @@ pub(crate) enum Rule {
     BoundedSearches,
     /// The state has the last change of an account's type.
     TypeChangesNoted,
+    /// A reversal and a cancelled or corrected trade reopen the demand that their original consumed, and are not
+    /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds.
+    UndoRestoresDemand,
 }
 
 impl Rule {
@@ -218,6 +221,7 @@ impl Rule {
             | Self::CompoundKeys
             | Self::BoundedSearches
             | Self::TypeChangesNoted
+            | Self::UndoRestoresDemand
             | Self::ClosedChart => 4,
         }
     }

@@ -238,6 +238,7 @@ fn from_event(event: &Event) -> Option<Body> {
         | Event::ReservationLost(_)
         | Event::MaterialsMissing(_)
         | Event::DemandDelivered(_)
+        | Event::DemandRestored(_)
         | Event::PurchasePlanned(_)
         | Event::PurchaseReceived(_)
         | Event::PurchaseOrdered(_)

@@ -315,6 +315,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::PurchaseClosed(_) => "purchase_closed",
         EventBody::PurchaseLinked(_) => "purchase_linked",
         EventBody::DemandDelivered(_) => "demand_delivered",
+        EventBody::DemandRestored(_) => "demand_restored",
         EventBody::WorkOrderReplanned(_) => "work_order_replanned",
         EventBody::CompletionUndone(_) => "completion_undone",
         EventBody::CustomerOrderPlaced(_) => "customer_order_placed",

@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use counterfoil_core::command::{DemandLine, SetPlanLines};
-use counterfoil_core::event::{EventBody, PlanFirmed, Posting};
+use counterfoil_core::event::{EventBody, PlanFirmed};
 use counterfoil_core::production::records::{Firming, ProductionPlan, Purchase, PurchaseTerms};
 use counterfoil_core::types::{
-    AccountId, AssetId, CommandId, PlanId, PlanLineId, PlanState, PlantId, PurchaseId, Sequence, Side, Source,
+    AccountId, AssetId, CommandId, PlanId, PlanLineId, PlanState, PurchaseId, Sequence, Side, Source,
 };
 
 use super::Fold;
+use super::deliveries::Deliveries;
 
 /// The plans and purchases rebuilt from the journal.
 #[derive(Debug, Clone, Default)]
@@ -26,8 +27,7 @@ pub struct Planning {
     unreported: Vec<Sequence>,
     /// The purchase and quantity that the previous trade filled.
     bought: Option<(PurchaseId, u64)>,
-    /// The stock that the current record has removed from plants so far.
-    taken: BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, u64>>,
+    pub(super) deliveries: Deliveries,
 }
 
 /// A plan that is not closed.
@@ -155,18 +155,6 @@ impl Fold {
                 };
                 assert!(kept, "{returned:?}");
             }
-            EventBody::DemandDelivered(delivered) => {
-                let expected = self.consumed_demand();
-                let lines = delivered.lines.iter().map(|it| ((it.plan, it.line), it.quantity.0));
-                assert_eq!(lines.collect::<Vec<_>>(), expected, "the earliest demand must be consumed first");
-                for it in &delivered.lines {
-                    let open = self.planning.plans.get_mut(&it.plan).expect("the plan is open");
-                    assert_eq!(open.lines[&it.line].product, it.product);
-                    *open.delivered.entry(it.line).or_default() += it.quantity.0;
-                    assert_eq!(open.delivered[&it.line], it.delivered.0);
-                }
-                self.planning.taken.clear();
-            }
             other => unreachable!("{other:?} is not a planning event"),
         }
     }
@@ -197,89 +185,6 @@ impl Fold {
         if open.plan.state == PlanState::Firmed {
             self.planning.changed = sequence;
         }
-    }
-
-    /// Records the stock that an event moved from a plant's locations to accounts outside the plant.
-    pub(super) fn note_taken(&mut self, postings: &[Posting]) {
-        for plant in self.production.plants.values().filter(|_| self.level >= 2) {
-            let own = [plant.production, plant.scrap, plant.adjustment];
-            let mut changes: BTreeMap<AssetId, i64> = BTreeMap::new();
-            for posting in postings {
-                let consumed = own.contains(&posting.account) && posting.amount.0 > 0;
-                if consumed || plant.locations.contains(&posting.account) {
-                    *changes.entry(posting.asset).or_default() += posting.amount.0;
-                }
-            }
-            for (asset, change) in changes.into_iter().filter(|(_, change)| *change < 0) {
-                let mut left = change.unsigned_abs();
-                for posting in postings.iter().filter(|posting| posting.asset == asset && posting.amount.0 > 0) {
-                    let stays = plant.locations.contains(&posting.account) || own.contains(&posting.account);
-                    let part = if stays { 0 } else { left.min(posting.amount.0.unsigned_abs()) };
-                    left -= part;
-                    if part > 0 && (self.level >= 3 || !self.is_transfer(plant.plant, posting.account, asset)) {
-                        let receivers = self.planning.taken.entry((asset, plant.plant)).or_default();
-                        *receivers.entry(posting.account).or_default() += part;
-                    }
-                }
-                assert_eq!(left, 0, "all removed stock must have a receiver");
-            }
-        }
-    }
-
-    /// Returns the demand lines, with quantities, that count as delivered by the stock that left plants. Stock counts
-    /// first against the receiving account's customer orders, and then against those of the other locations of that
-    /// account's plant. The rest counts against other firmed plans, unless it is a transfer that a stock policy
-    /// requires.
-    fn consumed_demand(&self) -> Vec<((PlanId, PlanLineId), u64)> {
-        let mut used = Vec::new();
-        for (of, receivers) in &self.planning.taken {
-            let mut rest = 0;
-            for (customer, quantity) in receivers {
-                let plants = self.production.plants.values().filter(|_| self.level >= 3);
-                let others = plants.filter(|it| it.locations.contains(customer)).flat_map(|it| &it.locations);
-                let consume = |left, customer: &AccountId| self.consume_demand(*of, Some(*customer), left, &mut used);
-                let excess = [customer].into_iter().chain(others).fold(*quantity, consume);
-                rest += if self.is_transfer(of.1, *customer, of.0) { 0 } else { excess };
-            }
-            self.consume_demand(*of, None, rest, &mut used);
-        }
-        used
-    }
-
-    /// Consumes demand, earliest first. Returns the quantity left over.
-    fn consume_demand(
-        &self,
-        (asset, plant): (AssetId, PlantId),
-        customer: Option<AccountId>,
-        quantity: u64,
-        used: &mut Vec<((PlanId, PlanLineId), u64)>,
-    ) -> u64 {
-        let mut left = quantity;
-        let mut lines = Vec::new();
-        let firmed = |open: &&OpenPlan| {
-            (open.plan.plant, open.plan.state, open.customer) == (plant, PlanState::Firmed, customer)
-        };
-        for open in self.planning.plans.values().filter(firmed) {
-            for line in open.lines.values().filter(|line| line.product == asset) {
-                let earlier = used.iter().filter(|(key, _)| *key == (open.plan.id, line.line)).map(|(_, part)| part);
-                let delivered = open.delivered.get(&line.line).copied().unwrap_or_default() + earlier.sum::<u64>();
-                lines.push((line.due, open.plan.id, line.line, line.quantity.0.saturating_sub(delivered)));
-            }
-        }
-        lines.sort_unstable();
-        for (_, plan, line, wanted) in lines {
-            let part = wanted.min(left);
-            left -= part;
-            used.extend((part > 0).then_some(((plan, line), part)));
-        }
-        left
-    }
-
-    /// Asserts that the record reported all its deliveries.
-    pub(super) fn assert_deliveries_reported(&mut self) {
-        let unreported = self.consumed_demand();
-        assert!(unreported.is_empty(), "the deliveries {unreported:?} were not reported");
-        self.planning.taken.clear();
     }
 
     /// Checks a `PlanFirmed` event. Its calculation must be up to date, because the ledger must reject the firming of

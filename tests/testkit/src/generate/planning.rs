@@ -55,7 +55,7 @@ impl Generator {
         Body::CreatePlan(CreatePlan { plant, name: Code::new("SPRING").expect("a code") })
     }
 
-    fn customer_order(&self, rng: &mut Rng) -> Body {
+    pub(super) fn customer_order(&self, rng: &mut Rng) -> Body {
         let plant = if rng.chance(self.swarm.typos) { PlantId(9) } else { PLANT };
         let mut lines = Vec::new();
         for line in 0..rng.between(1, 3) as u32 {

@@ -269,10 +269,12 @@ class DeliveredLine(_message.Message):
     def __init__(self, plan_id: _Optional[int] = ..., line_id: _Optional[int] = ..., product_id: _Optional[int] = ..., quantity: _Optional[int] = ..., delivered: _Optional[int] = ...) -> None: ...
 
 class DemandDelivered(_message.Message):
-    __slots__ = ("lines",)
+    __slots__ = ("lines", "movement")
     LINES_FIELD_NUMBER: _ClassVar[int]
+    MOVEMENT_FIELD_NUMBER: _ClassVar[int]
     lines: _containers.RepeatedCompositeFieldContainer[DeliveredLine]
-    def __init__(self, lines: _Optional[_Iterable[_Union[DeliveredLine, _Mapping]]] = ...) -> None: ...
+    movement: int
+    def __init__(self, lines: _Optional[_Iterable[_Union[DeliveredLine, _Mapping]]] = ..., movement: _Optional[int] = ...) -> None: ...
 
 class PlanClosed(_message.Message):
     __slots__ = ("plan",)

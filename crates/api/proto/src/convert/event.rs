@@ -179,6 +179,7 @@ bodies! {
     StockRevalued,
     ValueCarriedOver,
     DemandDelivered,
+    DemandRestored,
     AccountDescribed,
     LegChanged,
     LegReversed,

@@ -49,7 +49,7 @@ one_way! {
     PlanFirmed { plan, computed_at, location_id: location, output_id: output, order_count: orders, pegs };
     OrderPeg { order_id: order, plan_id: plan, line_id: line, quantity };
     CustomerOrderPlaced { lines } outgoing { plan: Some(production_plan(&it.plan, Some(it.customer))) };
-    DemandDelivered { lines };
+    DemandDelivered { lines, movement };
     DeliveredLine { plan_id: plan, line_id: line, product_id: product, quantity, delivered };
 }
 

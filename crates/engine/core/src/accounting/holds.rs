@@ -197,7 +197,7 @@ impl Ledger {
             held,
             expires_at,
             forced: false,
-            refunded: if posted > Amount(0) && self.is_tracked(asset) {
+            refunded: if posted > Amount(0) && self.is_item(asset) {
                 self.early_refund(transaction, leg)
             } else {
                 Amount(0)

@@ -7,12 +7,12 @@ use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
 use crate::figures::Figure;
 use crate::history::{HistoryView, Original};
 use crate::ledger::{Ledger, UndoTrail};
-use crate::production::Journal;
+use crate::production::{Journal, UndoneDemand};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::trading::Inflow;
-use crate::types::{Amount, CommandId, Day};
+use crate::types::{Amount, AssetId, CommandId, Day};
 
 impl Ledger {
     /// Reverses a transaction, last leg first, so that money that passed through an account can return the same way.
@@ -43,6 +43,7 @@ impl Ledger {
         }
         let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
         let mut overdrawn = Vec::new();
+        let mut undone_demand = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
             if amount > legs[index].reversible() {
@@ -73,6 +74,7 @@ impl Ledger {
             }
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
             ledger.post_undo(balances, amount.0, &trails[index], effects);
+            undone_demand.push((ledger.next_sequence(), &trails[index].demand));
             ledger.emit(EventBody::LegChanged(event), effects);
             Ok(())
         });
@@ -82,6 +84,7 @@ impl Ledger {
         // Released programs take the reversed transaction from the last event.
         self.emit_reversed(&restored, effects);
         self.emit_reversed(&raised.collect::<Vec<_>>(), effects);
+        undone_demand.into_iter().for_each(|(movement, demand)| self.undo_demand(movement, demand, effects));
         Ok(())
     }
 
@@ -122,10 +125,11 @@ impl Ledger {
         let mut restored = Vec::new();
         for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
             let amount = undo.of(refund).min(refund.reversible());
-            // A payment's total identifies the refunded lots only if they are its last ones.
+            // A payment's total identifies the refunded lots and demand only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             let precedes_change = now.reversed.0 - amount.0 < self.refunded_at_last_change(&now.latest).0;
-            if amount > Amount(0) && (!is_last || precedes_change) && self.moves_lots(refund) {
+            let returned_stock = self.is_item(refund.latest.asset) && self.plant_of(refund.latest.credit).is_ok();
+            if amount > Amount(0) && (!is_last || precedes_change) && (self.moves_lots(refund) || returned_stock) {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
@@ -164,12 +168,16 @@ impl Ledger {
         })?
     }
 
-    /// Returns whether the totals cannot show if a capture was refunded: it moved no lots, and a refund may precede it.
+    /// Returns whether the totals cannot show if a capture was refunded: it moved no item, and a refund may precede it.
     fn is_unnumbered_capture(&self, event: &LegChanged) -> bool {
         event.change != LegChange::Posted
             && event.amount > Amount(0)
-            && !self.is_tracked(event.asset)
+            && !self.is_item(event.asset)
             && self.early_refund(event.transaction, event.leg) > Amount(0)
+    }
+
+    pub(super) fn is_item(&self, asset: AssetId) -> bool {
+        self.item(asset).is_some()
     }
 
     fn moves_lots(&self, leg: &LegTotals) -> bool {
@@ -214,10 +222,13 @@ impl Ledger {
         if read.is_err() && history.entered(original, effects).is_none() {
             latest = latest.max(oldest_read);
         }
-        // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
-        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
+        // Money can be refunded without the records of a hold's earlier captures, but lots and demand cannot be guessed.
+        let requires_records =
+            |leg: &LegTotals| self.moves_lots(leg) || self.has_delivered_demand(leg.latest.debit, leg.latest.asset);
+        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && requires_records(leg)) {
             read?;
         }
+        UndoneDemand::check_size(trails.iter().map(|trail| &trail.demand))?;
         let journal = Journal::new(history, effects);
         for (LegChanged { debit, credit, asset, .. }, trail) in legs.iter().map(|leg| leg.latest).zip(&trails) {
             self.check_cost_of_reversal([credit, debit], asset, trail.costs(), &journal)?;

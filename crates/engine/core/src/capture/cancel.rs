@@ -59,6 +59,7 @@ impl Ledger {
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
         let kept = corrected.map_or(Quantity(0), |terms| terms.quantity);
         self.check_goods_not_returned(&trade, kept, history, effects)?;
+        let demand = self.demand_of_trade(&trade, kept, history, effects)?;
         returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
 
         let was_first = self.gave_first_price(market, &trade, history, effects);
@@ -73,6 +74,7 @@ impl Ledger {
         self.post_movements(reversal, effects);
         self.revise_orders(&trade, corrected.as_ref());
         self.revise_fees(market, &trade, corrected.as_ref(), effects);
+        let movement = self.next_sequence();
         self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), effects);
         if let Some(terms) = corrected {
             let is_indexed = self.has(Rule::CompoundKeys);
@@ -93,6 +95,7 @@ impl Ledger {
             self.revise_prices(market, &revision, history, effects);
         }
         self.revise_opening(market, &trade, corrected.map(|new| new.price), was_first);
+        self.undo_demand(movement, &demand, effects);
         Ok(())
     }
 

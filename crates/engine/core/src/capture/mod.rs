@@ -5,6 +5,7 @@
 
 mod cancel;
 mod cancellations;
+mod demand;
 mod fees;
 mod lots;
 mod open_reports;

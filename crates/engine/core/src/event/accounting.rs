@@ -78,7 +78,7 @@ record! {
     optional {
         /// Whether the command was allowed to exceed the limits of the accounts.
         1 => pub forced: bool,
-        /// For a change to a hold of lots: the total that had been reversed. It locates the units of a capture among those
+        /// For a change to a hold of an item: the total that had been reversed. It locates the units of a capture among those
         /// that stand.
         2 => pub refunded: Amount,
     }

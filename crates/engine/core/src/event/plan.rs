@@ -54,11 +54,15 @@ record! {
         /// The lines, in the order in which they were consumed. At most [`DemandDelivered::LINES_MAX`].
         pub lines: Vec<DeliveredLine>,
     }
+    optional {
+        /// The event that moved the goods. Below feature level 4, the lines are those of the whole record.
+        1 => pub movement: Sequence,
+    }
 }
 
 impl DemandDelivered {
-    /// The maximum number of lines that one command consumes. It keeps the record small enough to store and send.
-    /// Anything delivered beyond that consumes no demand.
+    /// The maximum number of lines that one command consumes, plus one for each further movement. It keeps the record
+    /// small enough to store and send. Anything delivered beyond that consumes no demand.
     pub const LINES_MAX: usize = 10_000;
 }
 

@@ -169,6 +169,7 @@ impl EventBody {
             | Self::PlanFirmed(_)
             | Self::PlanClosed(_)
             | Self::DemandDelivered(_)
+            | Self::DemandRestored(_)
             | Self::MaterialsMissing(_)
             | Self::PendingPosted(_)
             | Self::PendingVoided(_)

@@ -253,7 +253,7 @@ impl Ledger {
                     _ = self.production.lots.set_quantity(balance, slot, before)
                 }
                 Step::LotRemoved { balance, slot, lot } => self.production.lots.put_back(balance, slot, lot),
-                Step::LineDelivered { line, before } => self.undo_delivery(line, before),
+                Step::LineDelivered { line, before } => self.set_delivered(line, before),
                 Step::Origin(change) => self.undo_origin_change(change),
             }
         }

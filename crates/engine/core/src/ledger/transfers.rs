@@ -112,13 +112,15 @@ impl Ledger {
             trail.costs(),
             &Journal::new(history, effects),
         )?;
+        let movement = self.next_sequence();
         self.apply_transfer(id, back, Some(&trail), effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);
+        self.undo_demand(movement, &trail.demand, effects);
         Ok(())
     }
 
-    /// Returns the units that a reversal takes back. It reads them only if the asset has lots or positions.
+    /// Returns the units that a reversal takes back. It reads them only if the asset is an item or has positions.
     fn trail_of_transfer(
         &self,
         reverse: &ReverseTransfer,
@@ -141,8 +143,11 @@ impl Ledger {
             }
             true
         });
-        // Without the record, a position's cost becomes an estimate, but lots cannot be guessed.
-        if is_tracked { read.map(|()| trail) } else { Ok(trail) }
+        // Without the record, a position's cost becomes an estimate, but lots and demand cannot be guessed.
+        if read.is_err() && (is_tracked || self.has_delivered_demand(left.debit, left.asset)) {
+            read?;
+        }
+        Ok(trail)
     }
 
     /// Posts a pending transfer. Neither side may be frozen, and the credit account must be allowed to hold the

@@ -8,8 +8,8 @@ use std::ops::Range;
 
 use super::Ledger;
 use crate::event::{Effects, LotMove, RecordView};
-use crate::production::RecordedCost;
 use crate::production::lots::LotPortion;
+use crate::production::{RecordedCost, UndoneDemand};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
@@ -22,6 +22,8 @@ pub(crate) struct UndoTrail {
     missing: Range<u64>,
     /// The units' lots, last moved first. Empty if the asset is not lot-tracked.
     pub lots: Vec<LotPortion>,
+    /// The units' demand lines.
+    pub demand: UndoneDemand,
     /// The event that moved the units, if they all moved in one.
     pub source: Option<UndoneEvent>,
     /// All events that moved the units.
@@ -70,6 +72,7 @@ impl UndoTrail {
         }
         if let Some((_, [posting, ..])) = record.event(event) {
             self.costs.extend(record.costs_of(event, posting.asset, units.into()));
+            self.demand.add(record, (event, posting.asset), moved.clone(), &self.missing);
         }
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {

@@ -8,7 +8,7 @@
 //! A delivery first consumes the receiver's customer orders, and then those of the other locations of the receiver's
 //! plant. Any excess consumes the demand in other plans, earliest due day first, as sales consume a forecast. A
 //! quantity beyond all demand has no effect. Returned goods do not restore demand; a replacement requires a new demand
-//! line.
+//! line. A reversal or a cancellation [restores it](super::undone_demand).
 //!
 //! A transfer to a plant whose stock policy sources the item from this plant never consumes the forecast. Its demand
 //! comes from the receiving plant's planned purchase, and ends when that purchase is received.
@@ -16,12 +16,12 @@
 use std::collections::BTreeMap;
 
 use super::records::{PlanLine, Plant};
-use crate::event::{DeliveredLine, DemandDelivered, Effects, EventBody, Posting};
+use crate::event::{DeliveredLine, DemandDelivered, Effects, EventBody, Posting, RecordView, SettledTrade};
 use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, StockMoveKind};
+use crate::types::{AccountId, Amount, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, Sequence, StockMoveKind};
 
 /// The sort key of a demand line: asset, plant, customer, due day, plan and line number.
 pub type DemandKey = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
@@ -35,6 +35,12 @@ type StockChanges = BTreeMap<(AssetId, PlantId), i128>;
 
 /// The quantity delivered to each receiver, per asset and plant.
 type Deliveries = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
+
+/// The lines that one movement has consumed.
+struct Consumed {
+    lines: Vec<DeliveredLine>,
+    lines_max: usize,
+}
 
 impl Plant {
     fn is_own_issuer(&self, account: crate::types::AccountId) -> bool {
@@ -54,33 +60,62 @@ impl Ledger {
 
     #[cold]
     fn deliver(&mut self, effects: &mut Effects) {
-        let mut deliveries = Deliveries::new();
-        let events = effects.last_record().into_iter().flat_map(|record| record.events());
-        // A return to a supplier is not a delivery, and neither is the cancellation or correction of a trade.
-        let is_return = |body: &EventBody| match body {
-            EventBody::StockMoved(moved) => moved.kind == StockMoveKind::Return,
-            EventBody::TradeSettled(trade) => trade.id != trade.original,
-            other => matches!(other, EventBody::TradeCancelled(_)),
-        };
-        for (_, _, postings) in events.filter(|(_, body, _)| !is_return(body)) {
-            for (key, change) in self.stock_changes(postings) {
-                if change < 0 {
-                    self.note_receivers(key, -change, postings, deliveries.entry(key).or_default());
+        let by_movement = effects.last_record().map(|record| self.deliveries_of(record)).unwrap_or_default();
+        let mut consumed = Consumed { lines: Vec::new(), lines_max: DemandDelivered::LINES_MAX };
+        for (movement, deliveries) in by_movement {
+            for (of, receivers) in deliveries {
+                let mut left = 0;
+                for (receiver, quantity) in receivers {
+                    let excess = self.fill_customer_orders(of, receiver, quantity, &mut consumed);
+                    left += if self.is_supplied_by(receiver, of.0, of.1) { 0 } else { excess };
                 }
+                self.consume_demand(of, None, left, &mut consumed);
+            }
+            let lines = std::mem::take(&mut consumed.lines);
+            if !lines.is_empty() {
+                consumed.lines_max -= lines.len() - 1;
+                self.emit(EventBody::DemandDelivered(Box::new(DemandDelivered { lines, movement })), effects);
             }
         }
-        let mut lines = Vec::new();
-        for (of, receivers) in deliveries {
-            let mut left = 0;
-            for (receiver, quantity) in receivers {
-                let excess = self.fill_customer_orders(of, receiver, quantity, &mut lines);
-                left += if self.is_supplied_by(receiver, of.0, of.1) { 0 } else { excess };
+    }
+
+    /// Returns the deliveries of each event of a record. Below feature level 4, they are added up under the key 0.
+    fn deliveries_of(&self, record: RecordView<'_>) -> BTreeMap<Sequence, Deliveries> {
+        let mut by_movement = BTreeMap::<Sequence, Deliveries>::new();
+        let follows_undos = self.has(Rule::UndoRestoresDemand);
+        let is_reversal = |body: &EventBody| matches!(body, EventBody::TransferReversed(_) | EventBody::LegReversed(_));
+        if follows_undos && record.bodies().any(is_reversal) {
+            return by_movement;
+        }
+        for (sequence, body, postings) in record.events() {
+            let added;
+            let postings = match body {
+                EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => continue,
+                EventBody::TradeCancelled(_) => continue,
+                EventBody::TradeSettled(trade) if trade.id != trade.original && !follows_undos => continue,
+                EventBody::TradeSettled(trade) if trade.id != trade.original => {
+                    added = self.postings_of_added_units(record, trade);
+                    &added[..]
+                }
+                _ => postings,
+            };
+            let movement = if follows_undos { sequence } else { Sequence(0) };
+            for (key, change) in self.stock_changes(postings).into_iter().filter(|(_, change)| *change < 0) {
+                let receivers = by_movement.entry(movement).or_default().entry(key).or_default();
+                self.note_receivers(key, -change, postings, receivers);
             }
-            self.consume_demand(of, None, left, &mut lines);
         }
-        if !lines.is_empty() {
-            self.emit(EventBody::DemandDelivered(Box::new(DemandDelivered { lines })), effects);
-        }
+        by_movement
+    }
+
+    /// Returns the movement of the units that a correction adds to its trade.
+    fn postings_of_added_units(&self, record: RecordView<'_>, correction: &SettledTrade) -> [Posting; 2] {
+        let asset = self.market(correction.terms.market).expect("markets are never removed").base;
+        let units = record.units_added_by(correction);
+        let added = i64::try_from(units.end - units.start).expect("a trade's quantity is an amount");
+        let [hold, posted, reserved] = [Amount(0); 3];
+        [(correction.terms.seller, Amount(-added)), (correction.terms.buyer, Amount(added))]
+            .map(|(account, amount)| Posting { account, asset, amount, hold, posted, reserved, number: 0, back: 0 })
     }
 
     /// Returns an event's net change to each plant's stock of assets that have open demand. Goods that go to a plant's
@@ -135,25 +170,25 @@ impl Ledger {
         of: (AssetId, PlantId),
         receiver: AccountId,
         quantity: i128,
-        lines: &mut Vec<DeliveredLine>,
+        consumed: &mut Consumed,
     ) -> i128 {
-        let left = self.consume_demand(of, Some(receiver), quantity, lines);
+        let left = self.consume_demand(of, Some(receiver), quantity, consumed);
         let plant = self.plant_of(receiver).ok().filter(|_| left > 0 && self.has(Rule::TransfersFillOrders));
         let locations = plant.map(|plant| plant.locations.clone()).unwrap_or_default();
-        locations.into_iter().fold(left, |left, location| self.consume_demand(of, Some(location), left, lines))
+        locations.into_iter().fold(left, |left, location| self.consume_demand(of, Some(location), left, consumed))
     }
 
     /// Counts a delivered quantity against a customer's demand lines, or against general demand if `customer` is
-    /// `None`. Returns the quantity left over when the demand runs out or `lines` reaches its limit.
+    /// `None`. Returns the quantity left over when the demand runs out or `consumed` reaches its limit.
     fn consume_demand(
         &mut self,
         of: (AssetId, PlantId),
         customer: Option<AccountId>,
         quantity: i128,
-        lines: &mut Vec<DeliveredLine>,
+        consumed: &mut Consumed,
     ) -> i128 {
         let mut left = u64::try_from(quantity).unwrap_or(u64::MAX);
-        while left > 0 && lines.len() < DemandDelivered::LINES_MAX {
+        while left > 0 && consumed.lines.len() < consumed.lines_max {
             let plans = &mut self.production.plans;
             let Some(at) = plans.next_open_demand(of, customer) else { break };
             let row = &mut plans.lines[at];
@@ -167,14 +202,15 @@ impl Ledger {
             }
             self.touch(Table::PlanLine, at);
             let (line, product, quantity) = (line.line, line.product, Quantity(quantity));
-            lines.push(DeliveredLine { plan, line, product, quantity, delivered });
+            consumed.lines.push(DeliveredLine { plan, line, product, quantity, delivered });
         }
         left.into()
     }
 
-    /// Rolls back a delivery against a line.
-    pub(crate) fn undo_delivery(&mut self, line: Slot, before: Quantity) {
-        self.production.plans.lines[line].delivered = before;
+    /// Sets a line's delivered quantity, and updates the index of open demand.
+    pub(crate) fn set_delivered(&mut self, line: Slot, delivered: Quantity) {
+        self.production.plans.unindex_line(line);
+        self.production.plans.lines[line].delivered = delivered;
         self.production.plans.index_open_line(line);
     }
 }

@@ -30,6 +30,8 @@ const ACCOUNTING_SEQUENCES: u64 = 400;
 /// The number of additional sequences in which the trading features often interact. A second test runs a quarter as
 /// many with access control.
 const VENUE_SEQUENCES: u64 = 600;
+/// The number of additional sequences that deliver goods against demand, and undo the deliveries.
+const DELIVERY_SEQUENCES: u64 = 400;
 
 /// The features that all sequences of a test have. Any sequence may have accounting and venue commands by chance.
 #[derive(Clone, Copy, Default)]
@@ -37,6 +39,7 @@ struct Features {
     access_control: bool,
     accounting: bool,
     venue: bool,
+    deliveries: bool,
 }
 
 /// The number of proposals after which the leader changes.
@@ -155,8 +158,16 @@ fn bodies(record: &Record) -> Vec<EventBody> {
     record.events.iter().map(|event| event.body.clone()).collect()
 }
 
-fn run(seed: u64, Features { access_control: has_access_control, accounting, venue }: Features) -> Coverage {
-    let mut generator = Generator::with(if venue { Swarm::trading(seed) } else { Swarm::new(seed) });
+fn run(
+    seed: u64,
+    Features { access_control: has_access_control, accounting, venue, deliveries }: Features,
+) -> Coverage {
+    let swarm = match (deliveries, venue) {
+        (true, _) => Swarm::deliveries,
+        (_, true) => Swarm::trading,
+        _ => Swarm::new,
+    };
+    let mut generator = Generator::with(swarm(seed));
     generator.acts_as_leader = !has_access_control;
     if accounting {
         generator.swarm.add_accounting();
@@ -241,6 +252,13 @@ fn core_matches_reference_model() {
 }
 
 #[test]
+fn undone_deliveries_match_reference_model() {
+    let features = Features { deliveries: true, accounting: true, ..Features::default() };
+    let Some(total) = run_all(DELIVERY_SEQUENCES, features) else { return };
+    total.demand(200, ["DemandRestored"]);
+}
+
+#[test]
 fn accounting_matches_reference_model() {
     let features = Features { accounting: true, ..Features::default() };
     let Some(total) = run_all(ACCOUNTING_SEQUENCES, features) else { return };
@@ -260,7 +278,7 @@ fn accounting_matches_reference_model() {
 
 #[test]
 fn accounting_permissions_match_reference_model() {
-    let features = Features { access_control: true, accounting: true, venue: false };
+    let features = Features { access_control: true, accounting: true, ..Features::default() };
     let Some(total) = run_all(ACCOUNTING_SEQUENCES, features) else { return };
     total.demand(1_000, ["CommandDenied", "RoleSet over a prefix"]);
     total.demand(50, interesting_in_accounting().iter().map(String::as_str));
@@ -295,7 +313,7 @@ fn venue_matches_reference_model() {
 
 #[test]
 fn venue_permissions_match_reference_model() {
-    let features = Features { access_control: true, accounting: false, venue: true };
+    let features = Features { access_control: true, venue: true, ..Features::default() };
     let Some(total) = run_all(VENUE_SEQUENCES / 4, features) else { return };
     total.demand(1_000, ["CommandDenied"]);
     total.demand(20, ["TradeCancelled", "TradeSettled", "TradeReported Withdrawn", "FeeTierSet", "AuctionRulesSet"]);

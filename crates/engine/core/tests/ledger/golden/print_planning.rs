@@ -77,11 +77,12 @@ pub fn event(body: &EventBody, names: &Names) -> String {
             let left = goods(Quantity(purchase.outstanding()), purchase.item, names);
             format!("{} given up, {left} will not come", label_of(purchase.id.0, names))
         }
-        EventBody::DemandDelivered(delivered) => {
+        EventBody::DemandDelivered(delivered) | EventBody::DemandRestored(delivered) => {
+            let verb = if matches!(body, EventBody::DemandDelivered(_)) { "delivered" } else { "no longer delivered" };
             let line = |it: &DeliveredLine| {
                 format!("{} for {}", goods(it.quantity, it.product, names), line_of(it.plan, it.line, names))
             };
-            format!("delivered: {}", delivered.lines.iter().map(line).collect::<Vec<_>>().join("; "))
+            format!("{verb}: {}", delivered.lines.iter().map(line).collect::<Vec<_>>().join("; "))
         }
         other => unreachable!("{other:?} is not a planning event"),
     }

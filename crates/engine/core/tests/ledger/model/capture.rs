@@ -447,15 +447,21 @@ impl Model {
             self.orders[index] = order;
         }
         self.emit(&mut events, EventBody::TradeCancelled(Box::new(TradeCancelled { trade: old, last_price })));
+        let mut corrected = None;
         if let Some(terms) = new {
             let id = self.new_trade(terms, &events).id;
             let trade = SettledTrade { id, terms, corrects: old.id, is_indexed: self.level >= 4, ..old };
             self.trades.push(trade);
             self.post_changes(correction);
+            corrected = Some(trade);
             self.emit(&mut events, EventBody::TradeSettled(Box::new(trade)));
         }
         // Goods that leave a plant in this way are not a delivery to a customer.
-        self.taken.clear();
+        self.deliveries.taken.clear();
+        let (base, quote) = self.market(market).map(|it| (it.0.base, it.0.quote)).expect("a trade's market exists");
+        if let Some(trade) = corrected {
+            self.deliver_added(&trade, base, trade.terms.quantity.0.saturating_sub(old.terms.quantity.0));
+        }
         let before = self.last_prices.remove(&market);
         self.last_prices.extend(last_price.map(|price| (market, price)));
         if old.taker_side.is_some() && new.is_none_or(|new| new.price != old.terms.price) {
@@ -466,6 +472,8 @@ impl Model {
                 self.restart_stops(&old, before, &events);
             }
         }
+        let undone = (Original::Trade(old.original), base, returned(&old, new) as u64);
+        events.extend(self.undo_delivery(undone, new.is_none().then_some((old.original.0, quote)), self.sequence + 1));
         events
     }
 

@@ -12,6 +12,7 @@ mod calendars;
 mod capture;
 mod changes;
 mod controls;
+mod deliveries;
 mod disassembly;
 mod dispatch;
 mod gateways;
@@ -192,8 +193,7 @@ pub struct Model {
     /// The balance changes of the next event. The `named` field holds the lot numbers that the event's command
     /// specifies.
     pub movements: Vec<Movement>,
-    /// The stock that the current command has removed from plants so far, by receiver.
-    pub taken: BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>,
+    pub deliveries: deliveries::Deliveries,
     pub named: Vec<(AssetId, Code)>,
     /// The lots being returned from production, each with the event that created it.
     pub coming_back: Vec<(AssetId, Code, u64, i128)>,

@@ -8,8 +8,8 @@ use counterfoil_core::command::{
     ReceivePurchase, ReceiveStock, SetPlanLines,
 };
 use counterfoil_core::event::{
-    CustomerOrderPlaced, DeliveredLine, DemandDelivered, EventBody, OrderPeg, PlanClosed, PlanCreated, PlanFirmed,
-    PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived, WorkOrderCreated,
+    CustomerOrderPlaced, EventBody, OrderPeg, PlanClosed, PlanCreated, PlanFirmed, PurchaseClosed, PurchaseLinked,
+    PurchasePlanned, PurchaseReceived, WorkOrderCreated,
 };
 use counterfoil_core::production::records::{Firming, ProductionPlan, Purchase};
 use counterfoil_core::types::{
@@ -18,7 +18,6 @@ use counterfoil_core::types::{
 };
 
 use super::Model;
-use super::lots::Movement;
 
 /// A plan that is not closed.
 #[derive(Debug, Clone)]
@@ -41,92 +40,8 @@ impl Model {
         self.plans.iter().find(|open| open.plan.id == id)
     }
 
-    fn open_plan_mut(&mut self, id: PlanId) -> &mut OpenPlan {
+    pub(super) fn open_plan_mut(&mut self, id: PlanId) -> &mut OpenPlan {
         self.plans.iter_mut().find(|open| open.plan.id == id).expect("checked")
-    }
-
-    /// Records the stock that an event moved from a plant's locations to accounts outside the plant.
-    pub(super) fn note_taken(&mut self, movements: &[Movement]) {
-        for plant in self.plants.iter().filter(|_| self.level >= 2) {
-            let own = [plant.production, plant.scrap, plant.adjustment];
-            let stays =
-                |it: &&Movement| plant.locations.contains(&it.account) || own.contains(&it.account) && it.amount > 0;
-            let mut left: BTreeMap<AssetId, i128> = BTreeMap::new();
-            for movement in movements.iter().filter(stays) {
-                *left.entry(movement.asset).or_default() -= movement.amount;
-            }
-            for (asset, mut quantity) in left.into_iter().filter(|(_, quantity)| *quantity > 0) {
-                let is_delivery = |it: &&Movement| {
-                    it.amount > 0 && (self.level >= 3 || !self.is_transfer(plant.plant, it.account, asset))
-                };
-                let received: Vec<_> = movements.iter().filter(|it| it.asset == asset).filter(is_delivery).collect();
-                let receivers = self.taken.entry((asset, plant.plant)).or_default();
-                for movement in received {
-                    let part = quantity.min(movement.amount);
-                    if part > 0 && !plant.locations.contains(&movement.account) && !own.contains(&movement.account) {
-                        *receivers.entry(movement.account).or_default() += part;
-                        quantity -= part;
-                    }
-                }
-            }
-        }
-    }
-
-    /// Counts the stock that left plants as deliveries against demand: first against the receiving accounts' customer
-    /// orders and those of their plants' other locations, then, except for transfers, against the other plans.
-    pub(super) fn deliver(&mut self, events: &mut Vec<EventBody>) {
-        let mut emitted = Vec::new();
-        for (of, receivers) in std::mem::take(&mut self.taken) {
-            let mut left = 0;
-            for (customer, quantity) in receivers {
-                let mut excess = self.deliver_to(of, Some(customer), quantity, &mut emitted);
-                let plant = self.plant_of(customer).filter(|_| self.level >= 3);
-                for location in plant.map(|plant| plant.locations.clone()).unwrap_or_default() {
-                    excess = self.deliver_to(of, Some(location), excess, &mut emitted);
-                }
-                if !self.is_transfer(of.1, customer, of.0) {
-                    left += excess;
-                }
-            }
-            self.deliver_to(of, None, left, &mut emitted);
-        }
-        if !emitted.is_empty() {
-            events.push(EventBody::DemandDelivered(Box::new(DemandDelivered { lines: emitted })));
-        }
-    }
-
-    /// Consumes demand lines by due day. Returns the quantity left over.
-    fn deliver_to(
-        &mut self,
-        (asset, plant): (AssetId, PlantId),
-        customer: Option<AccountId>,
-        quantity: i128,
-        emitted: &mut Vec<DeliveredLine>,
-    ) -> i128 {
-        let mut left = quantity;
-        let firmed = |open: &&mut OpenPlan| {
-            (open.plan.plant, open.plan.state, open.customer) == (plant, PlanState::Firmed, customer)
-        };
-        let mut wanted = Vec::new();
-        for open in self.plans.iter_mut().filter(firmed) {
-            let id = open.plan.id;
-            wanted.extend(
-                open.lines
-                    .iter()
-                    .filter(|line| line.product == asset)
-                    .map(|line| (line.due, id, line.line, line.quantity)),
-            );
-        }
-        wanted.sort_unstable();
-        for (_, plan, line, quantity) in wanted {
-            let delivered = self.open_plan_mut(plan).delivered.entry(line).or_default();
-            let part = left.min(i128::from(quantity.0.saturating_sub(*delivered)));
-            left -= part;
-            *delivered += part as u64;
-            let (product, quantity, delivered) = (asset, Quantity(part as u64), Quantity(*delivered));
-            emitted.extend((part > 0).then_some(DeliveredLine { plan, line, product, quantity, delivered }));
-        }
-        left
     }
 
     pub(super) fn purchase(&self, id: PurchaseId) -> Option<&Purchase> {

@@ -96,7 +96,7 @@ impl Model {
                 let mut events = Vec::new();
                 self.emit(&mut events, EventBody::StockMoved(Box::new(moved)));
                 // A return to a supplier is not a delivery to a customer.
-                self.taken.clear();
+                self.deliveries.taken.clear();
                 let to_come = purchase.quantity.0.saturating_sub(purchase.received.0);
                 purchase.received.0 -= give.quantity.0;
                 purchase.quantity.0 = if give.replace { purchase.quantity.0 } else { purchase.received.0 + to_come };

@@ -209,7 +209,7 @@ impl Model {
         let is_undone = |&&(number, before, after, _): &&(u16, i64, i64, Day)| {
             let leg = legs.iter().find(|leg| leg.number == number).expect("known");
             let left = leg.posted - leg.reversed;
-            let may_stand = leg.has_early_refund && !self.is_tracked(leg.asset) && left.min(leg.refund(reverse)) > 0;
+            let may_stand = leg.has_early_refund && !self.is_item(leg.asset) && left.min(leg.refund(reverse)) > 0;
             before.max(left - leg.refund(reverse)) < if may_stand { after } else { after.min(left) }
         };
         let is_early =
@@ -221,9 +221,11 @@ impl Model {
         let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
         if let Some((payment, then)) = &refunded {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
-                let moves_lots = self.is_tracked(leg.asset) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
+                let is_stock = self.is_item(leg.asset) && self.plant_of(leg.credit).is_some();
+                let is_numbered =
+                    (self.is_tracked(leg.asset) || is_stock) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
                 require(
-                    !moves_lots
+                    !is_numbered
                         || now.reversed + leg.reversed == then.reversed
                             && now.reversed - leg.refund(reverse).min(leg.posted - leg.reversed) >= now.refunded[1],
                     Rejection::LaterReversalStands,
@@ -235,6 +237,7 @@ impl Model {
         self.is_forced = reverse.force;
         self.add_transaction(id, false, None);
         let mut events = Vec::new();
+        let mut undone = Vec::new();
         for leg in &legs {
             let (amount, back) = (leg.refund(reverse), Leg::new(leg.number, leg.credit, leg.debit, leg.asset));
             require(leg.reversed + amount <= leg.posted, Rejection::ReversalAboveTransfer, Some(leg.number))?;
@@ -249,6 +252,7 @@ impl Model {
                 );
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
+                undone.push(((original, leg.asset, amount.unsigned_abs()), record + events.len() as u64));
             }
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
@@ -259,11 +263,13 @@ impl Model {
                 let is_last = reversed(&self.transactions[&payment].legs) + leg.reversed == reversed(then);
                 let counted_until = if is_last { counted_until } else { Some(self.date) };
                 self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
+                self.deliveries.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).unsigned_abs());
                 events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }
         }
         events
             .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
+        events.extend(undone.into_iter().filter_map(|(units, movement)| self.undo_delivery(units, None, movement)));
         let after = self.transactions[&reverse.original].legs.clone();
         let own = self.transactions.get_mut(&id).expect("added");
         own.refunded = Some((reverse.original, after));
@@ -273,8 +279,7 @@ impl Model {
 
     fn add_reversed(&mut self, original: CommandId, number: u16, amount: i64, undone_on: Option<Day>) -> EventBody {
         let is_early = self.level >= UNDO_RULES && self.transactions[&original].is_pending;
-        let is_kept = |leg: &Leg| leg.number == number && self.level >= UNDO_RULES && self.is_tracked(leg.asset);
-        let is_kept = self.transactions[&original].legs.iter().any(is_kept);
+        let is_kept = self.level >= UNDO_RULES;
         let legs = &mut self.transactions.get_mut(&original).expect("known").legs;
         let leg = legs.iter_mut().find(|leg| leg.number == number).expect("known");
         leg.reversed += amount;
@@ -356,11 +361,12 @@ impl Model {
 
     /// Changes a leg and the balances of its accounts, and returns the event.
     fn leg_event(&mut self, id: CommandId, number: u16, change: LegChange, amount: i64) -> EventBody {
+        let is_item = self.transactions[&id].legs.iter().any(|leg| leg.number == number && self.is_item(leg.asset));
         let transaction = self.transactions.get_mut(&id).expect("known");
         let expires_at = transaction.expires_at.filter(|_| transaction.is_pending);
         let leg = transaction.legs.iter_mut().find(|leg| leg.number == number).expect("known");
         let before = *leg;
-        let refunded = leg.refunded[0];
+        let refunded = if is_item { leg.refunded[0] } else { 0 };
         leg.refunded[1] = refunded;
         match change {
             LegChange::Posted => leg.posted = amount,

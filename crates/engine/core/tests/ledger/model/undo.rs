@@ -183,9 +183,8 @@ impl Model {
 
     /// Goods that were delivered to an issuer or at an earlier feature level can come back by any movement.
     pub(super) fn note_possible_return(&mut self, account: AccountId, asset: AssetId, posted: i128) {
-        let is_item = || self.items.iter().any(|item| item.asset == asset);
         let lacks_marks = self.level < UNDO_RULES || self.accounts[&account].issuer;
-        if posted > 0 && lacks_marks && is_item() && self.plant_of(account).is_none() {
+        if posted > 0 && lacks_marks && self.is_item(asset) && self.plant_of(account).is_none() {
             self.undo.receivers.insert((account, asset));
         } else if posted < 0 && self.undo.receivers.remove(&(account, asset)) {
             self.undo.received_lots.push((account, asset, None));

@@ -209,7 +209,9 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::PlanClosed(it) => vec![Plant(it.plan.plant)],
         Event::CustomerOrderPlaced(it) => vec![Plant(it.plan.plant)],
         Event::PlanLinesSet(it) => vec![Owner::Plan(it.plan)],
-        Event::DemandDelivered(it) => it.lines.iter().map(|line| Owner::Plan(line.plan)).collect(),
+        Event::DemandDelivered(it) | Event::DemandRestored(it) => {
+            it.lines.iter().map(|line| Owner::Plan(line.plan)).collect()
+        }
         Event::PurchasePlanned(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseOrdered(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseConfirmed(it) => vec![Plant(it.purchase.plant)],

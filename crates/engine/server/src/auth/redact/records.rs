@@ -166,7 +166,9 @@ impl<'a> RedactedRecord<'a> {
                 redact_settled(trade, reads);
             }
             Some(Body::Trade(trade)) => hide_others(trade, viewer),
-            Some(Body::DemandDelivered(it)) => it.lines.retain(|line| viewer.reads(Owner::Plan(PlanId(line.plan_id)))),
+            Some(Body::DemandDelivered(it) | Body::DemandRestored(it)) => {
+                it.lines.retain(|line| viewer.reads(Owner::Plan(PlanId(line.plan_id))))
+            }
             Some(Body::LotsResolved(it)) if !viewer.reads_everything() => hide_provenance(it),
             Some(Body::LotsMoved(it)) => {
                 it.moves.retain_mut(|moved| redact_lot_move(moved, visible.knows_counterparties, viewer));
