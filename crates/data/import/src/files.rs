@@ -9,7 +9,7 @@ use crate::base::{
 use crate::interpret::bills::{self, Bills};
 use crate::interpret::conflicts::separate_lots;
 use crate::interpret::member::Member;
-use crate::interpret::sections::isolate_new_assemblies;
+use crate::interpret::sections::{extend_bold_numbers, isolate_new_assemblies};
 use crate::interpret::subassemblies::{Subassemblies, titles};
 use crate::interpret::{Entry, List, Reader, bold, duplicates, exports, portions, row_questions, rows, spellings};
 use crate::map::header::{self, Header};
@@ -340,6 +340,7 @@ impl<'a> FileReader<'a, '_> {
             }
             merged::settle(&columns, &mut block.rows, sheet)?;
             isolate_new_assemblies(&columns, &mut block.rows, sheet.settings);
+            extend_bold_numbers(&columns, &mut block.rows);
             columns.join_designators(&mut block.rows);
             ids::align(&columns, &mut block.rows);
             ids::separate(&columns, &mut block.rows, sheet.settings)?;

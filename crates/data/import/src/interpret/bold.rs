@@ -27,26 +27,23 @@ fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Ve
     let Reader { columns, sheet, .. } = reader;
     // Any other lone text may be a note.
     let is_heading = |cell: &Cell| cell.is_bold || sheet.settings.meaning(&cell.text).is_some();
-    let marks_numbers = rows.iter().all(|row| lone_cell(row).is_some() || bold_name(columns, row).is_none())
-        && rows.iter().map(|row| columns.cell(row, Field::Number)).any(|cell| !cell.is_blank() && !cell.is_bold);
-    let bold_name = |row: &'a Row| {
-        let has_bold_number = marks_numbers && columns.cell(row, Field::Number).is_bold;
-        name_cell(columns, row).filter(|name| name.is_bold || has_bold_number)
-    };
-    let is_component = |row: &'a Row| lone_cell(row).is_none() && bold_name(row).is_some();
-    let is_start = |&(index, row): &(usize, &'a Row)| match lone_cell(row) {
-        // A heading directly below a bold component subdivides its parts.
-        Some(cell) if index > 0 && is_component(&rows[index - 1]) => sheet.settings.meaning(&cell.text).is_some(),
-        Some(cell) => is_heading(cell),
-        None => is_component(row),
-    };
-    let starts: Vec<&Row> = rows.iter().enumerate().filter(is_start).map(|it| it.1).collect();
+    let mut starts: Vec<&Row> = Vec::new();
+    // If a heading directly follows a bold component, it and the later headings subdivide that component's parts.
+    let (mut follows_component, mut is_subdivided) = (false, false);
+    for row in rows {
+        let heading = lone_cell(row).filter(|cell| is_heading(cell));
+        let is_component = lone_cell(row).is_none() && bold_name(columns, row).is_some();
+        let is_chosen = heading.is_some_and(|cell| sheet.settings.meaning(&cell.text).is_some());
+        is_subdivided = (is_subdivided || follows_component && heading.is_some()) && !is_component && !is_chosen;
+        starts.extend((is_component || heading.is_some() && !is_subdivided).then_some(row));
+        follows_component = is_component;
+    }
     let ends = starts.iter().skip(1).map(|row| row.line).chain([usize::MAX]);
     let index = |line: usize| entries.partition_point(|entry| entry.row.line < line);
     let group = |(&row, end): (&&'a Row, usize)| {
         let entry = entries.binary_search_by_key(&row.line, |entry| entry.row.line).ok();
         let entry = entry.filter(|index| entries[*index].fact.is_some());
-        Some(Group { row, name: &bold_name(row)?.text, entry, parts: index(row.line + 1)..index(end) })
+        Some(Group { row, name: &bold_name(columns, row)?.text, entry, parts: index(row.line + 1)..index(end) })
     };
     starts.iter().zip(ends).filter_map(group).collect()
 }
@@ -93,12 +90,15 @@ fn of_empty_assemblies(reader: &Reader<'_>, entries: &[Entry<'_>], titles: &Hash
     let assemblies: HashSet<String> = parents.map(|name| key(&name)).collect();
     let question = |entry: &Entry<'_>| {
         let name = name_of(entry).filter(|name| reader.sheet.settings.meaning(name) == Some(ASSEMBLY))?;
+        let line = entry.row.line;
         let text = format!(
-            "line {}: {name:?} is declared an assembly, but is not a bold component above plain rows in a flat list. \
-             Add a column of levels, or remove the option",
-            entry.row.line
+            "line {line}: {name:?} is declared an assembly, but is not a bold component above plain rows in a flat list. \
+             Nest its parts in a column of levels, or remove the option"
         );
-        (!assemblies.contains(&key(&name)) && !titles.contains(&key(&name))).then(|| Question::new(text))
+        let has_parts = assemblies.contains(&key(&name)) || titles.contains(&key(&name));
+        let keep = reader.sheet.option("--keep-rows", &line.to_string());
+        let question = Question::new(text).answer(keep, "if another file or worksheet lists its parts");
+        (!has_parts && !reader.sheet.kept.contains(line)).then_some(question)
     };
     entries.iter().filter(|entry| entry.fact.is_some()).filter_map(question).collect()
 }

@@ -222,6 +222,16 @@ impl Catalogue {
             if is_new && list.kind != Kind::Item {
                 part.only_in_stock = Some(fact.line);
             }
+            let has_other_name = fact.part.name != fact.own_number && alike(&fact.part.name) != alike(&part.name);
+            if list.kind == Kind::Stock && part.only_in_stock.is_some() && !fact.own_number.is_empty() && has_other_name
+            {
+                let PartRow { line, part: written, own_number, .. } = fact;
+                let name = &part.name;
+                self.notes.push(format!(
+                    "line {line}: {} was added to {name}: both have the number {own_number}",
+                    written.name
+                ));
+            }
             // From now on, a row with the same name and another number is another part.
             if part.number.is_empty() && !fact.part.number.is_empty() {
                 part.number.clone_from(&fact.part.number);

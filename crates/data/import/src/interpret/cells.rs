@@ -513,7 +513,12 @@ impl<'a> Reader<'a> {
             columns.used(row).find(|(field, cell)| is_exact(*field) && words::is_formula_error(&cell.text))
         {
             let is_optional = matches!(field, Field::Description | Field::Maker);
-            let advice = is_optional.then(|| format!(". Correct it, or specify {}", columns.ignore_option(field)));
+            let advice = is_optional.then(|| {
+                format!(
+                    ". Correct it or, if no two parts differ only in this column, specify {}",
+                    columns.ignore_option(field)
+                )
+            });
             return Err((field, format!("contains the error {}{}", cell.text, advice.unwrap_or_default())));
         }
         let text = |field| columns.text(row, field).to_owned();

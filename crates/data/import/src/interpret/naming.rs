@@ -1,12 +1,9 @@
 //! Extracts the identifiers of a row's part and assembly.
 
-use std::collections::HashSet;
-
 use crate::map::headings::Kind as ListKind;
 use crate::map::{Columns, Field, IDENTITY};
-use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, CIRCUMSTANCES, DEVICE_NAMES, folded};
-use crate::notation::words::is_east_asian;
-use crate::notation::{alike, is_placeholder, words};
+use crate::notation::is_placeholder;
+use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, DEVICE_NAMES, folded};
 use crate::read::{Cell, Kind, Row};
 
 /// The identifiers of a part. Unspecified identifiers are empty.
@@ -38,10 +35,6 @@ impl PartName {
 
 /// The fields that hold part numbers, with the company's own number first.
 const NUMBERS: [Field; 3] = [Field::Number, Field::MakerNumber, Field::CatalogNumber];
-
-/// The attribute that holds the name, or else the description, of numbered stock. Each site words these differently, so
-/// two files only have to share a noun.
-const STOCK_LABEL: &str = "the name";
 
 /// Returns the identifiers of a row's part, or the invalid field and the cause. A row that the user keeps can be
 /// named after another cell.
@@ -191,31 +184,7 @@ pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
             None => attributes.push((own, cell.text.clone())),
         }
     }
-    if columns.kind == ListKind::Stock && !columns.text(row, Field::Number).is_empty() {
-        let texts = [Field::Name, Field::Description].map(|field| columns.text(row, field));
-        let label = texts.into_iter().find(|text| !is_placeholder(text));
-        attributes.extend(label.map(|label| (STOCK_LABEL, label.to_owned())));
-    }
     attributes
-}
-
-/// Returns whether two files agree about one of the [`attributes`].
-pub fn is_same_attribute(name: &str, one: &str, other: &str) -> bool {
-    alike(one) == alike(other) || name == STOCK_LABEL && (resembles(one, other) || resembles(other, one))
-}
-
-/// Returns whether a name has all words of another, or a word that starts with one of its nouns. Sizes and prepositions
-/// are no nouns.
-fn resembles(name: &str, other: &str) -> bool {
-    const NOUN_BYTES_MIN: usize = 3;
-    let own: HashSet<String> = words(name).collect();
-    let is_noun = |word: &String| {
-        word.len() >= NOUN_BYTES_MIN && !word.contains(char::is_numeric) && !CIRCUMSTANCES.contains(word)
-    };
-    let has = |noun: String| {
-        own.iter().any(|it| it.starts_with(&noun) || noun.starts_with(is_east_asian) && it.contains(&noun))
-    };
-    words(other).all(|word| own.contains(&word)) || words(other).filter(is_noun).any(has)
 }
 
 /// Appends a word unless the name already contains it.

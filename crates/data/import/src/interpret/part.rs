@@ -3,7 +3,6 @@
 use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
-use crate::interpret::naming::is_same_attribute;
 use crate::interpret::prices::Price;
 use crate::map::Kind;
 use crate::notation::{Decimal, alike, canonical};
@@ -291,7 +290,7 @@ impl Part {
         for (name, text) in &row.attributes {
             match self.attributes.iter().find(|(other, ..)| other == name) {
                 // The reader of a file has already compared that file's rows.
-                Some((_, known, from)) if *from != file && !is_same_attribute(name, known, text) => {
+                Some((_, known, from)) if *from != file && alike(known) != alike(text) => {
                     return Err(format!(
                         "has {name} {text} here but {known} in another file. Give different parts different names and \
                          numbers, or specify --similar-rows merge if they are the same part"

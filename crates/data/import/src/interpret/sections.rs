@@ -35,6 +35,20 @@ pub fn is_new_assembly(row: &Row, settings: &ReadSettings) -> bool {
     lone_cell(row).is_some_and(|cell| settings.meaning(&cell.text) == Some(NEW_ASSEMBLY))
 }
 
+/// Makes the names of the rows with bold part numbers bold, if only such numbers stand out.
+pub fn extend_bold_numbers(columns: &Columns, rows: &mut [Row]) {
+    let is_part = |row: &Row| lone_cell(row).is_none() && !columns.cell(row, Field::Number).is_blank();
+    let is_marked = |row: &Row| is_part(row) && columns.cell(row, Field::Number).is_bold;
+    let is_selective =
+        2 * rows.iter().filter(|row| is_marked(row)).count() <= rows.iter().filter(|row| is_part(row)).count();
+    if !is_selective || rows.iter().any(|row| is_part(row) && bold_name(columns, row).is_some()) {
+        return;
+    }
+    for row in rows.iter_mut().filter(|row| is_marked(row)) {
+        row.cells.iter_mut().for_each(|cell| cell.is_bold = true);
+    }
+}
+
 /// Removes the other cells, such as a subtotal, from each heading that the user makes an assembly.
 pub fn isolate_new_assemblies(columns: &Columns, rows: &mut [Row], settings: &ReadSettings) {
     let is_heading = |cell: &Cell| settings.meaning(&cell.text) == Some(NEW_ASSEMBLY);

@@ -314,6 +314,12 @@ impl Header {
         format!("--columns {}", report::argument(&format!("{}={}", field.name(), self.reference(column))))
     }
 
+    /// Like [`Self::assign_option`], for a heading that often has another meaning in another file of the import.
+    pub fn assign_here_option(&self, field: Field, column: usize) -> String {
+        let assignment = format!("{}={}", field.name(), qualified_position(&self.names, column));
+        format!("--columns {}", report::argument(&assignment))
+    }
+
     /// Returns the option that ignores a column.
     pub fn ignore_option(&self, column: usize) -> String {
         format!("--ignore-columns {}", report::argument(&self.reference(column)))

@@ -69,9 +69,9 @@ fn amounts_of_money(columns: &Columns, rows: &[&Row]) -> Option<Question> {
     let cell = counted.map(|row| row.cell(column)).find(has_cents)?;
     Some(
         Question::new(format!("column {:?} may hold money, such as {:?}", header.name(column), cell.text))
-            .answer(header.assign_option(Field::Quantity, column), "if it holds the quantities")
+            .answer(header.assign_here_option(Field::Quantity, column), "if it holds the quantities")
             .answer(
-                header.assign_option(Field::Price, column),
+                header.assign_here_option(Field::Price, column),
                 "if it holds unit prices; also specify --columns quantity=HEADING, or --missing-quantity 1",
             ),
     )
@@ -86,7 +86,7 @@ fn required_stock(columns: &Columns) -> Option<Question> {
             "column {name:?} may not hold the stock on hand. If so, name that column with --columns \
              quantity=HEADING, or import the file with --bom"
         );
-        Question::new(text).answer(columns.header.assign_option(Field::Quantity, column), "if it holds the stock")
+        Question::new(text).answer(columns.header.assign_here_option(Field::Quantity, column), "if it holds the stock")
     })
 }
 

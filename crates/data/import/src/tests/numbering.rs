@@ -136,29 +136,10 @@ fn a_name_that_several_numbered_parts_share_is_a_question_about_its_line() {
 }
 
 #[test]
-fn stock_with_one_number_and_unrelated_names_is_not_added_up() {
-    let first = b"Part No,Name,Qty\nA-100,Hex bolt,5";
-    let options = super::options(&[], &[first, b"Part No,Description,Qty\nA-100,Glue,7"], None);
-    let error = super::import(&options).0.expect_err("an unrelated name");
-    assert!(error.contains("Glue here but Hex bolt in another file"), "{error}");
-    let merged = super::import(&super::with(options, &[("similar-rows", "merge")])).0.expect("one part");
-    assert_eq!(merged.parts.len(), 1);
-    assert_eq!(catalogue(&[], &[first, b"Part No,Name,Qty\nA-100,BOLT M4,7"], None).parts.len(), 1);
-    assert_eq!(catalogue(&[first], &[b"Part No,Name,Qty\nA-100,Schraube,7"], Some("P")).parts.len(), 2);
-}
-
-#[test]
-fn the_names_of_one_part_in_two_stock_files_share_a_noun() {
-    let is_one_part = |names: [&str; 2]| {
-        let [one, other] = names.map(|name| format!("Part No,Name,Description,Qty\nA-100,{name},5"));
-        super::import(&super::options(&[], &[one.as_bytes(), other.as_bytes()], None)).0.is_ok()
-    };
-    for names in [["Bolt,", "Bolts,"], ["六角螺栓,", "螺栓,"], ["10k,", "10k 0603,"]] {
-        assert!(is_one_part(names), "{names:?}");
-    }
-    for names in
-        [["Bolt,Spare part", "Glue,Spare part"], [",Bolt for line", ",Glue for wood"], ["Bolt M4,", "Washer M4,"]]
-    {
-        assert!(!is_one_part(names), "{names:?}");
-    }
+fn stock_with_one_number_and_two_names_is_added_up_with_a_note() {
+    let options =
+        super::options(&[], &[b"Part No,Name,Qty\nA-100,Bolt,5", b"Part No,Name,Qty\nA-100,Schraube,7"], None);
+    let catalogue = super::import(&options).0.expect("one part");
+    assert_eq!(catalogue.parts.len(), 1);
+    assert_eq!(catalogue.notes, ["line 2: Schraube was added to Bolt: both have the number A-100"]);
 }

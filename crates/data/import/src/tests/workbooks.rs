@@ -322,11 +322,27 @@ fn less_regular_bold_structures_are_questions() {
 }
 
 #[test]
+fn subheadings_do_not_end_a_bold_assembly() {
+    let book = sheet("Part,Qty\n*Roller,=8\n*Mechanical\nWheel,=1\n*Fasteners\nScrew,=4\n*Frame,=2\nPost,=3");
+    let (bills, _) = read_with(book, &[("value", "Roller=assembly;Frame=assembly")]);
+    assert_eq!(bills, "BOARD = 8 Roller + 2 Frame; Frame = 3 Post; Roller = 1 Wheel + 4 Screw");
+}
+
+#[test]
+fn a_bold_part_number_counts_like_a_bold_name() {
+    let list =
+        "Part No,Part,Qty,Total cost\n*A-1,Roller,=8\nB-1,Wheel,=1,=16\n*A-2,Frame,=2\nB-2,Post,=3,=30\n,*Total,,=46";
+    assert!(error(sheet(list), &[]).contains("Roller=assembly"));
+    assert!(error(sheet(list), &[("value", "Roller=assembly;Frame=assembly")]).contains("Total cost"));
+}
+
+#[test]
 fn an_answer_about_an_assembly_is_never_dropped() {
     let answers = [("value", "Roller; left=assembly;Frame=assembly")];
     let (bills, _) = read_with(sheet("Part,Qty\n*Roller; left,=8\nWheel,=1\n*Frame,=2\nPost,=3"), &answers);
     assert_eq!(bills, "BOARD = 8 Roller; left + 2 Frame; Frame = 3 Post; Roller; left = 1 Wheel");
     assert!(error("Part,Qty\nFrame,2\nPost,3", &answers).contains("\"Frame\" is declared an assembly"));
+    assert_eq!(read_with("Part,Qty\nFrame,2", &[answers[0], ("keep-rows", "2")]).0, "BOARD = 2 Frame");
 }
 
 #[test]
