@@ -19,7 +19,19 @@ pub fn kind_of(body: &Body) -> AuditKind {
             AuditAct::Audited => AuditKind::TrailRead,
             AuditAct::Unspecified => AuditKind::Unspecified,
         },
-        Body::LegChanged(_) => AuditKind::ForcedPosting,
+        Body::LegChanged(leg) if leg.forced => AuditKind::ForcedPosting,
         _ => AuditKind::ReferenceData,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::v1::LegChanged;
+
+    #[test]
+    fn only_a_forced_leg_is_a_forced_posting() {
+        let kind = |forced| kind_of(&Body::LegChanged(LegChanged { forced, ..LegChanged::default() }));
+        assert_eq!([kind(true), kind(false)], [AuditKind::ForcedPosting, AuditKind::ReferenceData]);
     }
 }
