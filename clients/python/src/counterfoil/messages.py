@@ -593,6 +593,9 @@ class Rejection(OpenEnum):
     GOODS_RETURNED = 195
     # Other orders have just searched too much of the books without trading. Retry with a new id.
     SEARCH_LIMIT = 196
+    # The reversal reopened a demand line that has been filled again, and another line is open. Deliver the goods with a
+    # new command instead of undoing the reversal.
+    DEMAND_REFILLED = 197
 
 
 class Source(OpenEnum):

@@ -323,7 +323,8 @@ export type Rejection =
   | "REJECTION_LATER_REVERSAL_STANDS"
   | "REJECTION_PREFIX_NOT_FUNDED"
   | "REJECTION_GOODS_RETURNED"
-  | "REJECTION_SEARCH_LIMIT";
+  | "REJECTION_SEARCH_LIMIT"
+  | "REJECTION_DEMAND_REFILLED";
 
 /** How an item is procured. */
 export type Source =

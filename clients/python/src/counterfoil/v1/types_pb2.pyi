@@ -247,6 +247,7 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_PREFIX_NOT_FUNDED: _ClassVar[Rejection]
     REJECTION_GOODS_RETURNED: _ClassVar[Rejection]
     REJECTION_SEARCH_LIMIT: _ClassVar[Rejection]
+    REJECTION_DEMAND_REFILLED: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -459,6 +460,7 @@ REJECTION_LATER_REVERSAL_STANDS: Rejection
 REJECTION_PREFIX_NOT_FUNDED: Rejection
 REJECTION_GOODS_RETURNED: Rejection
 REJECTION_SEARCH_LIMIT: Rejection
+REJECTION_DEMAND_REFILLED: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

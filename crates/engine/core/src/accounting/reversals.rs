@@ -7,7 +7,7 @@ use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
 use crate::figures::Figure;
 use crate::history::{HistoryView, Original};
 use crate::ledger::{Ledger, UndoTrail};
-use crate::production::{Journal, UndoneDemand};
+use crate::production::Journal;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
@@ -42,6 +42,7 @@ impl Ledger {
             return Err(Rejection::ReversalBeforeOriginal);
         }
         let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
+        self.check_undone_demand(&trails.iter().map(|trail| &trail.demand).collect::<Vec<_>>())?;
         let mut overdrawn = Vec::new();
         let mut undone_demand = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
@@ -228,7 +229,6 @@ impl Ledger {
         if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && requires_records(leg)) {
             read?;
         }
-        UndoneDemand::check_size(trails.iter().map(|trail| &trail.demand))?;
         let journal = Journal::new(history, effects);
         for (LegChanged { debit, credit, asset, .. }, trail) in legs.iter().map(|leg| leg.latest).zip(&trails) {
             self.check_cost_of_reversal([credit, debit], asset, trail.costs(), &journal)?;

@@ -47,14 +47,13 @@ impl Ledger {
         }
         // A payment in goods is a delivery too. Corrections do not change the demand that it consumed.
         if kept == Quantity(0) && self.item(market.quote).is_some() {
-            let all = 0..u64::MAX;
-            let add = |record: RecordView<'_>| demand.add(record, (trade.original, market.quote), all.clone(), &all);
+            let add = |record: RecordView<'_>| demand.add(record, (trade.original, market.quote), 0, &(0..u64::MAX));
             let is_archived = history.read_record(trade.original, effects, add).is_err();
             if is_archived && self.has_delivered_demand(trade.terms.buyer, market.quote) {
                 return Err(Rejection::HistoryArchived);
             }
         }
-        UndoneDemand::check_size([&demand])?;
+        self.check_undone_demand(&[&demand])?;
         Ok(demand)
     }
 }
@@ -77,7 +76,7 @@ fn add_goods(
         let add = |record: RecordView<'_>| {
             let version = record.settled_trade(id).expect("a correction names a trade");
             let moved = record.units_added_by(&version);
-            demand.add(record, (id, asset), moved.clone(), &missing);
+            demand.add(record, (id, asset), moved.start, &missing);
             missing.end = missing.end.min(moved.start);
             version.corrects
         };

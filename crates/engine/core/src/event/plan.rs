@@ -57,6 +57,9 @@ record! {
     optional {
         /// The event that moved the goods. Below feature level 4, the lines are those of the whole record.
         1 => pub movement: Sequence,
+        /// For a reversal: the number of its units that precede those of each line. The lines of any other movement
+        /// have its first units.
+        2 => pub offsets: Vec<Quantity>,
     }
 }
 

@@ -112,6 +112,7 @@ impl Ledger {
             trail.costs(),
             &Journal::new(history, effects),
         )?;
+        self.check_undone_demand(&[&trail.demand])?;
         let movement = self.next_sequence();
         self.apply_transfer(id, back, Some(&trail), effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };

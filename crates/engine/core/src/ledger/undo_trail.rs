@@ -45,7 +45,11 @@ pub(crate) struct UndoneEvent {
 impl UndoTrail {
     /// Starts to look for the last `quantity` of the `left` units that have not been undone.
     pub fn of_last(quantity: u64, left: u64) -> Self {
-        Self { missing: left.saturating_sub(quantity)..left, ..Self::default() }
+        Self {
+            missing: left.saturating_sub(quantity)..left,
+            demand: UndoneDemand::of_reversal(left),
+            ..Self::default()
+        }
     }
 
     pub fn is_complete(&self) -> bool {
@@ -72,7 +76,7 @@ impl UndoTrail {
         }
         if let Some((_, [posting, ..])) = record.event(event) {
             self.costs.extend(record.costs_of(event, posting.asset, units.into()));
-            self.demand.add(record, (event, posting.asset), moved.clone(), &self.missing);
+            self.demand.add(record, (event, posting.asset), moved.start, &self.missing);
         }
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {

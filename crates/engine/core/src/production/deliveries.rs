@@ -74,7 +74,8 @@ impl Ledger {
             let lines = std::mem::take(&mut consumed.lines);
             if !lines.is_empty() {
                 consumed.lines_max -= lines.len() - 1;
-                self.emit(EventBody::DemandDelivered(Box::new(DemandDelivered { lines, movement })), effects);
+                let delivered = DemandDelivered { lines, movement, offsets: Vec::new() };
+                self.emit(EventBody::DemandDelivered(Box::new(delivered)), effects);
             }
         }
     }

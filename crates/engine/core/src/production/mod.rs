@@ -64,7 +64,7 @@ use std::collections::BTreeMap;
 use crate::command::{Capacity, PolicyKey, ResolvedCommand, StockPolicy, WorkCentreKey};
 use crate::ledger::slots::KeyedTable;
 use crate::table::{HashSeed, Slot};
-use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
+use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, Sequence, WorkOrderId};
 
 use boms::BomEntry;
 use groups::Groups;
@@ -73,6 +73,7 @@ use lot_table::LotTable;
 use lots::LotTransit;
 use on_order::OnOrder;
 use origins::Origins;
+pub(crate) use plans::LineKey;
 use plans::Plans;
 use plants::PlantEntry;
 use purchases::Purchases;
@@ -131,6 +132,8 @@ pub(crate) struct Production {
     pub(crate) capacities: BTreeMap<WorkCentreKey, Capacity>,
     pub(crate) deviations: BTreeMap<WorkOrderId, Vec<Deviation>>,
     pub(crate) exact_prices: BTreeMap<PurchaseId, ExactPrice>,
+    /// The last event that discarded a plan line's deliveries, by removing the line or changing its product.
+    pub(crate) line_resets: BTreeMap<LineKey, Sequence>,
     pub(crate) origins: Origins,
     pub(crate) values: Values,
 }
@@ -160,6 +163,7 @@ impl Production {
             capacities: BTreeMap::new(),
             deviations: BTreeMap::new(),
             exact_prices: BTreeMap::new(),
+            line_resets: BTreeMap::new(),
             origins: Origins::default(),
             values: Values::default(),
         }

@@ -9,15 +9,17 @@ use std::collections::BTreeMap;
 use super::deliveries::{DemandKey, OpenDemand};
 use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
+use crate::codec::record;
 use crate::command::{ClosePlan, CreatePlan, DemandLine, SetPlanLines};
 use crate::event::{Effects, EventBody, PlanClosed, PlanCreated};
 use crate::ledger::Ledger;
+use crate::ledger::pieces::PieceKey;
 use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Source};
+use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence, Source};
 
 /// The in-memory form of a plan.
 #[derive(Debug)]
@@ -43,6 +45,17 @@ pub struct Plans {
     pub open_demand: OpenDemand,
 }
 
+record! {
+    /// The key of a plan's line.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct LineKey {
+        /// The plan.
+        pub plan: PlanId,
+        /// The line.
+        pub line: PlanLineId,
+    }
+}
+
 impl Plans {
     /// Returns whether a plant has any open demand for an asset.
     pub fn has_open_demand(&self, (asset, plant): (AssetId, PlantId)) -> bool {
@@ -56,6 +69,14 @@ impl Plans {
         let first = (asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0));
         let (key, line) = self.open_demand.range(first..).next()?;
         ((key.0, key.1, key.2) == (asset, plant, customer)).then_some(*line)
+    }
+
+    /// Returns the open lines that have the product, the plant and the customer of a line.
+    pub fn open_lines_like(&self, line: Slot) -> impl Iterator<Item = Slot> {
+        let (asset, plant, customer, ..) = self.demand_key(line).expect("only firmed plans have deliveries");
+        let first = (asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0));
+        let open = self.open_demand.range(first..);
+        open.take_while(move |(key, _)| (key.0, key.1, key.2) == (asset, plant, customer)).map(|(_, line)| *line)
     }
 
     /// Returns a line's key in the open demand index, or `None` if its plan is a draft.
@@ -118,6 +139,7 @@ impl Ledger {
         let slot = self.known_plan(set.plan)?;
         self.check_plan_lines(slot, set)?;
 
+        self.note_resets(slot, set);
         for line in &set.remove {
             let plans = &mut self.production.plans;
             let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
@@ -156,6 +178,28 @@ impl Ledger {
         self.touch(Table::Plan, slot);
         self.emit(EventBody::PlanLinesSet(Box::new(set.clone())), effects);
         Ok(())
+    }
+
+    /// Notes the lines whose deliveries a command discards, so that an undo does not take them from a later line.
+    fn note_resets(&mut self, plan: Slot, set: &SetPlanLines) {
+        let removed = set.remove.iter().map(|line| (*line, None));
+        for (line, product) in removed.chain(set.set.iter().map(|new| (new.line, Some(new.product)))) {
+            let plans = &self.production.plans;
+            let Some(old) = plans.entries[plan].lines.get(&line).map(|at| plans.lines[*at]) else { continue };
+            if old.delivered.0 > 0 && Some(old.line.product) != product && self.has(Rule::UndoRestoresDemand) {
+                let (key, event) = (LineKey { plan: set.plan, line }, self.next_sequence());
+                self.production.line_resets.insert(key, event);
+                self.put_pieces(PieceKey::LineReset(key), Some(&event));
+            }
+        }
+    }
+
+    fn forget_resets(&mut self, plan: PlanId) {
+        let [first, last] = [0, u32::MAX].map(|line| LineKey { plan, line: PlanLineId(line) });
+        for key in self.production.line_resets.range(first..=last).map(|(key, _)| *key).collect::<Vec<_>>() {
+            self.production.line_resets.remove(&key);
+            self.put_pieces(PieceKey::LineReset(key), None::<&Sequence>);
+        }
     }
 
     fn check_plan_lines(&self, slot: Slot, set: &SetPlanLines) -> Result<(), Rejection> {
@@ -202,6 +246,7 @@ impl Ledger {
         lines.into_iter().for_each(|line| self.production.plans.unindex_line(line));
         let entry = self.production.plans.entries.remove(slot);
         self.production.plans.by_id.remove(&close.plan);
+        self.forget_resets(close.plan);
         self.production.groups.remove(&entry.plan);
         self.touch(Table::Plan, slot);
         if entry.customer.is_some() {

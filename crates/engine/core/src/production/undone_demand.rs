@@ -2,52 +2,70 @@
 //!
 //! A delivery's record lists the lines that it consumed. Its first units went to those lines, in order, and any excess
 //! to none. An undo takes back the last units, and reopens their lines. Undoing a reversal delivers to the same lines
-//! again. A line is skipped if its plan is closed, or if it was removed or has another product.
+//! again, so every unit that stands is on the line that its first record names. A line is skipped if its plan is closed,
+//! or if it has since been removed or given another product.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
+use super::plans::LineKey;
 use crate::event::{DeliveredLine, DemandDelivered, Effects, EventBody, RecordView};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
+use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Quantity, Sequence};
 
 /// The demand lines of the units that one undo takes back.
 #[derive(Debug, Clone, Default)]
 pub struct UndoneDemand {
     /// The last units come first.
-    lines: Vec<DeliveredLine>,
+    lines: Vec<UndoneLine>,
     /// Whether the undone event was itself an undo.
     delivers: bool,
+    /// For a reversal, which can be undone in turn: the number of the original's units that stood before it.
+    standing: Option<u64>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct UndoneLine {
+    line: DeliveredLine,
+    /// The event that moved the units.
+    event: Sequence,
+    /// The number that follows that of the last unit.
+    end: u64,
 }
 
 impl UndoneDemand {
-    /// Adds the lines of the units `undone`, of an event that moved the units `moved` of an asset.
+    pub fn of_reversal(standing: u64) -> Self {
+        Self { standing: Some(standing), ..Self::default() }
+    }
+
+    /// Adds the lines of the units `undone`, of an event that moved an asset's units from the number `first`.
     pub fn add(
         &mut self,
         record: RecordView<'_>,
         (event, asset): (Sequence, AssetId),
-        moved: Range<u64>,
+        first: u64,
         undone: &Range<u64>,
     ) {
         let Some((demand, was_restored)) = record.demand_of(event, asset) else { return };
-        let lines = || demand.lines.iter().filter(|line| line.product == asset);
-        let total: u64 = lines().map(|line| line.quantity.0).sum();
-        // A reversal takes back the excess first, so its lines are those of its last units.
-        let mut end = if was_restored { moved.end } else { moved.start + total };
-        for line in lines().rev() {
-            let start = end - line.quantity.0;
+        let known = self.lines.len();
+        let mut end = first;
+        for (index, line) in demand.lines.iter().enumerate().filter(|(_, line)| line.product == asset) {
+            let start = demand.offsets.get(index).map_or(end, |offset| first + offset.0);
+            end = start + line.quantity.0;
             let quantity = Quantity(end.min(undone.end).saturating_sub(start.max(undone.start)));
-            self.lines.extend((quantity.0 > 0).then_some(DeliveredLine { quantity, ..*line }));
-            end = start;
+            if quantity.0 > 0 {
+                self.lines.push(UndoneLine {
+                    line: DeliveredLine { quantity, ..*line },
+                    event,
+                    end: end.min(undone.end),
+                });
+            }
         }
+        self.lines[known..].reverse();
         self.delivers = was_restored;
-    }
-
-    /// Rejects the undos of one command if they change more lines than one command can consume.
-    pub fn check_size<'a>(undos: impl IntoIterator<Item = &'a Self>) -> Result<(), Rejection> {
-        let further_lines: usize = undos.into_iter().map(|undo| undo.lines.len().saturating_sub(1)).sum();
-        if further_lines < DemandDelivered::LINES_MAX { Ok(()) } else { Err(Rejection::PlanTooLarge) }
     }
 }
 
@@ -79,28 +97,62 @@ impl Ledger {
         lines.any(|row| row.line.product == item && row.delivered.0 > 0)
     }
 
+    /// Rejects the undos of one command if they change more lines than one command can consume, or if they would deliver
+    /// more than a line requires while another line of its customer waits for these units.
+    pub(crate) fn check_undone_demand(&self, undos: &[&UndoneDemand]) -> Result<(), Rejection> {
+        let further_lines: usize = undos.iter().map(|undo| undo.lines.len().saturating_sub(1)).sum();
+        if further_lines >= DemandDelivered::LINES_MAX {
+            return Err(Rejection::PlanTooLarge);
+        }
+        let mut added = BTreeMap::<Slot, u128>::new();
+        for undone in undos.iter().filter(|undo| undo.delivers).flat_map(|undo| &undo.lines) {
+            if let Some(at) = self.slot_of_undone(undone) {
+                *added.entry(at).or_default() += u128::from(undone.line.quantity.0);
+            }
+        }
+        let plans = &self.production.plans;
+        let is_left_open = |at: Slot| u128::from(plans.lines[at].open()) > added.get(&at).copied().unwrap_or(0);
+        let mut overfilled = added.iter().filter(|(at, units)| **units > plans.lines[**at].open().into());
+        if overfilled.any(|(at, _)| plans.open_lines_like(*at).any(is_left_open)) {
+            return Err(Rejection::DemandRefilled);
+        }
+        Ok(())
+    }
+
     /// Changes the lines of the units that the event `movement` took back, and reports them.
     pub(crate) fn undo_demand(&mut self, movement: Sequence, undone: &UndoneDemand, effects: &mut Effects) {
-        let lines: Vec<_> = undone.lines.iter().filter_map(|line| self.undo_line(line, undone.delivers)).collect();
-        if !lines.is_empty() {
+        let mut changed = DemandDelivered { lines: Vec::new(), movement, offsets: Vec::new() };
+        for it in &undone.lines {
+            if let Some(line) = self.undo_line(it, undone.delivers) {
+                changed.lines.push(line);
+                changed.offsets.extend(undone.standing.map(|standing| Quantity(standing - it.end)));
+            }
+        }
+        if !changed.lines.is_empty() {
             let event = if undone.delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-            self.emit(event(Box::new(DemandDelivered { lines, movement })), effects);
+            self.emit(event(Box::new(changed)), effects);
         }
     }
 
-    fn undo_line(&mut self, undone: &DeliveredLine, delivers: bool) -> Option<DeliveredLine> {
+    /// Returns the slot of a line, unless its deliveries have been discarded since the undone event.
+    fn slot_of_undone(&self, undone: &UndoneLine) -> Option<Slot> {
         let plans = &self.production.plans;
-        let at = *plans.entries[*plans.by_id.get(&undone.plan)?].lines.get(&undone.line)?;
-        let before = plans.lines[at].delivered;
+        let DeliveredLine { plan, line, product, .. } = undone.line;
+        let at = *plans.entries[*plans.by_id.get(&plan)?].lines.get(&line)?;
+        let is_reset =
+            self.production.line_resets.get(&LineKey { plan, line }).is_some_and(|reset| *reset > undone.event);
+        (!is_reset && plans.lines[at].line.product == product).then_some(at)
+    }
+
+    fn undo_line(&mut self, undone: &UndoneLine, delivers: bool) -> Option<DeliveredLine> {
+        let at = self.slot_of_undone(undone)?;
+        let before = self.production.plans.lines[at].delivered;
         let quantity_max = if delivers { i64::MAX.unsigned_abs() - before.0 } else { before.0 };
-        let quantity = undone.quantity.0.min(quantity_max);
-        if quantity == 0 || plans.lines[at].line.product != undone.product {
-            return None;
-        }
+        let quantity = Some(undone.line.quantity.0.min(quantity_max)).filter(|quantity| *quantity > 0)?;
         let delivered = Quantity(if delivers { before.0 + quantity } else { before.0 - quantity });
         self.undo.line_delivered(at, before);
         self.set_delivered(at, delivered);
         self.touch(Table::PlanLine, at);
-        Some(DeliveredLine { quantity: Quantity(quantity), delivered, ..*undone })
+        Some(DeliveredLine { quantity: Quantity(quantity), delivered, ..undone.line })
     }
 }

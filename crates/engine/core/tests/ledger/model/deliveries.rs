@@ -1,10 +1,10 @@
 //! Models the demand that deliveries consume, and that their undos reopen. Each original has a stack of its units.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::command::TransferMode;
 use counterfoil_core::event::{DeliveredLine, DemandDelivered, EventBody, LegChange, SettledTrade};
-use counterfoil_core::types::{AccountId, AssetId, PlanState, PlantId, Quantity, Sequence};
+use counterfoil_core::types::{AccountId, AssetId, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence};
 
 use super::Model;
 use super::lots::Movement;
@@ -17,6 +17,9 @@ type Taken = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
 /// Consecutive units of an event: its sequence, the offset of the first unit, and the offset after the last.
 type Units = (u64, u64, u64);
 
+/// A line, and the offset of its first unit in an event.
+type Share = (u64, DeliveredLine);
+
 #[derive(Debug, Clone, Default)]
 pub struct Deliveries {
     /// The stock that each event of the current record has removed. Below feature level 4, they all have the key 0.
@@ -24,9 +27,9 @@ pub struct Deliveries {
     /// The events of the current record that moved each asset.
     movers: BTreeMap<AssetId, Vec<u64>>,
     /// The lines that each event changed.
-    lines: BTreeMap<u64, Vec<DeliveredLine>>,
-    /// For each event that restored demand, the number of its units that had no line.
-    excess: BTreeMap<u64, u64>,
+    lines: BTreeMap<u64, Vec<Share>>,
+    /// The events that restored demand.
+    restorations: BTreeSet<u64>,
     stacks: BTreeMap<Original, Vec<Units>>,
     /// The units that were taken from each stack, last taken last.
     undone: BTreeMap<Original, Vec<Units>>,
@@ -62,16 +65,28 @@ impl Deliveries {
         }
     }
 
-    /// Returns the lines of some units, last first.
-    fn lines_of(&self, (event, start, end): Units, asset: AssetId) -> Vec<DeliveredLine> {
-        let mut offset = self.excess.get(&event).copied().unwrap_or(0);
-        let mut lines = Vec::new();
-        for line in self.lines.get(&event).into_iter().flatten().filter(|line| line.product == asset) {
-            let quantity = end.min(offset + line.quantity.0).saturating_sub(start.max(offset));
-            offset += line.quantity.0;
-            lines.insert(0, DeliveredLine { quantity: Quantity(quantity), ..*line });
+    /// Returns the lines of units that are taken back in this order, with their offsets in the undo.
+    fn shares_of(&self, taken: &[Units], asset: AssetId) -> Vec<Share> {
+        let (mut shares, mut before) = (Vec::new(), 0);
+        for &(event, start, end) in taken {
+            for &(offset, line) in self.lines.get(&event).into_iter().flatten().rev().filter(|it| it.1.product == asset)
+            {
+                let last = end.min(offset + line.quantity.0);
+                let quantity = Quantity(last.saturating_sub(start.max(offset)));
+                shares.extend((quantity.0 > 0).then(|| (before + end - last, DeliveredLine { quantity, ..line })));
+            }
+            before += end - start;
         }
-        lines
+        shares
+    }
+
+    fn delivers(&self, taken: &[Units]) -> bool {
+        taken.iter().any(|it| self.restorations.contains(&it.0))
+    }
+
+    /// Forgets a line whose deliveries are discarded.
+    pub fn forget(&mut self, plan: PlanId, line: PlanLineId) {
+        self.lines.values_mut().for_each(|shares| shares.retain(|it| (it.1.plan, it.1.line) != (plan, line)));
     }
 }
 
@@ -151,12 +166,19 @@ impl Model {
                 let movers = &movers[&line.product];
                 let only_mover = movers.iter().all(|it| *it == movers[0]).then_some(movers[0]);
                 if let Some(event) = Some(movement).filter(|it| *it > 0).or(only_mover) {
-                    self.deliveries.lines.entry(event).or_default().push(*line);
+                    let shares = self.deliveries.lines.entry(event).or_default();
+                    let offset =
+                        shares.iter().filter(|it| it.1.product == line.product).map(|it| it.1.quantity.0).sum();
+                    shares.push((offset, *line));
                 }
             }
             if !lines.is_empty() {
                 let movement = Sequence(movement);
-                events.push(EventBody::DemandDelivered(Box::new(DemandDelivered { lines, movement })));
+                events.push(EventBody::DemandDelivered(Box::new(DemandDelivered {
+                    lines,
+                    movement,
+                    offsets: Vec::new(),
+                })));
             }
         }
     }
@@ -229,21 +251,43 @@ impl Model {
             return None;
         }
         deliveries.taken.remove(&movement);
-        let delivers = units.iter().any(|it| deliveries.excess.contains_key(&it.0));
-        let mut lines: Vec<_> = units.into_iter().flat_map(|it| deliveries.lines_of(it, asset)).collect();
-        lines.extend(paid.into_iter().flat_map(|(event, asset)| deliveries.lines_of((event, 0, u64::MAX), asset)));
-        let lines: Vec<_> = lines.into_iter().filter_map(|line| self.change_line(line, delivers)).collect();
-        if lines.is_empty() {
-            return None;
+        let delivers = deliveries.delivers(&units);
+        let mut shares = deliveries.shares_of(&units, asset);
+        shares.extend(paid.into_iter().flat_map(|(event, asset)| deliveries.shares_of(&[(event, 0, u64::MAX)], asset)));
+        let change = |(offset, line): Share| Some((offset, self.change_line(line, delivers)?));
+        let shares: Vec<Share> = shares.into_iter().filter_map(change).collect();
+        let (mut offsets, lines): (Vec<_>, Vec<_>) = shares.iter().map(|it| (Quantity(it.0), it.1)).unzip();
+        if matches!(original, Original::Trade(_)) {
+            offsets.clear();
         }
-        self.deliveries.lines.insert(movement, lines.clone());
-        let goods: u64 = lines.iter().filter(|it| it.product == asset).map(|it| it.quantity.0).sum();
-        let change = Box::new(DemandDelivered { lines, movement: Sequence(movement) });
-        if delivers {
-            return Some(EventBody::DemandDelivered(change));
+        self.deliveries.lines.insert(movement, shares);
+        self.deliveries.restorations.extend((!delivers).then_some(movement));
+        let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
+        (!lines.is_empty()).then(|| event(Box::new(DemandDelivered { lines, movement: Sequence(movement), offsets })))
+    }
+
+    /// Returns whether undoing these quantities of reversals would overfill a line, and leave a similar line open.
+    pub(super) fn is_refilled(&self, undone: &[(Original, AssetId, u64)]) -> bool {
+        let mut added = Vec::new();
+        for &(original, asset, quantity) in undone {
+            let units = pop(&mut self.deliveries.stacks.get(&original).cloned().unwrap_or_default(), quantity);
+            added.extend(
+                self.deliveries.shares_of(&units, asset).into_iter().filter(|_| self.deliveries.delivers(&units)),
+            );
         }
-        self.deliveries.excess.insert(movement, quantity - goods);
-        Some(EventBody::DemandRestored(change))
+        let mut outcomes = BTreeSet::new();
+        for open in self.plans.iter().filter(|open| open.plan.state == PlanState::Firmed) {
+            for line in &open.lines {
+                let is_own =
+                    |it: &&Share| (it.1.plan, it.1.line, it.1.product) == (open.plan.id, line.line, line.product);
+                let units: u64 = added.iter().filter(is_own).map(|it| it.1.quantity.0).sum();
+                let wanted = line.quantity.0.saturating_sub(open.delivered.get(&line.line).copied().unwrap_or(0));
+                outcomes.insert(((open.plan.plant, open.customer, line.product), units.cmp(&wanted)));
+            }
+        }
+        outcomes
+            .iter()
+            .any(|(group, outcome)| outcome.is_gt() && outcomes.contains(&(*group, std::cmp::Ordering::Less)))
     }
 
     fn change_line(&mut self, line: DeliveredLine, delivers: bool) -> Option<DeliveredLine> {

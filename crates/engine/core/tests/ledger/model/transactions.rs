@@ -233,6 +233,9 @@ impl Model {
                 )?;
             }
         }
+        let units =
+            |leg: &Leg| (Original::Leg(reverse.original, leg.number), leg.asset, leg.refund(reverse).unsigned_abs());
+        require(!self.is_refilled(&legs.iter().map(units).collect::<Vec<_>>()), Rejection::DemandRefilled, None)?;
         let record = self.sequence + 1;
         self.is_forced = reverse.force;
         self.add_transaction(id, false, None);
@@ -252,7 +255,7 @@ impl Model {
                 );
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
-                undone.push(((original, leg.asset, amount.unsigned_abs()), record + events.len() as u64));
+                undone.push((units(leg), record + events.len() as u64));
             }
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);

@@ -97,6 +97,8 @@ impl Model {
             Some(it) if it.debit == back.credit && it.credit == back.debit && it.asset == back.asset => {
                 rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
                 self.check_payment(back, rejections);
+                let undone = (Original::Transfer(reverse.original), back.asset, back.amount.0.unsigned_abs());
+                rejections.extend(self.is_refilled(&[undone]).then_some(Rejection::DemandRefilled));
                 let units = self.last_received(Original::Transfer(reverse.original), back.amount.0.into());
                 self.check_undone((back.debit, back.asset), (self.sequence + 1, None), &units, rejections);
             }

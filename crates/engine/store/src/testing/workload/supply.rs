@@ -1,17 +1,18 @@
 //! Supply chain workload: customer orders, purchase orders, and changes to work orders in progress.
 
 use super::production::{CART, GLUE, PLANT, SHELF, WHEEL, create_work_order};
-use super::{ISSUER, code, plain};
+use super::{ISSUER, code, plain, transfer};
 use counterfoil_core::command::{
     Body, Capacity, CarryOverValue, ChangeMaterials, Command, CompleteWorkOrder, ConfirmPurchase, DemandLine,
     DescribeItem, Disassemble, IssueMaterials, LotChange, Material, MaterialChange, PlaceCustomerOrder,
     PlacePricedOrder, PlacePurchaseOrder, PolicyKey, PurchaseOrderLine, PurchaseReceipt, Receipt, ReceiptTerms,
     ReceiveGoods, ReceivePurchase, ReceiveStock, ReleaseIssuedLot, ReleaseWorkOrder, ReplanWorkOrder, ReportOperation,
-    ReturnPurchase, Revaluation, RevalueStock, Salvage, SetLot, SetStockPolicy, SetWorkCentre, StockPolicy,
-    UndoCompletion, UpdateItem, WorkCentreKey,
+    ReturnPurchase, Revaluation, RevalueStock, ReverseTransfer, Salvage, SetLot, SetStockPolicy, SetWorkCentre,
+    StockPolicy, TransferMode, UndoCompletion, UpdateItem, WorkCentreKey,
 };
 use counterfoil_core::types::{
-    AccountId, Amount, Day, ExactPrice, LongText, PlanLineId, Price, PurchaseId, Quantity, Sequence, Text, WorkOrderId,
+    AccountId, Amount, CommandId, Day, ExactPrice, LongText, PlanLineId, Price, PurchaseId, Quantity, Sequence, Text,
+    WorkOrderId,
 };
 
 /// Returns one command of each type. Their events must directly follow the event `last`, with no expiry in between.
@@ -72,8 +73,25 @@ pub fn supply(last: Sequence) -> Vec<Command> {
             capacity: Some(Capacity { seconds_per_day: 3_600, days: Vec::new() }),
         })),
     ];
-    let ids = (1_u128 << 122) + (u128::from(last.0) << 8)..;
-    bodies.into_iter().chain(costs_and_releases(work_order)).zip(ids).map(|(body, id)| plain(id, body)).collect()
+    let first_id = (1_u128 << 122) + (u128::from(last.0) << 8);
+    let bodies = bodies.into_iter().chain(costs_and_releases(work_order));
+    let mut commands: Vec<Command> = bodies.zip(first_id..).map(|(body, id)| plain(id, body)).collect();
+    commands.extend(undone_delivery(first_id + commands.len() as u128));
+    commands
+}
+
+/// Returns commands that deliver a customer order, and reverse the delivery.
+fn undone_delivery(id: u128) -> [Command; 4] {
+    let (customer, quantity) = (AccountId(1), Quantity(1));
+    let lines = vec![DemandLine { line: PlanLineId(1), product: WHEEL, quantity, due: Day(11) }];
+    let [there, back] = [(SHELF, customer), (customer, SHELF)]
+        .map(|(debit, credit)| transfer(debit, credit, WHEEL, 1, TransferMode::Immediate));
+    [
+        plain(id, Body::PlaceCustomerOrder(PlaceCustomerOrder { plant: PLANT, customer, number: code("C-2"), lines })),
+        plain(id + 1, Body::from(ReceiveStock { location: SHELF, asset: WHEEL, quantity, from: ISSUER, lot: None })),
+        plain(id + 2, Body::Transfer(there)),
+        plain(id + 3, Body::ReverseTransfer(Box::new(ReverseTransfer { original: CommandId(id + 2), transfer: back }))),
+    ]
 }
 
 /// Returns the commands that require feature level 3. The work order must be released.
