@@ -7,7 +7,7 @@ use crate::base::{Question, lines, ranges};
 use crate::interpret::bills::hash;
 use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
-use crate::interpret::sections::{ASSEMBLY, NAMES, bold_name, lone_cell, name_cell};
+use crate::interpret::sections::{ASSEMBLY, END, NAMES, NEW_ASSEMBLY, bold_name, lone_cell, name_cell};
 use crate::interpret::subassemblies::key;
 use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::mentions;
@@ -33,8 +33,9 @@ fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Ve
     for row in rows {
         let heading = lone_cell(row).filter(|cell| is_heading(cell));
         let is_component = lone_cell(row).is_none() && bold_name(columns, row).is_some();
-        let is_chosen = heading.is_some_and(|cell| sheet.settings.meaning(&cell.text).is_some());
-        is_subdivided = (is_subdivided || follows_component && heading.is_some()) && !is_component && !is_chosen;
+        let meaning = heading.and_then(|cell| sheet.settings.meaning(&cell.text));
+        let is_end = matches!(meaning, Some(END | ASSEMBLY | NEW_ASSEMBLY));
+        is_subdivided = (is_subdivided || follows_component && heading.is_some()) && !is_component && !is_end;
         starts.extend((is_component || heading.is_some() && !is_subdivided).then_some(row));
         follows_component = is_component;
     }
@@ -50,14 +51,16 @@ fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Ve
 
 /// Returns whether bold names seem to give the structure, rather than emphasis: several components have plain rows
 /// below them, or one does and looks like the list's headings or directly follows another.
-fn is_structure(columns: &Columns, groups: &[Group<'_>], components: &[&Group<'_>]) -> bool {
+fn is_structure(columns: &Columns, rows: &[Row], groups: &[Group<'_>], components: &[&Group<'_>]) -> bool {
     const SUMMARY: [Field; 4] = [Field::ItemNumber, Field::Quantity, Field::Unit, Field::LineTotal];
     let is_summary = |column| NAMES.iter().chain(&SUMMARY).any(|field| columns.column(*field) == Some(column));
     let leaders: Vec<_> = components.iter().filter(|it| !it.parts.is_empty()).collect();
     match leaders[..] {
         [] => false,
         [only] => {
-            let has_headings = groups.iter().filter(|it| !it.parts.is_empty()).count() > 1;
+            let next_row = rows.get(rows.partition_point(|row| row.line <= only.row.line));
+            let has_headings = groups.iter().filter(|it| !it.parts.is_empty()).count() > 1
+                || next_row.and_then(lone_cell).is_some_and(|cell| cell.is_bold);
             let follows_another = components.iter().any(|it| only.entry == Some(it.parts.start));
             only.row.filled().all(|it| is_summary(it.0)) && (has_headings || follows_another)
         }
@@ -123,7 +126,7 @@ fn nest_flat(
         lone_cell(it.row).is_none() && (it.entry.is_some() || is_ignored_part(it)) && !has_own_section(it)
     };
     let components: Vec<&Group<'_>> = groups.iter().filter(is_component).collect();
-    let is_structure = is_structure(columns, &groups, &components);
+    let is_structure = is_structure(columns, rows, &groups, &components);
 
     let mut questions = Vec::new();
     for (index, &&Group { row, name, entry, ref parts }) in components.iter().enumerate() {
@@ -160,8 +163,7 @@ fn nest_flat(
 
 /// `heading` is the first lone text between the parts.
 fn of_component(name: &str, part_lines: &[usize], heading: Option<&Cell>) -> Question {
-    let end =
-        heading.map(|it| format!(". If they end at {:?}, also specify {}", it.text, value_option(&it.text, "include")));
+    let end = heading.map(|it| format!(". If they end at a heading, name it as in {}", value_option(&it.text, END)));
     Question::new(format!("{name:?} is bold, so its parts may be in {}{}", lines(part_lines), end.unwrap_or_default()))
         .answer(value_option(name, ASSEMBLY), "if one unit of it is made from these parts")
         .answer(value_option(name, "include"), "if the product requires both the component and these parts")

@@ -10,6 +10,8 @@ use crate::read::{Cell, Row};
 pub const NEW_ASSEMBLY: &str = "new-assembly";
 /// The meaning in `--value` of a component that is made from the rows below it.
 pub const ASSEMBLY: &str = "assembly";
+/// The meaning in `--value` of a heading that ends the parts of a bold component.
+pub const END: &str = "end";
 /// The fields that can name a component, the preferred one first.
 pub const NAMES: [Field; 3] = [Field::Name, Field::Description, Field::Number];
 
@@ -39,8 +41,7 @@ pub fn is_new_assembly(row: &Row, settings: &ReadSettings) -> bool {
 pub fn extend_bold_numbers(columns: &Columns, rows: &mut [Row]) {
     let is_part = |row: &Row| lone_cell(row).is_none() && !columns.cell(row, Field::Number).is_blank();
     let is_marked = |row: &Row| is_part(row) && columns.cell(row, Field::Number).is_bold;
-    let is_selective =
-        2 * rows.iter().filter(|row| is_marked(row)).count() <= rows.iter().filter(|row| is_part(row)).count();
+    let is_selective = rows.iter().any(|row| is_part(row) && !is_marked(row));
     if !is_selective || rows.iter().any(|row| is_part(row) && bold_name(columns, row).is_some()) {
         return;
     }
@@ -76,7 +77,7 @@ impl<'a> Section<'a> {
     /// Returns the meaning that the user gave to a heading.
     pub fn of(heading: &'a str, settings: &ReadSettings) -> Option<Self> {
         match settings.meaning(heading)? {
-            "include" | "available" | ASSEMBLY => Some(Self::Plain),
+            "include" | "available" | ASSEMBLY | END => Some(Self::Plain),
             "exclude" => Some(Self::Excluded),
             "optional" => Some(Self::Optional),
             "blocked" => Some(Self::Blocked),

@@ -20,8 +20,8 @@ const INDENT_MIN: u8 = 2;
 pub fn questions(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> impl Iterator<Item = Question> {
     let all = [
         missing_supplier(columns, settings),
-        amounts_of_money(columns, rows),
-        required_stock(columns),
+        amounts_of_money(columns, rows, settings),
+        required_stock(columns, settings),
         counted_designators(columns, rows),
         further_designators(columns, rows),
         several_boards(columns, rows, settings),
@@ -50,10 +50,17 @@ fn missing_supplier(columns: &Columns, settings: &ReadSettings) -> Option<Questi
     Some(question.answer("--columns supplier=", "to import only the items, with their costs and lead times"))
 }
 
+/// Returns the quantity column, unless an option has chosen or confirmed it. Unlike `--columns`, a confirmation does not
+/// change the columns of other files.
+fn unconfirmed_quantity(columns: &Columns, settings: &ReadSettings) -> Option<usize> {
+    let is_confirmed = settings.meaning(&columns.name(Field::Quantity)) == Some(Field::Quantity.name());
+    columns.column(Field::Quantity).filter(|_| !columns.is_chosen(Field::Quantity) && !is_confirmed)
+}
+
 /// Asks about an `Amount` that has cents and no unit of measure, in a list without assemblies.
-fn amounts_of_money(columns: &Columns, rows: &[&Row]) -> Option<Question> {
+fn amounts_of_money(columns: &Columns, rows: &[&Row], settings: &ReadSettings) -> Option<Question> {
     let header = &columns.header;
-    let column = columns.column(Field::Quantity).filter(|_| !columns.is_chosen(Field::Quantity))?;
+    let column = unconfirmed_quantity(columns, settings)?;
     let has_unit = !header.headings[column].unit.is_empty();
     if !MONEY.contains(&header.keys[column]) || has_unit || columns.has_any(PARENTS) {
         return None;
@@ -69,7 +76,7 @@ fn amounts_of_money(columns: &Columns, rows: &[&Row]) -> Option<Question> {
     let cell = counted.map(|row| row.cell(column)).find(has_cents)?;
     Some(
         Question::new(format!("column {:?} may hold money, such as {:?}", header.name(column), cell.text))
-            .answer(header.assign_here_option(Field::Quantity, column), "if it holds the quantities")
+            .answer(value_option(&header.name(column), Field::Quantity.name()), "if it holds the quantities")
             .answer(
                 header.assign_here_option(Field::Price, column),
                 "if it holds unit prices; also specify --columns quantity=HEADING, or --missing-quantity 1",
@@ -78,15 +85,15 @@ fn amounts_of_money(columns: &Columns, rows: &[&Row]) -> Option<Question> {
 }
 
 /// Asks before it counts a column such as `Qty needed` as stock.
-fn required_stock(columns: &Columns) -> Option<Question> {
-    let column = columns.column(Field::Quantity).filter(|_| !columns.is_chosen(Field::Quantity))?;
+fn required_stock(columns: &Columns, settings: &ReadSettings) -> Option<Question> {
+    let column = unconfirmed_quantity(columns, settings)?;
     let name = columns.header.name(column);
     (columns.kind == Kind::Stock && mentions(&in_english(&name), &REQUIREMENTS)).then(|| {
         let text = format!(
             "column {name:?} may not hold the stock on hand. If so, name that column with --columns \
              quantity=HEADING, or import the file with --bom"
         );
-        Question::new(text).answer(columns.header.assign_here_option(Field::Quantity, column), "if it holds the stock")
+        Question::new(text).answer(value_option(&name, Field::Quantity.name()), "if it holds the stock")
     })
 }
 

@@ -233,7 +233,11 @@ impl PartsTable<'_> {
             self.line_total(entry, *times).is_none() && self.line_total(entry, 1.0).is_some()
         };
         if !self.entries.iter().zip(multipliers).any(counts_assemblies) {
-            question = question.answer(trust_totals, "if the quantities and totals are correct, to derive the prices");
+            let condition = match multipliers.iter().any(|times| (times - 1.0).abs() > f64::EPSILON) {
+                true => "if each total is for the quantity in its row alone, to derive the prices",
+                false => "if the quantities and totals are correct, to derive the prices",
+            };
+            question = question.answer(trust_totals, condition);
         }
         Some(question.answer(columns.header.ignore_option(column), "if the quantities and unit prices are correct"))
     }

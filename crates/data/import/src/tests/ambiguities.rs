@@ -235,7 +235,7 @@ fn a_price_with_a_leading_zero_may_lack_its_separator() {
 #[test]
 fn an_amount_with_cents_may_be_money() {
     let list = "Product,Amount\nLamp,29.99\nShade,5";
-    assert_settled(list, ("columns", "quantity=#2:amount"), "BOARD = 29.99 Lamp + 5 Shade");
+    assert_settled(list, ("value", "Amount=quantity"), "BOARD = 29.99 Lamp + 5 Shade");
     let message = stock_error(list, &[]);
     assert!(message.contains("price=#2:amount"), "{message}");
     let priced = stock(list, &[("columns", "price=Amount"), ("missing-quantity", "1")]);
@@ -252,9 +252,8 @@ fn an_amount_with_cents_may_be_money() {
 #[test]
 fn a_requirement_is_not_counted_as_stock_without_an_answer() {
     for heading in ["Qty needed", "Required", "QtyPerBoard", "Quantity used"] {
-        let (list, option) =
-            (format!("Part,{heading}\nBolt,4"), format!("quantity=#2:{}", heading.to_lowercase().replace(' ', "")));
+        let (list, option) = (format!("Part,{heading}\nBolt,4"), format!("{heading}=quantity"));
         assert!(stock_error(&list, &[]).contains(&option), "{heading}");
-        assert_eq!(stock(&list, &[("columns", &option)]).as_deref(), Ok("4 Bolt"));
+        assert_eq!(stock(&list, &[("value", &option)]).as_deref(), Ok("4 Bolt"));
     }
 }

@@ -196,7 +196,7 @@ impl Chart {
         }
         skipped.report(&sheet.path, notes);
         if !sheet.columns.has(Field::Code) && sheet.rows.iter().any(|row| sheet.cell(row, Field::Id).has_digit()) {
-            let advice = "--account-columns code=HEADING stores them as codes";
+            let advice = "--account-columns code=HEADING stores them as the codes of accounts that are not yet open";
             notes.push(format!("{}: the accounts' ids are not stored; {advice}", sheet.path.display()));
         }
         Ok(())
