@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::event::{DemandDelivered, EventBody, Posting, RecordView};
+use counterfoil_core::event::{DemandDelivered, EventBody, Posting, RecordView, TradeTerms};
 use counterfoil_core::types::{
     AccountId, Amount, AssetId, PlanId, PlanLineId, PlanState, PlantId, Sequence, StockMoveKind,
 };
@@ -21,8 +21,8 @@ pub struct Deliveries {
     taken: BTreeMap<Sequence, Taken>,
     /// The events that undo another.
     undos: Vec<Sequence>,
-    /// The quantity of the trade that the record cancels.
-    cancelled: u64,
+    /// The terms of the trade that the record cancels.
+    cancelled: Option<TradeTerms>,
 }
 
 impl Fold {
@@ -38,28 +38,31 @@ impl Fold {
         match body {
             EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => {}
             EventBody::TradeCancelled(cancelled) => {
-                deliveries.cancelled = cancelled.trade.terms.quantity.0;
+                deliveries.cancelled = Some(cancelled.trade.terms);
                 deliveries.undos.push(event);
             }
             EventBody::TradeSettled(trade) if trade.corrects > Sequence(0) => {
-                let added = trade.terms.quantity.0.saturating_sub(deliveries.cancelled) as i64;
-                let (asset, zero) = (self.markets[&trade.terms.market].0.base, Amount(0));
-                let posting = |account, amount| Posting {
-                    account,
-                    asset,
-                    amount: Amount(amount),
-                    hold: zero,
-                    posted: zero,
-                    reserved: zero,
-                    number: 0,
-                    back: 0,
-                };
+                let old = deliveries.cancelled.expect("a correction follows a cancellation");
                 if self.level >= 4 {
-                    self.note_taken(event, &[posting(trade.terms.seller, -added), posting(trade.terms.buyer, added)]);
+                    self.note_added(event, &old, &trade.terms);
                 }
             }
             _ if deliveries.is_reversal => deliveries.undos.push(event),
             _ => self.note_taken(event, postings),
+        }
+    }
+
+    /// Notes the goods and the payment that a correction adds to its trade.
+    fn note_added(&mut self, event: Sequence, old: &TradeTerms, new: &TradeTerms) {
+        let market = &self.markets[&new.market].0;
+        let paid = |terms: &TradeTerms| terms.notional.0.saturating_add(terms.fees.buyer.0).max(0);
+        let goods = (market.base, new.seller, new.buyer, new.quantity.0 as i64 - old.quantity.0 as i64);
+        let payment = (market.quote, new.buyer, new.seller, paid(new) - paid(old));
+        for (asset, sender, receiver, added) in [goods, payment].into_iter().filter(|it| it.3 > 0) {
+            let [hold, posted, reserved] = [Amount(0); 3];
+            let posting =
+                |account, amount| Posting { account, asset, amount, hold, posted, reserved, number: 0, back: 0 };
+            self.note_taken(event, &[posting(sender, Amount(-added)), posting(receiver, Amount(added))]);
         }
     }
 

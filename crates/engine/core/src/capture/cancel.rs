@@ -59,7 +59,7 @@ impl Ledger {
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
         let kept = corrected.map_or(Quantity(0), |terms| terms.quantity);
         self.check_goods_not_returned(&trade, kept, history, effects)?;
-        let demand = self.demand_of_trade(&trade, kept, history, effects)?;
+        let demand = self.demand_of_trade(&trade, corrected.as_ref(), history, effects)?;
         returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
 
         let was_first = self.gave_first_price(market, &trade, history, effects);

@@ -1,36 +1,55 @@
-//! The demand that the cancellation or correction of a trade reopens.
+//! The demand that the cancellation or correction of a trade reopens. Both the goods and the payment can be items.
 
 use std::ops::Range;
 
 use super::lots::CORRECTIONS_MAX;
-use crate::event::{Effects, EventBody, RecordView, SettledTrade};
+use crate::event::{Effects, EventBody, RecordView, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::production::UndoneDemand;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
-use crate::types::{AssetId, Quantity, Sequence};
+use crate::types::{AccountId, AssetId, Sequence, Side};
+
+impl TradeTerms {
+    /// Returns the number of units that one side gives.
+    fn units_given_by(&self, side: Side) -> u64 {
+        match side {
+            Side::Sell => self.quantity.0,
+            Side::Buy => self.notional.0.saturating_add(self.fees.buyer.0).max(0).unsigned_abs(),
+        }
+    }
+}
 
 impl RecordView<'_> {
-    /// Returns the numbers of the units that a trade in this record delivered. A correction delivers only those that it
-    /// adds.
-    pub(crate) fn units_added_by(self, trade: &SettledTrade) -> Range<u64> {
+    /// Returns the numbers of the units that one side of a trade in this record delivered. A correction delivers only
+    /// those that it adds.
+    pub(crate) fn units_added_by(self, trade: &SettledTrade, side: Side) -> Range<u64> {
         let corrected = |body: &EventBody| match body {
-            EventBody::TradeCancelled(it) if it.trade.id == trade.corrects => Some(it.trade.terms.quantity),
+            EventBody::TradeCancelled(it) if it.trade.id == trade.corrects => Some(it.trade.terms.units_given_by(side)),
             _ => None,
         };
-        let before = self.bodies().find_map(corrected).unwrap_or_default();
-        before.min(trade.terms.quantity).0..trade.terms.quantity.0
+        let units = trade.terms.units_given_by(side);
+        self.bodies().find_map(corrected).unwrap_or(0).min(units)..units
     }
 }
 
 impl Ledger {
-    /// Returns the demand that a trade gives back if it is reduced to the quantity `kept`.
+    /// Returns the asset that one side of a trade gives, the account of that side, and the other account.
+    pub(crate) fn given_by(&self, terms: &TradeTerms, side: Side) -> (AssetId, [AccountId; 2]) {
+        let market = self.market(terms.market).expect("markets are never removed");
+        match side {
+            Side::Sell => (market.base, [terms.seller, terms.buyer]),
+            Side::Buy => (market.quote, [terms.buyer, terms.seller]),
+        }
+    }
+
+    /// Returns the demand that a trade gives back if it is cancelled, or if it gets the terms `corrected`.
     pub(super) fn demand_of_trade(
         &self,
         trade: &SettledTrade,
-        kept: Quantity,
+        corrected: Option<&TradeTerms>,
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Result<UndoneDemand, Rejection> {
@@ -38,19 +57,16 @@ impl Ledger {
         if !self.has(Rule::UndoRestoresDemand) || !self.has_locations() {
             return Ok(demand);
         }
-        let market = self.market(trade.terms.market).expect("markets are never removed");
-        if self.item(market.base).is_some()
-            && let Err(reason) = add_goods(&mut demand, (trade, market.base), kept, history, effects)
-            && self.has_delivered_demand(trade.terms.seller, market.base)
-        {
-            return Err(reason);
-        }
-        // A payment in goods is a delivery too. Corrections do not change the demand that it consumed.
-        if kept == Quantity(0) && self.item(market.quote).is_some() {
-            let add = |record: RecordView<'_>| demand.add(record, (trade.original, market.quote), 0, &(0..u64::MAX));
-            let is_archived = history.read_record(trade.original, effects, add).is_err();
-            if is_archived && self.has_delivered_demand(trade.terms.buyer, market.quote) {
-                return Err(Rejection::HistoryArchived);
+        for side in [Side::Sell, Side::Buy] {
+            let (asset, [sender, _]) = self.given_by(&trade.terms, side);
+            let kept = corrected.map_or(0, |terms| terms.units_given_by(side));
+            let is_reduced = corrected.is_none() || kept < trade.terms.units_given_by(side);
+            if is_reduced
+                && self.item(asset).is_some()
+                && let Err(reason) = add_units(&mut demand, (trade.id, side, asset), kept, history, effects)
+                && self.has_delivered_demand(sender, asset)
+            {
+                return Err(reason);
             }
         }
         self.check_undone_demand(&[&demand])?;
@@ -58,29 +74,28 @@ impl Ledger {
     }
 }
 
-/// Adds the lines of a trade's units beyond `kept`, from its last correction back to the first trade.
-fn add_goods(
+/// Adds the lines of one side's units beyond `kept`, from a trade's last correction back to the first trade.
+fn add_units(
     demand: &mut UndoneDemand,
-    (trade, asset): (&SettledTrade, AssetId),
-    kept: Quantity,
+    (mut id, side, asset): (Sequence, Side, AssetId),
+    kept: u64,
     history: &HistoryView<'_, impl History>,
     effects: &Effects,
 ) -> Result<(), Rejection> {
-    let mut missing = kept.0..trade.terms.quantity.0;
-    let mut id = trade.id;
-    for _ in 0..=CORRECTIONS_MAX {
-        if missing.is_empty() {
-            return Ok(());
-        }
-        assert!(id > Sequence(0), "the first trade delivered the first units");
+    let mut missing = kept..u64::MAX;
+    for _ in 0..CORRECTIONS_MAX {
         let add = |record: RecordView<'_>| {
             let version = record.settled_trade(id).expect("a correction names a trade");
-            let moved = record.units_added_by(&version);
+            let moved = record.units_added_by(&version, side);
+            missing.end = missing.end.min(moved.end);
             demand.add(record, (id, asset), moved.start, &missing);
             missing.end = missing.end.min(moved.start);
             version.corrects
         };
         id = history.read_record(id, effects, add)?.expect("a trade has a record");
+        if missing.is_empty() {
+            return Ok(());
+        }
     }
     Err(Rejection::PlanTooLarge)
 }

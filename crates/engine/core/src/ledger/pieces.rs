@@ -99,8 +99,8 @@ tagged! {
         33 => LocalAccount(AccountId),
         /// The last event that changed the type of a named account. The key's number is zero.
         34 => LastTypeChange(u8),
-        /// The last event that discarded the deliveries of a plan's line.
-        35 => LineReset(LineKey),
+        /// The event that started a line of a firmed plan.
+        35 => LineStart(LineKey),
     }
 }
 
@@ -277,7 +277,7 @@ impl Ledger {
         let production = &mut self.production;
         match of {
             PieceKey::Details(asset) => _ = production.details.insert(asset, read(bytes)?),
-            PieceKey::LineReset(key) => _ = production.line_resets.insert(key, read(bytes)?),
+            PieceKey::LineStart(key) => _ = production.line_starts.insert(key, read(bytes)?),
             PieceKey::Policy(key) => _ = production.policies.insert(key, read(bytes)?),
             PieceKey::Capacity(key) => _ = production.capacities.insert(key, read(bytes)?),
             PieceKey::Deviations(order) => _ = production.deviations.insert(order, read(bytes)?),

@@ -21,7 +21,12 @@ use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, Amount, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, Sequence, StockMoveKind};
+use crate::types::{
+    AccountId, Amount, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, Sequence, Side, StockMoveKind,
+};
+
+/// The lines that compete for a delivery: those of one asset, plant and customer. General demand has no customer.
+pub type DemandGroup = (AssetId, PlantId, Option<AccountId>);
 
 /// The sort key of a demand line: asset, plant, customer, due day, plan and line number.
 pub type DemandKey = (AssetId, PlantId, Option<AccountId>, Day, PlanId, PlanLineId);
@@ -95,8 +100,8 @@ impl Ledger {
                 EventBody::TradeCancelled(_) => continue,
                 EventBody::TradeSettled(trade) if trade.id != trade.original && !follows_undos => continue,
                 EventBody::TradeSettled(trade) if trade.id != trade.original => {
-                    added = self.postings_of_added_units(record, trade);
-                    &added[..]
+                    added = [Side::Sell, Side::Buy].map(|side| self.postings_of_added_units(record, trade, side));
+                    added.as_flattened()
                 }
                 _ => postings,
             };
@@ -109,14 +114,22 @@ impl Ledger {
         by_movement
     }
 
-    /// Returns the movement of the units that a correction adds to its trade.
-    fn postings_of_added_units(&self, record: RecordView<'_>, correction: &SettledTrade) -> [Posting; 2] {
-        let asset = self.market(correction.terms.market).expect("markets are never removed").base;
-        let units = record.units_added_by(correction);
-        let added = i64::try_from(units.end - units.start).expect("a trade's quantity is an amount");
+    /// Returns the movement of the units that a correction adds to one side of its trade.
+    fn postings_of_added_units(&self, record: RecordView<'_>, correction: &SettledTrade, side: Side) -> [Posting; 2] {
+        let (asset, [sender, receiver]) = self.given_by(&correction.terms, side);
+        let units = record.units_added_by(correction, side);
+        let added = i64::try_from(units.end - units.start).expect("a trade moves amounts");
         let [hold, posted, reserved] = [Amount(0); 3];
-        [(correction.terms.seller, Amount(-added)), (correction.terms.buyer, Amount(added))]
-            .map(|(account, amount)| Posting { account, asset, amount, hold, posted, reserved, number: 0, back: 0 })
+        [(sender, Amount(-added)), (receiver, Amount(added))].map(|(account, amount)| Posting {
+            account,
+            asset,
+            amount,
+            hold,
+            posted,
+            reserved,
+            number: 0,
+            back: 0,
+        })
     }
 
     /// Returns an event's net change to each plant's stock of assets that have open demand. Goods that go to a plant's
@@ -191,7 +204,7 @@ impl Ledger {
         let mut left = u64::try_from(quantity).unwrap_or(u64::MAX);
         while left > 0 && consumed.lines.len() < consumed.lines_max {
             let plans = &mut self.production.plans;
-            let Some(at) = plans.next_open_demand(of, customer) else { break };
+            let Some(at) = plans.open_lines((of.0, of.1, customer)).next() else { break };
             let row = &mut plans.lines[at];
             self.undo.line_delivered(at, row.delivered);
             let quantity = left.min(row.open());
@@ -225,7 +238,7 @@ mod tests {
     };
     use crate::fixture::{ANN, BOB, ISSUER, USD, limit, pending, transfer};
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, YARD, code};
-    use crate::types::{OverIssue, Side};
+    use crate::types::OverIssue;
 
     fn line(number: u32, quantity: u64, due: i32) -> DemandLine {
         DemandLine { line: PlanLineId(number), product: WHEEL, quantity: Quantity(quantity), due: Day(due) }

@@ -132,8 +132,8 @@ pub(crate) struct Production {
     pub(crate) capacities: BTreeMap<WorkCentreKey, Capacity>,
     pub(crate) deviations: BTreeMap<WorkOrderId, Vec<Deviation>>,
     pub(crate) exact_prices: BTreeMap<PurchaseId, ExactPrice>,
-    /// The last event that discarded a plan line's deliveries, by removing the line or changing its product.
-    pub(crate) line_resets: BTreeMap<LineKey, Sequence>,
+    /// The event that added a line to a firmed plan, or that last changed its product.
+    pub(crate) line_starts: BTreeMap<LineKey, Sequence>,
     pub(crate) origins: Origins,
     pub(crate) values: Values,
 }
@@ -163,7 +163,7 @@ impl Production {
             capacities: BTreeMap::new(),
             deviations: BTreeMap::new(),
             exact_prices: BTreeMap::new(),
-            line_resets: BTreeMap::new(),
+            line_starts: BTreeMap::new(),
             origins: Origins::default(),
             values: Values::default(),
         }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use super::deliveries::{DemandKey, OpenDemand};
+use super::deliveries::{DemandGroup, DemandKey, OpenDemand};
 use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
 use crate::codec::record;
@@ -63,20 +63,17 @@ impl Plans {
         self.open_demand.range(first..).next().is_some_and(|(key, _)| (key.0, key.1) == (asset, plant))
     }
 
-    /// Returns the line that the next delivery consumes: from this customer's orders, or from general demand if
-    /// `customer` is `None`.
-    pub fn next_open_demand(&self, (asset, plant): (AssetId, PlantId), customer: Option<AccountId>) -> Option<Slot> {
-        let first = (asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0));
-        let (key, line) = self.open_demand.range(first..).next()?;
-        ((key.0, key.1, key.2) == (asset, plant, customer)).then_some(*line)
+    /// Returns the open lines of a group, in the order in which deliveries consume them.
+    pub fn open_lines(&self, group: DemandGroup) -> impl Iterator<Item = Slot> {
+        let (asset, plant, customer) = group;
+        let open = self.open_demand.range((asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0))..);
+        open.take_while(move |(key, _)| (key.0, key.1, key.2) == group).map(|(_, line)| *line)
     }
 
-    /// Returns the open lines that have the product, the plant and the customer of a line.
-    pub fn open_lines_like(&self, line: Slot) -> impl Iterator<Item = Slot> {
-        let (asset, plant, customer, ..) = self.demand_key(line).expect("only firmed plans have deliveries");
-        let first = (asset, plant, customer, Day(i32::MIN), PlanId(0), PlanLineId(0));
-        let open = self.open_demand.range(first..);
-        open.take_while(move |(key, _)| (key.0, key.1, key.2) == (asset, plant, customer)).map(|(_, line)| *line)
+    /// Returns the group of a firmed plan's line.
+    pub fn group_of(&self, line: Slot) -> DemandGroup {
+        let (asset, plant, customer, ..) = self.demand_key(line).expect("the plan is firmed");
+        (asset, plant, customer)
     }
 
     /// Returns a line's key in the open demand index, or `None` if its plan is a draft.
@@ -139,8 +136,9 @@ impl Ledger {
         let slot = self.known_plan(set.plan)?;
         self.check_plan_lines(slot, set)?;
 
-        self.note_resets(slot, set);
+        self.note_line_starts(slot, set);
         for line in &set.remove {
+            self.forget_line_start(LineKey { plan: set.plan, line: *line });
             let plans = &mut self.production.plans;
             let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
             plans.unindex_line(at);
@@ -180,25 +178,25 @@ impl Ledger {
         Ok(())
     }
 
-    /// Notes the lines whose deliveries a command discards, so that an undo does not take them from a later line.
-    fn note_resets(&mut self, plan: Slot, set: &SetPlanLines) {
-        let removed = set.remove.iter().map(|line| (*line, None));
-        for (line, product) in removed.chain(set.set.iter().map(|new| (new.line, Some(new.product)))) {
+    /// Notes the lines that a command starts in a firmed plan, so that the undo of an earlier delivery skips them.
+    fn note_line_starts(&mut self, plan: Slot, set: &SetPlanLines) {
+        if self.production.plans.entries[plan].plan.state != PlanState::Firmed || !self.has(Rule::UndoRestoresDemand) {
+            return;
+        }
+        for new in &set.set {
             let plans = &self.production.plans;
-            let Some(old) = plans.entries[plan].lines.get(&line).map(|at| plans.lines[*at]) else { continue };
-            if old.delivered.0 > 0 && Some(old.line.product) != product && self.has(Rule::UndoRestoresDemand) {
-                let (key, event) = (LineKey { plan: set.plan, line }, self.next_sequence());
-                self.production.line_resets.insert(key, event);
-                self.put_pieces(PieceKey::LineReset(key), Some(&event));
+            let old = plans.entries[plan].lines.get(&new.line).map(|at| plans.lines[*at].line.product);
+            if old != Some(new.product) {
+                let (key, event) = (LineKey { plan: set.plan, line: new.line }, self.next_sequence());
+                self.production.line_starts.insert(key, event);
+                self.put_pieces(PieceKey::LineStart(key), Some(&event));
             }
         }
     }
 
-    fn forget_resets(&mut self, plan: PlanId) {
-        let [first, last] = [0, u32::MAX].map(|line| LineKey { plan, line: PlanLineId(line) });
-        for key in self.production.line_resets.range(first..=last).map(|(key, _)| *key).collect::<Vec<_>>() {
-            self.production.line_resets.remove(&key);
-            self.put_pieces(PieceKey::LineReset(key), None::<&Sequence>);
+    fn forget_line_start(&mut self, key: LineKey) {
+        if self.production.line_starts.remove(&key).is_some() {
+            self.put_pieces(PieceKey::LineStart(key), None::<&Sequence>);
         }
     }
 
@@ -246,7 +244,7 @@ impl Ledger {
         lines.into_iter().for_each(|line| self.production.plans.unindex_line(line));
         let entry = self.production.plans.entries.remove(slot);
         self.production.plans.by_id.remove(&close.plan);
-        self.forget_resets(close.plan);
+        entry.lines.keys().for_each(|line| self.forget_line_start(LineKey { plan: close.plan, line: *line }));
         self.production.groups.remove(&entry.plan);
         self.touch(Table::Plan, slot);
         if entry.customer.is_some() {

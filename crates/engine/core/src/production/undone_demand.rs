@@ -5,7 +5,7 @@
 //! again, so every unit that stands is on the line that its first record names. A line is skipped if its plan is closed,
 //! or if it has since been removed or given another product.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::plans::LineKey;
@@ -112,8 +112,9 @@ impl Ledger {
         }
         let plans = &self.production.plans;
         let is_left_open = |at: Slot| u128::from(plans.lines[at].open()) > added.get(&at).copied().unwrap_or(0);
-        let mut overfilled = added.iter().filter(|(at, units)| **units > plans.lines[**at].open().into());
-        if overfilled.any(|(at, _)| plans.open_lines_like(*at).any(is_left_open)) {
+        let overfilled = added.iter().filter(|(at, units)| **units > plans.lines[**at].open().into());
+        let groups: BTreeSet<_> = overfilled.map(|(at, _)| plans.group_of(*at)).collect();
+        if groups.into_iter().any(|group| plans.open_lines(group).any(is_left_open)) {
             return Err(Rejection::DemandRefilled);
         }
         Ok(())
@@ -134,14 +135,14 @@ impl Ledger {
         }
     }
 
-    /// Returns the slot of a line, unless its deliveries have been discarded since the undone event.
+    /// Returns the slot of a line, unless it is a later line with the same number.
     fn slot_of_undone(&self, undone: &UndoneLine) -> Option<Slot> {
         let plans = &self.production.plans;
         let DeliveredLine { plan, line, product, .. } = undone.line;
         let at = *plans.entries[*plans.by_id.get(&plan)?].lines.get(&line)?;
-        let is_reset =
-            self.production.line_resets.get(&LineKey { plan, line }).is_some_and(|reset| *reset > undone.event);
-        (!is_reset && plans.lines[at].line.product == product).then_some(at)
+        let is_later =
+            self.production.line_starts.get(&LineKey { plan, line }).is_some_and(|start| *start > undone.event);
+        (!is_later && plans.lines[at].line.product == product).then_some(at)
     }
 
     fn undo_line(&mut self, undone: &UndoneLine, delivers: bool) -> Option<DeliveredLine> {

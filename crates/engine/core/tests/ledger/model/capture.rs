@@ -458,10 +458,6 @@ impl Model {
         }
         // Goods that leave a plant in this way are not a delivery to a customer.
         self.deliveries.taken.clear();
-        let (base, quote) = self.market(market).map(|it| (it.0.base, it.0.quote)).expect("a trade's market exists");
-        if let Some(trade) = corrected {
-            self.deliver_added(&trade, base, trade.terms.quantity.0.saturating_sub(old.terms.quantity.0));
-        }
         let before = self.last_prices.remove(&market);
         self.last_prices.extend(last_price.map(|price| (market, price)));
         if old.taker_side.is_some() && new.is_none_or(|new| new.price != old.terms.price) {
@@ -472,8 +468,8 @@ impl Model {
                 self.restart_stops(&old, before, &events);
             }
         }
-        let undone = (Original::Trade(old.original), base, returned(&old, new) as u64);
-        events.extend(self.undo_delivery(undone, new.is_none().then_some((old.original.0, quote)), self.sequence + 1));
+        let recorded = SettledTrade { terms: TradeTerms { fees: charged, ..old.terms }, ..old };
+        events.extend(self.revise_deliveries(&recorded, corrected));
         events
     }
 

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::command::TransferMode;
-use counterfoil_core::event::{DeliveredLine, DemandDelivered, EventBody, LegChange, SettledTrade};
+use counterfoil_core::event::{DeliveredLine, DemandDelivered, EventBody, LegChange, SettledTrade, TradeTerms};
 use counterfoil_core::types::{AccountId, AssetId, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence};
 
 use super::Model;
@@ -30,9 +30,9 @@ pub struct Deliveries {
     lines: BTreeMap<u64, Vec<Share>>,
     /// The events that restored demand.
     restorations: BTreeSet<u64>,
-    stacks: BTreeMap<Original, Vec<Units>>,
+    stacks: BTreeMap<(Original, AssetId), Vec<Units>>,
     /// The units that were taken from each stack, last taken last.
-    undone: BTreeMap<Original, Vec<Units>>,
+    undone: BTreeMap<(Original, AssetId), Vec<Units>>,
 }
 
 /// Removes the last `quantity` units of a stack, and returns them last first.
@@ -48,12 +48,12 @@ fn pop(stack: &mut Vec<Units>, mut quantity: u64) -> Vec<Units> {
 }
 
 impl Deliveries {
-    fn push(&mut self, original: Original, event: u64, quantity: u64) {
+    fn push(&mut self, original: (Original, AssetId), event: u64, quantity: u64) {
         self.stacks.entry(original).or_default().push((event, 0, quantity));
     }
 
     /// Puts the units that were last taken from an original's stack back.
-    pub fn restore_last(&mut self, original: Original, mut quantity: u64) {
+    pub fn restore_last(&mut self, original: (Original, AssetId), mut quantity: u64) {
         let undone = self.undone.entry(original).or_default();
         while let Some((event, start, end)) = undone.pop_if(|_| quantity > 0) {
             let part = quantity.min(end - start);
@@ -84,7 +84,7 @@ impl Deliveries {
         taken.iter().any(|it| self.restorations.contains(&it.0))
     }
 
-    /// Forgets a line whose deliveries are discarded.
+    /// Forgets the deliveries of a line number that starts anew.
     pub fn forget(&mut self, plan: PlanId, line: PlanLineId) {
         self.lines.values_mut().for_each(|shares| shares.retain(|it| (it.1.plan, it.1.line) != (plan, line)));
     }
@@ -127,33 +127,57 @@ impl Model {
     }
 
     /// Adds the units that an event moved to the stack of its original. Corrections add theirs separately.
-    pub(super) fn note_units(&mut self, body: &EventBody, event: u64) {
-        let (original, quantity) = match body {
+    pub(super) fn note_units(&mut self, body: &EventBody, event: u64, movements: &[Movement]) {
+        let (original, amount) = match body {
             EventBody::Transferred(it) if it.transfer.mode == TransferMode::Immediate => {
-                (Original::Transfer(it.id), it.transfer.amount.0.unsigned_abs())
+                (Original::Transfer(it.id), it.transfer.amount)
             }
-            EventBody::PendingPosted(it) => (Original::Transfer(it.transfer), it.amount.0.unsigned_abs()),
+            EventBody::PendingPosted(it) => (Original::Transfer(it.transfer), it.amount),
             EventBody::LegChanged(it)
                 if matches!(it.change, LegChange::Posted | LegChange::Captured | LegChange::Settled) =>
             {
-                (Original::Leg(it.transaction, it.leg), it.amount.0.unsigned_abs())
+                (Original::Leg(it.transaction, it.leg), it.amount)
             }
-            _ => match SettledTrade::of(Sequence(event), self.time, body) {
-                Some(trade) if trade.id == trade.original => (Original::Trade(trade.id), trade.terms.quantity.0),
-                _ => return,
-            },
+            _ => {
+                let trade = SettledTrade::of(Sequence(event), self.time, body).filter(|it| it.id == it.original);
+                for (asset, _, units) in trade.map(|it| self.given(&it.terms)).into_iter().flatten() {
+                    self.deliveries.push((Original::Trade(Sequence(event)), asset), event, units);
+                }
+                return;
+            }
         };
-        self.deliveries.push(original, event, quantity);
+        if let Some(movement) = movements.first() {
+            self.deliveries.push((original, movement.asset), event, amount.0.unsigned_abs());
+        }
     }
 
-    /// Delivers the units that a correction adds to its trade.
-    pub(super) fn deliver_added(&mut self, correction: &SettledTrade, asset: AssetId, added: u64) {
-        self.deliveries.push(Original::Trade(correction.original), correction.id.0, added);
-        let movement = |account, amount| Movement { account, asset, amount, before: 0 };
-        let (seller, buyer) = (correction.terms.seller, correction.terms.buyer);
-        if self.level >= UNDO_RULES {
-            self.note_taken(correction.id.0, &[movement(seller, -i128::from(added)), movement(buyer, added.into())]);
+    /// Returns the goods and the payment of a trade, each with its sender and its receiver.
+    fn given(&self, terms: &TradeTerms) -> [(AssetId, [AccountId; 2], u64); 2] {
+        let market = &self.market(terms.market).expect("a trade's market exists").0;
+        let paid = (terms.notional.0 + terms.fees.buyer.0).max(0).unsigned_abs();
+        [
+            (market.base, [terms.seller, terms.buyer], terms.quantity.0),
+            (market.quote, [terms.buyer, terms.seller], paid),
+        ]
+    }
+
+    /// Delivers the units that a correction adds to a trade, and takes back those that it or a cancellation removes.
+    pub(super) fn revise_deliveries(&mut self, old: &SettledTrade, new: Option<SettledTrade>) -> Option<EventBody> {
+        let original = Original::Trade(old.original);
+        let mut undone = Vec::new();
+        for (index, (asset, [sender, receiver], before)) in self.given(&old.terms).into_iter().enumerate() {
+            let after = new.map_or(0, |new| self.given(&new.terms)[index].2);
+            undone.push((original, asset, before.saturating_sub(after)));
+            if let Some(new) = new.filter(|_| after > before) {
+                self.deliveries.push((original, asset), new.id.0, after - before);
+                let movement = |account, amount| Movement { account, asset, amount, before: 0 };
+                let added = i128::from(after - before);
+                if self.level >= UNDO_RULES {
+                    self.note_taken(new.id.0, &[movement(sender, -added), movement(receiver, added)]);
+                }
+            }
         }
+        self.undo_delivery(&undone, self.sequence + 1)
     }
 
     /// Counts the stock that left plants as deliveries against demand: first against the receiving accounts' customer
@@ -236,28 +260,24 @@ impl Model {
         left
     }
 
-    /// Takes back the last units of an original in the event `movement`, which is then no delivery of its own. `paid`
-    /// is the event and the asset of a payment that is taken back too.
-    pub(super) fn undo_delivery(
-        &mut self,
-        (original, asset, quantity): (Original, AssetId, u64),
-        paid: Option<(u64, AssetId)>,
-        movement: u64,
-    ) -> Option<EventBody> {
+    /// Takes back the last units of an original in the event `movement`, which is then no delivery of its own.
+    pub(super) fn undo_delivery(&mut self, undone: &[(Original, AssetId, u64)], movement: u64) -> Option<EventBody> {
         let deliveries = &mut self.deliveries;
-        let units = pop(deliveries.stacks.entry(original).or_default(), quantity);
-        deliveries.undone.entry(original).or_default().extend(&units);
+        let (mut shares, mut delivers) = (Vec::new(), false);
+        for &(original, asset, quantity) in undone {
+            let units = pop(deliveries.stacks.entry((original, asset)).or_default(), quantity);
+            deliveries.undone.entry((original, asset)).or_default().extend(&units);
+            delivers |= deliveries.delivers(&units);
+            shares.extend(deliveries.shares_of(&units, asset));
+        }
         if self.level < UNDO_RULES {
             return None;
         }
         deliveries.taken.remove(&movement);
-        let delivers = deliveries.delivers(&units);
-        let mut shares = deliveries.shares_of(&units, asset);
-        shares.extend(paid.into_iter().flat_map(|(event, asset)| deliveries.shares_of(&[(event, 0, u64::MAX)], asset)));
         let change = |(offset, line): Share| Some((offset, self.change_line(line, delivers)?));
         let shares: Vec<Share> = shares.into_iter().filter_map(change).collect();
         let (mut offsets, lines): (Vec<_>, Vec<_>) = shares.iter().map(|it| (Quantity(it.0), it.1)).unzip();
-        if matches!(original, Original::Trade(_)) {
+        if matches!(undone[0].0, Original::Trade(_)) {
             offsets.clear();
         }
         self.deliveries.lines.insert(movement, shares);
@@ -270,7 +290,7 @@ impl Model {
     pub(super) fn is_refilled(&self, undone: &[(Original, AssetId, u64)]) -> bool {
         let mut added = Vec::new();
         for &(original, asset, quantity) in undone {
-            let units = pop(&mut self.deliveries.stacks.get(&original).cloned().unwrap_or_default(), quantity);
+            let units = pop(&mut self.deliveries.stacks.get(&(original, asset)).cloned().unwrap_or_default(), quantity);
             added.extend(
                 self.deliveries.shares_of(&units, asset).into_iter().filter(|_| self.deliveries.delivers(&units)),
             );

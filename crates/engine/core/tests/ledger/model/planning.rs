@@ -216,8 +216,7 @@ impl Model {
             set.set.iter().any(|new| (new.line, new.product) == (old.line, old.product)) || !named(old)
         };
         let kept: Vec<PlanLineId> = open.lines.iter().filter(|old| same(old)).map(|old| old.line).collect();
-        let discarded = open.delivered.iter().filter(|(line, units)| !kept.contains(line) && **units > 0);
-        let discarded: Vec<PlanLineId> = discarded.map(|(line, _)| *line).collect();
+        let started = set.set.iter().map(|new| new.line).filter(|line| !kept.contains(line));
         open.delivered.retain(|line, _| kept.contains(line));
         open.lines.retain(|line| !named(line));
         open.lines.extend(&set.set);
@@ -227,7 +226,7 @@ impl Model {
             self.planning_changed = changed;
         }
         if self.level >= super::undo::UNDO_RULES {
-            discarded.into_iter().for_each(|line| self.deliveries.forget(set.plan, line));
+            started.for_each(|line| self.deliveries.forget(set.plan, line));
         }
         EventBody::PlanLinesSet(Box::new(set.clone()))
     }

@@ -266,13 +266,14 @@ impl Model {
                 let is_last = reversed(&self.transactions[&payment].legs) + leg.reversed == reversed(then);
                 let counted_until = if is_last { counted_until } else { Some(self.date) };
                 self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
-                self.deliveries.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).unsigned_abs());
+                self.deliveries
+                    .restore_last((Original::Leg(payment, leg.number), leg.asset), leg.refund(reverse).unsigned_abs());
                 events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }
         }
         events
             .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
-        events.extend(undone.into_iter().filter_map(|(units, movement)| self.undo_delivery(units, None, movement)));
+        events.extend(undone.into_iter().filter_map(|(units, movement)| self.undo_delivery(&[units], movement)));
         let after = self.transactions[&reverse.original].legs.clone();
         let own = self.transactions.get_mut(&id).expect("added");
         own.refunded = Some((reverse.original, after));

@@ -116,7 +116,7 @@ impl Model {
         let left = Reversible { debit, credit, asset, amount };
         events.push(EventBody::TransferReversed(Box::new(TransferReversed { original: reverse.original, left })));
         let undone = (Original::Transfer(reverse.original), asset, reverse.transfer.amount.0.unsigned_abs());
-        events.extend(self.undo_delivery(undone, None, self.sequence + 1));
+        events.extend(self.undo_delivery(&[undone], self.sequence + 1));
         events
     }
 }
