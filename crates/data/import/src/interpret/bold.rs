@@ -7,7 +7,7 @@ use crate::base::{Question, lines, ranges};
 use crate::interpret::bills::hash;
 use crate::interpret::cells::Reader;
 use crate::interpret::rows::Entry;
-use crate::interpret::sections::{ASSEMBLY, END, NAMES, NEW_ASSEMBLY, bold_name, lone_cell, name_cell};
+use crate::interpret::sections::{ASSEMBLY, NAMES, NEW_ASSEMBLY, bold_name, lone_cell, name_cell};
 use crate::interpret::subassemblies::key;
 use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::mentions;
@@ -23,10 +23,17 @@ struct Group<'a> {
     parts: Range<usize>,
 }
 
+/// Returns the text in `--value` that makes a heading end a bold component's parts. The heading keeps its own meaning.
+fn end_key(heading: &str) -> String {
+    format!("{heading} (end)")
+}
+
 fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Vec<Group<'a>> {
     let Reader { columns, sheet, .. } = reader;
     // Any other lone text may be a note.
-    let is_heading = |cell: &Cell| cell.is_bold || sheet.settings.meaning(&cell.text).is_some();
+    let is_declared_end = |cell: &Cell| sheet.settings.meaning(&end_key(&cell.text)) == Some("yes");
+    let is_heading =
+        |cell: &Cell| cell.is_bold || is_declared_end(cell) || sheet.settings.meaning(&cell.text).is_some();
     let mut starts: Vec<&Row> = Vec::new();
     // If a heading directly follows a bold component, it and the later headings subdivide that component's parts.
     let (mut follows_component, mut is_subdivided) = (false, false);
@@ -34,7 +41,7 @@ fn groups<'a>(reader: &Reader<'_>, rows: &'a [Row], entries: &[Entry<'_>]) -> Ve
         let heading = lone_cell(row).filter(|cell| is_heading(cell));
         let is_component = lone_cell(row).is_none() && bold_name(columns, row).is_some();
         let meaning = heading.and_then(|cell| sheet.settings.meaning(&cell.text));
-        let is_end = matches!(meaning, Some(END | ASSEMBLY | NEW_ASSEMBLY));
+        let is_end = heading.is_some_and(is_declared_end) || matches!(meaning, Some(ASSEMBLY | NEW_ASSEMBLY));
         is_subdivided = (is_subdivided || follows_component && heading.is_some()) && !is_component && !is_end;
         starts.extend((is_component || heading.is_some() && !is_subdivided).then_some(row));
         follows_component = is_component;
@@ -163,7 +170,8 @@ fn nest_flat(
 
 /// `heading` is the first lone text between the parts.
 fn of_component(name: &str, part_lines: &[usize], heading: Option<&Cell>) -> Question {
-    let end = heading.map(|it| format!(". If they end at a heading, name it as in {}", value_option(&it.text, END)));
+    let end = heading
+        .map(|it| format!(". If they end at a heading, name it as in {}", value_option(&end_key(&it.text), "yes")));
     Question::new(format!("{name:?} is bold, so its parts may be in {}{}", lines(part_lines), end.unwrap_or_default()))
         .answer(value_option(name, ASSEMBLY), "if one unit of it is made from these parts")
         .answer(value_option(name, "include"), "if the product requires both the component and these parts")

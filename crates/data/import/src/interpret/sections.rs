@@ -10,8 +10,6 @@ use crate::read::{Cell, Row};
 pub const NEW_ASSEMBLY: &str = "new-assembly";
 /// The meaning in `--value` of a component that is made from the rows below it.
 pub const ASSEMBLY: &str = "assembly";
-/// The meaning in `--value` of a heading that ends the parts of a bold component.
-pub const END: &str = "end";
 /// The fields that can name a component, the preferred one first.
 pub const NAMES: [Field; 3] = [Field::Name, Field::Description, Field::Number];
 
@@ -77,7 +75,7 @@ impl<'a> Section<'a> {
     /// Returns the meaning that the user gave to a heading.
     pub fn of(heading: &'a str, settings: &ReadSettings) -> Option<Self> {
         match settings.meaning(heading)? {
-            "include" | "available" | ASSEMBLY | END => Some(Self::Plain),
+            "include" | "available" | ASSEMBLY => Some(Self::Plain),
             "exclude" => Some(Self::Excluded),
             "optional" => Some(Self::Optional),
             "blocked" => Some(Self::Blocked),

@@ -8,7 +8,7 @@ use crate::interpret::bills::{hash, usage};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, Usage};
 use crate::interpret::rows::Entry;
-use crate::interpret::sections::{ASSEMBLY, END, NEW_ASSEMBLY, is_new_assembly, lone_cell};
+use crate::interpret::sections::{ASSEMBLY, NEW_ASSEMBLY, is_new_assembly, lone_cell};
 use crate::map::{Field, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::ASSEMBLY_LABELS;
 use crate::notation::{Decimal, words};
@@ -112,7 +112,7 @@ impl Subassemblies {
                     (Some("exclude"), Some(_)) => {
                         format!("{heading:?} cannot exclude rows while it is in --skip-rows or --keep-rows").into()
                     }
-                    (Some("include" | END), _) | (_, None) => continue,
+                    (Some("include"), _) | (_, None) => continue,
                     (_, Some(&(_, is_unique))) => {
                         question(heading, &Vec::from_iter(parts.iter().map(|it| own[*it].row.line)), is_unique)
                     }

@@ -75,7 +75,8 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
     }
     let mut others = Vec::new();
     if kind.has_quantities() && !has(Field::Quantity) {
-        let all = || all().filter(|it| !flows::is_term(header, kind, it.column));
+        let is_price = |column| header.chosen.contains(&(Field::Price, column));
+        let all = || all().filter(|it| !flows::is_term(header, kind, it.column) && !is_price(it.column));
         let is_hinted =
             |it: &Values<'_>| hints(&header.name(it.column), kind).contains(&Field::Quantity) && !it.is_empty();
         let is_numeric =

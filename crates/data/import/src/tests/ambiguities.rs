@@ -238,6 +238,7 @@ fn an_amount_with_cents_may_be_money() {
     assert_settled(list, ("value", "Amount=quantity"), "BOARD = 29.99 Lamp + 5 Shade");
     let message = stock_error(list, &[]);
     assert!(message.contains("price=#2:amount"), "{message}");
+    assert!(!message.contains("quantity=Amount"), "the price is not offered as the quantity: {message}");
     let priced = stock(list, &[("columns", "price=Amount"), ("missing-quantity", "1")]);
     assert_eq!(priced.as_deref(), Ok("1 Lamp; 1 Shade"));
     assert!(stock_error("Product,Unit,Amount\nLamp,pcs,29.99", &[]).contains("may hold money"));

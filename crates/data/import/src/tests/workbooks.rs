@@ -314,7 +314,7 @@ fn less_regular_bold_structures_are_questions() {
         ("Part,Qty\n*Drive,=2\n*Roller,=8\nWheel,=1\nWasher,=4", "Drive=include"),
         ("Part No,Part,Qty\n*A-1,Roller,=8\nB-1,Wheel,=1\n*A-2,Frame,=2\nB-2,Post,=3", "Roller=assembly"),
         ("Part,Qty\n*Roller,=8\n*Hardware\nWheel,=1\n*Frame,=2\n*Hardware\nPost,=3", "Roller=assembly"),
-        ("Part,Qty\n*Roller,=8\nWheel,=1\n*Frame,=2\nPost,=3\nFasteners:\nScrew,=20", "Fasteners:=end"),
+        ("Part,Qty\n*Roller,=8\nWheel,=1\n*Frame,=2\nPost,=3\nFasteners:\nScrew,=20", "Fasteners: (end)=yes"),
         ("Part,Qty\nSeat,=1\n*Wheel,=2\n*Hub\nAxle,=1\n*Rim\nSpoke,=32", "Wheel=assembly"),
         ("Part No,Part,Qty\n*A-1,Wheel,=2\nA-2,Rim,=1\n*A-3,Frame,=1\nA-4,Tube,=3\n*A-5,Seat,=1", "Wheel=assembly"),
     ] {
@@ -330,7 +330,9 @@ fn subheadings_do_not_end_a_bold_assembly() {
     for answer in ["", "Fasteners=include"] {
         assert_eq!(read(answer), "BOARD = 8 Roller + 2 Frame; Frame = 3 Post; Roller = 1 Wheel + 4 Screw");
     }
-    assert_eq!(read("Fasteners=end"), "BOARD = 8 Roller + 4 Screw + 2 Frame; Frame = 3 Post; Roller = 1 Wheel");
+    let unfitted = sheet("Part,Qty\n*Leg,=4\n*Wood\nPost,=1\n*Not fitted\nCushion,=1");
+    assert!(error(unfitted, &[("value", "Leg=assembly;Not fitted (end)=yes")]).contains("Not fitted=exclude"));
+    assert_eq!(read("Fasteners (end)=yes"), "BOARD = 8 Roller + 4 Screw + 2 Frame; Frame = 3 Post; Roller = 1 Wheel");
 }
 
 #[test]
