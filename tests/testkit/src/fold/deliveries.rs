@@ -55,7 +55,7 @@ impl Fold {
     /// Notes the goods and the payment that a correction adds to its trade.
     fn note_added(&mut self, event: Sequence, old: &TradeTerms, new: &TradeTerms) {
         let market = &self.markets[&new.market].0;
-        let paid = |terms: &TradeTerms| terms.notional.0.saturating_add(terms.fees.buyer.0).max(0);
+        let paid = |terms: &TradeTerms| terms.notional.0.saturating_sub(terms.fees.seller.0).max(0);
         let goods = (market.base, new.seller, new.buyer, new.quantity.0 as i64 - old.quantity.0 as i64);
         let payment = (market.quote, new.buyer, new.seller, paid(new) - paid(old));
         for (asset, sender, receiver, added) in [goods, payment].into_iter().filter(|it| it.3 > 0) {

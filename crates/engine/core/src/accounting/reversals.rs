@@ -129,8 +129,8 @@ impl Ledger {
             // A payment's total identifies the refunded lots and demand only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             let precedes_change = now.reversed.0 - amount.0 < self.refunded_at_last_change(&now.latest).0;
-            let returned_stock = self.is_item(refund.latest.asset) && self.plant_of(refund.latest.credit).is_ok();
-            if amount > Amount(0) && (!is_last || precedes_change) && (self.moves_lots(refund) || returned_stock) {
+            let has_demand = || self.demand_lines(refund.latest.credit, refund.latest.asset).next().is_some();
+            if amount > Amount(0) && (!is_last || precedes_change) && (self.moves_lots(refund) || has_demand()) {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");

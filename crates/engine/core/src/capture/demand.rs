@@ -13,11 +13,11 @@ use crate::state::History;
 use crate::types::{AccountId, AssetId, Sequence, Side};
 
 impl TradeTerms {
-    /// Returns the number of units that one side gives.
+    /// Returns the number of units that one side gives to the other, without fees.
     fn units_given_by(&self, side: Side) -> u64 {
         match side {
             Side::Sell => self.quantity.0,
-            Side::Buy => self.notional.0.saturating_add(self.fees.buyer.0).max(0).unsigned_abs(),
+            Side::Buy => self.notional.0.saturating_sub(self.fees.seller.0).max(0).unsigned_abs(),
         }
     }
 }
@@ -82,12 +82,12 @@ fn add_units(
     history: &HistoryView<'_, impl History>,
     effects: &Effects,
 ) -> Result<(), Rejection> {
+    // The first trade's last lines can be those of its fees.
     let mut missing = kept..u64::MAX;
     for _ in 0..CORRECTIONS_MAX {
         let add = |record: RecordView<'_>| {
             let version = record.settled_trade(id).expect("a correction names a trade");
             let moved = record.units_added_by(&version, side);
-            missing.end = missing.end.min(moved.end);
             demand.add(record, (id, asset), moved.start, &missing);
             missing.end = missing.end.min(moved.start);
             version.corrects

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use super::plans::LineKey;
+use super::records::PlanLine;
 use crate::event::{DeliveredLine, DemandDelivered, Effects, EventBody, RecordView};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -88,13 +89,17 @@ impl<'a> RecordView<'a> {
 
 impl Ledger {
     /// Returns whether an account's plant has a line with deliveries of an item. An undo then requires the records of
-    /// its original. This reads all lines, so call it only if a record is missing.
+    /// its original.
     pub(crate) fn has_delivered_demand(&self, account: AccountId, item: AssetId) -> bool {
-        let Ok(plant) = self.plant_of(account) else { return false };
-        let plans = &self.production.plans;
-        let of_plant = plans.entries.iter().filter(|(_, entry)| entry.plan.plant == plant.id);
-        let mut lines = of_plant.flat_map(|(_, entry)| entry.lines.values()).map(|at| &plans.lines[*at]);
-        lines.any(|row| row.line.product == item && row.delivered.0 > 0)
+        self.demand_lines(account, item).any(|row| row.delivered.0 > 0)
+    }
+
+    /// Returns the lines of an item in the plans of an account's plant. This reads all lines, so only rare cases call it.
+    pub(crate) fn demand_lines(&self, account: AccountId, item: AssetId) -> impl Iterator<Item = &PlanLine> {
+        let (plans, plant) = (&self.production.plans, self.plant_of(account).ok().map(|plant| plant.id));
+        let of_plant = plans.entries.iter().filter(move |(_, entry)| Some(entry.plan.plant) == plant);
+        let lines = of_plant.flat_map(|(_, entry)| entry.lines.values()).map(|at| &plans.lines[*at]);
+        lines.filter(move |row| row.line.product == item)
     }
 
     /// Rejects the undos of one command if they change more lines than one command can consume, or if they would deliver

@@ -11,6 +11,9 @@ use super::lots::Movement;
 use super::planning::OpenPlan;
 use super::undo::{Original, UNDO_RULES};
 
+/// More units than any trade pays in fees. They follow those that the other side receives.
+const FEE_UNITS: u64 = 1 << 40;
+
 /// The stock that left plants, by receiver.
 type Taken = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
 
@@ -141,7 +144,7 @@ impl Model {
             _ => {
                 let trade = SettledTrade::of(Sequence(event), self.time, body).filter(|it| it.id == it.original);
                 for (asset, _, units) in trade.map(|it| self.given(&it.terms)).into_iter().flatten() {
-                    self.deliveries.push((Original::Trade(Sequence(event)), asset), event, units);
+                    self.deliveries.push((Original::Trade(Sequence(event)), asset), event, units + FEE_UNITS);
                 }
                 return;
             }
@@ -154,7 +157,7 @@ impl Model {
     /// Returns the goods and the payment of a trade, each with its sender and its receiver.
     fn given(&self, terms: &TradeTerms) -> [(AssetId, [AccountId; 2], u64); 2] {
         let market = &self.market(terms.market).expect("a trade's market exists").0;
-        let paid = (terms.notional.0 + terms.fees.buyer.0).max(0).unsigned_abs();
+        let paid = (terms.notional.0 - terms.fees.seller.0).max(0).unsigned_abs();
         [
             (market.base, [terms.seller, terms.buyer], terms.quantity.0),
             (market.quote, [terms.buyer, terms.seller], paid),
@@ -167,7 +170,14 @@ impl Model {
         let mut undone = Vec::new();
         for (index, (asset, [sender, receiver], before)) in self.given(&old.terms).into_iter().enumerate() {
             let after = new.map_or(0, |new| self.given(&new.terms)[index].2);
-            undone.push((original, asset, before.saturating_sub(after)));
+            let stack = self.deliveries.stacks.entry((original, asset)).or_default();
+            let standing: u64 = stack.iter().map(|it| it.2 - it.1).sum();
+            if new.is_none() || after < before {
+                undone.push((original, asset, standing - after));
+            } else {
+                pop(stack, standing - before);
+                undone.push((original, asset, 0));
+            }
             if let Some(new) = new.filter(|_| after > before) {
                 self.deliveries.push((original, asset), new.id.0, after - before);
                 let movement = |account, amount| Movement { account, asset, amount, before: 0 };

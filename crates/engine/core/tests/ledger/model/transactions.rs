@@ -221,9 +221,12 @@ impl Model {
         let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
         if let Some((payment, then)) = &refunded {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
-                let is_stock = self.is_item(leg.asset) && self.plant_of(leg.credit).is_some();
+                let plant = self.plant_of(leg.credit).map(|it| it.plant);
+                let mut lines =
+                    self.plans.iter().filter(|open| Some(open.plan.plant) == plant).flat_map(|open| &open.lines);
+                let has_demand = lines.any(|line| line.product == leg.asset);
                 let is_numbered =
-                    (self.is_tracked(leg.asset) || is_stock) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
+                    (self.is_tracked(leg.asset) || has_demand) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
                 require(
                     !is_numbered
                         || now.reversed + leg.reversed == then.reversed
