@@ -256,6 +256,7 @@ fn undone_deliveries_match_reference_model() {
     let features = Features { deliveries: true, accounting: true, ..Features::default() };
     let Some(total) = run_all(DELIVERY_SEQUENCES, features) else { return };
     total.demand(200, ["DemandRestored"]);
+    total.demand(1, ["Rejected DEMAND_REFILLED"]);
 }
 
 #[test]
@@ -304,6 +305,8 @@ fn venue_matches_reference_model() {
     let of_accounting = Rejection::CaptureOutOfProportion..=Rejection::PrefixNotFunded;
     let rejections = Rejection::ALL.iter().filter(|it| **it >= Rejection::MarketSuspended && !never.contains(it));
     let rejections = rejections.filter(|it| !of_accounting.contains(*it));
+    // The test of undone deliveries demands this one.
+    let rejections = rejections.filter(|it| **it != Rejection::DemandRefilled);
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
     total.demand(
         3,
