@@ -335,7 +335,7 @@ numbered! {
         GoodsReturned = 195,
         /// Other orders have just searched too much of the books without trading. Retry with a new id.
         SearchLimit = 196,
-        /// The reversal's demand line has been filled again, and another line is open. Deliver the goods anew instead.
+        /// The reversal's demand line has been filled again, and another line is open. Use a new delivery instead.
         DemandRefilled = 197,
     }
 }

@@ -93,7 +93,7 @@ pub fn nest(
     questions
 }
 
-/// Returns a question for each declared assembly that has no parts, because ignoring the answer would flatten the list.
+/// Returns a question for each declared assembly that has no parts, because ignoring its option would flatten the list.
 fn of_empty_assemblies(reader: &Reader<'_>, entries: &[Entry<'_>], titles: &HashSet<String>) -> Vec<Question> {
     let name_of = |entry: &Entry<'_>| name_cell(reader.columns, entry.row).map(|name| name.text.clone());
     let parents = entries.iter().filter_map(|entry| name_of(&entries[entry.parent?]));

@@ -344,12 +344,12 @@ fn a_bold_part_number_counts_like_a_bold_name() {
 }
 
 #[test]
-fn an_answer_about_an_assembly_is_never_dropped() {
-    let answers = [("value", "Roller; left=assembly;Frame=assembly")];
-    let (bills, _) = read_with(sheet("Part,Qty\n*Roller; left,=8\nWheel,=1\n*Frame,=2\nPost,=3"), &answers);
+fn a_declared_assembly_is_never_flattened() {
+    let options = [("value", "Roller; left=assembly;Frame=assembly")];
+    let (bills, _) = read_with(sheet("Part,Qty\n*Roller; left,=8\nWheel,=1\n*Frame,=2\nPost,=3"), &options);
     assert_eq!(bills, "BOARD = 8 Roller; left + 2 Frame; Frame = 3 Post; Roller; left = 1 Wheel");
-    assert!(error("Part,Qty\nFrame,2\nPost,3", &answers).contains("\"Frame\" is declared an assembly"));
-    assert_eq!(read_with("Part,Qty\nFrame,2", &[answers[0], ("keep-rows", "2")]).0, "BOARD = 2 Frame");
+    assert!(error("Part,Qty\nFrame,2\nPost,3", &options).contains("\"Frame\" is declared an assembly"));
+    assert_eq!(read_with("Part,Qty\nFrame,2", &[options[0], ("keep-rows", "2")]).0, "BOARD = 2 Frame");
 }
 
 #[test]

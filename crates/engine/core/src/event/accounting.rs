@@ -78,8 +78,8 @@ record! {
     optional {
         /// Whether the command was allowed to exceed the limits of the accounts.
         1 => pub forced: bool,
-        /// For a change to a hold of an item: the total that had been reversed. It locates the units of a capture among those
-        /// that stand.
+        /// For a change to a hold of an item: the total that had been reversed. It locates the units of a capture among
+        /// those that stand.
         2 => pub refunded: Amount,
     }
 }

@@ -57,8 +57,8 @@ record! {
     optional {
         /// The event that moved the goods. Below feature level 4, the lines are those of the whole record.
         1 => pub movement: Sequence,
-        /// For a reversal: the number of its units that precede those of each line. The lines of any other movement
-        /// have its first units.
+        /// For a reversal: the offset of each line's first unit among the units that moved. Otherwise it is empty, and
+        /// the lines follow each other from the first unit.
         2 => pub offsets: Vec<Quantity>,
     }
 }

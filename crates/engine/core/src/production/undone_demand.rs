@@ -94,7 +94,7 @@ impl Ledger {
         self.demand_lines(account, item).any(|row| row.delivered.0 > 0)
     }
 
-    /// Returns the lines of an item in the plans of an account's plant. This reads all lines, so only rare cases call it.
+    /// Returns the lines of an item in the plans of an account's plant. It reads all plans, so keep it off common paths.
     pub(crate) fn demand_lines(&self, account: AccountId, item: AssetId) -> impl Iterator<Item = &PlanLine> {
         let (plans, plant) = (&self.production.plans, self.plant_of(account).ok().map(|plant| plant.id));
         let of_plant = plans.entries.iter().filter(move |(_, entry)| Some(entry.plan.plant) == plant);

@@ -87,7 +87,7 @@ impl Deliveries {
         taken.iter().any(|it| self.restorations.contains(&it.0))
     }
 
-    /// Forgets the deliveries of a line number that starts anew.
+    /// Forgets the deliveries of a line whose number a new line reuses.
     pub fn forget(&mut self, plan: PlanId, line: PlanLineId) {
         self.lines.values_mut().for_each(|shares| shares.retain(|it| (it.1.plan, it.1.line) != (plan, line)));
     }
