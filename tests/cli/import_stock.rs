@@ -397,3 +397,14 @@ async fn a_row_number_does_not_give_stock_to_another_part() {
     firm.import("--value (renamed)=yes --stock", "SKU,Name,Qty\n2,Lubricant,2\n");
     assert_eq!(stock(), [1, 2]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_revision_that_would_not_take_effect_stops() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let cart = "Level,Part,Qty\n0,Cart,1\n1,Wheel,4\n2,Hub,2";
+    firm.import("--from 2026-06-01 --bom", cart);
+    firm.stops("--bom", &cart.replace("Hub,2", "Hub,3"), "applies from 2026-06-01");
+    let emptied = cart.replace("Hub,2", "Hub,0");
+    firm.stops("--from 2026-07-01 --bom", &emptied, "--skip-rows 4");
+    assert_eq!(firm.import("--from 2026-07-01 --skip-rows 4 --bom", &emptied)["boms_defined"], 0);
+}

@@ -17,8 +17,8 @@ use crate::apply::stock::{Counter, DEFAULT_LOCATION};
 use crate::apply::suppliers::Suppliers;
 use crate::apply::work::{Counts, Step, Work};
 use crate::apply::{check, recipe, renamed, stock_units, unknown};
-use crate::base::{ImportError, both, collect_all};
-use crate::interpret::{Catalogue, PartKey};
+use crate::base::{ImportError, Question, both, collect_all, unless_open};
+use crate::interpret::{Catalogue, Part, PartKey};
 use crate::map::Options;
 
 /// The scale of a currency that the import creates.
@@ -57,7 +57,7 @@ pub async fn plan(
     let change = |item: &Item<'_>| item.change(options, &known, &suppliers).map_err(|reason| item.invalid(&reason));
     let changes = collect_all(items.iter().map(change));
     let mut counts = Counts { plant_id: site.plant.plant_id, location_id: site.default_id, ..Counts::default() };
-    let boms = boms(options.from_day, &catalogue, &parts, &known, &mut counts)
+    let boms = boms(options.from_day, &catalogue, &parts, &known, &mut counts, notes)
         .and_then(|boms| check::bills(&catalogue, &parts, &known, &boms).map(|()| boms));
     // Hash the files once, not once per part.
     let ids = DerivedIds::after(&[b"count", counts_key]);
@@ -170,6 +170,7 @@ fn boms(
     parts: &Parts,
     known: &LedgerState,
     counts: &mut Counts,
+    notes: &mut Vec<String>,
 ) -> Result<Vec<(String, api::DefineBom)>, ImportError> {
     let mut boms = Vec::new();
     for (key, listed) in &catalogue.boms {
@@ -182,8 +183,22 @@ fn boms(
         let Ok(wanted) = recipe::version(catalogue, key, parts, follows).map_err(|error| boms.push(Err(error))) else {
             continue;
         };
+        let differs = |bom: &&api::Bom| {
+            !recipe::version(catalogue, key, parts, Some(bom)).is_ok_and(|version| recipe::is_the_same(&version, bom))
+        };
+        let later = before.iter().filter(|bom| bom.from_day > from_day).max_by_key(|bom| bom.from_day);
+        let overridden = later.filter(|_| specified_day == 0).filter(differs).map(|bom| {
+            let day = dates::format(bom.from_day);
+            format!("another version of the bill of materials of {name} applies from {day}")
+        });
         if in_effect.is_some_and(|bom| recipe::is_the_same(&wanted, bom)) {
+            notes.extend(overridden.map(|it| format!("{it}; to replace it, specify a later day with --from")));
             counts.unchanged += 1;
+            continue;
+        }
+        if let Some(overridden) = overridden {
+            let reason = format!("{overridden}: specify the day on which this one starts");
+            boms.push(Err(ImportError::option("--from", reason)));
             continue;
         }
         if before.iter().any(|bom| bom.from_day == from_day) {
@@ -196,7 +211,21 @@ fn boms(
         let version = before.iter().map(|bom| bom.version).max().map_or(1, |last| last + 1);
         boms.push(Ok((name.clone(), api::DefineBom { product_id, version, from_day, ..wanted })));
     }
-    collect_all(boms)
+    unless_open(collect_all(boms), emptied_assemblies(catalogue, parts, known))
+}
+
+/// Asks about each assembly that has no components left in the files, but would keep those in the ledger.
+fn emptied_assemblies(catalogue: &Catalogue, parts: &Parts, known: &LedgerState) -> Vec<Question> {
+    let keeps_bom = |key: &PartKey| !catalogue.boms.contains_key(key) && !known.boms_of(parts.ids[key]).is_empty();
+    let question = |part: &Part| {
+        let text = format!(
+            "all components of {} are ignored, but its bill of materials in the ledger cannot become empty. If you \
+             now buy it, change its item",
+            part.name
+        );
+        Some(Question::new(text).answer(part.skip_components.clone()?, "to keep that bill of materials"))
+    };
+    catalogue.parts.iter().filter(|(key, _)| keeps_bom(key)).filter_map(|(_, part)| question(part)).collect()
 }
 
 /// Returns notes on the texts that the cluster's feature level cannot store.

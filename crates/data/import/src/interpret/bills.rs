@@ -4,12 +4,12 @@ use std::collections::btree_map::Entry as Slot;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 
-use crate::base::{LineRemarks, Question, argument, ranges};
+use crate::base::{LineRemarks, Question, argument, lines, ranges};
 use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
-use crate::interpret::tree;
+use crate::interpret::{nesting, tree};
 use crate::map::values::MAKES;
 use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::vocabulary::KITS;
@@ -42,8 +42,7 @@ pub fn arrange(
     }
     let parents = tree::parents(columns, &entries.iter().map(|entry| entry.row).collect::<Vec<_>>());
     if columns.has_any(PARENTS) && !names_top_products(reader, entries)? {
-        arrange_by_assembly(columns, entries, &parents.unwrap_or_default(), remarks);
-        return Ok(());
+        return arrange_by_assembly(reader, entries, &parents.unwrap_or_default(), remarks);
     }
     for (index, parent) in parents?.into_iter().enumerate() {
         let product = assembly_of(columns, entries[index].row);
@@ -92,14 +91,16 @@ fn names_top_products(reader: &Reader<'_>, entries: &[Entry<'_>]) -> Result<bool
 
 /// Groups the entries by their assembly column, and ignores repeated rows. A multi-level export lists an assembly's
 /// parts again wherever the assembly is used. A repeated row has the same row id as an earlier row or, without row ids,
-/// the same assembly and part under a different parent row.
+/// the same assembly and part under a different parent row. Fails if that row has another quantity.
 fn arrange_by_assembly(
-    columns: &Columns,
+    reader: &Reader<'_>,
     entries: &mut [Entry<'_>],
     parents: &[Option<usize>],
     remarks: &mut LineRemarks,
-) {
+) -> Result<(), Question> {
+    let columns = reader.columns;
     let (mut row_ids, mut listed) = (BTreeSet::new(), BTreeMap::new());
+    let mut differing = Vec::new();
     let mut assembly = 0;
     for (index, entry) in entries.iter_mut().enumerate() {
         let own: Vec<&str> = PARENTS.iter().map(|field| columns.text(entry.row, *field)).collect();
@@ -110,7 +111,13 @@ fn arrange_by_assembly(
         let is_repeated = match columns.text(entry.row, Field::RowId) {
             "" => {
                 let parent = parents.get(index).copied().flatten();
-                *listed.entry((assembly, fact.part.clone())).or_insert(parent) != parent
+                let (first, quantities) = listed.entry((assembly, fact.part.clone())).or_insert((parent, Vec::new()));
+                if *first == parent {
+                    quantities.push(entry.quantity);
+                } else if !quantities.contains(&entry.quantity) {
+                    differing.push(entry.row.line);
+                }
+                *first != parent
             }
             row_id => !row_ids.insert((row_id, fact.part.clone())),
         };
@@ -119,6 +126,12 @@ fn arrange_by_assembly(
         }
         entry.group = entry.quantity.filter(|_| !is_repeated).map(|_| hash((assembly, entry.optional)));
     }
+    if differing.is_empty() {
+        return Ok(());
+    }
+    let skip = reader.sheet.option("--skip-rows", &ranges(&differing));
+    let question = Question::new("an earlier row gives the same assembly another quantity of this part");
+    Err(question.answer(skip, "if the earlier quantity is correct for one unit of the assembly").at(lines(&differing)))
 }
 
 pub fn usage(entry: &Entry<'_>) -> Option<Usage> {
@@ -182,9 +195,11 @@ impl Bills {
         if batch.is_some() && entries.windows(2).any(|pair| assembly(&pair[0]) != assembly(&pair[1])) {
             return Err(format!("has several assemblies, so {MAKES} is ambiguous: add a column of batch sizes").into());
         }
+        nesting::mark_emptied(reader, entries);
         if reader.columns.has_any(PARENTS) {
             self.add_by_assembly(reader, entries, remarks)?;
-            self.add_nested(entries, by_parent(entries.iter().filter(|entry| entry.parent.is_some())));
+            nesting::check(reader, entries, None)?;
+            self.add_nested(reader, entries, by_parent(entries.iter().filter(|entry| entry.parent.is_some())));
             self.includes_assemblies = includes_assemblies(reader);
             let is_unused = product.is_some_and(|name| self.bills.iter().all(|bill| !bill.product.is_called(name)));
             if is_unused && !self.includes_assemblies && !self.has_times {
@@ -205,6 +220,7 @@ impl Bills {
             return Ok(());
         }
         let mut needs = by_parent(entries.iter());
+        let mut product_entry = None;
         // A single top-level part is the product itself, unless the user named another product.
         let mut tops =
             (0..entries.len()).filter(|index| entries[*index].parent.is_none() && entries[*index].fact.is_some());
@@ -214,14 +230,17 @@ impl Bills {
             let entry = &mut entries[root];
             if product.is_none_or(|product| entry.fact.as_ref().is_some_and(|it| it.part.is_called(product))) {
                 needs.remove(&None);
-                remarks.add(entry.row.line, "is the product; the quantities below it are for one unit");
+                product_entry = Some(root);
+                let basis = if nesting::is_per_row(reader) { "its quantity" } else { "one unit" };
+                remarks.add(entry.row.line, format!("is the product; the quantities below it are for {basis}"));
             } else if entry.quantity.is_none() {
                 self.top.extend(needs.remove(&Some(root)).unwrap_or_default());
                 entry.fact = None;
                 remarks.add(entry.row.line, "is the product, which gets its name from --product");
             }
         }
-        self.add_nested(entries, needs);
+        nesting::check(reader, entries, product_entry)?;
+        self.add_nested(reader, entries, needs);
         Ok(())
     }
 
@@ -281,14 +300,18 @@ impl Bills {
         assemblies.map(|part| Usage { part: part.clone(), quantity: Decimal::ONE, ..Usage::default() }).collect()
     }
 
-    fn add_nested(&mut self, entries: &[Entry<'_>], needs: BTreeMap<Option<usize>, Vec<Usage>>) {
+    fn add_nested(&mut self, reader: &Reader<'_>, entries: &[Entry<'_>], needs: BTreeMap<Option<usize>, Vec<Usage>>) {
         for (parent, needs) in needs {
-            match parent.and_then(|parent| entries[parent].fact.as_ref()) {
-                Some(fact) => {
-                    self.bills.push(Bill { product: fact.part.clone(), output: Decimal::ONE, kit: false, needs })
-                }
-                None => self.top.extend(needs),
+            let assembly = parent.and_then(|parent| Some((entries[parent].fact.as_ref()?, entries[parent].quantity)));
+            let Some((fact, quantity)) = assembly else {
+                self.top.extend(needs);
+                continue;
+            };
+            let mut bill = Bill { unit: fact.unit.clone(), ..Bill::for_one(fact.part.clone(), needs) };
+            if let Some(batch) = quantity.filter(|it| nesting::is_per_row(reader) && !it.is_zero()) {
+                nesting::for_batch(&mut bill, batch);
             }
+            self.bills.push(bill);
         }
     }
 
@@ -377,7 +400,9 @@ impl Bills {
                         .or(reader.sheet.settings.factor(MAKES))
                         .unwrap_or(Decimal::ONE);
                     let kit = KITS.contains(&plain(&columns.cell(row, Field::Kit).text));
-                    self.bills.push(Bill { product: product.clone(), output, kit, needs: Vec::new() });
+                    let unit = columns.text(row, Field::OutputUnit);
+                    let unit = reader.sheet.settings.meaning(unit).unwrap_or(unit).to_owned();
+                    self.bills.push(Bill { product: product.clone(), output, unit, kit, needs: Vec::new() });
                     *slot.insert(self.bills.len() - 1)
                 }
             };
@@ -409,7 +434,7 @@ impl Bills {
                 return Err(Question::of_part(usage.line, name, reason));
             }
             let output = self.scale_to_batch()?;
-            self.bills.insert(0, Bill { product: PartName::of(name), output, kit: false, needs: self.top });
+            self.bills.insert(0, Bill { output, ..Bill::for_one(PartName::of(name), self.top) });
         }
         Ok(self.bills)
     }

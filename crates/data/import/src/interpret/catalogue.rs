@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::Question;
-use crate::interpret::conflicts::{Terms, superseded};
+use crate::interpret::conflicts::{Dated, Terms, superseded, superseded_prices};
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
@@ -105,7 +105,7 @@ impl Catalogue {
     /// defined in another. Two different bills for one assembly are merged if they have the same output and no
     /// component in common, and are an error otherwise.
     pub fn add_bills(&mut self, bills: Vec<Bill>, scope: &str) -> Result<(), Question> {
-        for Bill { product, output, kit, needs } in bills {
+        for Bill { product, output, unit, kit, needs } in bills {
             let key = match self.find(&product)? {
                 Some(key) => key,
                 None => {
@@ -119,11 +119,11 @@ impl Catalogue {
                 }
             };
             let name = product.name;
+            let part = self.parts.get_mut(&key).expect("the product was found or added");
+            part.kit |= kit;
+            let output = part.batch_size(output, &unit);
+            let output = output.map_err(|reason| Question::of_part(needs[0].line, &name, reason))?;
             let new = self.recipe(output, needs, scope)?;
-            if let Some(part) = self.parts.get_mut(&key) {
-                part.kit |= kit;
-            }
-
             match self.boms.get_mut(&key) {
                 None => {
                     self.boms.insert(key, new);
@@ -152,7 +152,8 @@ impl Catalogue {
 
     /// Builds a bill of materials, summing rows for the same part.
     fn recipe(&mut self, output: Decimal, needs: Vec<Usage>, scope: &str) -> Result<Recipe, Question> {
-        self.conflicts.extend(superseded(&needs));
+        let dated = needs.iter().map(|it| Dated { line: it.line, part: &it.part, first_day: it.first_day, term: () });
+        self.conflicts.extend(superseded(&Vec::from_iter(dated), "if the quantities of both rows add up"));
         let first_day = needs.iter().filter_map(|usage| usage.first_day).max();
         let mut rows = Vec::new();
         let mut lines: Vec<Line> = Vec::with_capacity(needs.len());
@@ -204,7 +205,10 @@ impl Catalogue {
             }
             codes.entry(written(&part.name)).or_default().insert(key.clone());
         }
-        for fact in &list.facts {
+        let outdated = if list.kind == Kind::Supplier { superseded_prices(&list.facts) } else { Vec::new() };
+        let outdated_lines: BTreeSet<usize> = outdated.iter().map(|it| it.0).collect();
+        self.conflicts.extend(outdated);
+        for fact in list.facts.iter().filter(|fact| !outdated_lines.contains(&fact.line)) {
             let key = match &fact.export {
                 Some(export) => self.of_code(&export.code, &fact.part, &codes),
                 None => match self.of_row(fact, &nearly) {

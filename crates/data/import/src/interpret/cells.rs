@@ -62,7 +62,7 @@ impl<'a> Reader<'a> {
         let texts = cells.filter(|cell| cell.kind == table::Kind::Text).map(|cell| split_price(&cell.text).0);
         let style = Style::of(sheet.settings.decimal, sheet.separator, texts);
         let (dated, ahead) =
-            if columns.kind == Kind::Bill { (Field::ValidFrom, 0) } else { (Field::Expiry, EXPIRY_DAYS_AHEAD) };
+            if columns.has(Field::ValidFrom) { (Field::ValidFrom, 0) } else { (Field::Expiry, EXPIRY_DAYS_AHEAD) };
         let days = rows().map(|row| (row.line, columns.text(row, dated)));
         let dates = DateStyle::of(sheet.settings.date_order, today() + ahead, days);
 
@@ -438,11 +438,15 @@ impl<'a> Reader<'a> {
         style.and_then(|style| style.read(text)).map_err(|reason| (field, reason))
     }
 
-    /// Returns the first day on which a line of a bill of materials applies.
+    /// Returns the first day on which a line of a bill of materials or a supplier's price applies.
     fn first_day(&self, row: &Row, remarks: &mut LineRemarks) -> Result<Option<i32>, Invalid> {
         let text = self.columns.text(row, Field::ValidFrom);
-        if text.is_empty() || self.columns.kind != Kind::Bill {
+        if text.is_empty() {
             return Ok(None);
+        }
+        // A supplier's dates only order its prices, so an ambiguous one is no reason to stop.
+        if self.columns.kind == Kind::Supplier {
+            return Ok(self.day(Field::ValidFrom, text).ok());
         }
         if readings(text, self.sheet.settings.date_order).is_empty() {
             remarks.add(row.line, "the start date is unreadable, and is ignored");
@@ -469,7 +473,7 @@ impl<'a> Reader<'a> {
         Ok(is_blocked)
     }
 
-    /// Returns the lead time in working days. A text such as `2-3 weeks` or `in stock` gives none.
+    /// Returns the lead time in working days, rounded up. A text such as `2-3 weeks` or `in stock` gives none.
     fn lead_days(&self, row: &Row, remarks: &mut LineRemarks) -> Option<u32> {
         let text = Some(self.columns.text(row, Field::LeadTime)).filter(|text| !text.is_empty())?;
         let days = self.parse(row, Field::LeadTime, text).ok().and_then(|number| {
@@ -480,10 +484,11 @@ impl<'a> Reader<'a> {
                 .into_iter()
                 .find(|unit| !unit.is_empty());
             let factor = unit.map_or(Some(1), |unit| units::working_days(unit, self.sheet.settings.days_off))?;
-            u32::try_from(number.value.at(0).ok()?).ok()?.checked_mul(factor)
+            let days = number.value.times(Decimal::whole(factor.into()))?.at_finest_scale().unsigned_abs();
+            u32::try_from(days.div_ceil(Decimal::ONE.at_finest_scale().unsigned_abs())).ok()
         });
         if days.is_none() {
-            remarks.add(row.line, "the lead time is not a whole number of days, weeks or months, and is ignored");
+            remarks.add(row.line, "the lead time is not a number of days, weeks or months, and is ignored");
         }
         days
     }

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use counterfoil_client::dates;
 
 use crate::base::Question;
-use crate::interpret::lists::{PartRow, Usage};
+use crate::interpret::lists::PartRow;
 use crate::interpret::member::Member;
+use crate::interpret::naming::PartName;
 use crate::map::{Kind, value_option};
 use crate::notation::Decimal;
 
@@ -83,15 +84,33 @@ pub fn separate_lots(members: &mut [Member<'_>]) {
     }
 }
 
-/// Returns the lines of one assembly whose component has another line with a later start date.
-pub fn superseded(needs: &[Usage]) -> Vec<(usize, Question)> {
+/// A row that applies from a date, until a later row has the same part and the same `term`.
+pub struct Dated<'a, T> {
+    pub line: usize,
+    pub part: &'a PartName,
+    pub first_day: Option<i32>,
+    pub term: T,
+}
+
+/// Returns the rows that a row with a later start date replaces. `otherwise` is the condition for ignoring the dates.
+pub fn superseded<T: Ord>(rows: &[Dated<'_, T>], otherwise: &str) -> Vec<(usize, Question)> {
     let mut latest = BTreeMap::new();
-    for usage in needs.iter().filter(|usage| usage.first_day.is_some()) {
-        let day = latest.entry(&usage.part).or_insert(usage.first_day);
-        *day = usage.first_day.max(*day);
+    for row in rows.iter().filter(|row| row.first_day.is_some()) {
+        let day = latest.entry((row.part, &row.term)).or_insert(row.first_day);
+        *day = row.first_day.max(*day);
     }
-    let question = Question::new("may be replaced by its row with a later start date")
-        .answer("--columns valid-from=", "if the quantities of both rows add up");
-    let older = needs.iter().filter(|usage| latest.get(&usage.part).is_some_and(|day| *day > usage.first_day));
-    older.map(|usage| (usage.line, Question::of_part(usage.line, &usage.part.name, question.clone()))).collect()
+    let question =
+        Question::new("may be replaced by its row with a later start date").answer("--columns valid-from=", otherwise);
+    let older = rows.iter().filter(|row| latest.get(&(row.part, &row.term)).is_some_and(|day| *day > row.first_day));
+    older.map(|row| (row.line, Question::of_part(row.line, &row.part.name, question.clone()))).collect()
+}
+
+/// Returns the rows of a supplier list whose price break also has a row with a later start date.
+pub fn superseded_prices(rows: &[PartRow]) -> Vec<(usize, Question)> {
+    let priced = rows.iter().filter(|row| row.price.is_some()).map(|row| {
+        let from = row.price_from.or(row.order_minimum).map(Decimal::at_finest_scale);
+        let pack = (row.price_per.map(Decimal::at_finest_scale), &row.price_unit, &row.unit);
+        Dated { line: row.line, part: &row.part, first_day: row.first_day, term: (&row.supplier, from, pack) }
+    });
+    superseded(&Vec::from_iter(priced), "if both rows have the same terms")
 }

@@ -39,9 +39,17 @@ pub struct Bill {
     pub product: PartName,
     /// The number of units that the quantities produce.
     pub output: Decimal,
+    /// The unit of `output` as written, or empty for the product's own unit.
+    pub unit: String,
     /// Whether the product is a kit (phantom), which is never stocked.
     pub kit: bool,
     pub needs: Vec<Usage>,
+}
+
+impl Bill {
+    pub fn for_one(product: PartName, needs: Vec<Usage>) -> Self {
+        Self { product, output: Decimal::ONE, unit: String::new(), kit: false, needs }
+    }
 }
 
 /// The attributes of a part in one row. Unspecified texts are empty.
@@ -72,8 +80,10 @@ pub struct PartRow {
     pub lot: String,
     /// The last day of use, in days since 1970-01-01.
     pub expiry: Option<i32>,
-    /// The first day on which a line of a bill of materials applies.
+    /// The first day on which a line of a bill of materials or a supplier's price applies.
     pub first_day: Option<i32>,
+    /// If all rows below this assembly are ignored: the option that skips them.
+    pub skip_components: Option<String>,
     pub is_blocked: bool,
     pub supplier: String,
     pub is_preferred: bool,

@@ -273,8 +273,7 @@ impl<'a> Classifier<'a, '_> {
         let mut figures = row.filled().filter(|it| {
             Some(it.0) != columns.column(Field::ItemNumber) && (it.0 > 0 || !columns.ignored.contains(&0))
         });
-        let is_unlabelled_sum =
-            labels.peek().is_none() && figures.any(|it| it.1.text.contains(|digit| matches!(digit, '1'..='9')));
+        let is_unlabelled_sum = labels.peek().is_none() && figures.any(|it| it.1.has_nonzero_digit());
         if (is_total || !is_named) && (is_unlabelled_sum || labels.any(|label| mentions(&label.text, &TOTALS))) {
             self.totals.insert(row.line);
         }

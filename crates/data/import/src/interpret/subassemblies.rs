@@ -11,7 +11,7 @@ use crate::interpret::rows::Entry;
 use crate::interpret::sections::{ASSEMBLY, NEW_ASSEMBLY, is_new_assembly, lone_cell};
 use crate::map::{Field, Kind, PARENTS, is_number, value_option};
 use crate::notation::vocabulary::ASSEMBLY_LABELS;
-use crate::notation::{Decimal, words};
+use crate::notation::words;
 use crate::read::Row;
 
 /// The index of a table, and of an entry in that table.
@@ -132,7 +132,7 @@ impl Subassemblies {
                 needs.extend(usage(&entries[table][index]));
                 entries[table][index].group = None;
             }
-            Some(Bill { product, output: Decimal::ONE, kit: false, needs })
+            Some(Bill::for_one(product, needs))
         };
         self.0.into_iter().filter_map(bill).collect()
     }

@@ -31,6 +31,7 @@ fields! {
     Times = "times",
     /// The number of units that the quantities produce.
     Output = "makes",
+    OutputUnit = "makes-unit",
     /// The part, by `InvenTree` id, the firm's own number or the manufacturer's number.
     PartId = "part id",
     Number = "number",
@@ -159,8 +160,8 @@ impl Field {
     pub fn applies_to(self, kind: Kind) -> bool {
         use Field::*;
         match self {
-            ParentId | ParentNumber | ParentName | Times | Output | Designators | Level | RowId | Optional
-            | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
+            ParentId | ParentNumber | ParentName | Times | Output | OutputUnit | Designators | Level | RowId
+            | Optional | NotPlaced | Placed | Structure | Kit | Loss | Overage | SetUp | Multiple | LossFraction
             | TotalQuantity | AlternateFor => kind == Kind::Bill,
             ValidFrom | ValidTo => matches!(kind, Kind::Bill | Kind::Supplier),
             Status | Discount => kind != Kind::Item,

@@ -7,6 +7,9 @@ use crate::notation::vocabulary::{
 use crate::notation::{currencies, mentions, units, words};
 use crate::read::Row;
 
+/// The length of a name such as `South African Rand`.
+const CURRENCY_WORDS_MAX: usize = 3;
+
 /// The text of a row that is not data.
 #[derive(Debug, Clone)]
 pub struct Title {
@@ -30,7 +33,10 @@ impl Title {
     pub fn check_money(&self, is_foreign: impl Fn(&str) -> bool) -> Option<Question> {
         let is_labelled = mentions(&self.text, &CURRENCY_LABELS) || !self.text.contains(' ');
         let words = || self.text.split_whitespace();
-        let mut named = words().filter(|word| is_labelled || word.starts_with('(')).filter_map(currencies::of_label);
+        let all: Vec<&str> = words().collect();
+        let phrases = (1..=CURRENCY_WORDS_MAX).flat_map(|count| all.windows(count)).map(|words| words.join(" "));
+        let labels = phrases.filter(|it| is_labelled || it.starts_with('(') || *it == self.text);
+        let mut named = labels.filter_map(|it| currencies::of_label(&it));
         let is_scaled = mentions(&self.text, &SCALES)
             || words().any(|it| it.contains("000") && it.matches(char::is_numeric).count() == 3 && it != "000");
         (is_scaled || named.any(is_foreign))

@@ -1,5 +1,6 @@
 //! Recognizes the currency of a price, so that an import never books it in another one.
 
+use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use crate::notation::vocabulary::{WORDS, folded, groups, text};
@@ -14,6 +15,18 @@ static CODES: LazyLock<Vec<&str>> = LazyLock::new(|| {
 /// Signs, and the codes that each can mean.
 pub static SIGNS: LazyLock<Vec<(&str, &str)>> =
     LazyLock::new(|| groups(&WORDS["signs"]).filter_map(|sign| sign.split_once(' ')).collect());
+
+/// A longer text is not looked up as the name of a currency.
+const NAME_BYTES_MAX: usize = 32;
+
+/// The codes by name, and by locale id.
+static NAMES: LazyLock<HashMap<&str, &str>> = LazyLock::new(|| codes_by_word("currency_names"));
+static LOCALES: LazyLock<HashMap<&str, &str>> = LazyLock::new(|| codes_by_word("currency_locales"));
+
+fn codes_by_word(list: &str) -> HashMap<&'static str, &'static str> {
+    let currencies = groups(&WORDS[list]).filter_map(|it| it.split_once(' '));
+    currencies.flat_map(|(code, words)| words.split(' ').map(move |word| (word, code))).collect()
+}
 
 fn known_code(text: &str) -> Option<&'static str> {
     CODES.binary_search(&text.to_ascii_uppercase().as_str()).ok().map(|index| CODES[index])
@@ -60,17 +73,22 @@ pub fn includes(codes: &str, currency: &str) -> bool {
     !is_code(code) || codes.split(' ').any(|other| other == code)
 }
 
-/// Like [`in_heading`], for a text that is nothing but a currency, such as `(EUR)` or GnuCash's `CURRENCY::EUR`.
+/// Like [`in_heading`], for a text that is nothing but a currency, such as `(EUR)`, `Euro` or GnuCash's `CURRENCY::EUR`.
 pub fn of_label(text: &str) -> Option<&'static str> {
     let label = text.rsplit(':').next()?.trim_matches(['(', ')', '.', ',']);
-    let is_alone = label.chars().count() <= "USD".len() && !label.contains(char::is_numeric)
-        || label.trim_end_matches('s') == "Euro";
-    is_alone.then(|| in_heading(label)).flatten()
+    if label.chars().count() > "USD".len() {
+        return of_name(label);
+    }
+    in_heading(label).filter(|_| !label.contains(char::is_numeric))
 }
 
 /// Returns the code for a name such as `Canadian Dollars`.
 pub fn of_name(text: &str) -> Option<&'static str> {
-    let name = folded(text);
-    let mut currencies = groups(&WORDS["currency_names"]).filter_map(|it| it.split_once(' '));
-    currencies.find(|it| it.1.split(' ').any(|known| known == name.trim_end_matches('s'))).map(|it| it.0)
+    let may_be_name = text.len() <= NAME_BYTES_MAX && !text.contains(char::is_numeric);
+    may_be_name.then(|| NAMES.get(folded(text).trim_end_matches('s')).copied()).flatten()
+}
+
+/// Returns the code for a hexadecimal locale id in a number format.
+pub fn of_locale(id: &str) -> Option<&'static str> {
+    LOCALES.get(id.trim_start_matches('0').to_uppercase().as_str()).copied()
 }

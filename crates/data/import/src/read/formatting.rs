@@ -45,6 +45,7 @@ impl CellFormat {
     /// Parses a number format such as `0.0%`, `0" kg"` or `[$€-407]#,##0.00` (ECMA-376, part 1, 18.8.31).
     fn of_code(code: &str) -> Self {
         let (mut literal, mut is_percentage) = (String::new(), false);
+        let mut is_currency = false;
         let mut letters = code.chars();
         while let Some(letter) = letters.next() {
             match letter {
@@ -55,7 +56,9 @@ impl CellFormat {
                 '_' | '*' => drop(letters.next()),
                 '[' => {
                     let inside: String = letters.by_ref().take_while(|letter| *letter != ']').collect();
-                    literal.extend(inside.strip_prefix('$').and_then(|currency| currency.split('-').next()));
+                    let currency = inside.strip_prefix('$').map(declared_currency).unwrap_or_default();
+                    is_currency |= !currency.is_empty();
+                    literal.push_str(currency);
                 }
                 // Ignore an unquoted dollar sign: in the built-in formats it means the currency of the user's locale,
                 // not dollars.
@@ -64,7 +67,8 @@ impl CellFormat {
             }
         }
         let literal = if is_percentage { "%" } else { literal.trim() };
-        let is_known = literal == "%" || units::is_known(literal) || currencies::in_heading(literal).is_some();
+        let is_known =
+            is_currency || literal == "%" || units::is_known(literal) || currencies::in_heading(literal).is_some();
         let suffix = if is_known && literal.len() <= SUFFIX_BYTES_MAX { literal } else { "" };
         Self { suffix: suffix.to_owned(), is_percentage, ..Self::default() }
     }
@@ -80,6 +84,13 @@ impl CellFormat {
         let space = if self.suffix == "%" { "" } else { " " };
         cell.text = format!("{}{space}{}", number.as_ref().unwrap_or(&cell.text), self.suffix);
     }
+}
+
+/// Returns the currency in a part of a number format such as `€-407`. The locale identifies a sign such as `kr`.
+fn declared_currency(declaration: &str) -> &str {
+    let (sign, locale) = declaration.split_once('-').unwrap_or((declaration, ""));
+    let is_unknown = !sign.is_empty() && currencies::in_heading(sign).is_none();
+    currencies::of_locale(locale).filter(|_| is_unknown).unwrap_or(sign)
 }
 
 /// The formatting of a worksheet. Rows and columns are counted from 0.
@@ -222,6 +233,10 @@ mod tests {
             ("#,##0.00\\ [$€-407];[Red]-0", "0.05 €"),
             ("_(\"$\"* #,##0.00_)", "0.05 $"),
             ("\"Rev. \"0", "0.05"),
+            ("[$R-1C09]\\ #,##0.00", "0.05 ZAR"),
+            ("#,##0.00\\ [$kr-41D]", "0.05 SEK"),
+            ("[$Q-100A]0.00", "0.05 Q"),
+            ("[$-41D]0.00", "0.05"),
         ] {
             let mut cell = Cell::typed("0.05".to_owned(), Kind::Number);
             CellFormat::of_code(code).apply(&mut cell);

@@ -72,6 +72,10 @@ impl Cell {
         self.text.contains(char::is_numeric)
     }
 
+    pub fn has_nonzero_digit(&self) -> bool {
+        self.text.contains(|digit| matches!(digit, '1'..='9'))
+    }
+
     pub fn is_negative(&self) -> bool {
         self.text.strip_prefix(['-', '−']).is_some_and(|rest| rest.starts_with(char::is_numeric))
     }

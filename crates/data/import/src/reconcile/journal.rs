@@ -43,7 +43,15 @@ pub fn check_totals<'a>(money: &MoneyReader<'a>, roles: &[RowRole]) -> Option<Qu
             Some((row, term))
         };
         let mut terms: Vec<_> = sheet.rows.iter().zip(roles).filter_map(term).collect();
-        let unexplained = ColumnSums::of(&terms, 0).unexplained;
+        let mut unexplained = ColumnSums::of(&terms, 0).unexplained;
+        // A total may cover only the rows in its own currency.
+        let asset_of = |row: &Row| Some(money.asset(row, field, symbol(sheet.cell(row, field))).ok()?.asset_id);
+        for asset in unexplained.iter().filter_map(|it| asset_of(it.0)).collect::<BTreeSet<_>>() {
+            let is_own = |it: &(&Row, Term)| matches!(it.1, Term::Heading) || asset_of(it.0) == Some(asset);
+            let own: Vec<_> = sheet.rows.iter().zip(roles).filter_map(term).filter(is_own).collect();
+            unexplained.retain(|it| asset_of(it.0) != Some(asset));
+            unexplained.extend(ColumnSums::of(&own, 0).unexplained);
+        }
         let skipped = sheet.skipped_rows.iter().filter(|row| title_or_total(sheet, row).is_none());
         terms.extend(skipped.filter_map(|row| term((row, &RowRole::Entry))));
         terms.sort_by_key(|it| it.0.line);
@@ -251,8 +259,8 @@ pub fn check_effect(sheet: &Sheet, entries: &[Entry<'_>]) -> Option<Question> {
         return Some(Question::new(text).at(sheet.path.display()));
     }
     let cancels_out = |row: &&Row| {
-        let debit = &sheet.cell(row, Field::Debit).text;
-        debit.contains(|digit| matches!(digit, '1'..='9')) && *debit == sheet.cell(row, Field::Credit).text
+        let debit = sheet.cell(row, Field::Debit);
+        debit.has_nonzero_digit() && debit.text == sheet.cell(row, Field::Credit).text
     };
     let rows = || entries.iter().flat_map(|entry| entry.rows.iter().copied());
     let is_void = rows().filter(cancels_out).count() * 2 > rows().count();

@@ -3,9 +3,11 @@
 mod ambiguities;
 mod answers;
 mod assemblies;
+mod batches;
 mod books;
 mod columns;
 mod composed;
+mod currencies;
 mod descriptions;
 mod details;
 mod effects;

@@ -250,3 +250,24 @@ fn available_stock_does_not_replace_unrestricted_stock() {
     let error = super::import(&super::options(&[], &[list.as_bytes()], None)).0.expect_err("two quantities");
     assert!(error.contains("has several quantity columns"), "{error}");
 }
+
+#[test]
+fn suppliers_keep_their_rank_their_lead_time_and_their_current_price() {
+    let of = |text: &str| crate::Options {
+        suppliers: vec![super::file("suppliers", text.as_bytes())],
+        ..options(&[], &[], None)
+    };
+    let ranked = rows(of("Part,Supplier,Lead Time (weeks),is_primary_supplier\nA,Acme,1.5,Y"), &[]).expect("a list");
+    assert_eq!((ranked[0].lead_days, ranked[0].is_preferred), (Some(8), true));
+    let dated = of("Part,Supplier,Price,Effective Date\nA,Acme,12,2025-01-01\nA,Acme,13,2026-01-01");
+    let error = super::import(&dated).0.expect_err("two prices");
+    assert!(error.contains("--skip-rows 2 "), "{error}");
+}
+
+#[test]
+fn inventree_stock_has_its_purchase_price_in_its_own_currency() {
+    let text = "Part,Part.Name,Part.IPN,Quantity,Purchase Price,Purchase Price Currency\n1,Widget,W1,10,2,USD";
+    let read = |text: &str| rows(options(&[], &[text.as_bytes()], None), &[]);
+    assert_eq!(read(text).expect("a list")[0].price, Some(Decimal::whole(2)));
+    assert!(read(&text.replace("USD", "JPY")).is_err_and(|error| error.contains("JPY")));
+}

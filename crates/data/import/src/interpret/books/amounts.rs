@@ -96,7 +96,7 @@ fn split(text: &str) -> Option<[&str; 3]> {
     let start = text[..first].strip_suffix(['.', ',']).filter(|rest| !rest.ends_with(char::is_alphabetic));
     let start = start.map_or(first, str::len);
     let end = text.trim_end_matches(|letter: char| !letter.is_numeric()).len();
-    Some([&text[..start], &text[start..end], text[end..].strip_prefix('.').unwrap_or(&text[end..])])
+    Some([&text[..start], &text[start..end], text[end..].strip_prefix(['.', ',']).unwrap_or(&text[end..])])
 }
 
 impl Money<'_> {
@@ -148,6 +148,7 @@ mod tests {
             ("JP¥-1,680,543", "-1680543JP¥"),
             ("Fr.5.20", "5.2Fr."),
             ("3. ACME", "3ACME"),
+            ("3, ACME", "3ACME"),
             ("5.00 CR", "-5"),
             ("5.00DR", "5"),
             ("$1,200.50 Cr.", "-1200.5$"),

@@ -25,6 +25,8 @@ pub struct MoneyReader<'a> {
     is_ungrouped: bool,
     /// The currency codes that the heading of each column of amounts can mean.
     headings: Vec<(Field, &'a str)>,
+    /// Whether the amounts are converted to the currency of the books, because some foreign amount differs.
+    is_converted: bool,
 }
 
 impl<'a> MoneyReader<'a> {
@@ -42,7 +44,9 @@ impl<'a> MoneyReader<'a> {
             styles: HashMap::new(),
             shared,
             is_ungrouped: is_from_hledger(sheet) && specified.is_none(),
+            is_converted: false,
         };
+        reader.is_converted = places().any(|(row, field)| reader.has_other_foreign_amount(row, field));
         let mut cells: HashMap<u32, Vec<&Cell>> = HashMap::new();
         for (row, field) in places() {
             let cell = sheet.cell(row, field);
@@ -132,28 +136,52 @@ impl<'a> MoneyReader<'a> {
         }
     }
 
+    /// Returns whether a row has a foreign amount that is neither zero nor the amount in `field`.
+    fn has_other_foreign_amount(&self, row: &Row, field: Field) -> bool {
+        let size = |cell| amounts::read(cell, self.shared, |_| false).map(|it| it.value).ok();
+        let own = self.sheet.cell(row, field);
+        own.has_nonzero_digit()
+            && self.sheet.foreign_amounts(row).any(|cell| cell.has_nonzero_digit() && size(cell) != size(own))
+    }
+
     /// Returns the asset of an amount that has this symbol.
     pub fn asset(&self, row: &Row, field: Field, symbol: &str) -> Result<&'a api::Asset, Question> {
         let default = self.options.currency.as_deref().unwrap_or_default();
         let of_row = self.sheet.cell(row, Field::Currency).text.trim_start_matches("CURRENCY::");
-        let size = |field| amounts::read(self.sheet.cell(row, field), self.shared, |_| false).map(|it| it.value).ok();
-        let is_converted = self.sheet.cell(row, Field::ForeignAmount).text.contains(|it| matches!(it, '1'..='9'))
-            && size(Field::ForeignAmount) != size(field);
+        let usual = if of_row.is_empty() || self.is_converted { default } else { of_row };
         // A column such as "Debit (USD)" holds converted amounts, whatever the row's original currency was.
-        let stated =
-            match self.heading_currency(field, if of_row.is_empty() || is_converted { default } else { of_row }) {
-                Some(code) => code,
-                None if !is_converted => of_row,
-                None if symbol.is_empty() && (default.is_empty() || default == of_row) => {
-                    let text = format!(
-                        "the amount was converted from {of_row}: specify --currency with the currency of the books. \
-                         If that is {of_row}, ignore the foreign amounts"
-                    );
-                    return Err(Question::new(text).assuming(format!("--currency {UNKNOWN}")));
+        let stated = match self.heading_currency(field, usual) {
+            Some(code) => code,
+            None => {
+                if symbol.is_empty() {
+                    self.check_conversion(row, field, of_row, default)?;
                 }
-                None => "",
-            };
+                if self.is_converted { "" } else { of_row }
+            }
+        };
         self.assets.of_amount(symbol, stated, default)
+    }
+
+    /// Fails if the foreign amounts leave open whether a bare amount is in its row's currency or in that of the books.
+    fn check_conversion(&self, row: &Row, field: Field, of_row: &str, default: &str) -> Result<(), Question> {
+        let sheet = self.sheet;
+        if (default.is_empty() || default == of_row) && self.has_other_foreign_amount(row, field) {
+            let text = format!(
+                "the amount was converted from {of_row}: specify --currency with the currency of the books. \
+                 If that is {of_row}, ignore the foreign amounts"
+            );
+            return Err(Question::new(text).assuming(format!("--currency {UNKNOWN}")));
+        }
+        // An exchange difference has the foreign amount 0.
+        let has_foreign_amount = sheet.foreign_amounts(row).next().is_some();
+        let is_zero = has_foreign_amount && !sheet.foreign_amounts(row).any(Cell::has_nonzero_digit);
+        let is_open = if self.is_converted { !has_foreign_amount && !default.is_empty() } else { is_zero };
+        if !is_open || of_row.is_empty() || of_row.eq_ignore_ascii_case(default) {
+            return Ok(());
+        }
+        Err(Question::new(format!("the row is in {of_row}, but has no foreign amount"))
+            .answer("--columns currency=", "if all amounts are in the currency that --currency gives")
+            .answer("--columns foreign-amount=", "if each amount is in its row's currency"))
     }
 }
 

@@ -7,6 +7,7 @@ use counterfoil_core::types::{CommandId, Memo, Text};
 use counterfoil_proto::convert::command::command;
 
 use crate::base::{ImportError, LineRemarks, Question, listed, ranges};
+use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, AccountIndex, Chart};
 use crate::interpret::books::journal::{Entry, or_skip};
@@ -250,6 +251,7 @@ impl Builder<'_> {
             self.notes.add(entry.line, "balanced through the account without an amount");
             return Ok(());
         }
+        self.check_exchange(entry, &imbalance)?;
         let mut assumption = None;
         let advice = match (imbalance.is_exchange(), &self.options.conversion_account) {
             (false, _) if is_rounding => {
@@ -286,6 +288,23 @@ impl Builder<'_> {
         let excesses: Vec<String> = imbalance.0.iter().map(excess).collect();
         let text = format!("the transaction does not balance: {}{advice}", excesses.join(", and "));
         Err(assumption.into_iter().fold(Question::new(text), Question::assuming))
+    }
+
+    /// Fails if an entry is an exchange at the rate 1 only because some of its rows omit their currency.
+    fn check_exchange(&self, entry: &Entry<'_>, imbalance: &Imbalance) -> Result<(), Question> {
+        let sheet = self.sheet;
+        let is_at_par = imbalance.is_exchange() && imbalance.0.values().sum::<i128>() == 0;
+        let omits_currency = |row: &&&Row| {
+            sheet.cell(row, Field::Currency).is_blank() && sheet.amounts(row).any(|it| symbol(it.1).is_empty())
+        };
+        match entry.rows.iter().find(omits_currency).filter(|_| is_at_par && sheet.columns.has(Field::Currency)) {
+            Some(row) => Err(Question::new(format!(
+                "the transaction would exchange equal amounts of two currencies, because line {} has no currency: \
+                 write it in that row",
+                row.line
+            ))),
+            None => Ok(()),
+        }
     }
 }
 

@@ -116,9 +116,10 @@ impl Columns {
         }
         let is_repeated = |pair: &&[(Field, usize)]| pair[0].0 == pair[1].0 && !pair[0].0.allows_several();
         if let Some(pair) = best.fields.windows(2).find(is_repeated) {
-            let heading = &header.cell(pair[0].1).text;
+            let [one, other] = [0, 1].map(|index| &header.cell(pair[index].1).text);
+            let headings = if one == other { format!("{one:?}") } else { format!("{one:?} and {other:?}") };
             let name = layout.fields().find(|it| it.0 == pair[0].0).map_or("", |it| it.1);
-            let question = Question::new(format!("has several columns named {heading:?}"));
+            let question = Question::new(format!("has several columns named {headings}"));
             return Err(pair.iter().fold(question, |question, (_, column)| {
                 question.answer(format!("{} '{name}=#{}'", layout.columns_option, column + 1), "to use this column")
             }));

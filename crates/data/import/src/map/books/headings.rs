@@ -42,7 +42,7 @@ fields! {
 impl Field {
     /// Returns whether the field is read from every matching column.
     pub fn allows_several(self) -> bool {
-        matches!(self, Self::Memo | Self::Voucher | Self::Status)
+        matches!(self, Self::Memo | Self::Voucher | Self::Status | Self::ForeignAmount)
     }
 }
 

@@ -24,11 +24,6 @@ pub fn are_sides(values: Values<'_>) -> bool {
     values.all(|cell| SIDE.read(&cell.text, &ReadSettings::default()).is_some())
 }
 
-/// Returns whether a cell has an amount other than zero.
-pub fn is_nonzero(cell: &Cell) -> bool {
-    cell.text.contains(|digit| matches!(digit, '1'..='9'))
-}
-
 impl<'a> PartialJournal<'a> {
     /// Returns the columns that have no field other than `replaceable`.
     fn free(&self, replaceable: &[Field]) -> impl Iterator<Item = usize> {
@@ -81,7 +76,8 @@ impl<'a> PartialJournal<'a> {
 
     /// Returns a row's only amount, which is positive for a debit.
     fn posting(&self, row: &'a Row) -> Option<(&'a Row, f64)> {
-        let mut amounts = self.fields.iter().filter(|it| AMOUNT_FIELDS.contains(&it.0) && is_nonzero(row.cell(it.1)));
+        let mut amounts =
+            self.fields.iter().filter(|it| AMOUNT_FIELDS.contains(&it.0) && row.cell(it.1).has_nonzero_digit());
         let (Some(&(field, column)), None) = (amounts.next(), amounts.next()) else { return None };
         let value = amount(row, column)?;
         let mut sides = self.fields.iter().filter(|it| it.0 == Field::Side).map(|it| &row.cell(it.1).text);

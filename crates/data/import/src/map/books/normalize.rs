@@ -4,7 +4,6 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use crate::base::{ImportError, Question, argument, lines};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
-use crate::map::books::inference::is_nonzero;
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{entry_rows, has_no_amount, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger, is_total};
@@ -136,8 +135,9 @@ fn split_amounts(sheet: &mut Sheet) {
     let columns =
         [Field::DebitAccount, Field::CreditAccount, Field::Amount].map(|field| sheet.columns.of(field).next());
     let [Some(debited), Some(credited), Some(amount)] = columns else { return };
-    let has_only =
-        |row: &Row, own, other| !row.cell(own).is_blank() && row.cell(other).is_blank() && is_nonzero(row.cell(amount));
+    let has_only = |row: &Row, own, other| {
+        !row.cell(own).is_blank() && row.cell(other).is_blank() && row.cell(amount).has_nonzero_digit()
+    };
     let has_postings = |own, other| sheet.rows.iter().any(|row| has_only(row, own, other));
     if sheet.columns.has(Field::Side) || !has_postings(debited, credited) || !has_postings(credited, debited) {
         return;
@@ -273,12 +273,12 @@ fn strip_side_marks(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Imp
     let [Some(account), Some(debit), Some(credit)] = columns else { return Ok(()) };
     for (side, other, marks) in [(debit, credit, &DEBIT_MARKS), (credit, debit, &CREDIT_MARKS)] {
         let name = |row: &Row| without_mark(&row.cell(account).text, marks).map(Cell::text);
-        let postings = |column| sheet.rows.iter().filter(move |row| is_nonzero(row.cell(column)));
+        let postings = |column| sheet.rows.iter().filter(move |row| row.cell(column).has_nonzero_digit());
         let marked: Vec<&Row> = postings(side).filter(|row| name(row).is_some()).collect();
         let is_usual = marked.len() * 2 > postings(side).count() && postings(other).all(|row| name(row).is_none());
         match options.reading.meaning(SIDE_MARKS) {
             Some("remove") => {
-                for row in sheet.rows.iter_mut().filter(|row| is_nonzero(row.cell(side))) {
+                for row in sheet.rows.iter_mut().filter(|row| row.cell(side).has_nonzero_digit()) {
                     name(row).into_iter().for_each(|cell| row.set(account, cell));
                 }
             }

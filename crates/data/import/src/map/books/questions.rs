@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use counterfoil_client::api::AccountType;
 
-use crate::base::{Question, argument, lines, ranges};
+use crate::base::{Question, argument, lines, listed, ranges};
 use crate::map::books::columns::find_all;
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field, JOURNAL};
 use crate::map::books::inference::are_sides;
@@ -22,9 +22,9 @@ use crate::map::shape::{
 use crate::map::titles::Title;
 use crate::map::values::{ENTRY_STATUS, SIDE, VOID, date_advice, of_scale, value_option};
 use crate::notation::vocabulary::{
-    BOOKS, CONTRA_ACCOUNTS, CONVERTED_AMOUNTS, EFFECTIVE_DATES, HARMLESS, HARMLESS_IN_BOOKS, HARMLESS_IN_CHARTS,
-    KIND_HEADINGS, LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STANDARDS, STATUS_HEADINGS, UNPOSTED, entries,
-    folded, groups, set, text,
+    BOOKS, CONTRA_ACCOUNTS, CONVERTED_AMOUNTS, EFFECTIVE_DATES, EXCHANGE_RATES, HARMLESS, HARMLESS_IN_BOOKS,
+    HARMLESS_IN_CHARTS, KIND_HEADINGS, LATER_STATUSES, NON_POSTING, OFFERS, POSTING_KINDS, STANDARDS, STATUS_HEADINGS,
+    UNPOSTED, entries, folded, groups, set, text,
 };
 use crate::notation::{currencies, in_english, looks_like_date, mentions, readings, translations, words};
 use crate::read::{Cell, Row};
@@ -107,6 +107,7 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     questions.extend(AMOUNT_FIELDS.iter().filter_map(|field| of_scale(sheet.heading(*field), settings)));
     questions.extend(of_total_currencies(sheet, options, is_foreign));
     questions.extend(of_converted_amounts(sheet, options));
+    questions.extend(of_other_amounts(sheet, settings));
     questions.extend(of_virtual_postings(sheet));
     questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
@@ -138,14 +139,27 @@ fn of_total_currencies(sheet: &Sheet, options: &BooksOptions, is_foreign: impl F
     questions
 }
 
-/// Asks whether a column of currencies applies to amounts under a heading such as `Base amount`.
+/// Returns whether the file or the user has settled that a column of currencies applies to the amounts, or does not.
+fn is_conversion_settled(sheet: &Sheet, options: &BooksOptions) -> bool {
+    sheet.columns.has(Field::ForeignAmount)
+        || options.transactions.iter().flat_map(|it| &it.columns).any(|it| it.0 == "currency")
+}
+
+fn is_exchange_rate(heading: &str) -> bool {
+    EXCHANGE_RATES.contains(&folded(heading))
+}
+
+/// Asks whether a column of currencies applies to amounts under a heading such as `Base amount`, or to amounts that have
+/// an exchange rate.
 fn of_converted_amounts(sheet: &Sheet, options: &BooksOptions) -> Option<Question> {
-    let is_settled = sheet.columns.has(Field::ForeignAmount)
-        || options.transactions.iter().flat_map(|it| &it.columns).any(|it| it.0 == "currency");
-    let column = sheet.columns.of(Field::Currency).next().filter(|_| !is_settled)?;
-    let mut headings = AMOUNT_FIELDS.iter().map(|field| sheet.heading(*field));
-    let heading =
-        headings.find(|it| mentions(&in_english(it), &CONVERTED_AMOUNTS) && currencies::in_heading(it).is_none())?;
+    let column = sheet.columns.of(Field::Currency).next().filter(|_| !is_conversion_settled(sheet, options))?;
+    let is_rate = |row: &Row, column| amount(row, column).is_none_or(|rate| rate != 0.0 && rate != 1.0);
+    let mut rates = sheet.header.filled().filter(|it| is_exchange_rate(&it.1.text));
+    let has_rates = rates.any(|(column, _)| sheet.rows.iter().any(|row| is_rate(row, column)));
+    let mut headings = AMOUNT_FIELDS.iter().map(|field| sheet.heading(*field)).filter(|it| !it.is_empty());
+    let heading = headings.find(|it| {
+        (has_rates || mentions(&in_english(it), &CONVERTED_AMOUNTS)) && currencies::in_heading(it).is_none()
+    })?;
     let mut cells = sheet.rows.iter().map(|row| row.cell(column)).filter(|cell| !cell.is_blank());
     let other = cells.find(|cell| Some(&cell.text) != options.currency.as_ref())?;
     Some(
@@ -153,6 +167,25 @@ fn of_converted_amounts(sheet: &Sheet, options: &BooksOptions) -> Option<Questio
             .answer(sheet.assign_option("--columns", "currency", column), "if each amount is in its row's currency")
             .answer("--columns currency=", "if all amounts are in the currency that --currency gives"),
     )
+}
+
+/// Asks about the rows whose only amounts are in columns that the user did not choose, such as a second currency's.
+fn of_other_amounts(sheet: &Sheet, settings: &ReadSettings) -> Option<Question> {
+    let ignored = find_all(&sheet.header, &settings.ignored_columns);
+    let is_open = |column: &usize| sheet.other_amounts.contains(column) && !ignored.contains(column);
+    let columns: Vec<usize> = sheet.unread_columns().into_iter().filter(is_open).collect();
+    let is_dropped = |row: &&Row| {
+        title_or_total(sheet, row) != Some(RowRole::Total)
+            && !sheet.amounts(row).any(|it| it.1.has_nonzero_digit())
+            && columns.iter().any(|column| row.cell(*column).has_nonzero_digit())
+    };
+    let numbers: Vec<usize> = sheet.rows.iter().filter(is_dropped).map(|row| row.line).collect();
+    let names = listed(columns.iter().map(|column| reference(&sheet.header.texts(), *column)), ",");
+    let question = Question::new(format!("the only amounts are in columns that are not read ({names})")).answer(
+        format!("--ignore-columns {}", argument(&names)),
+        "if they do not count, or if you then import those columns with another --label",
+    );
+    (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
 }
 
 /// Asks about hledger's unbalanced virtual postings, whose accounts are in parentheses.
@@ -417,6 +450,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             || currencies::of_label(&row.cell(values.column).text)
                 .is_some_and(|codes| sheet.contradicts(row, codes, options))
     };
+    let has_currencies = sheet.columns.has(Field::Currency) || is_conversion_settled(sheet, options);
     let may_be_void = |cell: &Cell| VOID.read(&cell.text, settings) != Some(true);
     let offers: &[&str] = match () {
         () if mentions(&heading, &UNPOSTED) && values.cells().any(may_be_void) => &["void"],
@@ -450,8 +484,9 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             {
                 return None;
             }
+            Shape::Numbers | Shape::Flags if is_exchange_rate(name) && has_currencies => return None,
             Shape::Numbers if are_entry_totals(sheet, values) => return None,
-            Shape::Numbers if repeats_amounts(sheet, values) => return None,
+            Shape::Numbers if !is_exchange_rate(name) && repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],
             Shape::Flags => &["status", "void"],

@@ -56,6 +56,8 @@ pub struct Sheet {
     pub kept: Numbers,
     /// The columns whose usual field the user disabled or assigned to another column.
     pub overridden: Vec<usize>,
+    /// The overridden columns that have the heading of an amount.
+    pub other_amounts: Vec<usize>,
     /// The columns to store as metadata.
     pub metadata: Vec<usize>,
     /// The column that gives the memos if none has that field. It affects neither keys nor the grouping of rows, so
@@ -196,7 +198,7 @@ impl Sheet {
         let balance_column =
             columns.fields.iter().copied().chain(usual.clone()).find(|it| it.0 == Field::Balance).map(|it| it.1);
         let is_overridden = |field| mapping.iter().any(|it| it.0 == field) || displaced(&mapping).contains(&field);
-        let overridden = usual.filter(|it| is_overridden(it.0)).map(|it| it.1).collect();
+        let overridden: Vec<_> = usual.filter(|it| is_overridden(it.0)).collect();
         let mut sheet = Self {
             path: file.path.clone(),
             rows,
@@ -204,7 +206,8 @@ impl Sheet {
             header,
             joints,
             kept,
-            overridden,
+            other_amounts: overridden.iter().filter(|it| AMOUNT_FIELDS.contains(&it.0)).map(|it| it.1).collect(),
+            overridden: overridden.iter().map(|it| it.1).collect(),
             metadata,
             description: None,
             account_names: Vec::new(),
@@ -304,6 +307,11 @@ impl Sheet {
     /// Returns a row's cells that have an amount.
     pub fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
         AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
+    }
+
+    /// Returns a row's cells that have an amount before its conversion.
+    pub fn foreign_amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = &'a Cell> {
+        self.columns.of(Field::ForeignAmount).map(|column| row.cell(column)).filter(|cell| cell.has_digit())
     }
 
     /// Returns the sign next to a row's amount, or an empty text, if that amount could be in one of `codes`. Returns

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::base::{Question, argument, listed};
 use crate::map::books::columns::{Columns, HEADER_ROWS_MAX, Mapping, assign, is_possible};
 use crate::map::books::headings::{Field, JOURNAL, Layout};
-use crate::map::books::inference::{PartialJournal, are_sides, is_nonzero};
+use crate::map::books::inference::{PartialJournal, are_sides};
 use crate::map::evidence::{Values, amount, is_number};
 use crate::map::missing::ALTERNATIVES_MAX;
 use crate::map::shape::{IF_SUGGESTED, Shape};
@@ -196,7 +196,7 @@ impl Columns {
 
     /// Returns the rows with either a debit or a credit, or all rows if there are none.
     fn postings<'a>(&self, rows: &[&'a Row]) -> Vec<&'a Row> {
-        let has = |row: &Row, field| self.of(field).any(|column| is_nonzero(row.cell(column)));
+        let has = |row: &Row, field| self.of(field).any(|column| row.cell(column).has_nonzero_digit());
         let postings: Vec<&Row> =
             rows.iter().copied().filter(|row| has(row, Field::Debit) != has(row, Field::Credit)).collect();
         if postings.is_empty() { rows.to_vec() } else { postings }

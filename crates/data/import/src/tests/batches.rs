@@ -1,0 +1,52 @@
+//! Bills of materials whose quantities are for more than one unit of the product.
+
+use super::books::assert_contains;
+use super::{Settings, bills, import, options, with};
+
+/// Returns the bills and their outputs, or the error.
+fn batches(text: &str, settings: Settings<'_>) -> String {
+    import(&with(options(&[text.as_bytes()], &[], None), settings)).0.map_or_else(
+        |error| error,
+        |catalogue| {
+            let outputs = catalogue.boms.iter().map(|(key, it)| format!("{}{}", it.output, catalogue.parts[key].unit));
+            format!("{} for {}", bills(&catalogue).join("; "), Vec::from_iter(outputs).join(", "))
+        },
+    )
+}
+
+#[test]
+fn a_batch_size_is_converted_to_the_unit_of_its_product() {
+    let odoo = "Product,Quantity,Unit of Measure,BoM Lines/Component,BoM Lines/Quantity,BoM Lines/Unit\n\
+                Table,1,Units,Glue,200,g\nGlue,1,kg,Resin,800,g";
+    assert_eq!(batches(odoo, &[]), "Glue = 800 Resin; Table = 200 Glue for 1000g, 1");
+    assert_contains(&batches(&odoo.replace("200,g", "2,Units"), &[]), &["both in pieces and in kg"]);
+    let erpnext = "Item,Quantity,Item UOM,Item Code (Items),Qty (Items),UOM (Items)\nDOUGH,2,Kg,FLOUR,1.2,Kg";
+    assert_eq!(batches(erpnext, &[]), "DOUGH = 1.2 FLOUR for 2kg");
+}
+
+#[test]
+fn nested_quantities_that_may_be_for_the_whole_row_are_a_question() {
+    let costs = "Level,Part,Qty,Unit Cost,Total Cost\n0,Cart,1,40,40\n1,Wheel,4,10,40\n2,Hub,8,2,16\n2,Tyre,4,6,24";
+    for (text, for_row, for_unit) in [
+        ("Level,Part,Qty,Unit\n0,Paint,100,kg\n1,Resin,60,kg", "Paint = 60 Resin for 100kg", "60 Resin for 1kg"),
+        ("Level,Part,Qty\n0,Cart,10\n1,Wheel,40", "Cart = 4 Wheel for 1", "Cart = 40 Wheel for 1"),
+        ("Level,Part,Qty,Unit\n0,Cake,1,\n1,Dough,500,g\n2,Flour,300,g", "300 Flour for 1, 500g", "Flour for 1, 1g"),
+        (costs, "Wheel = 2 Hub + 1 Tyre", "Wheel = 8 Hub + 4 Tyre"),
+    ] {
+        assert_contains(&batches(text, &[]), &["--value '(nested)=row'", "--value '(nested)=unit'"]);
+        assert_contains(&batches(text, &[("value", "(nested)=row")]), &[for_row]);
+        assert_contains(&batches(text, &[("value", "(nested)=unit")]), &[for_unit]);
+    }
+    let per_unit = costs.replace("Hub,8,2,16", "Hub,2,2,16").replace("Tyre,4,6,24", "Tyre,1,6,24");
+    assert_contains(&batches(&per_unit, &[]), &["Wheel = 2 Hub + 1 Tyre"]);
+    let totals = "Level,Part,Total Qty\n0,Cart,1\n1,Wheel,4\n2,Hub,8";
+    assert_contains(&batches(totals, &[]), &["quantity=Total Qty", "(nested)=row"]);
+    assert_contains(&batches(totals, &[("columns", "quantity=Total Qty"), ("value", "(nested)=row")]), &["= 2 Hub"]);
+}
+
+#[test]
+fn a_repeated_assembly_must_repeat_its_quantities() {
+    let text = "Level,Parent,Component,Qty\n1,A,SUB,1\n2,SUB,BOLT,4\n1,B,SUB,1\n2,SUB,BOLT,6";
+    assert_contains(&batches(text, &[]), &["another quantity", "--skip-rows 5"]);
+    assert_contains(&batches(&text.replace(",6", ",4"), &[]), &["SUB = 4 BOLT"]);
+}

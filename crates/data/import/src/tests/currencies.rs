@@ -1,0 +1,69 @@
+//! Journals with several currencies.
+
+use super::books::assert_contains;
+use super::journals::legs;
+
+const CONVERTED: &str = "Date,Account,Amount in Currency,Currency,Debit,Credit\n";
+const INVOICE: &str = "2024-03-05,a,10,EUR,11,0\n2024-03-05,b,-10,EUR,0,11\n";
+
+#[test]
+fn all_amounts_of_a_converted_column_are_in_the_currency_of_the_books() {
+    let entry = |foreign: &str| format!("2024-03-06,a,{foreign},EUR,2,0\n2024-03-06,b,{foreign},EUR,0,2");
+    for foreign in ["0.00", "2"] {
+        let journal = format!("{CONVERTED}{INVOICE}{}", entry(foreign));
+        assert_eq!(legs("", journal, &[]), "a > b 1100 USD, a > b 200 USD");
+    }
+    for journal in [format!("{CONVERTED}{INVOICE}{}", entry("")), format!("{CONVERTED}{}", entry("0.00"))] {
+        assert_contains(&legs("", &journal, &[]), &["--columns currency=", "--columns foreign-amount="]);
+        assert!(legs("", &journal, &[("columns", "currency=")]).ends_with("200 USD"));
+        assert!(legs("", &journal, &[("columns", "foreign-amount=")]).ends_with("200 EUR"));
+    }
+    let sides = "Date,Account,Debit,Credit,Currency,Exchange Rate,Foreign Debit,Foreign Credit\n\
+                 2024-03-05,a,11,,EUR,1.1,10,\n2024-03-05,b,,11,EUR,1.1,,10";
+    assert_eq!(legs("", sides, &[]), "a > b 1100 USD");
+}
+
+#[test]
+fn an_exchange_rate_leaves_the_currency_of_the_amounts_open() {
+    let journal = "Date,Debit,Credit,Amount,Currency,Exchange Rate\n2024-03-05,a,b,11,EUR,1.1";
+    assert_contains(&legs("", journal, &[]), &["--columns currency=Currency", "--columns currency= "]);
+    assert_eq!(legs("", journal, &[("columns", "currency=")]), "a > b 1100 USD");
+    assert_eq!(legs("", journal, &[("columns", "currency=Currency")]), "a > b 1100 EUR");
+    assert_eq!(legs("", journal.replace("1.1", "1"), &[]), "a > b 1100 EUR");
+}
+
+#[test]
+fn the_amounts_of_other_columns_are_not_dropped() {
+    let journal = "Date,Account,Debit (USD),Credit (USD),Debit (EUR),Credit (EUR)\n\
+                   2024-03-05,a,,,1,\n2024-03-05,b,,,,1\n2024-03-06,a,2,,,\n2024-03-06,b,,2,,";
+    let dollars = [("columns", "debit=#3"), ("columns", "credit=#4")];
+    assert_contains(&legs("", journal, &dollars), &["lines 2-3", "--ignore-columns 'Debit (EUR),Credit (EUR)'"]);
+    let ignored = [dollars[0], dollars[1], ("ignore-columns", "Debit (EUR),Credit (EUR)")];
+    assert_eq!(legs("", journal, &ignored), "a > b 200 USD");
+}
+
+#[test]
+fn the_name_of_a_currency_counts_like_its_code() {
+    let column = "Date,Debit,Credit,Amount,Currency Name\n2024-03-05,a,b,1,Euro\n2024-03-06,a,b,2,US Dollar";
+    assert_contains(&legs("", column, &[]), &["currency=Currency Name"]);
+    assert_eq!(legs("", column, &[("columns", "currency=Currency Name")]), "a > b 100 EUR, a > b 200 USD");
+    let titled = "Currency: Pound Sterling\nDate,Debit,Credit,Amount\n2024-03-05,a,b,1";
+    assert_contains(&legs("", titled, &[]), &["Pound Sterling", "--currency"]);
+    assert_eq!(legs("", titled.replace("Pound Sterling", "US Dollars"), &[]), "a > b 100 USD");
+}
+
+#[test]
+fn an_omitted_currency_is_no_exchange_at_par() {
+    let journal = "Id,Date,Currency,Account,Amount\n1,2024-03-05,EUR,a,10\n1,2024-03-05,,b,-10";
+    let exchange = [("conversion-account", "fx")];
+    assert_contains(&legs("", journal, &exchange), &["line 3 has no currency"]);
+    assert_contains(&legs("", journal.replace("-10", "-11"), &exchange), &["1000 EUR", "1100 USD"]);
+}
+
+#[test]
+fn each_currency_can_have_its_own_total() {
+    let journal = "Date,Account,Currency,Debit,Credit\n2024-03-05,a,EUR,1,\n2024-03-05,b,EUR,,1\n\
+                   2024-03-06,a,USD,2,\n2024-03-06,b,USD,,2\nTotal,,EUR,1,1\nTotal,,USD,2,2";
+    assert_eq!(legs("", journal, &[]), "a > b 100 EUR, a > b 200 USD");
+    assert_contains(&legs("", journal.replace("EUR,1,1", "EUR,2,2"), &[]), &["line 6", "add up to 1"]);
+}
