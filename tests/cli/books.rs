@@ -384,6 +384,35 @@ fn a_chart_with_balances_can_precede_its_journal() {
 }
 
 #[test]
+fn another_users_transaction_with_the_same_id_is_no_changed_version() {
+    let books = Books::start();
+    let journal = format!("{NUMBERED}1,2024-03-01,assets:bank,income:sales,5\n");
+    assert_eq!(books.import(&journal, &[]), [1, 0]);
+    let (debit_account, credit_account) = ("assets:bank".to_owned(), "income:sales".to_owned());
+    let asset_id = books.trial_balance(api::GetTrialBalanceRequest::default())[0].asset_id;
+    let other = api::Transaction {
+        legs: vec![api::Leg { debit_account, credit_account, asset_id, amount: 7, ..Default::default() }],
+        metadata: vec![api::MetadataEntry { key: "import".to_owned(), value: "books".to_owned() }],
+        ..Default::default()
+    };
+    assert_eq!(books.execute(Some("import.1:books:id:1"), Body::Transaction(other)).rejection, 0);
+    assert_eq!(books.import(journal + "2,2024-03-02,assets:bank,income:sales,1\n", &[]), [1, 1]);
+}
+
+#[test]
+fn a_chart_can_have_the_balances_of_any_day_of_its_journal() {
+    let books = Books::start();
+    let journal =
+        "Date,Debit,Credit,Amount\n2024-03-01,assets:bank,income:sales,5\n2024-03-02,assets:bank,income:sales,7\n";
+    let chart =
+        |bank, sales| books.file("accounts.csv", &format!("Name,Balance\nassets:bank,{bank}\nincome:sales,{sales}\n"));
+    for (bank, sales) in [(5, 12), (7, 7), (0, 0)] {
+        books.assert_fails(journal, &["--accounts", &chart(bank, sales)], 1, &["does not give the balances"]);
+    }
+    assert_eq!([(); 2].map(|()| books.import(journal, &["--accounts", &chart(5, 5)])), [[2, 0], [0, 2]]);
+}
+
+#[test]
 fn books_keep_the_reading_of_their_first_import() {
     let books = Books::start();
     let voucher = |number| {

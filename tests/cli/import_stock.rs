@@ -407,4 +407,15 @@ async fn a_revision_that_would_not_take_effect_stops() {
     let emptied = cart.replace("Hub,2", "Hub,0");
     firm.stops("--from 2026-07-01 --bom", &emptied, "--skip-rows 4");
     assert_eq!(firm.import("--from 2026-07-01 --skip-rows 4 --bom", &emptied)["boms_defined"], 0);
+    firm.stops("--from 2026-07-01 --bom", "Parent,Part,Qty\nCart,Wheel,4\nWheel,Hub,0", "--skip-rows 3");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_batch_is_converted_to_the_unit_of_its_item() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    firm.import("--stock", "Part,Qty,Unit\nGlue,500,g\n");
+    let odoo = "Product,Quantity,Unit of Measure,BoM Lines/Component,BoM Lines/Quantity\nGlue,1,kg,Resin,8\nBun,2,Dozens,Egg,1\n";
+    firm.import("--bom", odoo);
+    let output = |item: &str| firm.json(&format!("production bom get {item} --bom-version 1"))["bom"]["output"].clone();
+    assert_eq!([output("Glue"), output("Bun")], [1_000, 24]);
 }

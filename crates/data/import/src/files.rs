@@ -11,7 +11,9 @@ use crate::interpret::conflicts::separate_lots;
 use crate::interpret::member::Member;
 use crate::interpret::sections::{extend_bold_numbers, isolate_new_assemblies};
 use crate::interpret::subassemblies::{Subassemblies, titles};
-use crate::interpret::{Entry, List, Reader, bold, duplicates, exports, portions, row_questions, rows, spellings};
+use crate::interpret::{
+    Entry, List, Reader, bold, duplicates, exports, nesting, portions, row_questions, rows, spellings,
+};
 use crate::map::header::{self, Header};
 use crate::map::questions::{of_columns, of_titles};
 use crate::map::settings::ALL_SHEETS;
@@ -332,7 +334,7 @@ impl<'a> FileReader<'a, '_> {
                 block.rows.iter().filter(|row| row.line > block.header.line && !sheet.skipped.contains(row.line));
             let typical = inference::typical_rows(&block.header, rows);
             let columns = Columns::resolve(block.header, &block.rows, &typical, self.kind, self.options)?;
-            self.report.tables.push(describe(&title, &columns, &self.options.currency));
+            self.report.tables.push(describe(&title, &columns, self.options));
             movements::check(&columns, &typical, sheet)?;
             self.questions.extend(of_columns(&columns, &typical, self.options, count == 1)?);
             if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
@@ -368,7 +370,7 @@ impl<'a> FileReader<'a, '_> {
 }
 
 /// Returns a table's report, with the assumptions that concern all its rows.
-fn describe(title: &str, columns: &Columns, currency: &str) -> TableReport {
+fn describe(title: &str, columns: &Columns, options: &Options) -> TableReport {
     let kind = match columns.kind {
         Kind::Bill => "bill of materials",
         Kind::Stock => "stock list",
@@ -377,11 +379,11 @@ fn describe(title: &str, columns: &Columns, currency: &str) -> TableReport {
     };
     let program = columns.header.program.map(|program| format!(" from {}", program.name)).unwrap_or_default();
     let counts_designators = columns.has(Field::Designators) && !columns.has(Field::Quantity);
-    let of_prices = format!("prices are in {currency} (see --currency)");
+    let of_prices = format!("prices are in {} (see --currency)", options.currency);
     let assumptions = [
         (columns.has_any(&[Field::Price, Field::LineTotal]), of_prices.as_str()),
         (counts_designators, "each quantity is the number of designators"),
-        (columns.has(Field::Level), "each quantity is per unit of the assembly above it"),
+        (columns.has(Field::Level), nesting::basis(&options.reading)),
         (columns.has(Field::LeadTime), "lead times are in working days; weeks and months follow the plant's calendar"),
         (columns.header.has_inferred_name, "no heading names the parts, so the only column of distinct text does"),
         (columns.has_local_settings, "planning parameters that differ between locations are ignored"),
@@ -464,6 +466,7 @@ fn interpret(
         bills::arrange(reader, &mut table, index, &mut remarks[index])?;
         let of_structure = bold::nest(reader, &section.rows, &mut table, index, &titles);
         bills::divide_totals(reader, &mut table)?;
+        nesting::settle(reader, &mut table, options.product.as_deref())?;
         // The totals depend on the structure, so a later pass checks them.
         if of_structure.is_empty() {
             questions

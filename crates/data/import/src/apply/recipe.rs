@@ -164,7 +164,13 @@ mod tests {
     /// Builds the version for `PRODUCT`, the first of the parts.
     fn make(lines: &[Line], parts: &Parts, before: Option<&api::Bom>) -> Result<api::DefineBom, ImportError> {
         let part = |key: &PartKey| (key.clone(), Part { name: key.1.clone(), ..Part::default() });
-        let recipe = Recipe { output: Decimal::ONE, lines: lines.to_vec(), rows: Vec::new(), first_day: None };
+        let recipe = Recipe {
+            output: Decimal::ONE,
+            unit: String::new(),
+            lines: lines.to_vec(),
+            rows: Vec::new(),
+            first_day: None,
+        };
         let boms = [(key("PRODUCT"), recipe)].into();
         let catalogue = Catalogue::of(parts.ids.keys().map(part), boms);
         version(&catalogue, &key("PRODUCT"), parts, before)

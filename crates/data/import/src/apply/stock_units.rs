@@ -10,12 +10,12 @@ use counterfoil_core::types::UnitName;
 use crate::apply::identity::{Parts, new_scale};
 use crate::apply::known::LedgerState;
 use crate::base::{ImportError, Question, collect_all, unless_open};
+use crate::interpret::catalogue::Recipe;
 use crate::interpret::cells::PRICE_UNITS;
-use crate::interpret::conversion::{Converter, is_convertible};
-use crate::map::value_option;
-
+use crate::interpret::conversion::{Converter, in_pieces, is_convertible, is_dozen};
 use crate::interpret::{Catalogue, Part, PartKey};
-use crate::notation::is_measure;
+use crate::map::value_option;
+use crate::notation::{Decimal, is_measure};
 
 /// Gives a new part that the files price but do not count the unit of its price, such as kg.
 pub fn adopt_price_units(catalogue: &mut Catalogue, parts: &mut Parts, known: &LedgerState) {
@@ -61,8 +61,11 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
     }
     let invalid = |name: &str, reason| ImportError::Invalid(format!("{name} {reason}; nothing was changed"));
     for (key, recipe) in &mut catalogue.boms {
-        let Some(to) = converters.get(key) else { continue };
-        let result = to.quantity(recipe.output).map(|output| recipe.output = output);
+        let output = match converters.get(key) {
+            Some(to) => to.quantity(recipe.output),
+            None => in_stock_unit(recipe, stored_units(known, parts.ids[key])?, parts.scales[key]),
+        };
+        let result = output.map(|output| recipe.output = output);
         checks.push(result.map_err(|reason| invalid(&catalogue.parts[key].name, reason)));
     }
     for line in catalogue.boms.values_mut().flat_map(|recipe| &mut recipe.lines) {
@@ -78,8 +81,7 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
     }
     let mut bases: BTreeMap<String, PriceBasis> = BTreeMap::new();
     for (key, part) in &mut catalogue.parts {
-        let stored = known.details(parts.ids[key]).and_then(|details| details.units.as_ref());
-        let mut units = stored.map(to_core).transpose()?.unwrap_or_default();
+        let mut units = stored_units(known, parts.ids[key])?;
         if part.is_pieces && is_measure(units.stock.as_str()) {
             let reason = format!("is counted in pieces in the files, but its item is counted in {}", units.stock);
             checks.push(Err(invalid(&part.name, reason)));
@@ -91,6 +93,24 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
     }
     checks.push(unless_open(Ok(()), basis_questions(&bases)));
     collect_all(checks).map(drop)
+}
+
+fn stored_units(known: &LedgerState, item: u32) -> Result<Units, ImportError> {
+    let stored = known.details(item).and_then(|details| details.units.as_ref());
+    Ok(stored.map(to_core).transpose()?.unwrap_or_default())
+}
+
+/// Returns the output of a bill of materials in its item's unit. An item without one is counted in the unit of the
+/// output, except for dozens.
+fn in_stock_unit(recipe: &Recipe, units: Units, scale: u32) -> Result<Decimal, String> {
+    let (from, stock) = (recipe.unit.as_str(), units.stock.as_str());
+    if stock.is_empty() && is_dozen(from) {
+        return in_pieces(recipe.output, from);
+    }
+    if from.is_empty() || stock.is_empty() || from.eq_ignore_ascii_case(stock) {
+        return Ok(recipe.output);
+    }
+    Converter { from, units, scale: u8::try_from(scale).unwrap_or(u8::MAX) }.quantity(recipe.output)
 }
 
 /// Asks about each unit whose size is unknown. Many units of parts that have none of their own share one question.

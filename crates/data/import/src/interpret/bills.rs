@@ -9,11 +9,11 @@ use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
-use crate::interpret::{nesting, tree};
+use crate::interpret::tree;
 use crate::map::values::MAKES;
 use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::vocabulary::KITS;
-use crate::notation::{Decimal, plain};
+use crate::notation::{Decimal, canonical, plain};
 use crate::read::Row;
 
 /// The name in `--value` for the meaning of levels next to an assembly column.
@@ -195,11 +195,9 @@ impl Bills {
         if batch.is_some() && entries.windows(2).any(|pair| assembly(&pair[0]) != assembly(&pair[1])) {
             return Err(format!("has several assemblies, so {MAKES} is ambiguous: add a column of batch sizes").into());
         }
-        nesting::mark_emptied(reader, entries);
         if reader.columns.has_any(PARENTS) {
             self.add_by_assembly(reader, entries, remarks)?;
-            nesting::check(reader, entries, None)?;
-            self.add_nested(reader, entries, by_parent(entries.iter().filter(|entry| entry.parent.is_some())));
+            self.add_nested(entries, by_parent(entries.iter().filter(|entry| entry.parent.is_some())));
             self.includes_assemblies = includes_assemblies(reader);
             let is_unused = product.is_some_and(|name| self.bills.iter().all(|bill| !bill.product.is_called(name)));
             if is_unused && !self.includes_assemblies && !self.has_times {
@@ -220,7 +218,6 @@ impl Bills {
             return Ok(());
         }
         let mut needs = by_parent(entries.iter());
-        let mut product_entry = None;
         // A single top-level part is the product itself, unless the user named another product.
         let mut tops =
             (0..entries.len()).filter(|index| entries[*index].parent.is_none() && entries[*index].fact.is_some());
@@ -230,17 +227,14 @@ impl Bills {
             let entry = &mut entries[root];
             if product.is_none_or(|product| entry.fact.as_ref().is_some_and(|it| it.part.is_called(product))) {
                 needs.remove(&None);
-                product_entry = Some(root);
-                let basis = if nesting::is_per_row(reader) { "its quantity" } else { "one unit" };
-                remarks.add(entry.row.line, format!("is the product; the quantities below it are for {basis}"));
+                remarks.add(entry.row.line, "is the product");
             } else if entry.quantity.is_none() {
                 self.top.extend(needs.remove(&Some(root)).unwrap_or_default());
                 entry.fact = None;
                 remarks.add(entry.row.line, "is the product, which gets its name from --product");
             }
         }
-        nesting::check(reader, entries, product_entry)?;
-        self.add_nested(reader, entries, needs);
+        self.add_nested(entries, needs);
         Ok(())
     }
 
@@ -300,18 +294,15 @@ impl Bills {
         assemblies.map(|part| Usage { part: part.clone(), quantity: Decimal::ONE, ..Usage::default() }).collect()
     }
 
-    fn add_nested(&mut self, reader: &Reader<'_>, entries: &[Entry<'_>], needs: BTreeMap<Option<usize>, Vec<Usage>>) {
+    fn add_nested(&mut self, entries: &[Entry<'_>], needs: BTreeMap<Option<usize>, Vec<Usage>>) {
+        let batches: BTreeMap<_, _> = entries.iter().filter_map(|it| it.parent.zip(it.batch.as_ref())).collect();
         for (parent, needs) in needs {
-            let assembly = parent.and_then(|parent| Some((entries[parent].fact.as_ref()?, entries[parent].quantity)));
-            let Some((fact, quantity)) = assembly else {
+            let Some((parent, fact)) = parent.and_then(|parent| Some((parent, entries[parent].fact.as_ref()?))) else {
                 self.top.extend(needs);
                 continue;
             };
-            let mut bill = Bill { unit: fact.unit.clone(), ..Bill::for_one(fact.part.clone(), needs) };
-            if let Some(batch) = quantity.filter(|it| nesting::is_per_row(reader) && !it.is_zero()) {
-                nesting::for_batch(&mut bill, batch);
-            }
-            self.bills.push(bill);
+            let output = batches.get(&parent).map_or(Decimal::ONE, |it| it.0);
+            self.bills.push(Bill { output, unit: fact.unit.clone(), ..Bill::for_one(fact.part.clone(), needs) });
         }
     }
 
@@ -356,10 +347,7 @@ impl Bills {
                 match self.bills.last_mut().filter(|_| begins) {
                     Some(bill) => bill.needs.extend(usage(entry)),
                     None if includes_assemblies(reader) => self.top.extend(usage(entry)),
-                    None if is_assembly => {
-                        let batch = if columns.text(row, Field::Output).is_empty() { "unit" } else { "batch" };
-                        remarks.add(row.line, format!("is a product; the quantities of its parts are for one {batch}"))
-                    }
+                    None if is_assembly => remarks.add(row.line, "is a product"),
                     None => {
                         let orphans = entries.iter().zip(&products).filter(|(_, product)| product.is_none());
                         let lines: Vec<usize> = orphans.map(|(entry, _)| entry.row.line).collect();
@@ -397,11 +385,11 @@ impl Bills {
                         [&product.number, &product.name].into_iter().find_map(|it| outputs.get(it.as_str()).copied());
                     let output = positive(reader, row, Field::Output)?
                         .or(own)
+                        .or(entry.batch.as_ref().map(|it| it.0))
                         .or(reader.sheet.settings.factor(MAKES))
                         .unwrap_or(Decimal::ONE);
                     let kit = KITS.contains(&plain(&columns.cell(row, Field::Kit).text));
-                    let unit = columns.text(row, Field::OutputUnit);
-                    let unit = reader.sheet.settings.meaning(unit).unwrap_or(unit).to_owned();
+                    let unit = entry.batch.as_ref().map_or_else(|| output_unit(reader, row), |it| it.1.clone());
                     self.bills.push(Bill { product: product.clone(), output, unit, kit, needs: Vec::new() });
                     *slot.insert(self.bills.len() - 1)
                 }
@@ -456,6 +444,15 @@ fn check_own_assemblies(
     let skip = reader.sheet.option("--skip-rows", &ranges(&lines));
     let reason = format!("makes the part its own assembly, which is a cycle: rename one of them, or specify {skip}");
     Err(Question::new(reason).in_cell(*first, &reader.columns.name(field)).assuming(skip))
+}
+
+/// Returns the canonical unit of a row's batch size, from its own column or from the heading of the size.
+fn output_unit(reader: &Reader<'_>, row: &Row) -> String {
+    let written = match reader.columns.text(row, Field::OutputUnit) {
+        "" => reader.heading(Field::Output).map_or("", |heading| &heading.unit),
+        text => reader.sheet.settings.meaning(text).unwrap_or(text),
+    };
+    canonical(written)
 }
 
 fn positive(reader: &Reader<'_>, row: &Row, field: Field) -> Result<Option<Decimal>, Question> {

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::Question;
 use crate::interpret::conflicts::{Dated, Terms, superseded, superseded_prices};
-use crate::interpret::conversion::Converter;
+use crate::interpret::conversion::{Converter, in_pieces};
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
 pub use crate::interpret::part::Part;
@@ -45,12 +45,34 @@ pub struct Line {
 pub struct Recipe {
     /// The number of units that the lines' quantities produce.
     pub output: Decimal,
+    /// The unit of `output`, until it is converted to the product's own. Empty for pieces or if unspecified.
+    pub unit: String,
     /// The lines in file order, with rows for the same part merged.
     pub lines: Vec<Line>,
     /// The component of each row, and its line as `--skip-rows` takes it.
     pub rows: Vec<(PartKey, String)>,
     /// The first day on which all lines apply, if the files date any.
     pub first_day: Option<i32>,
+}
+
+impl Recipe {
+    fn has_batch_of(&self, other: &Self) -> bool {
+        self.output == other.output && (self.unit == other.unit || self.unit.is_empty() || other.unit.is_empty())
+    }
+
+    /// Converts the output to the unit in which the files count the product, if they specify one.
+    pub fn convert_output(&mut self, product: &Part) -> Result<(), String> {
+        if self.unit.is_empty() || product.unit.is_empty() && !product.is_pieces {
+            return Ok(());
+        }
+        if product.is_pieces {
+            self.output = in_pieces(self.output, &self.unit)?;
+        } else if let Some(to) = Converter::to_first(&self.unit, &product.unit) {
+            self.output = to.quantity(self.output)?;
+        }
+        self.unit.clear();
+        Ok(())
+    }
 }
 
 /// The merged contents of all files.
@@ -119,24 +141,21 @@ impl Catalogue {
                 }
             };
             let name = product.name;
-            let part = self.parts.get_mut(&key).expect("the product was found or added");
-            part.kit |= kit;
-            let output = part.batch_size(output, &unit);
-            let output = output.map_err(|reason| Question::of_part(needs[0].line, &name, reason))?;
-            let new = self.recipe(output, needs, scope)?;
+            let new = Recipe { unit, ..self.recipe(output, needs, scope)? };
+            self.parts.get_mut(&key).expect("the product was found or added").kit |= kit;
             match self.boms.get_mut(&key) {
                 None => {
                     self.boms.insert(key, new);
                 }
                 // An assembly shared by several products is repeated in each product's file.
-                Some(known) if known.output == new.output && known.lines == new.lines => {
+                Some(known) if known.has_batch_of(&new) && known.lines == new.lines => {
                     known.rows.extend(new.rows);
                     known.first_day = known.first_day.max(new.first_day);
                 }
                 Some(known) => {
                     let there: BTreeSet<&PartKey> = known.lines.iter().map(|line| &line.component).collect();
                     let is_there = |line: &Line| there.contains(&line.component);
-                    if known.output != new.output || new.lines.iter().any(is_there) {
+                    if !known.has_batch_of(&new) || new.lines.iter().any(is_there) {
                         return Err(Question::new(format!(
                             "has a conflicting bill of materials for {name}: import each product separately, with its own --product"
                         )));
@@ -152,7 +171,8 @@ impl Catalogue {
 
     /// Builds a bill of materials, summing rows for the same part.
     fn recipe(&mut self, output: Decimal, needs: Vec<Usage>, scope: &str) -> Result<Recipe, Question> {
-        let dated = needs.iter().map(|it| Dated { line: it.line, part: &it.part, first_day: it.first_day, term: () });
+        let dated =
+            needs.iter().map(|it| Dated { line: it.line, part: &it.part, first_day: it.first_day, supplier: "" });
         self.conflicts.extend(superseded(&Vec::from_iter(dated), "if the quantities of both rows add up"));
         let first_day = needs.iter().filter_map(|usage| usage.first_day).max();
         let mut rows = Vec::new();
@@ -191,7 +211,7 @@ impl Catalogue {
                 }
             }
         }
-        Ok(Recipe { output, lines, rows, first_day })
+        Ok(Recipe { output, unit: String::new(), lines, rows, first_day })
     }
 
     /// Adds a list of stock, suppliers or items. A row can refer to a part by any identifier that an earlier list uses

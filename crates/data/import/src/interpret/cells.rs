@@ -83,7 +83,7 @@ impl<'a> Reader<'a> {
         Self { columns, sheet, currencies, derives_prices, style, parts, dates }
     }
 
-    fn heading(&self, field: Field) -> Option<&Heading> {
+    pub fn heading(&self, field: Field) -> Option<&Heading> {
         self.columns.header.headings.get(self.columns.column(field)?)
     }
 

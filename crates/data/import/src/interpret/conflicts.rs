@@ -84,33 +84,31 @@ pub fn separate_lots(members: &mut [Member<'_>]) {
     }
 }
 
-/// A row that applies from a date, until a later row has the same part and the same `term`.
-pub struct Dated<'a, T> {
+/// A row that applies from a date, until a later row has the same part and the same supplier.
+pub struct Dated<'a> {
     pub line: usize,
     pub part: &'a PartName,
     pub first_day: Option<i32>,
-    pub term: T,
+    pub supplier: &'a str,
 }
 
 /// Returns the rows that a row with a later start date replaces. `otherwise` is the condition for ignoring the dates.
-pub fn superseded<T: Ord>(rows: &[Dated<'_, T>], otherwise: &str) -> Vec<(usize, Question)> {
+pub fn superseded(rows: &[Dated<'_>], otherwise: &str) -> Vec<(usize, Question)> {
     let mut latest = BTreeMap::new();
     for row in rows.iter().filter(|row| row.first_day.is_some()) {
-        let day = latest.entry((row.part, &row.term)).or_insert(row.first_day);
+        let day = latest.entry((row.part, row.supplier)).or_insert(row.first_day);
         *day = row.first_day.max(*day);
     }
     let question =
         Question::new("may be replaced by its row with a later start date").answer("--columns valid-from=", otherwise);
-    let older = rows.iter().filter(|row| latest.get(&(row.part, &row.term)).is_some_and(|day| *day > row.first_day));
+    let older = rows.iter().filter(|row| latest.get(&(row.part, row.supplier)).is_some_and(|day| *day > row.first_day));
     older.map(|row| (row.line, Question::of_part(row.line, &row.part.name, question.clone()))).collect()
 }
 
-/// Returns the rows of a supplier list whose price break also has a row with a later start date.
+/// Returns the prices in a supplier list that are older than others for the same part and supplier.
 pub fn superseded_prices(rows: &[PartRow]) -> Vec<(usize, Question)> {
-    let priced = rows.iter().filter(|row| row.price.is_some()).map(|row| {
-        let from = row.price_from.or(row.order_minimum).map(Decimal::at_finest_scale);
-        let pack = (row.price_per.map(Decimal::at_finest_scale), &row.price_unit, &row.unit);
-        Dated { line: row.line, part: &row.part, first_day: row.first_day, term: (&row.supplier, from, pack) }
-    });
-    superseded(&Vec::from_iter(priced), "if both rows have the same terms")
+    let priced = rows.iter().filter(|row| row.price.is_some());
+    let dated =
+        priced.map(|it| Dated { line: it.line, part: &it.part, first_day: it.first_day, supplier: &it.supplier });
+    superseded(&Vec::from_iter(dated), "if all its rows still apply")
 }

@@ -6,6 +6,7 @@ use counterfoil_core::production::UnitError;
 use counterfoil_core::types::UnitName;
 
 use crate::interpret::lists::Loss;
+use crate::notation::vocabulary::{DOZENS, folded};
 use crate::notation::{Decimal, canonical};
 
 /// The maximum number of decimal places of a converted quantity when the part's scale is not known yet.
@@ -76,6 +77,16 @@ impl<'a> Converter<'a> {
     fn kept_in(&self) -> &str {
         Some(self.units.stock.as_str()).filter(|unit| !unit.is_empty()).unwrap_or("pieces")
     }
+}
+
+/// Returns the number of pieces in a batch of a product that is counted in pieces.
+pub fn in_pieces(batch: Decimal, unit: &str) -> Result<Decimal, String> {
+    let pieces = is_dozen(unit).then(|| batch.times(Decimal::whole(12))).flatten();
+    pieces.ok_or_else(|| format!("is counted in pieces, but its bill of materials makes {batch} {unit}"))
+}
+
+pub fn is_dozen(unit: &str) -> bool {
+    DOZENS.contains(&folded(unit))
 }
 
 /// Returns whether two different units convert without an item's own conversions, as g and kg do.

@@ -39,7 +39,7 @@ pub struct Bill {
     pub product: PartName,
     /// The number of units that the quantities produce.
     pub output: Decimal,
-    /// The unit of `output` as written, or empty for the product's own unit.
+    /// The canonical unit of `output`; empty for pieces or if unspecified.
     pub unit: String,
     /// Whether the product is a kit (phantom), which is never stocked.
     pub kit: bool,

@@ -27,6 +27,10 @@ pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Ca
         catalogue.add_rows(list, file).map_err(|it| ImportError::in_file(name.as_str(), it))?;
         check_conflicts(&catalogue, name, list)?;
     }
+    for (key, recipe) in &mut catalogue.boms {
+        let product = &catalogue.parts[key];
+        recipe.convert_output(product).map_err(|reason| ImportError::Invalid(format!("{} {reason}", product.name)))?;
+    }
     Ok(catalogue)
 }
 

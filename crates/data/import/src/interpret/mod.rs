@@ -17,7 +17,7 @@ pub mod member;
 pub mod merge;
 mod mixed_units;
 pub mod naming;
-mod nesting;
+pub mod nesting;
 pub mod part;
 pub mod portions;
 pub mod prices;

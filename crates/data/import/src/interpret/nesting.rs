@@ -1,43 +1,109 @@
-//! Relates the rows of a nested list to their assemblies. A quantity is for one unit of its assembly, or for that whole row.
+//! Relates rows to the row of their assembly. A quantity is for one unit of that assembly, or for its whole row.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 
 use crate::base::{Question, ranges};
 use crate::interpret::cells::Reader;
-use crate::interpret::lists::{Bill, Usage};
+use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
 use crate::map::evidence::HALF_CENT;
-use crate::map::{Field, value_option};
+use crate::map::settings::ReadSettings;
+use crate::map::{Columns, Field, PARENTS, programs, value_option};
 use crate::notation::{Decimal, is_measure};
 
 /// The name in `--value` for the quantity of an assembly that the rows below it are for.
 const NESTED: &str = "(nested)";
 
-/// Returns whether the quantities below a row are for that row's whole quantity.
-pub fn is_per_row(reader: &Reader<'_>) -> bool {
-    reader.sheet.settings.meaning(NESTED) == Some("row") && !reader.columns.is_chosen(Field::TotalQuantity)
+/// The entries of each assembly's components, by the assembly's entry.
+type Components = BTreeMap<usize, Vec<usize>>;
+
+/// Returns the report's remark on what the quantities of a nested list are for.
+pub fn basis(settings: &ReadSettings) -> &'static str {
+    match settings.meaning(NESTED) {
+        Some("row") => "each quantity is for the whole row of the assembly above it",
+        _ => "each quantity is per unit of the assembly above it",
+    }
 }
 
-/// Fails if the table suggests that the quantities are not for one unit of their assembly. `root` is the product's entry.
-pub fn check(reader: &Reader<'_>, entries: &[Entry<'_>], root: Option<usize>) -> Result<(), Question> {
+/// Marks the assemblies whose components are all ignored, and makes each other quantity that of a unit or a batch.
+pub fn settle(reader: &Reader<'_>, entries: &mut [Entry<'_>], product: Option<&str>) -> Result<(), Question> {
     let columns = reader.columns;
-    // A column of totals has already been compared with the quantities.
-    if columns.has(Field::TotalQuantity) || matches!(reader.sheet.settings.meaning(NESTED), Some("unit" | "row")) {
+    let mut components = components(columns, entries);
+    for (assembly, rows) in &mut components {
+        let mut lines: Vec<usize> = rows.iter().map(|index| entries[*index].row.line).collect();
+        lines.retain(|line| !reader.sheet.skipped.contains(*line));
+        rows.retain(|index| entries[*index].fact.is_some());
+        if let Some(fact) = entries[*assembly].fact.as_mut().filter(|_| rows.is_empty() && !lines.is_empty()) {
+            fact.skip_components = Some(reader.sheet.option("--skip-rows", &ranges(&lines)));
+        }
+    }
+    components.retain(|_, rows| !rows.is_empty());
+    if columns.has_any(&[Field::Output, Field::Times]) || columns.is_chosen(Field::TotalQuantity) {
         return Ok(());
     }
-    let heading = columns.column(Field::Quantity).and_then(|column| columns.header.headings.get(column));
-    let has_totals = heading.is_some_and(|it| it.meanings.iter().any(|meaning| meaning.0 == Field::TotalQuantity));
-    let mut components = vec![Vec::new(); entries.len()];
-    for entry in entries.iter().filter(|entry| entry.fact.is_some()) {
-        entry.parent.into_iter().for_each(|parent| components[parent].push(entry));
+    match reader.sheet.settings.meaning(NESTED) {
+        Some("row") => divide(entries, &components),
+        Some("unit") => {}
+        // A column of totals is compared with the quantities instead.
+        _ if columns.has(Field::TotalQuantity) => {}
+        _ => check(reader, entries, &components, product)?,
     }
-    for (index, (entry, components)) in entries.iter().zip(&components).enumerate().filter(|it| !it.1.1.is_empty()) {
+    Ok(())
+}
+
+/// Finds each entry's assembly by its position, or else as the first entry with the part that an assembly column names.
+fn components(columns: &Columns, entries: &[Entry<'_>]) -> Components {
+    let mut first = HashMap::new();
+    for (index, entry) in entries.iter().enumerate().filter(|_| columns.has_any(PARENTS)) {
+        for text in entry.fact.iter().flat_map(|fact| identifiers(&fact.part)) {
+            first.entry(text).or_insert(index);
+        }
+    }
+    let mut components = Components::new();
+    let mut named = None;
+    for (index, entry) in entries.iter().enumerate() {
+        let own = naming::parent(columns, entry.row).ok().flatten();
+        if own.is_some() || !columns.continues {
+            named = own.and_then(|part| first.get(identifiers(&part).next()?).copied());
+        }
+        if let Some(assembly) = entry.parent.or(named).filter(|assembly| *assembly != index) {
+            components.entry(assembly).or_default().push(index);
+        }
+    }
+    components
+}
+
+fn identifiers(part: &PartName) -> impl Iterator<Item = &String> {
+    [&part.id, &part.number, &part.name].into_iter().filter(|text| !text.is_empty())
+}
+
+/// Fails if the table suggests that the quantities are not for one unit of their assembly.
+fn check(
+    reader: &Reader<'_>,
+    entries: &[Entry<'_>],
+    components: &Components,
+    product: Option<&str>,
+) -> Result<(), Question> {
+    let columns = reader.columns;
+    let meanings = reader.heading(Field::Quantity).map_or(&[][..], |heading| &heading.meanings);
+    let has_totals =
+        meanings.iter().any(|it| it.0 == Field::TotalQuantity) || programs::has_totals(&columns.header.names);
+    let has_levels = !columns.has_any(PARENTS) || columns.has(Field::Level);
+    let is_top = |entry: &Entry<'_>| {
+        entry.parent.is_none() && PARENTS.iter().all(|field| columns.cell(entry.row, *field).is_blank())
+    };
+    let tops = entries.iter().filter(|entry| entry.fact.is_some() && is_top(entry)).count();
+    for (assembly, rows) in components {
+        let entry = &entries[*assembly];
         let Some((fact, quantity)) = entry.fact.as_ref().zip(entry.quantity) else { continue };
-        let is_doubtful =
-            has_totals || root == Some(index) || is_measure(&fact.unit) || costs_like(reader, entry, components);
+        let is_only_product = tops == 1 && product.is_none_or(|name| fact.part.is_called(name));
+        let is_doubtful = has_totals
+            || is_top(entry) && (is_only_product || columns.has_any(PARENTS))
+            || has_levels && is_measure(&fact.unit)
+            || costs_like(reader, entry, rows.iter().map(|index| &entries[*index]));
         if is_doubtful && quantity != Decimal::ONE && !quantity.is_zero() {
             let amount = format!("{quantity} {}", fact.unit);
-            let reason = format!("has the quantity {}, and the rows below it may be for all of that", amount.trim());
+            let reason = format!("has the quantity {}, and its components may be for all of that", amount.trim());
             return Err(Question::of_part(fact.line, &fact.part.name, reason)
                 .answer(value_option(NESTED, "row"), "if each quantity is for the whole row of its assembly")
                 .answer(value_option(NESTED, "unit"), "if each quantity is for one unit of its assembly"));
@@ -47,40 +113,37 @@ pub fn check(reader: &Reader<'_>, entries: &[Entry<'_>], root: Option<usize>) ->
 }
 
 /// Returns whether the components, in the quantities of their own rows, cost as much as the assembly's whole row.
-fn costs_like(reader: &Reader<'_>, assembly: &Entry<'_>, components: &[&Entry<'_>]) -> bool {
+fn costs_like<'a>(reader: &Reader<'_>, assembly: &Entry<'_>, components: impl Iterator<Item = &'a Entry<'a>>) -> bool {
     let cost = |entry: &Entry<'_>| {
         let fact = entry.fact.as_ref().filter(|fact| !fact.is_line_total)?;
         let packs = entry.quantity?.approximate() / fact.price_per.map_or(1.0, Decimal::approximate);
         Some(packs * fact.price?.approximate())
     };
+    let (mut sum, mut tolerance) = (0.0, 0.0);
+    for entry in components {
+        let Some(cost) = cost(entry) else { return false };
+        sum += cost;
+        tolerance += HALF_CENT;
+    }
     let total = reader.figure(assembly.row, Field::LineTotal).map(Decimal::approximate).or_else(|| cost(assembly));
-    let sum: Option<f64> = components.iter().map(|entry| cost(entry)).sum();
-    let tolerance: f64 = components.iter().map(|_| HALF_CENT).sum();
-    total.zip(sum).is_some_and(|(total, sum)| total > tolerance && (total - sum).abs() <= tolerance)
+    total.is_some_and(|total| total > tolerance && (total - sum).abs() <= tolerance)
 }
 
-/// Marks the assemblies whose components are all ignored.
-pub fn mark_emptied(reader: &Reader<'_>, entries: &mut [Entry<'_>]) {
-    let mut lines: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
-    for entry in entries.iter() {
-        entry.parent.into_iter().for_each(|parent| lines.entry(parent).or_default().push(entry.row.line));
-    }
-    for parent in entries.iter().filter(|entry| entry.fact.is_some()).filter_map(|entry| entry.parent) {
-        lines.remove(&parent);
-    }
-    for (parent, lines) in lines {
-        if let Some(fact) = &mut entries[parent].fact {
-            fact.skip_components = Some(reader.sheet.option("--skip-rows", &ranges(&lines)));
+/// Divides the quantities of each assembly's components by its own, so that all rows of one assembly agree. If that
+/// would require more decimal places, they become the quantities of a batch instead.
+fn divide(entries: &mut [Entry<'_>], components: &Components) {
+    let written: Vec<Option<Decimal>> = entries.iter().map(|entry| entry.quantity).collect();
+    for (assembly, rows) in components {
+        let Some(batch) = written[*assembly].filter(|quantity| !quantity.is_zero()) else { continue };
+        let share = |whole: Decimal| whole.divided_by(batch).filter(|share| share.places() <= whole.places());
+        let is_even = rows.iter().filter_map(|index| written[*index]).all(|whole| share(whole).is_some());
+        let unit = entries[*assembly].fact.as_ref().map(|fact| fact.unit.clone()).unwrap_or_default();
+        for index in rows {
+            let entry = &mut entries[*index];
+            entry.batch = Some((if is_even { Decimal::ONE } else { batch }, unit.clone()));
+            if is_even {
+                entry.quantity = entry.quantity.and_then(share);
+            }
         }
-    }
-}
-
-/// Makes a bill whose quantities are for `batch` units. It stays a bill for one unit if the quantities divide evenly,
-/// so that rows with different quantities of one assembly agree.
-pub fn for_batch(bill: &mut Bill, batch: Decimal) {
-    let divide = |it: &Usage| it.quantity.divided_by(batch).filter(|share| share.places() <= it.quantity.places());
-    match bill.needs.iter().map(divide).collect::<Option<Vec<_>>>() {
-        Some(shares) => bill.needs.iter_mut().zip(shares).for_each(|(usage, share)| usage.quantity = share),
-        None => bill.output = batch,
     }
 }

@@ -226,26 +226,6 @@ impl Part {
         }
     }
 
-    /// Keeps the first unit in which the part is counted.
-    fn learn_unit(&mut self, unit: &str, is_pieces: bool) -> Result<(), String> {
-        if self.unit.is_empty() {
-            unit.clone_into(&mut self.unit);
-        }
-        self.is_pieces |= is_pieces;
-        if self.is_pieces && !canonical(&self.unit).is_empty() {
-            return Err(format!("is counted both in pieces and in {}: use one unit in all its rows", self.unit));
-        }
-        Ok(())
-    }
-
-    /// Converts the output of the part's bill of materials from a unit as written, which may be empty.
-    pub fn batch_size(&mut self, output: Decimal, written: &str) -> Result<Decimal, String> {
-        let unit = canonical(written);
-        let output = Converter::to_first(&unit, &self.unit).map_or(Ok(output), |to| to.quantity(output))?;
-        self.learn_unit(&unit, unit.is_empty() && !written.is_empty())?;
-        Ok(output)
-    }
-
     /// Adds a row of the file with index `file`. Returns the reason if it conflicts with an earlier row.
     pub fn learn(&mut self, row: &PartRow, kind: Kind, file: usize) -> Result<(), Question> {
         self.check_identity(row, file)?;
@@ -257,7 +237,13 @@ impl Part {
                 .map_err(or_without(COST_FIELDS))?;
             new.convert(&to)?;
         }
-        self.learn_unit(&row.unit, row.is_pieces)?;
+        if self.unit.is_empty() {
+            self.unit.clone_from(&row.unit);
+        }
+        self.is_pieces |= row.is_pieces;
+        if self.is_pieces && !canonical(&self.unit).is_empty() {
+            return Err(format!("is counted both in pieces and in {}: use one unit in all its rows", self.unit).into());
+        }
         self.skip_components = self.skip_components.take().or_else(|| row.skip_components.clone());
         self.places = new.quantities().map(|it| it.places()).fold(self.places, u32::max).max(new.places);
         if new.cost.is_some() && kind == Kind::Bill {

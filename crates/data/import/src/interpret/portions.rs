@@ -65,5 +65,5 @@ fn split_blocked<'a>(reader: &Reader<'_>, entry: &mut Entry<'a>) -> Result<Optio
     fact.counted = Some(Decimal::read(&format_finest(rest)).map_err(|_| excess)?);
     entry.quantity = fact.counted;
     let portion = PartRow { counted: Some(blocked), is_blocked: true, lot, ..fact.clone() };
-    Ok(Some(Entry { fact: Some(portion), quantity: Some(blocked), group: None, ..*entry }))
+    Ok(Some(Entry { fact: Some(portion), quantity: Some(blocked), group: None, batch: None, ..*entry }))
 }

@@ -40,6 +40,8 @@ pub struct Entry<'a> {
     pub quantity: Option<Decimal>,
     pub optional: bool,
     pub loss: Option<Loss>,
+    /// The quantity and the unit of the assembly that `quantity` is for, if the user said that its row gives them.
+    pub batch: Option<(Decimal, String)>,
     /// The index of the entry of the enclosing assembly, in a nested list.
     pub parent: Option<usize>,
     /// A hash of the row's assembly, or of its location and lot. Rows with the same part and the same hash are added
@@ -241,9 +243,8 @@ impl<'a> Classifier<'a, '_> {
     /// Ignores a part. It keeps its place in the structure, so that its components do not move to another assembly.
     fn exclude(&mut self, row: &'a Row, reason: &str) {
         self.remarks.ignore(row.line, reason);
-        let is_parent =
-            self.columns.continues && PARENTS.iter().any(|field| !self.columns.cell(row, *field).is_blank());
-        self.entries.extend((is_parent || tree::has_position(self.columns, row)).then(|| Entry::empty(row)));
+        let has_assembly = PARENTS.iter().any(|field| !self.columns.cell(row, *field).is_blank());
+        self.entries.extend((has_assembly || tree::has_position(self.columns, row)).then(|| Entry::empty(row)));
     }
 
     /// Returns the reason to ignore a row that is not a part, such as "total or charge". Returns `None` for a part.
@@ -580,6 +581,6 @@ impl<'a> Classifier<'a, '_> {
 
 impl<'a> Entry<'a> {
     fn empty(row: &'a Row) -> Self {
-        Self { row, fact: None, quantity: None, optional: false, loss: None, parent: None, group: None }
+        Self { row, fact: None, quantity: None, optional: false, loss: None, batch: None, parent: None, group: None }
     }
 }

@@ -68,3 +68,9 @@ pub fn order_columns(names: &[String]) -> Vec<usize> {
     let column = |heading| names.iter().position(|name| currencies::without_code(name).unwrap_or(name) == heading);
     groups(&LAYOUTS["quotations"]).find_map(|headings| headings.split(' ').map(column).collect()).unwrap_or_default()
 }
+
+/// Returns whether these headings are those of a report whose quantities include those of the enclosing assemblies.
+pub fn has_totals(names: &[String]) -> bool {
+    let has = |heading: &str| names.iter().any(|name| plain(name) == heading);
+    groups(&LAYOUTS["totals"]).any(|headings| headings.split(' ').all(has))
+}

@@ -545,7 +545,8 @@ impl<'a> Audit<'a> {
             let field = Field::of_vocabulary(field);
             let is_open =
                 !self.columns.has(field) || field.is_condition() || matches!(field, Field::Quantity | Field::Price);
-            if is_open || suggested.contains(&field) {
+            let has_subject = field != Field::OutputUnit || self.columns.has_any(PARENTS);
+            if is_open && has_subject || suggested.contains(&field) {
                 fields.insert(field, contents);
             }
         }

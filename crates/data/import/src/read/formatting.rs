@@ -1,7 +1,7 @@
 //! Reads the formatting of a workbook that changes what its cells mean: percentages, currencies and units in number
 //! formats, struck-out text, indentation, merged cells and hidden rows.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufReader, Cursor};
 use std::ops::Range;
 
@@ -24,6 +24,8 @@ const SUFFIX_BYTES_MAX: usize = 16;
 pub struct CellFormat {
     /// The percent sign, currency or unit that is displayed with a number, or empty.
     suffix: String,
+    /// The currency sign that the format declares, and its code if the format's locale gives one, or else the sign again.
+    pub currency: Option<[String; 2]>,
     is_percentage: bool,
     indent: u8,
     is_bold: bool,
@@ -45,7 +47,7 @@ impl CellFormat {
     /// Parses a number format such as `0.0%`, `0" kg"` or `[$€-407]#,##0.00` (ECMA-376, part 1, 18.8.31).
     fn of_code(code: &str) -> Self {
         let (mut literal, mut is_percentage) = (String::new(), false);
-        let mut is_currency = false;
+        let mut currency = None;
         let mut letters = code.chars();
         while let Some(letter) = letters.next() {
             match letter {
@@ -56,9 +58,13 @@ impl CellFormat {
                 '_' | '*' => drop(letters.next()),
                 '[' => {
                     let inside: String = letters.by_ref().take_while(|letter| *letter != ']').collect();
-                    let currency = inside.strip_prefix('$').map(declared_currency).unwrap_or_default();
-                    is_currency |= !currency.is_empty();
-                    literal.push_str(currency);
+                    let declaration = inside.strip_prefix('$').unwrap_or_default();
+                    let (sign, locale) = declaration.split_once('-').unwrap_or((declaration, ""));
+                    let code = currency_of(sign, locale);
+                    literal.push_str(if currencies::in_heading(sign).is_some() { sign } else { code });
+                    if !sign.is_empty() && code.len() <= SUFFIX_BYTES_MAX {
+                        currency = Some([sign, code].map(str::to_owned));
+                    }
                 }
                 // Ignore an unquoted dollar sign: in the built-in formats it means the currency of the user's locale,
                 // not dollars.
@@ -67,10 +73,17 @@ impl CellFormat {
             }
         }
         let literal = if is_percentage { "%" } else { literal.trim() };
-        let is_known =
-            is_currency || literal == "%" || units::is_known(literal) || currencies::in_heading(literal).is_some();
+        let is_known = literal == "%" || units::is_known(literal) || currencies::in_heading(literal).is_some();
         let suffix = if is_known && literal.len() <= SUFFIX_BYTES_MAX { literal } else { "" };
-        Self { suffix: suffix.to_owned(), is_percentage, ..Self::default() }
+        Self { suffix: suffix.to_owned(), currency, is_percentage, ..Self::default() }
+    }
+
+    /// Shows the format's currency in a number if its text would not distinguish it from that of another format.
+    pub fn distinguish(&self, cell: &mut Cell, used: &BTreeSet<&[String; 2]>) {
+        let Some([sign, code]) = &self.currency else { return };
+        if used.iter().any(|[other_sign, other]| other != code && (other_sign == sign || self.suffix.is_empty())) {
+            cell.text = format!("{} {code}", cell.text.trim_end_matches(&self.suffix).trim_end());
+        }
     }
 
     /// Makes a cell's text say what the spreadsheet displays, without rounding it.
@@ -86,11 +99,10 @@ impl CellFormat {
     }
 }
 
-/// Returns the currency in a part of a number format such as `€-407`. The locale identifies a sign such as `kr`.
-fn declared_currency(declaration: &str) -> &str {
-    let (sign, locale) = declaration.split_once('-').unwrap_or((declaration, ""));
-    let is_unknown = !sign.is_empty() && currencies::in_heading(sign).is_none();
-    currencies::of_locale(locale).filter(|_| is_unknown).unwrap_or(sign)
+/// Returns the currency of a locale if a sign can mean it, and otherwise the sign without marks of its direction.
+fn currency_of<'a>(sign: &'a str, locale: &str) -> &'a str {
+    let may_mean = |code: &&str| !sign.is_empty() && currencies::in_heading(sign).is_none_or(|it| it.contains(code));
+    currencies::of_locale(locale).filter(may_mean).unwrap_or(sign.trim_matches(['\u{200e}', '\u{200f}']))
 }
 
 /// The formatting of a worksheet. Rows and columns are counted from 0.
@@ -235,12 +247,32 @@ mod tests {
             ("\"Rev. \"0", "0.05"),
             ("[$R-1C09]\\ #,##0.00", "0.05 ZAR"),
             ("#,##0.00\\ [$kr-41D]", "0.05 SEK"),
-            ("[$Q-100A]0.00", "0.05 Q"),
+            ("[$Q-100A]0.00", "0.05"),
             ("[$-41D]0.00", "0.05"),
         ] {
             let mut cell = Cell::typed("0.05".to_owned(), Kind::Number);
             CellFormat::of_code(code).apply(&mut cell);
             assert_eq!(cell.text, expected, "{code}");
+        }
+    }
+
+    #[test]
+    fn currencies_that_look_alike_are_distinguished() {
+        for (codes, expected) in [
+            (["[$$-409]0", "[$$-1009]0"], ["5 USD", "5 CAD"]),
+            (["[$$-409]0", "[$Q-100A]0"], ["5 $", "5 Q"]),
+            (["[$$-409]0", "[$€-407]0"], ["5 $", "5 €"]),
+            (["[$Ksh-441]0", "[$Ksh-441]0.0"], ["5", "5"]),
+        ] {
+            let formats = codes.map(CellFormat::of_code);
+            let used = formats.iter().filter_map(|format| format.currency.as_ref()).collect();
+            let show = |format: &CellFormat| {
+                let mut cell = Cell::typed("5".to_owned(), Kind::Number);
+                format.apply(&mut cell);
+                format.distinguish(&mut cell, &used);
+                cell.text
+            };
+            assert_eq!(formats.each_ref().map(show), expected);
         }
     }
 }

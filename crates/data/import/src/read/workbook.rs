@@ -132,6 +132,7 @@ impl Cells {
         // range billions of cells.
         let mut reader = book.worksheet_cells_reader(name).map_err(wrong)?;
         let mut formats = BTreeMap::new();
+        let mut amounts = Vec::new();
         while let Some((value, style)) = reader.next_cell_with_style_id().map_err(wrong)? {
             let (row, column) = value.get_position();
             let mut cell = match value.get_value() {
@@ -142,9 +143,18 @@ impl Cells {
                 other => cell(&Data::from(other.clone())),
             };
             if let Some(known) = reader.styles().get(style) {
-                formats.entry(style).or_insert_with(|| CellFormat::of_style(known)).apply(&mut cell);
+                let format = formats.entry(style).or_insert_with(|| CellFormat::of_style(known));
+                format.apply(&mut cell);
+                if format.currency.is_some() && cell.kind == Kind::Number && cell.has_nonzero_digit() {
+                    amounts.push((row, column as usize, style));
+                }
             }
             self.add(row, column, cell)?;
+        }
+        let used = amounts.iter().filter_map(|(.., style)| formats[style].currency.as_ref()).collect();
+        for (row, column, style) in amounts {
+            let cell = &mut self.rows.get_mut(&row).expect("the cell was added").cells[column];
+            formats[&style].distinguish(cell, &used);
         }
         Ok(())
     }

@@ -80,6 +80,8 @@ pub async fn remove_imported(
                   file holds only other transactions, give it its own --label. Nothing was changed";
     let path = sheet.path.display();
     let mut conflicts: Vec<Result<(), ImportError>> = Vec::new();
+    // A user who cannot read these books may have imported others with the same label and ids.
+    changed.retain(|index| !is_imported[*index]);
     if !changed.is_empty() {
         changed.sort_unstable();
         let describe = |it: &Transaction| format!("{} (line {})", it.identity.id().unwrap_or_default(), it.line);

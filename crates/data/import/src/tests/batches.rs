@@ -19,9 +19,14 @@ fn a_batch_size_is_converted_to_the_unit_of_its_product() {
     let odoo = "Product,Quantity,Unit of Measure,BoM Lines/Component,BoM Lines/Quantity,BoM Lines/Unit\n\
                 Table,1,Units,Glue,200,g\nGlue,1,kg,Resin,800,g";
     assert_eq!(batches(odoo, &[]), "Glue = 800 Resin; Table = 200 Glue for 1000g, 1");
-    assert_contains(&batches(&odoo.replace("200,g", "2,Units"), &[]), &["both in pieces and in kg"]);
-    let erpnext = "Item,Quantity,Item UOM,Item Code (Items),Qty (Items),UOM (Items)\nDOUGH,2,Kg,FLOUR,1.2,Kg";
-    assert_eq!(batches(erpnext, &[]), "DOUGH = 1.2 FLOUR for 2kg");
+    assert_contains(&batches(&odoo.replace("200,g", "2,Units"), &[]), &["Glue is counted in pieces", "1 kg"]);
+    assert!(batches(&odoo.replace("200,g", "2,Units").replace("1,kg", "2,Dozens"), &[]).ends_with("for 24, 1"));
+    let erpnext = "Item,Quantity,Item UOM,Item Code (Items),Qty (Items),UOM (Items)\nA,1,Nos,B,5,Gram\nB,2,Kg,C,1,Kg";
+    assert_eq!(batches(erpnext, &[]), "A = 5 B; B = 1 C for 1, 2000g");
+    let headed = "Parent,Batch (kg),Component,Qty,Unit\nGlue,10,Resin,8,kg\nPaint,1,Glue,200,g";
+    assert!(batches(headed, &[("columns", "makes=Batch (kg)")]).ends_with("for 10000g, 1"));
+    let column = "Parent,Batch,Base Unit,Component,Qty,Unit\nGlue,10,kg,Resin,8,kg\nPaint,1,l,Glue,200,g";
+    assert_contains(&batches(column, &[("columns", "makes=Batch")]), &["makes-unit=Base Unit"]);
 }
 
 #[test]
@@ -31,6 +36,13 @@ fn nested_quantities_that_may_be_for_the_whole_row_are_a_question() {
         ("Level,Part,Qty,Unit\n0,Paint,100,kg\n1,Resin,60,kg", "Paint = 60 Resin for 100kg", "60 Resin for 1kg"),
         ("Level,Part,Qty\n0,Cart,10\n1,Wheel,40", "Cart = 4 Wheel for 1", "Cart = 40 Wheel for 1"),
         ("Level,Part,Qty,Unit\n0,Cake,1,\n1,Dough,500,g\n2,Flour,300,g", "300 Flour for 1, 500g", "Flour for 1, 1g"),
+        ("Parent,Part,Qty\n,Paint,100\nPaint,Resin,60", "Paint = 60 Resin for 100", "Paint = 60 Resin for 1"),
+        ("Item Code,BOM,Qty,BOM Level\nCART,,1,0\nWHEEL,,4,1\nHUB,,8,2", "WHEEL = 2 HUB", "WHEEL = 8 HUB"),
+        (
+            "Level,Part,Qty\n0,Lot,5\n1,Wheel,10\n2,Hub,10\n1,Cart,5\n2,Wheel,20\n3,Hub,20",
+            "Wheel = 1 Hub",
+            "similar-rows",
+        ),
         (costs, "Wheel = 2 Hub + 1 Tyre", "Wheel = 8 Hub + 4 Tyre"),
     ] {
         assert_contains(&batches(text, &[]), &["--value '(nested)=row'", "--value '(nested)=unit'"]);

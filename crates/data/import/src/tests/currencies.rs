@@ -24,11 +24,20 @@ fn all_amounts_of_a_converted_column_are_in_the_currency_of_the_books() {
 }
 
 #[test]
+fn foreign_amounts_can_have_their_own_currency() {
+    let journal = "Date,Debit,Credit,Amount,Currency,Original Amount,Original Currency\n2024-03-05,a,b,10,EUR,8,GBP";
+    assert_eq!(legs("", journal, &[]), "a > b 1000 EUR");
+    let unconverted = format!("{CONVERTED}{INVOICE}2024-03-06,a,5,EUR,,\n2024-03-06,b,-5,EUR,,");
+    assert_contains(&legs("", unconverted, &[]), &["not converted", "--skip-rows 4-5"]);
+}
+
+#[test]
 fn an_exchange_rate_leaves_the_currency_of_the_amounts_open() {
     let journal = "Date,Debit,Credit,Amount,Currency,Exchange Rate\n2024-03-05,a,b,11,EUR,1.1";
     assert_contains(&legs("", journal, &[]), &["--columns currency=Currency", "--columns currency= "]);
     assert_eq!(legs("", journal, &[("columns", "currency=")]), "a > b 1100 USD");
     assert_eq!(legs("", journal, &[("columns", "currency=Currency")]), "a > b 1100 EUR");
+    assert_contains(&legs("", journal.replace("Exchange Rate", "Rate"), &[]), &["--columns currency= "]);
     assert_eq!(legs("", journal.replace("1.1", "1"), &[]), "a > b 1100 EUR");
 }
 
@@ -49,6 +58,7 @@ fn the_name_of_a_currency_counts_like_its_code() {
     assert_eq!(legs("", column, &[("columns", "currency=Currency Name")]), "a > b 100 EUR, a > b 200 USD");
     let titled = "Currency: Pound Sterling\nDate,Debit,Credit,Amount\n2024-03-05,a,b,1";
     assert_contains(&legs("", titled, &[]), &["Pound Sterling", "--currency"]);
+    assert_contains(&legs("", titled.replace("Currency: Pound", "Amounts in Pounds"), &[]), &["--currency"]);
     assert_eq!(legs("", titled.replace("Pound Sterling", "US Dollars"), &[]), "a > b 100 USD");
 }
 

@@ -35,6 +35,13 @@ fn a_code_identifies_the_account_next_to_a_name() {
 }
 
 #[test]
+fn amounts_of_1_are_no_flags() {
+    let journal =
+        "txnidx,date,account,amount,commodity,credit,debit\n1,2024-01-02,a,1,USD,,1\n1,2024-01-02,b,-1,USD,1,";
+    assert_eq!(legs("", journal, &[]), "a > b 100 USD");
+}
+
+#[test]
 fn each_currency_has_its_own_decimal_separator() {
     let journal =
         format!("{HLEDGER}1,2024-01-02,a,\"9,50\",EUR,\n1,,b,\"-9,50\",EUR,\n2,2024-01-03,a,1.250,F,\n2,,b,-1.250,F,");

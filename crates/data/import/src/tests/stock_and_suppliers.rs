@@ -259,7 +259,7 @@ fn suppliers_keep_their_rank_their_lead_time_and_their_current_price() {
     };
     let ranked = rows(of("Part,Supplier,Lead Time (weeks),is_primary_supplier\nA,Acme,1.5,Y"), &[]).expect("a list");
     assert_eq!((ranked[0].lead_days, ranked[0].is_preferred), (Some(8), true));
-    let dated = of("Part,Supplier,Price,Effective Date\nA,Acme,12,2025-01-01\nA,Acme,13,2026-01-01");
+    let dated = of("Part,Supplier,Price,MOQ,Effective Date\nA,Acme,12,100,2025-01-01\nA,Acme,13,50,2026-01-01");
     let error = super::import(&dated).0.expect_err("two prices");
     assert!(error.contains("--skip-rows 2 "), "{error}");
 }

@@ -25,6 +25,8 @@ pub struct MoneyReader<'a> {
     is_ungrouped: bool,
     /// The currency codes that the heading of each column of amounts can mean.
     headings: Vec<(Field, &'a str)>,
+    /// Whether a row's currency is that of its foreign amount.
+    has_original_currencies: bool,
     /// Whether the amounts are converted to the currency of the books, because some foreign amount differs.
     is_converted: bool,
 }
@@ -44,9 +46,11 @@ impl<'a> MoneyReader<'a> {
             styles: HashMap::new(),
             shared,
             is_ungrouped: is_from_hledger(sheet) && specified.is_none(),
+            has_original_currencies: sheet.has_original_currencies(),
             is_converted: false,
         };
-        reader.is_converted = places().any(|(row, field)| reader.has_other_foreign_amount(row, field));
+        reader.is_converted =
+            reader.has_original_currencies && places().any(|(row, field)| reader.has_other_foreign_amount(row, field));
         let mut cells: HashMap<u32, Vec<&Cell>> = HashMap::new();
         for (row, field) in places() {
             let cell = sheet.cell(row, field);
@@ -153,7 +157,7 @@ impl<'a> MoneyReader<'a> {
         let stated = match self.heading_currency(field, usual) {
             Some(code) => code,
             None => {
-                if symbol.is_empty() {
+                if symbol.is_empty() && self.has_original_currencies {
                     self.check_conversion(row, field, of_row, default)?;
                 }
                 if self.is_converted { "" } else { of_row }
@@ -168,15 +172,15 @@ impl<'a> MoneyReader<'a> {
         if (default.is_empty() || default == of_row) && self.has_other_foreign_amount(row, field) {
             let text = format!(
                 "the amount was converted from {of_row}: specify --currency with the currency of the books. \
-                 If that is {of_row}, ignore the foreign amounts"
+                 If each amount is in its row's currency, specify --columns foreign-amount= instead"
             );
             return Err(Question::new(text).assuming(format!("--currency {UNKNOWN}")));
         }
         // An exchange difference has the foreign amount 0.
         let has_foreign_amount = sheet.foreign_amounts(row).next().is_some();
         let is_zero = has_foreign_amount && !sheet.foreign_amounts(row).any(Cell::has_nonzero_digit);
-        let is_open = if self.is_converted { !has_foreign_amount && !default.is_empty() } else { is_zero };
-        if !is_open || of_row.is_empty() || of_row.eq_ignore_ascii_case(default) {
+        let is_open = if self.is_converted { !has_foreign_amount } else { is_zero };
+        if !is_open || default.is_empty() || of_row.is_empty() || of_row.eq_ignore_ascii_case(default) {
             return Ok(());
         }
         Err(Question::new(format!("the row is in {of_row}, but has no foreign amount"))

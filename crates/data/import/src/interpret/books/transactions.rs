@@ -252,6 +252,8 @@ impl Builder<'_> {
             return Ok(());
         }
         self.check_exchange(entry, &imbalance)?;
+        let mut commodities = entry.rows.iter().map(|row| self.sheet.cell(row, Field::Currency).is_blank());
+        let has_bare_amounts = commodities.clone().any(|is_blank| is_blank) && commodities.any(|is_blank| !is_blank);
         let mut assumption = None;
         let advice = match (imbalance.is_exchange(), &self.options.conversion_account) {
             (false, _) if is_rounding => {
@@ -261,6 +263,10 @@ impl Builder<'_> {
             (false, _) if open.is_some() => {
                 assumption = Some("--value (blank)=rest");
                 ". If an account without an amount takes the rest of its transaction, specify --value '(blank)=rest'"
+            }
+            (false, _) if is_from_hledger(self.sheet) && imbalance.0.len() == 1 && has_bare_amounts => {
+                ". In hledger, amounts without a commodity are an asset of their own: name it with --currency, and \
+                 map each currency sign with --symbol"
             }
             (false, _) => "",
             (true, account)

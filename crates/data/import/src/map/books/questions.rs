@@ -108,6 +108,7 @@ pub fn of_journal(sheet: &Sheet, options: &BooksOptions) -> Vec<Question> {
     questions.extend(of_total_currencies(sheet, options, is_foreign));
     questions.extend(of_converted_amounts(sheet, options));
     questions.extend(of_other_amounts(sheet, settings));
+    questions.extend(of_unconverted_amounts(sheet, &rows));
     questions.extend(of_virtual_postings(sheet));
     questions.extend(of_posting_dates(sheet));
     let concealed = rows.iter().filter(|row| row.is_hidden || row.cells.iter().any(|cell| cell.is_struck));
@@ -185,6 +186,16 @@ fn of_other_amounts(sheet: &Sheet, settings: &ReadSettings) -> Option<Question> 
         format!("--ignore-columns {}", argument(&names)),
         "if they do not count, or if you then import those columns with another --label",
     );
+    (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
+}
+
+/// Asks about the rows that have a foreign amount, but whose own amounts are blank.
+fn of_unconverted_amounts(sheet: &Sheet, rows: &[&Row]) -> Option<Question> {
+    let is_unconverted =
+        |row: &&&Row| sheet.amounts(row).next().is_none() && sheet.foreign_amounts(row).any(Cell::has_nonzero_digit);
+    let numbers: Vec<usize> = rows.iter().filter(is_unconverted).map(|row| row.line).collect();
+    let question = Question::new("the foreign amount is not converted: write its amount in the currency of the books")
+        .answer(format!("--skip-rows {}", ranges(&numbers)), "if these rows do not count");
     (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
 }
 
@@ -451,6 +462,7 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
                 .is_some_and(|codes| sheet.contradicts(row, codes, options))
     };
     let has_currencies = sheet.columns.has(Field::Currency) || is_conversion_settled(sheet, options);
+    let is_rate = is_exchange_rate(name) || folded(name).ends_with("rate");
     let may_be_void = |cell: &Cell| VOID.read(&cell.text, settings) != Some(true);
     let offers: &[&str] = match () {
         () if mentions(&heading, &UNPOSTED) && values.cells().any(may_be_void) => &["void"],
@@ -478,15 +490,13 @@ fn of_column(sheet: &Sheet, name: &str, values: Values<'_>, options: &BooksOptio
             Shape::Flags if is_idle_flag(name, values) => return None,
             Shape::Numbers if is_code_heading(name) && are_account_codes(sheet, values) => return None,
             Shape::Numbers if name.is_empty() && are_document_numbers(sheet, values) => return None,
-            Shape::Numbers
-                if folded(name).ends_with("rate")
-                    && values.rows.iter().all(|row| amount(row, values.column) == Some(1.0)) =>
-            {
+            Shape::Numbers if is_rate && values.rows.iter().all(|row| amount(row, values.column) == Some(1.0)) => {
                 return None;
             }
             Shape::Numbers | Shape::Flags if is_exchange_rate(name) && has_currencies => return None,
             Shape::Numbers if are_entry_totals(sheet, values) => return None,
-            Shape::Numbers if !is_exchange_rate(name) && repeats_amounts(sheet, values) => return None,
+            Shape::Numbers if !is_rate && repeats_amounts(sheet, values) => return None,
+            Shape::Flags if is_from_hledger(sheet) && repeats_amounts(sheet, values) => return None,
             Shape::Numbers => &["id", "balance", "foreign-amount", "account-code"],
             Shape::Dates => &["date"],
             Shape::Flags => &["status", "void"],

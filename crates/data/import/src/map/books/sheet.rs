@@ -16,7 +16,9 @@ use crate::map::header::reference;
 use crate::map::settings::{Numbers, Selection};
 use crate::map::shape::{Shape, are_categories, has_harmless_noun, is_harmless_heading};
 use crate::map::shifted;
-use crate::notation::vocabulary::{DESCRIPTIONS, HARMLESS, HARMLESS_IN_BOOKS, JOURNAL_TOTALS, folded};
+use crate::notation::vocabulary::{
+    DESCRIPTIONS, FOREIGN_CURRENCIES, HARMLESS, HARMLESS_IN_BOOKS, JOURNAL_TOTALS, folded,
+};
 use crate::notation::{currencies, in_english, plain};
 use crate::read::{Cell, Row, Table, code_page, delimited, encoding, source, workbook};
 
@@ -307,6 +309,15 @@ impl Sheet {
     /// Returns a row's cells that have an amount.
     pub fn amounts<'a>(&self, row: &'a Row) -> impl Iterator<Item = (Field, &'a Cell)> {
         AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
+    }
+
+    /// Returns whether the column of currencies describes the foreign amounts, because they have no such column of
+    /// their own.
+    pub fn has_original_currencies(&self) -> bool {
+        let is_own = |(column, heading): (usize, &Cell)| {
+            FOREIGN_CURRENCIES.contains(&folded(&heading.text)) && self.columns.fields.iter().all(|it| it.1 != column)
+        };
+        self.columns.has(Field::ForeignAmount) && !self.header.filled().any(is_own)
     }
 
     /// Returns a row's cells that have an amount before its conversion.
