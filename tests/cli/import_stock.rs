@@ -418,4 +418,6 @@ async fn a_batch_is_converted_to_the_unit_of_its_item() {
     firm.import("--bom", odoo);
     let output = |item: &str| firm.json(&format!("production bom get {item} --bom-version 1"))["bom"]["output"].clone();
     assert_eq!([output("Glue"), output("Bun")], [1_000, 24]);
+    firm.import("--bom", &odoo.replace("Glue", "Paste"));
+    assert_eq!(firm.import("--bom", &odoo.replace("Glue,1,kg,Resin,8", "Paste,500,g,Resin,4"))["boms_defined"], 0);
 }

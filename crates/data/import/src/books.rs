@@ -137,7 +137,7 @@ impl PreparedBooks {
         };
         if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);
-            let mut difference = check_chart(&money, &books.chart, &books.closing_balances(), &days);
+            let mut difference = check_chart(&money, &books.chart, &books.closing_balances(), &days, notes);
             // A chart alone posts nothing, and its journal can follow.
             notes.extend(difference.take_if(|_| options.transactions.is_none()).map(|question| question.text));
             unless_open(Ok(()), Vec::from_iter(difference))?;

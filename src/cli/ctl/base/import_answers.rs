@@ -66,7 +66,7 @@ pub fn ask(error: ImportError, answers: &mut Answers) -> Result<(), CliError> {
     let questions = match &error {
         _ if !is_interactive => Vec::new(),
         ImportError::Questions(questions) => questions.clone(),
-        ImportError::File { .. } if error.to_string().contains(" --") => vec![Question::new(error.to_string())],
+        ImportError::File { .. } if error.to_string().contains(" --") => error.questions(),
         _ => Vec::new(),
     };
     // An answer can settle or change the later questions, so the files are read again after each.

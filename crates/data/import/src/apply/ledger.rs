@@ -40,6 +40,7 @@ pub async fn plan(
     unknown::settle(&mut catalogue, &mut parts, &known, options.unknown_parts)?;
     notes.append(&mut catalogue.notes);
     stock_units::adopt_price_units(&mut catalogue, &mut parts, &known);
+    stock_units::adopt_batch_units(&mut catalogue, &mut parts, &known)?;
     stock_units::convert(&mut catalogue, &parts, &known)?;
     notes.extend(keep_standard_costs(&mut catalogue, &parts, &known));
     let products = catalogue.boms.keys().map(|key| parts.ids[key]).collect();

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use counterfoil_client::api;
 use counterfoil_client::units::to_core;
 use counterfoil_core::command::Units;
 use counterfoil_core::production::UnitError;
@@ -31,6 +32,24 @@ pub fn adopt_price_units(catalogue: &mut Catalogue, parts: &mut Parts, known: &L
             parts.scales.insert(key.clone(), new_scale(part));
         }
     }
+}
+
+/// Counts a product that has no unit yet in that of its bill of materials. An item that is already manufactured keeps
+/// its meaning, because an earlier release stored no such unit.
+pub fn adopt_batch_units(catalogue: &mut Catalogue, parts: &mut Parts, known: &LedgerState) -> Result<(), ImportError> {
+    for (key, recipe) in catalogue.boms.iter().filter(|it| !it.1.unit.is_empty() && !is_dozen(&it.1.unit)) {
+        let id = parts.ids[key];
+        let is_open =
+            known.items.get(&id).is_none_or(|it| it.source() != api::Source::Make && is_measure(&recipe.unit));
+        if is_open && stored_units(known, id)?.stock.as_str().is_empty() {
+            let part = catalogue.parts.get_mut(key).expect("each product is a part");
+            part.unit.clone_from(&recipe.unit);
+            if !known.assets.contains_key(&id) {
+                parts.scales.insert(key.clone(), new_scale(part));
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Converts the catalogue's quantities in place. Fails if a unit is unknown or a conversion is not exact.

@@ -65,7 +65,9 @@ impl ImportError {
         Self::File { path: path.into(), source: Box::new(source) }
     }
 
-    pub(crate) fn questions(&self) -> Vec<Question> {
+    /// Returns the error as questions, with their answers if it has any.
+    #[must_use]
+    pub fn questions(&self) -> Vec<Question> {
         match self {
             Self::Questions(questions) => questions.clone(),
             Self::File { path, source } => vec![source.clone().at(path.display())],

@@ -9,11 +9,11 @@ use crate::interpret::cells::Reader;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
-use crate::interpret::tree;
+use crate::interpret::{nesting, tree};
 use crate::map::values::MAKES;
 use crate::map::{Columns, Field, Kind, PARENTS, value_option};
 use crate::notation::vocabulary::KITS;
-use crate::notation::{Decimal, canonical, plain};
+use crate::notation::{Decimal, canonical, plain, units};
 use crate::read::Row;
 
 /// The name in `--value` for the meaning of levels next to an assembly column.
@@ -101,6 +101,8 @@ fn arrange_by_assembly(
     let columns = reader.columns;
     let (mut row_ids, mut listed) = (BTreeSet::new(), BTreeMap::new());
     let mut differing = Vec::new();
+    let batch = |it: &Entry<'_>| it.quantity.filter(|_| nesting::answer(reader, it.row.line) == Some("row"));
+    let batches: Vec<Decimal> = entries.iter().map(|entry| batch(entry).unwrap_or(Decimal::ONE)).collect();
     let mut assembly = 0;
     for (index, entry) in entries.iter_mut().enumerate() {
         let own: Vec<&str> = PARENTS.iter().map(|field| columns.text(entry.row, *field)).collect();
@@ -112,9 +114,10 @@ fn arrange_by_assembly(
             "" => {
                 let parent = parents.get(index).copied().flatten();
                 let (first, quantities) = listed.entry((assembly, fact.part.clone())).or_insert((parent, Vec::new()));
+                let (own, batch) = (entry.quantity.unwrap_or_default(), parent.map_or(Decimal::ONE, |it| batches[it]));
                 if *first == parent {
-                    quantities.push(entry.quantity);
-                } else if !quantities.contains(&entry.quantity) {
+                    quantities.push((own, batch));
+                } else if quantities.iter().all(|(other, other_batch)| own.times(*other_batch) != other.times(batch)) {
                     differing.push(entry.row.line);
                 }
                 *first != parent
@@ -131,7 +134,10 @@ fn arrange_by_assembly(
     }
     let skip = reader.sheet.option("--skip-rows", &ranges(&differing));
     let question = Question::new("an earlier row gives the same assembly another quantity of this part");
-    Err(question.answer(skip, "if the earlier quantity is correct for one unit of the assembly").at(lines(&differing)))
+    let question = question
+        .answer(skip, "if the earlier quantity is correct for one unit of the assembly")
+        .answer(nesting::all_rows_option(), "if each quantity in all files is for the whole row of its assembly");
+    Err(question.at(lines(&differing)))
 }
 
 pub fn usage(entry: &Entry<'_>) -> Option<Usage> {
@@ -331,11 +337,12 @@ impl Bills {
         let begins = columns.continues && products.iter().any(Option::is_none);
         let mut times: BTreeMap<&PartName, Decimal> = BTreeMap::new();
         // The batch sizes in the rows of products, by part number and by name.
-        let mut outputs: BTreeMap<&str, Decimal> = BTreeMap::new();
+        let mut outputs: BTreeMap<&str, (Decimal, &Row)> = BTreeMap::new();
         for (entry, _) in entries.iter().zip(&products).filter(|(_, product)| product.is_none() && !begins) {
             if let (Some(fact), Some(output)) = (&entry.fact, positive(reader, entry.row, Field::Output)?) {
                 let names = [fact.part.number.as_str(), fact.part.name.as_str()];
-                outputs.extend(names.into_iter().filter(|name| !name.is_empty()).map(|name| (name, output)));
+                outputs
+                    .extend(names.into_iter().filter(|name| !name.is_empty()).map(|name| (name, (output, entry.row))));
             }
         }
         for (entry, product) in entries.iter().zip(&products) {
@@ -383,13 +390,12 @@ impl Bills {
                 Slot::Vacant(slot) => {
                     let own =
                         [&product.number, &product.name].into_iter().find_map(|it| outputs.get(it.as_str()).copied());
-                    let output = positive(reader, row, Field::Output)?
-                        .or(own)
-                        .or(entry.batch.as_ref().map(|it| it.0))
-                        .or(reader.sheet.settings.factor(MAKES))
-                        .unwrap_or(Decimal::ONE);
+                    let given = positive(reader, row, Field::Output)?.map(|output| (output, row)).or(own);
+                    let given = given.map(|(output, row)| (output, output_unit(reader, row)));
+                    let size = reader.sheet.settings.factor(MAKES).unwrap_or(Decimal::ONE);
+                    let (output, unit) =
+                        given.or_else(|| entry.batch.clone()).unwrap_or_else(|| (size, output_unit(reader, row)));
                     let kit = KITS.contains(&plain(&columns.cell(row, Field::Kit).text));
-                    let unit = entry.batch.as_ref().map_or_else(|| output_unit(reader, row), |it| it.1.clone());
                     self.bills.push(Bill { product: product.clone(), output, unit, kit, needs: Vec::new() });
                     *slot.insert(self.bills.len() - 1)
                 }
@@ -446,9 +452,11 @@ fn check_own_assemblies(
     Err(Question::new(reason).in_cell(*first, &reader.columns.name(field)).assuming(skip))
 }
 
-/// Returns the canonical unit of a row's batch size, from its own column or from the heading of the size.
+/// Returns the canonical unit of a row's batch size, from its own column, or else from the size's cell or heading.
 fn output_unit(reader: &Reader<'_>, row: &Row) -> String {
+    let suffix = reader.columns.text(row, Field::Output).trim_start_matches(|letter: char| !letter.is_alphabetic());
     let written = match reader.columns.text(row, Field::OutputUnit) {
+        "" if units::is_known(suffix) => suffix,
         "" => reader.heading(Field::Output).map_or("", |heading| &heading.unit),
         text => reader.sheet.settings.meaning(text).unwrap_or(text),
     };
@@ -456,7 +464,9 @@ fn output_unit(reader: &Reader<'_>, row: &Row) -> String {
 }
 
 fn positive(reader: &Reader<'_>, row: &Row, field: Field) -> Result<Option<Decimal>, Question> {
-    match reader.number(row, field, "") {
+    let has_unit = field == Field::Output && reader.columns.has_any(PARENTS);
+    let unit = if has_unit { output_unit(reader, row) } else { String::new() };
+    match reader.number(row, field, &unit) {
         Ok(Some(number)) if number.is_zero() => Err(reader.columns.invalid(row, field, "must be above 0")),
         result => result.map_err(|(field, reason)| reader.columns.invalid(row, field, reason)),
     }

@@ -171,8 +171,12 @@ impl Catalogue {
 
     /// Builds a bill of materials, summing rows for the same part.
     fn recipe(&mut self, output: Decimal, needs: Vec<Usage>, scope: &str) -> Result<Recipe, Question> {
-        let dated =
-            needs.iter().map(|it| Dated { line: it.line, part: &it.part, first_day: it.first_day, supplier: "" });
+        let dated = needs.iter().map(|it| Dated {
+            line: it.line,
+            part: &it.part,
+            first_day: it.first_day,
+            supplier: String::new(),
+        });
         self.conflicts.extend(superseded(&Vec::from_iter(dated), "if the quantities of both rows add up"));
         let first_day = needs.iter().filter_map(|usage| usage.first_day).max();
         let mut rows = Vec::new();

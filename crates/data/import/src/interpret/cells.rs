@@ -444,10 +444,6 @@ impl<'a> Reader<'a> {
         if text.is_empty() {
             return Ok(None);
         }
-        // A supplier's dates only order its prices, so an ambiguous one is no reason to stop.
-        if self.columns.kind == Kind::Supplier {
-            return Ok(self.day(Field::ValidFrom, text).ok());
-        }
         if readings(text, self.sheet.settings.date_order).is_empty() {
             remarks.add(row.line, "the start date is unreadable, and is ignored");
             return Ok(None);

@@ -89,26 +89,32 @@ pub struct Dated<'a> {
     pub line: usize,
     pub part: &'a PartName,
     pub first_day: Option<i32>,
-    pub supplier: &'a str,
+    /// The supplier in lower case, or empty.
+    pub supplier: String,
 }
 
 /// Returns the rows that a row with a later start date replaces. `otherwise` is the condition for ignoring the dates.
 pub fn superseded(rows: &[Dated<'_>], otherwise: &str) -> Vec<(usize, Question)> {
     let mut latest = BTreeMap::new();
     for row in rows.iter().filter(|row| row.first_day.is_some()) {
-        let day = latest.entry((row.part, row.supplier)).or_insert(row.first_day);
+        let day = latest.entry((row.part, &row.supplier)).or_insert(row.first_day);
         *day = row.first_day.max(*day);
     }
     let question =
         Question::new("may be replaced by its row with a later start date").answer("--columns valid-from=", otherwise);
-    let older = rows.iter().filter(|row| latest.get(&(row.part, row.supplier)).is_some_and(|day| *day > row.first_day));
+    let older =
+        rows.iter().filter(|row| latest.get(&(row.part, &row.supplier)).is_some_and(|day| *day > row.first_day));
     older.map(|row| (row.line, Question::of_part(row.line, &row.part.name, question.clone()))).collect()
 }
 
 /// Returns the prices in a supplier list that are older than others for the same part and supplier.
 pub fn superseded_prices(rows: &[PartRow]) -> Vec<(usize, Question)> {
     let priced = rows.iter().filter(|row| row.price.is_some());
-    let dated =
-        priced.map(|it| Dated { line: it.line, part: &it.part, first_day: it.first_day, supplier: &it.supplier });
+    let dated = priced.map(|it| Dated {
+        line: it.line,
+        part: &it.part,
+        first_day: it.first_day,
+        supplier: it.supplier.to_lowercase(),
+    });
     superseded(&Vec::from_iter(dated), "if all its rows still apply")
 }

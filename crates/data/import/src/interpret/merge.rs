@@ -1,10 +1,11 @@
 //! Merges the lists of all files into one catalogue.
 
-use crate::base::{ImportError, unless_open};
+use crate::base::{ImportError, Question, unless_open};
 use crate::interpret::catalogue::Catalogue;
 use crate::interpret::lists::List;
 use crate::interpret::problems::row_questions;
-use crate::map::Kind;
+use crate::map::{Kind, value_option};
+use crate::notation::is_measure;
 
 /// Merges named lists. Each file can refer to parts in another, so the lists that define parts come first: bills of
 /// materials, then item lists, then stock and suppliers.
@@ -29,7 +30,13 @@ pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Ca
     }
     for (key, recipe) in &mut catalogue.boms {
         let product = &catalogue.parts[key];
-        recipe.convert_output(product).map_err(|reason| ImportError::Invalid(format!("{} {reason}", product.name)))?;
+        if let Err(reason) = recipe.convert_output(product) {
+            let mut question = Question::new(format!("{} {reason}", product.name));
+            if product.is_pieces && !is_measure(&recipe.unit) {
+                question = question.answer(value_option(&recipe.unit, "pcs"), "if that is one piece");
+            }
+            return Err(ImportError::Questions(vec![question]));
+        }
     }
     Ok(catalogue)
 }

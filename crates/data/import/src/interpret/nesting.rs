@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use crate::base::{Question, ranges};
+use crate::base::{Question, argument, listed, ranges};
 use crate::interpret::cells::Reader;
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
@@ -41,14 +41,30 @@ pub fn settle(reader: &Reader<'_>, entries: &mut [Entry<'_>], product: Option<&s
     if columns.has_any(&[Field::Output, Field::Times]) || columns.is_chosen(Field::TotalQuantity) {
         return Ok(());
     }
-    match reader.sheet.settings.meaning(NESTED) {
-        Some("row") => divide(entries, &components),
-        Some("unit") => {}
-        // A column of totals is compared with the quantities instead.
-        _ if columns.has(Field::TotalQuantity) => {}
-        _ => check(reader, entries, &components, product)?,
-    }
+    let answer = |assembly: usize| answer(reader, entries[assembly].row.line);
+    let mut open = components.clone();
+    // A column of totals is compared with the quantities instead.
+    open.retain(|assembly, _| answer(*assembly).is_none() && !columns.has(Field::TotalQuantity));
+    check(reader, entries, &open, product)?;
+    components.retain(|assembly, _| answer(*assembly) == Some("row"));
+    divide(entries, &components);
     Ok(())
+}
+
+/// Returns the name in `--value` for the components of the assembly in one line.
+fn own_name(reader: &Reader<'_>, line: usize) -> String {
+    reader.sheet.line_name(format_args!("{line} components"))
+}
+
+/// Returns what the user said that the components of the assembly in a line are for.
+pub fn answer<'a>(reader: &'a Reader<'_>, line: usize) -> Option<&'a str> {
+    let settings = reader.sheet.settings;
+    let answer = settings.meaning(&own_name(reader, line)).or_else(|| settings.meaning(NESTED));
+    answer.filter(|it| ["row", "unit"].contains(it))
+}
+
+pub fn all_rows_option() -> String {
+    value_option(NESTED, "row")
 }
 
 /// Finds each entry's assembly by its position, or else as the first entry with the part that an assembly column names.
@@ -93,6 +109,7 @@ fn check(
         entry.parent.is_none() && PARENTS.iter().all(|field| columns.cell(entry.row, *field).is_blank())
     };
     let tops = entries.iter().filter(|entry| entry.fact.is_some() && is_top(entry)).count();
+    let mut doubtful = Vec::new();
     for (assembly, rows) in components {
         let entry = &entries[*assembly];
         let Some((fact, quantity)) = entry.fact.as_ref().zip(entry.quantity) else { continue };
@@ -102,14 +119,29 @@ fn check(
             || has_levels && is_measure(&fact.unit)
             || costs_like(reader, entry, rows.iter().map(|index| &entries[*index]));
         if is_doubtful && quantity != Decimal::ONE && !quantity.is_zero() {
-            let amount = format!("{quantity} {}", fact.unit);
-            let reason = format!("has the quantity {}, and its components may be for all of that", amount.trim());
-            return Err(Question::of_part(fact.line, &fact.part.name, reason)
-                .answer(value_option(NESTED, "row"), "if each quantity is for the whole row of its assembly")
-                .answer(value_option(NESTED, "unit"), "if each quantity is for one unit of its assembly"));
+            doubtful.push((
+                fact.line,
+                format!(
+                    "{quantity} {} {}",
+                    fact.unit,
+                    if fact.part.name.is_empty() { &fact.part.number } else { &fact.part.name }
+                ),
+            ));
         }
     }
-    Ok(())
+    if doubtful.is_empty() {
+        return Ok(());
+    }
+    let rows = listed(doubtful.iter().map(|(line, text)| format!("{} (line {line})", text.replace("  ", " "))), ", ");
+    let mut question = Question::new(format!("the components of these assemblies may be for their whole row: {rows}"));
+    if !has_totals {
+        let pairs: Vec<String> = doubtful.iter().map(|it| format!("{}=row", own_name(reader, it.0))).collect();
+        let option = format!("--value {}", argument(&pairs.join(";")));
+        question = question.answer(option, "if that is true only of these assemblies; specify =unit for an exception");
+    }
+    Err(question
+        .answer(all_rows_option(), "if that is true of every assembly in all files")
+        .answer(value_option(NESTED, "unit"), "if each quantity is for one unit of its assembly"))
 }
 
 /// Returns whether the components, in the quantities of their own rows, cost as much as the assembly's whole row.

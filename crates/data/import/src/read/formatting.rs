@@ -61,7 +61,9 @@ impl CellFormat {
                     let declaration = inside.strip_prefix('$').unwrap_or_default();
                     let (sign, locale) = declaration.split_once('-').unwrap_or((declaration, ""));
                     let code = currency_of(sign, locale);
-                    literal.push_str(if currencies::in_heading(sign).is_some() { sign } else { code });
+                    // Templates from the United States are used for other dollars too.
+                    let is_clear = code == "USD" || currencies::in_heading(sign) == Some(code);
+                    literal.push_str(if is_clear { sign } else { code });
                     if !sign.is_empty() && code.len() <= SUFFIX_BYTES_MAX {
                         currency = Some([sign, code].map(str::to_owned));
                     }
@@ -249,6 +251,8 @@ mod tests {
             ("#,##0.00\\ [$kr-41D]", "0.05 SEK"),
             ("[$Q-100A]0.00", "0.05"),
             ("[$-41D]0.00", "0.05"),
+            ("[$$-409]0.00", "0.05 $"),
+            ("[$$-en-CA]0.00", "0.05 CAD"),
         ] {
             let mut cell = Cell::typed("0.05".to_owned(), Kind::Number);
             CellFormat::of_code(code).apply(&mut cell);

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use counterfoil_client::dates;
+
 use crate::base::{Question, list, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::journal::{Entry, Journal};
@@ -194,7 +196,13 @@ impl<'a> NameBalances<'a> {
 
 /// Asks about the balances in a chart of accounts, unless the books have them all at the end of one of the journal's
 /// days. `closing` has the balances after the import, and `days` the changes of each day in order.
-pub fn check_chart(money: &MoneyReader<'_>, chart: &Chart, closing: &Balances, days: &[Balances]) -> Option<Question> {
+pub fn check_chart(
+    money: &MoneyReader<'_>,
+    chart: &Chart,
+    closing: &Balances,
+    days: &[(i32, Balances)],
+    notes: &mut Vec<String>,
+) -> Option<Question> {
     let sheet = money.sheet;
     let mut stated = Vec::new();
     for (index, row) in chart.rows(sheet) {
@@ -212,9 +220,11 @@ pub fn check_chart(money: &MoneyReader<'_>, chart: &Chart, closing: &Balances, d
     if differences.is_empty() {
         return None;
     }
-    for changes in days.iter().skip(1).rev() {
+    for ((day, _), (_, changes)) in days.iter().zip(days.iter().skip(1)).rev() {
         sums.add(chart, changes, -1);
         if stated.iter().all(|(name, _, balance)| sums.other_than(name, *balance).is_none()) {
+            let (path, day) = (sheet.path.display(), dates::format(*day));
+            notes.push(format!("{path}: the balances are those of {day}, so they do not check the later transactions"));
             return None;
         }
     }

@@ -25,6 +25,11 @@ fn a_batch_size_is_converted_to_the_unit_of_its_product() {
     assert_eq!(batches(erpnext, &[]), "A = 5 B; B = 1 C for 1, 2000g");
     let headed = "Parent,Batch (kg),Component,Qty,Unit\nGlue,10,Resin,8,kg\nPaint,1,Glue,200,g";
     assert!(batches(headed, &[("columns", "makes=Batch (kg)")]).ends_with("for 10000g, 1"));
+    let in_cell = headed.replace("Batch (kg)", "Batch").replace(",10,", ",10 kg,");
+    assert!(batches(&in_cell, &[("columns", "makes=Batch")]).ends_with("for 10000g, 1"));
+    let boxed = odoo.replace("200,g", "2,Units").replace("1,kg", "1,Box");
+    assert_contains(&batches(&boxed, &[]), &["--value Box=pcs"]);
+    assert!(batches(&boxed, &[("value", "Box=pcs")]).ends_with("for 1, 1"));
     let column = "Parent,Batch,Base Unit,Component,Qty,Unit\nGlue,10,kg,Resin,8,kg\nPaint,1,l,Glue,200,g";
     assert_contains(&batches(column, &[("columns", "makes=Batch")]), &["makes-unit=Base Unit"]);
 }
@@ -57,8 +62,17 @@ fn nested_quantities_that_may_be_for_the_whole_row_are_a_question() {
 }
 
 #[test]
+fn an_answer_can_concern_one_assembly() {
+    let text = "Level,Part,Qty,Unit\n0,Bike,1,\n1,Wheel,2,\n2,Spoke,36,\n1,Paint,0.2,kg\n2,Resin,0.12,kg";
+    assert_contains(&batches(text, &[]), &["0.2 kg Paint (line 5)", "--value '(line 5 components)=row'"]);
+    assert_contains(&batches(text, &[("value", "(line 5 components)=row")]), &["= 0.6 Resin", "= 36 Spoke"]);
+}
+
+#[test]
 fn a_repeated_assembly_must_repeat_its_quantities() {
     let text = "Level,Parent,Component,Qty\n1,A,SUB,1\n2,SUB,BOLT,4\n1,B,SUB,1\n2,SUB,BOLT,6";
     assert_contains(&batches(text, &[]), &["another quantity", "--skip-rows 5"]);
     assert_contains(&batches(&text.replace(",6", ",4"), &[]), &["SUB = 4 BOLT"]);
+    let totals = text.replace("A,SUB,1", "A,SUB,2").replace("B,SUB,1", "B,SUB,3");
+    assert_contains(&batches(&totals, &[("value", "(nested)=row")]), &["SUB = 2 BOLT"]);
 }

@@ -20,13 +20,18 @@ fn all_amounts_of_a_converted_column_are_in_the_currency_of_the_books() {
     }
     let sides = "Date,Account,Debit,Credit,Currency,Exchange Rate,Foreign Debit,Foreign Credit\n\
                  2024-03-05,a,11,,EUR,1.1,10,\n2024-03-05,b,,11,EUR,1.1,,10";
-    assert_eq!(legs("", sides, &[]), "a > b 1100 USD");
+    assert_contains(&legs("", sides, &[]), &["--columns currency=", "--columns foreign-amount="]);
+    assert_eq!(legs("", sides, &[("columns", "currency=")]), "a > b 1100 USD");
+    assert_eq!(legs("", sides, &[("columns", "foreign-amount=")]), "a > b 1100 EUR");
 }
 
 #[test]
 fn foreign_amounts_can_have_their_own_currency() {
     let journal = "Date,Debit,Credit,Amount,Currency,Original Amount,Original Currency\n2024-03-05,a,b,10,EUR,8,GBP";
     assert_eq!(legs("", journal, &[]), "a > b 1000 EUR");
+    let part_payment = "Date,Debit,Credit,Amount,Currency,Original Amount\n2024-03-05,a,b,20,EUR,80";
+    assert_contains(&legs("", part_payment, &[]), &["may be in EUR"]);
+    assert_eq!(legs("", part_payment, &[("columns", "foreign-amount=")]), "a > b 2000 EUR");
     let unconverted = format!("{CONVERTED}{INVOICE}2024-03-06,a,5,EUR,,\n2024-03-06,b,-5,EUR,,");
     assert_contains(&legs("", unconverted, &[]), &["not converted", "--skip-rows 4-5"]);
 }

@@ -262,6 +262,12 @@ fn suppliers_keep_their_rank_their_lead_time_and_their_current_price() {
     let dated = of("Part,Supplier,Price,MOQ,Effective Date\nA,Acme,12,100,2025-01-01\nA,Acme,13,50,2026-01-01");
     let error = super::import(&dated).0.expect_err("two prices");
     assert!(error.contains("--skip-rows 2 "), "{error}");
+    let ambiguous = of("Part,Supplier,Price,Effective Date\nA,Acme,12,01/01/2025\nA,ACME,13,01/07/2026");
+    assert!(
+        super::import(&ambiguous)
+            .0
+            .is_err_and(|it| it.contains("--date-order") && !it.contains("later start date\n    --skip-rows 3"))
+    );
 }
 
 #[test]

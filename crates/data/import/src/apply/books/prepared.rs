@@ -108,8 +108,11 @@ pub fn net_debits(transactions: &[Transaction]) -> BTreeMap<BalanceKey, i128> {
 }
 
 /// Returns the changes of each day, at the finest scale. The transactions are in date order.
-pub fn daily_changes(transactions: &[Transaction], assets: &Assets) -> Vec<BTreeMap<BalanceKey, i128>> {
-    transactions.chunk_by(|one, next| one.day == next.day).map(|day| at_finest_scale(net_debits(day), assets)).collect()
+pub fn daily_changes(transactions: &[Transaction], assets: &Assets) -> Vec<(i32, BTreeMap<BalanceKey, i128>)> {
+    transactions
+        .chunk_by(|one, next| one.day == next.day)
+        .map(|day| (day[0].day, at_finest_scale(net_debits(day), assets)))
+        .collect()
 }
 
 fn at_finest_scale(balances: BTreeMap<BalanceKey, i128>, assets: &Assets) -> BTreeMap<BalanceKey, i128> {

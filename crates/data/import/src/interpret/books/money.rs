@@ -9,6 +9,7 @@ use crate::interpret::books::amounts::{self, Money};
 use crate::interpret::books::assets::{ASSUMED_SCALE, Assets, UNKNOWN};
 use crate::map::books::columns::split_currency;
 use crate::map::books::{AMOUNT_FIELDS, BooksOptions, Field, Sheet, is_from_hledger};
+use crate::notation::vocabulary::{AMOUNTS_IN_CURRENCY, folded};
 use crate::notation::{DecimalMark, SIGNS, Style, currencies};
 use crate::read::{Cell, Row};
 
@@ -25,10 +26,20 @@ pub struct MoneyReader<'a> {
     is_ungrouped: bool,
     /// The currency codes that the heading of each column of amounts can mean.
     headings: Vec<(Field, &'a str)>,
-    /// Whether a row's currency is that of its foreign amount.
-    has_original_currencies: bool,
-    /// Whether the amounts are converted to the currency of the books, because some foreign amount differs.
-    is_converted: bool,
+    conversion: Conversion,
+}
+
+/// How a journal's column of currencies relates to its amounts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Conversion {
+    /// Each amount is in its row's currency, and no foreign amount can be.
+    None,
+    /// The foreign amounts are in their rows' currencies, but none differs from its amount.
+    Unneeded,
+    /// The foreign amounts are in their rows' currencies, and the amounts in the currency of the books.
+    Converted,
+    /// Some foreign amounts differ, but their heading does not show whether the currencies are theirs.
+    Unknown,
 }
 
 impl<'a> MoneyReader<'a> {
@@ -46,11 +57,17 @@ impl<'a> MoneyReader<'a> {
             styles: HashMap::new(),
             shared,
             is_ungrouped: is_from_hledger(sheet) && specified.is_none(),
-            has_original_currencies: sheet.has_original_currencies(),
-            is_converted: false,
+            conversion: Conversion::None,
         };
-        reader.is_converted =
-            reader.has_original_currencies && places().any(|(row, field)| reader.has_other_foreign_amount(row, field));
+        if sheet.has_original_currencies() {
+            let is_assigned = options.transactions.iter().flat_map(|it| &it.columns).any(|it| it.0 == "foreign-amount");
+            let is_clear = is_assigned || AMOUNTS_IN_CURRENCY.contains(&folded(sheet.heading(Field::ForeignAmount)));
+            reader.conversion = match places().any(|(row, field)| reader.has_other_foreign_amount(row, field)) {
+                false => Conversion::Unneeded,
+                true if is_clear => Conversion::Converted,
+                true => Conversion::Unknown,
+            };
+        }
         let mut cells: HashMap<u32, Vec<&Cell>> = HashMap::new();
         for (row, field) in places() {
             let cell = sheet.cell(row, field);
@@ -152,15 +169,16 @@ impl<'a> MoneyReader<'a> {
     pub fn asset(&self, row: &Row, field: Field, symbol: &str) -> Result<&'a api::Asset, Question> {
         let default = self.options.currency.as_deref().unwrap_or_default();
         let of_row = self.sheet.cell(row, Field::Currency).text.trim_start_matches("CURRENCY::");
-        let usual = if of_row.is_empty() || self.is_converted { default } else { of_row };
+        let is_converted = self.conversion == Conversion::Converted;
+        let usual = if of_row.is_empty() || is_converted { default } else { of_row };
         // A column such as "Debit (USD)" holds converted amounts, whatever the row's original currency was.
         let stated = match self.heading_currency(field, usual) {
             Some(code) => code,
             None => {
-                if symbol.is_empty() && self.has_original_currencies {
+                if symbol.is_empty() && self.conversion != Conversion::None {
                     self.check_conversion(row, field, of_row, default)?;
                 }
-                if self.is_converted { "" } else { of_row }
+                if is_converted { "" } else { of_row }
             }
         };
         self.assets.of_amount(symbol, stated, default)
@@ -179,11 +197,15 @@ impl<'a> MoneyReader<'a> {
         // An exchange difference has the foreign amount 0.
         let has_foreign_amount = sheet.foreign_amounts(row).next().is_some();
         let is_zero = has_foreign_amount && !sheet.foreign_amounts(row).any(Cell::has_nonzero_digit);
-        let is_open = if self.is_converted { !has_foreign_amount } else { is_zero };
+        let is_open = match self.conversion {
+            Conversion::Converted => !has_foreign_amount,
+            Conversion::Unneeded => is_zero,
+            conversion => conversion == Conversion::Unknown,
+        };
         if !is_open || default.is_empty() || of_row.is_empty() || of_row.eq_ignore_ascii_case(default) {
             return Ok(());
         }
-        Err(Question::new(format!("the row is in {of_row}, but has no foreign amount"))
+        Err(Question::new(format!("the amount may be in {of_row}, or converted from it"))
             .answer("--columns currency=", "if all amounts are in the currency that --currency gives")
             .answer("--columns foreign-amount=", "if each amount is in its row's currency"))
     }

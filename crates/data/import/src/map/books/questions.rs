@@ -143,7 +143,11 @@ fn of_total_currencies(sheet: &Sheet, options: &BooksOptions, is_foreign: impl F
 /// Returns whether the file or the user has settled that a column of currencies applies to the amounts, or does not.
 fn is_conversion_settled(sheet: &Sheet, options: &BooksOptions) -> bool {
     sheet.columns.has(Field::ForeignAmount)
-        || options.transactions.iter().flat_map(|it| &it.columns).any(|it| it.0 == "currency")
+        || options
+            .transactions
+            .iter()
+            .flat_map(|it| &it.columns)
+            .any(|it| it.0 == "currency" || it.0 == "foreign-amount")
 }
 
 fn is_exchange_rate(heading: &str) -> bool {
