@@ -23,7 +23,7 @@ pub struct Proposal {
     pub commands: Vec<Command>,
     /// The callers of the commands, in the same order. Trailing commands that the list does not cover are anonymous.
     pub callers: Vec<CallerRun>,
-    /// Copies of the journal records that this proposal's reversal commands [read](crate::history::Original::events),
+    /// Copies of the journal records that this proposal's reversal commands [read](crate::history::Original::topics),
     /// oldest first. A reversal uses the copy if the record is at or before the archive horizon, because a node may no
     /// longer have that record. Requires feature level 3.
     pub attached: Vec<Record>,
