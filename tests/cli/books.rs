@@ -400,18 +400,13 @@ fn another_users_transaction_with_the_same_id_is_no_changed_version() {
 }
 
 #[test]
-fn a_chart_can_have_the_balances_of_any_day_of_its_journal() {
+fn a_chart_must_have_the_closing_balances() {
     let books = Books::start();
     let journal =
-        "Date,Debit,Credit,Amount\n2024-03-01,assets:bank,income:sales,5\n2024-03-02,assets:bank,income:sales,7\n";
-    let chart =
-        |bank, sales| books.file("accounts.csv", format!("Name,Balance\nassets:bank,{bank}\nincome:sales,{sales}\n"));
-    for (bank, sales) in [(5, 12), (7, 7), (0, 0)] {
-        books.assert_fails(journal, &["--accounts", &chart(bank, sales)], 1, &["does not give the balances"]);
-    }
-    assert_eq!([(); 2].map(|()| books.import(journal, &["--accounts", &chart(5, 5)])), [[2, 0], [0, 2]]);
-    let (_, _, notes) = books.run(journal, &["--accounts", &chart(5, 5)]);
-    assert!(notes.contains("are those of 2024-03-01"), "{notes}");
+        format!("{MOVEMENTS}2024-03-01,assets:bank,income:sales,5,\n2024-03-02,assets:bank,income:sales,5,\n");
+    let chart = |balance| books.file("accounts.csv", format!("Name,Balance\nassets:bank,{balance}\nincome:sales,\n"));
+    books.assert_fails(&journal, &["--accounts", &chart(5)], 1, &["does not give the balances"]);
+    assert_eq!(books.import(&journal, &["--accounts", &chart(10)]), [2, 0]);
 }
 
 #[test]

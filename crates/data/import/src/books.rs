@@ -9,7 +9,7 @@ use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::existing::{self, ExistingAccount};
 pub use crate::apply::books::prepared::PreparedBooks;
-use crate::apply::books::prepared::{daily_changes, net_debits};
+use crate::apply::books::prepared::net_debits;
 use crate::apply::books::{preflight, send};
 use crate::base::{
     ControlTotal, ImportError, LineRemarks, Question, Round, after_completion, list, listed, unless_open,
@@ -19,7 +19,7 @@ use crate::interpret::books::{
 };
 pub use crate::map::books::options::{BooksOptions, InputFile, account_type};
 use crate::map::books::{
-    CHART, Field, JOURNAL, Sheet, find_account_types, find_types, normalize, of_chart, of_journal, of_possible_types,
+    CHART, JOURNAL, Sheet, find_account_types, find_types, normalize, of_chart, of_journal, of_possible_types,
 };
 pub use crate::notation::dates::DateOrder;
 use crate::notation::{plain, today};
@@ -111,8 +111,6 @@ impl PreparedBooks {
 
         let label = options.label.clone();
         let file_balances = net_debits(&transactions);
-        let has_balances = accounts.as_ref().is_some_and(|sheet| sheet.columns.has(Field::Balance));
-        let days = if has_balances { daily_changes(&transactions, &assets) } else { Vec::new() };
         let in_file = transactions.iter().filter(|it| !it.legs.is_empty()).count();
         let mut reversals = earlier::Reversals::new();
         if let Some(sheet) = journal {
@@ -137,7 +135,7 @@ impl PreparedBooks {
         };
         if let Some(sheet) = accounts {
             let money = MoneyReader::new(&sheet, &books.assets, options);
-            let mut difference = check_chart(&money, &books.chart, &books.closing_balances(), &days, notes);
+            let mut difference = check_chart(&money, &books.chart, &books.closing_balances());
             // A chart alone posts nothing, and its journal can follow.
             notes.extend(difference.take_if(|_| options.transactions.is_none()).map(|question| question.text));
             unless_open(Ok(()), Vec::from_iter(difference))?;

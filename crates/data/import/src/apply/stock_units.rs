@@ -69,9 +69,14 @@ pub fn convert(catalogue: &mut Catalogue, parts: &Parts, known: &LedgerState) ->
                 continue;
             }
             let (name, code) = (&catalogue.parts[key].name, &known.assets[&parts.ids[key]].code);
+            let caution = match item.is_some_and(|item| item.source() == api::Source::Make) {
+                true => "its unit must be that in which its existing bill of materials gives its output; ",
+                false => "",
+            };
             checks.push(Err(ImportError::Invalid(format!(
                 "{name} is counted in {from} in this file, but item {code} has no unit. Run `production item describe {code}` with \
                  --unit {from} if that is its unit, or with --conversion {from}=12 if one {from} holds 12; \
+                 {caution}\
                  nothing was changed"
             ))));
         } else if !from.eq_ignore_ascii_case(units.stock.as_str()) {

@@ -116,8 +116,11 @@ fn arrange_by_assembly(
                 let (first, quantities) = listed.entry((assembly, fact.part.clone())).or_insert((parent, Vec::new()));
                 let (own, batch) = (entry.quantity.unwrap_or_default(), parent.map_or(Decimal::ONE, |it| batches[it]));
                 if *first == parent {
-                    quantities.push((own, batch));
-                } else if quantities.iter().all(|(other, other_batch)| own.times(*other_batch) != other.times(batch)) {
+                    quantities.push((own, batch, fact.unit.clone()));
+                } else if quantities
+                    .iter()
+                    .all(|(other, size, unit)| own.times(*size) != other.times(batch) || *unit != fact.unit)
+                {
                     differing.push(entry.row.line);
                 }
                 *first != parent

@@ -1,6 +1,6 @@
 //! Parses the cells of a row: quantities, units, prices, flags and dates.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 
 use counterfoil_core::types::LongText;
 
@@ -10,7 +10,7 @@ use crate::interpret::currency::TableCurrencies;
 use crate::interpret::lists::{Loss, PartRow};
 use crate::interpret::naming;
 use crate::interpret::sections::is_bold_assembly;
-use crate::map::{Columns, Field, Heading, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
+use crate::map::{Columns, Field, Heading, IDENTITY, Kind, LINE_STATUS, STOCK_STATUS, Sheet, evidence, value_option};
 use crate::notation::dates::end_of_month;
 use crate::notation::numbers::{without_excess_places, without_float_error};
 use crate::notation::vocabulary::{MONTHS, NOT_PLACED, PLACED, REFERENCE_PARTS, TOTALS, folded};
@@ -52,6 +52,8 @@ pub struct Reader<'a> {
     /// The names, numbers and positions to which an alternate can refer.
     parts: HashSet<String>,
     dates: Result<DateStyle, (usize, String)>,
+    /// Whether start dates matter. A supplier's only do if it has several for one part.
+    uses_start_dates: bool,
 }
 
 impl<'a> Reader<'a> {
@@ -80,7 +82,16 @@ impl<'a> Reader<'a> {
         let is_only_cost = (columns.kind == Kind::Bill && is_money || columns.has_stock_values())
             && !columns.header.is_declined(Field::Price, sheet.settings);
         let derives_prices = !(is_nested && columns.kind == Kind::Bill) && (columns.has(Field::Price) || is_only_cost);
-        Self { columns, sheet, currencies, derives_prices, style, parts, dates }
+        let mut starts = HashMap::new();
+        let has_other_start = |row: &Row| {
+            let offer: Vec<String> =
+                IDENTITY.iter().chain([&Field::Supplier]).map(|it| columns.text(row, *it).to_lowercase()).collect();
+            let start = columns.text(row, Field::ValidFrom);
+            *starts.entry(offer).or_insert_with(|| start.to_owned()) != start
+        };
+        let uses_start_dates =
+            columns.kind == Kind::Bill || columns.has(Field::ValidFrom) && rows().any(has_other_start);
+        Self { columns, sheet, currencies, derives_prices, style, parts, dates, uses_start_dates }
     }
 
     pub fn heading(&self, field: Field) -> Option<&Heading> {
@@ -441,7 +452,7 @@ impl<'a> Reader<'a> {
     /// Returns the first day on which a line of a bill of materials or a supplier's price applies.
     fn first_day(&self, row: &Row, remarks: &mut LineRemarks) -> Result<Option<i32>, Invalid> {
         let text = self.columns.text(row, Field::ValidFrom);
-        if text.is_empty() {
+        if text.is_empty() || !self.uses_start_dates {
             return Ok(None);
         }
         if readings(text, self.sheet.settings.date_order).is_empty() {

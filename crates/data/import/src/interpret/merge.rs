@@ -1,7 +1,10 @@
 //! Merges the lists of all files into one catalogue.
 
+use std::collections::BTreeSet;
+
 use crate::base::{ImportError, Question, unless_open};
-use crate::interpret::catalogue::Catalogue;
+use crate::interpret::catalogue::{Catalogue, PartKey};
+use crate::interpret::conversion::is_dozen;
 use crate::interpret::lists::List;
 use crate::interpret::problems::row_questions;
 use crate::map::{Kind, value_option};
@@ -28,17 +31,33 @@ pub fn merge(mut lists: Vec<(String, List)>, product: Option<&str>) -> Result<Ca
         catalogue.add_rows(list, file).map_err(|it| ImportError::in_file(name.as_str(), it))?;
         check_conflicts(&catalogue, name, list)?;
     }
+    convert_outputs(&mut catalogue).map_err(|question| ImportError::Questions(vec![question]))?;
+    Ok(catalogue)
+}
+
+/// Converts each batch to the unit in which the other rows count its product.
+fn convert_outputs(catalogue: &mut Catalogue) -> Result<(), Question> {
+    let components: BTreeSet<PartKey> =
+        catalogue.boms.values().flat_map(|recipe| &recipe.lines).map(|line| line.component.clone()).collect();
     for (key, recipe) in &mut catalogue.boms {
         let product = &catalogue.parts[key];
+        let is_counted = components.contains(key) || !product.stock.is_empty();
+        if is_dozen(&recipe.unit) && is_counted && product.unit.is_empty() && !product.is_pieces {
+            let text = format!(
+                "{} is made in dozens, but its other rows have no unit. If they count pieces, write that",
+                product.name
+            );
+            return Err(Question::new(text).answer(value_option(&recipe.unit, "pcs"), "if they count dozens"));
+        }
         if let Err(reason) = recipe.convert_output(product) {
             let mut question = Question::new(format!("{} {reason}", product.name));
             if product.is_pieces && !is_measure(&recipe.unit) {
                 question = question.answer(value_option(&recipe.unit, "pcs"), "if that is one piece");
             }
-            return Err(ImportError::Questions(vec![question]));
+            return Err(question);
         }
     }
-    Ok(catalogue)
+    Ok(())
 }
 
 fn check_conflicts(catalogue: &Catalogue, file: &str, list: &List) -> Result<(), ImportError> {

@@ -196,7 +196,11 @@ impl<'a> Audit<'a> {
         // A title would replace the description as the identifier, so a repeated import would create other parts.
         let is_title = TITLES.contains(&key(&name))
             && !columns.has_any(&[Field::Name, Field::Value, Field::Number, Field::MakerNumber]);
-        if is_title || self.may_exclude_rows(column) {
+        // A lone `Supplier code` may identify the supplier instead of the part.
+        let has_own_identity =
+            IDENTITY.iter().any(|it| columns.has(*it) && ![Field::SupplierNumber, Field::CatalogNumber].contains(it));
+        let is_identity = columns.kind != Kind::Bill && !has_own_identity && is_number_of(&name, &PRODUCTS).is_some();
+        if is_title || is_identity || self.may_exclude_rows(column) {
             return Some(self.question(column, Shape::Labels));
         }
         let parent = PARENTS.iter().find_map(|field| columns.column(*field));

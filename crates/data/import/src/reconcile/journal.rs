@@ -2,8 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use counterfoil_client::dates;
-
 use crate::base::{Question, list, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::journal::{Entry, Journal};
@@ -167,66 +165,44 @@ pub fn check_balances<'a>(
         .at(sheet.path.display()))
 }
 
-/// Debit balances or their changes, by account and asset, at the finest scale.
-pub type Balances = BTreeMap<(usize, u32), i128>;
-
-/// The balance of each account name, and the sum of its subaccounts, by asset.
-#[derive(Default)]
-struct NameBalances<'a>(HashMap<&'a str, BTreeMap<u32, [i128; 2]>>);
-
-impl<'a> NameBalances<'a> {
-    fn add(&mut self, chart: &'a Chart, balances: &Balances, sign: i128) {
-        for (&(account, asset), balance) in balances {
-            let name = chart.name(account);
-            self.0.entry(name).or_default().entry(asset).or_default()[0] += sign * balance;
-            for (end, _) in name.match_indices(':') {
-                self.0.entry(&name[..end]).or_default().entry(asset).or_default()[1] += sign * balance;
-            }
-        }
-    }
-
-    /// Returns an account's balance if it is not the stated one. A chart can show either side as positive, and can
-    /// include subaccounts.
-    fn other_than(&self, name: &str, stated: i128) -> Option<i128> {
-        let Some(results) = self.0.get(name) else { return (stated != 0).then_some(0) };
-        let agrees = |[own, below]: &[i128; 2]| [own.abs(), (own + below).abs()].contains(&stated.abs());
-        results.values().next().filter(|_| !results.values().any(agrees)).map(|[own, _]| own.abs())
-    }
-}
-
-/// Asks about the balances in a chart of accounts, unless the books have them all at the end of one of the journal's
-/// days. `closing` has the balances after the import, and `days` the changes of each day in order.
+/// Asks about the balances in a chart of accounts that the import does not produce. `balances` has the results by
+/// account and asset. A chart can show either side as positive, and can include subaccounts.
 pub fn check_chart(
     money: &MoneyReader<'_>,
     chart: &Chart,
-    closing: &Balances,
-    days: &[(i32, Balances)],
-    notes: &mut Vec<String>,
+    balances: &BTreeMap<(usize, u32), i128>,
 ) -> Option<Question> {
     let sheet = money.sheet;
-    let mut stated = Vec::new();
+    let mut sums: HashMap<(&str, u32), [i128; 2]> = HashMap::new();
+    for (&(account, asset), balance) in balances {
+        let name = chart.name(account);
+        sums.entry((name, asset)).or_default()[0] += balance;
+        for (end, _) in name.match_indices(':') {
+            sums.entry((&name[..end], asset)).or_default()[1] += balance;
+        }
+    }
+    let assets: BTreeSet<u32> = balances.keys().map(|key| key.1).collect();
+    let mut differences = Vec::new();
+
     for (index, row) in chart.rows(sheet) {
         let cell = sheet.cell(row, Field::Balance);
         let dash = (has_no_amount(cell) && !cell.is_blank()).then_some(0);
-        stated.extend(money.figure(row, Field::Balance).or(dash).map(|balance| (chart.name(index), row.line, balance)));
+        let Some(stated) = money.figure(row, Field::Balance).or(dash) else { continue };
+        let name = chart.name(index);
+        let results: Vec<_> = assets.iter().filter_map(|asset| sums.get(&(name, *asset))).collect();
+        let agrees = results.iter().any(|[own, below]| [own.abs(), (own + below).abs()].contains(&stated.abs()));
+
+        if !agrees && (stated != 0 || !results.is_empty()) {
+            let result = format_finest(results.first().map_or(0, |it| it[0].abs()));
+            differences.push(format!(
+                "{name} (line {}: {result} instead of {})",
+                row.line,
+                format_finest(stated.abs())
+            ));
+        }
     }
-    let mut sums = NameBalances::default();
-    sums.add(chart, closing, 1);
-    let difference = |&(name, line, balance): &(&str, usize, i128)| {
-        let [result, balance] = [sums.other_than(name, balance)?, balance.abs()].map(format_finest);
-        Some(format!("{name} (line {line}: {result} instead of {balance})"))
-    };
-    let differences: Vec<String> = stated.iter().filter_map(difference).collect();
     if differences.is_empty() {
         return None;
-    }
-    for ((day, _), (_, changes)) in days.iter().zip(days.iter().skip(1)).rev() {
-        sums.add(chart, changes, -1);
-        if stated.iter().all(|(name, _, balance)| sums.other_than(name, *balance).is_none()) {
-            let (path, day) = (sheet.path.display(), dates::format(*day));
-            notes.push(format!("{path}: the balances are those of {day}, so they do not check the later transactions"));
-            return None;
-        }
     }
     let text = format!(
         "{}: the import does not give the balances of {}. Check for missing opening balances",

@@ -27,6 +27,8 @@ fn a_batch_size_is_converted_to_the_unit_of_its_product() {
     assert!(batches(headed, &[("columns", "makes=Batch (kg)")]).ends_with("for 10000g, 1"));
     let in_cell = headed.replace("Batch (kg)", "Batch").replace(",10,", ",10 kg,");
     assert!(batches(&in_cell, &[("columns", "makes=Batch")]).ends_with("for 10000g, 1"));
+    let bare = odoo.replace("200,g", "2,").replace("1,kg", "1,Dozens");
+    assert_contains(&batches(&bare, &[]), &["Glue is made in dozens", "--value Dozens=pcs"]);
     let boxed = odoo.replace("200,g", "2,Units").replace("1,kg", "1,Box");
     assert_contains(&batches(&boxed, &[]), &["--value Box=pcs"]);
     assert!(batches(&boxed, &[("value", "Box=pcs")]).ends_with("for 1, 1"));
@@ -73,6 +75,8 @@ fn a_repeated_assembly_must_repeat_its_quantities() {
     let text = "Level,Parent,Component,Qty\n1,A,SUB,1\n2,SUB,BOLT,4\n1,B,SUB,1\n2,SUB,BOLT,6";
     assert_contains(&batches(text, &[]), &["another quantity", "--skip-rows 5"]);
     assert_contains(&batches(&text.replace(",6", ",4"), &[]), &["SUB = 4 BOLT"]);
+    let units = "Level,Parent,Component,Qty,Unit\n1,A,SUB,1,\n2,SUB,GLUE,4,g\n1,B,SUB,1,\n2,SUB,GLUE,4,kg";
+    assert_contains(&batches(units, &[]), &["another quantity"]);
     let totals = text.replace("A,SUB,1", "A,SUB,2").replace("B,SUB,1", "B,SUB,3");
     assert_contains(&batches(&totals, &[("value", "(nested)=row")]), &["SUB = 2 BOLT"]);
 }

@@ -1,7 +1,8 @@
 //! Journals with several currencies.
 
-use super::books::assert_contains;
+use super::books::{assert_contains, options, read_with};
 use super::journals::legs;
+use crate::books::BooksOptions;
 
 const CONVERTED: &str = "Date,Account,Amount in Currency,Currency,Debit,Credit\n";
 const INVOICE: &str = "2024-03-05,a,10,EUR,11,0\n2024-03-05,b,-10,EUR,0,11\n";
@@ -26,14 +27,27 @@ fn all_amounts_of_a_converted_column_are_in_the_currency_of_the_books() {
 }
 
 #[test]
+fn an_exchange_difference_requires_the_currency_of_the_books() {
+    let read = |journal: &str| read_with("", journal, BooksOptions { currency: None, ..options() });
+    let dollars = format!("{CONVERTED}2024-03-05,a,0,USD,2,0\n2024-03-05,b,0,USD,0,2\n");
+    assert!(read(&dollars).expect("one currency").transactions[0].ends_with("200 USD"));
+    let error = read(&(dollars + "2024-03-06,a,0,EUR,1,0\n2024-03-06,b,0,EUR,0,1")).expect_err("two currencies");
+    assert_contains(&error, &["--columns currency="]);
+}
+
+#[test]
 fn foreign_amounts_can_have_their_own_currency() {
     let journal = "Date,Debit,Credit,Amount,Currency,Original Amount,Original Currency\n2024-03-05,a,b,10,EUR,8,GBP";
     assert_eq!(legs("", journal, &[]), "a > b 1000 EUR");
+    let same = journal.replace("GBP", "EUR");
+    assert_contains(&legs("", same, &[]), &["may be in EUR"]);
     let part_payment = "Date,Debit,Credit,Amount,Currency,Original Amount\n2024-03-05,a,b,20,EUR,80";
     assert_contains(&legs("", part_payment, &[]), &["may be in EUR"]);
     assert_eq!(legs("", part_payment, &[("columns", "foreign-amount=")]), "a > b 2000 EUR");
     let unconverted = format!("{CONVERTED}{INVOICE}2024-03-06,a,5,EUR,,\n2024-03-06,b,-5,EUR,,");
-    assert_contains(&legs("", unconverted, &[]), &["not converted", "--skip-rows 4-5"]);
+    for journal in [unconverted.replace(",,", ",0,0"), unconverted] {
+        assert_contains(&legs("", journal, &[]), &["not converted", "--skip-rows 4-5"]);
+    }
 }
 
 #[test]
@@ -42,7 +56,9 @@ fn an_exchange_rate_leaves_the_currency_of_the_amounts_open() {
     assert_contains(&legs("", journal, &[]), &["--columns currency=Currency", "--columns currency= "]);
     assert_eq!(legs("", journal, &[("columns", "currency=")]), "a > b 1100 USD");
     assert_eq!(legs("", journal, &[("columns", "currency=Currency")]), "a > b 1100 EUR");
-    assert_contains(&legs("", journal.replace("Exchange Rate", "Rate"), &[]), &["--columns currency= "]);
+    for heading in ["Rate", "Exch. Rate (USD)", "Exchange Rate,Foreign Amount"] {
+        assert_contains(&legs("", journal.replace("Exchange Rate", heading), &[]), &["--columns currency= "]);
+    }
     assert_eq!(legs("", journal.replace("1.1", "1"), &[]), "a > b 1100 EUR");
 }
 

@@ -262,6 +262,8 @@ fn suppliers_keep_their_rank_their_lead_time_and_their_current_price() {
     let dated = of("Part,Supplier,Price,MOQ,Effective Date\nA,Acme,12,100,2025-01-01\nA,Acme,13,50,2026-01-01");
     let error = super::import(&dated).0.expect_err("two prices");
     assert!(error.contains("--skip-rows 2 "), "{error}");
+    let once = of("Part,Supplier,Price,Effective Date\nA,Acme,12,01/02/2025\nB,Acme,13,03/04/2025");
+    assert_eq!(rows(once, &[]).expect("the order does not matter").len(), 2);
     let ambiguous = of("Part,Supplier,Price,Effective Date\nA,Acme,12,01/01/2025\nA,ACME,13,01/07/2026");
     assert!(
         super::import(&ambiguous)
@@ -276,4 +278,11 @@ fn inventree_stock_has_its_purchase_price_in_its_own_currency() {
     let read = |text: &str| rows(options(&[], &[text.as_bytes()], None), &[]);
     assert_eq!(read(text).expect("a list")[0].price, Some(Decimal::whole(2)));
     assert!(read(&text.replace("USD", "JPY")).is_err_and(|error| error.contains("JPY")));
+}
+
+#[test]
+fn a_suppliers_code_does_not_displace_the_products() {
+    let text = "product_sku,supplier_code,quantity\nSKU-1,SUP-1,20";
+    assert!(stock(text, &[]).is_err_and(|error| error.contains("--columns number=product_sku")));
+    assert_eq!(stock(text, &[("columns", "number=product_sku")]).as_deref(), Ok("20 SKU-1"));
 }

@@ -52,7 +52,7 @@ impl PreparedBooks {
         }
         let assets: BTreeSet<u32> = self.file_balances.keys().map(|key| key.1).collect();
         balances.retain(|key, _| assets.is_empty() || assets.contains(&key.1));
-        at_finest_scale(balances, &self.assets)
+        balances.into_iter().map(|(key, balance)| (key, balance * unit(self.assets.get(key.1).scale))).collect()
     }
 
     /// Returns the legs in the order in which they are sent, each with its transaction's line.
@@ -105,16 +105,4 @@ pub fn net_debits(transactions: &[Transaction]) -> BTreeMap<BalanceKey, i128> {
         *sums.entry((leg.credit, leg.asset)).or_default() -= i128::from(leg.amount);
     }
     sums
-}
-
-/// Returns the changes of each day, at the finest scale. The transactions are in date order.
-pub fn daily_changes(transactions: &[Transaction], assets: &Assets) -> Vec<(i32, BTreeMap<BalanceKey, i128>)> {
-    transactions
-        .chunk_by(|one, next| one.day == next.day)
-        .map(|day| (day[0].day, at_finest_scale(net_debits(day), assets)))
-        .collect()
-}
-
-fn at_finest_scale(balances: BTreeMap<BalanceKey, i128>, assets: &Assets) -> BTreeMap<BalanceKey, i128> {
-    balances.into_iter().map(|(key, balance)| (key, balance * unit(assets.get(key.1).scale))).collect()
 }

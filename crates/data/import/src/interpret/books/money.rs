@@ -27,6 +27,8 @@ pub struct MoneyReader<'a> {
     /// The currency codes that the heading of each column of amounts can mean.
     headings: Vec<(Field, &'a str)>,
     conversion: Conversion,
+    /// The currency of the books: that of `--currency`, or else the only one in the column of currencies, or empty.
+    home: &'a str,
 }
 
 /// How a journal's column of currencies relates to its amounts.
@@ -58,6 +60,7 @@ impl<'a> MoneyReader<'a> {
             shared,
             is_ungrouped: is_from_hledger(sheet) && specified.is_none(),
             conversion: Conversion::None,
+            home: options.currency.as_deref().or_else(|| only_currency(sheet)).unwrap_or_default(),
         };
         if sheet.has_original_currencies() {
             let is_assigned = options.transactions.iter().flat_map(|it| &it.columns).any(|it| it.0 == "foreign-amount");
@@ -202,13 +205,19 @@ impl<'a> MoneyReader<'a> {
             Conversion::Unneeded => is_zero,
             conversion => conversion == Conversion::Unknown,
         };
-        if !is_open || default.is_empty() || of_row.is_empty() || of_row.eq_ignore_ascii_case(default) {
+        if !is_open || of_row.is_empty() || of_row.eq_ignore_ascii_case(self.home) {
             return Ok(());
         }
         Err(Question::new(format!("the amount may be in {of_row}, or converted from it"))
             .answer("--columns currency=", "if all amounts are in the currency that --currency gives")
             .answer("--columns foreign-amount=", "if each amount is in its row's currency"))
     }
+}
+
+fn only_currency(sheet: &Sheet) -> Option<&str> {
+    let mut texts =
+        sheet.rows.iter().map(|row| sheet.cell(row, Field::Currency).text.as_str()).filter(|it| !it.is_empty());
+    texts.next().filter(|first| texts.all(|other| other == *first))
 }
 
 /// Adds the decimal places that a missing currency requires to the question about it.

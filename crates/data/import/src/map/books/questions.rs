@@ -142,7 +142,7 @@ fn of_total_currencies(sheet: &Sheet, options: &BooksOptions, is_foreign: impl F
 
 /// Returns whether the file or the user has settled that a column of currencies applies to the amounts, or does not.
 fn is_conversion_settled(sheet: &Sheet, options: &BooksOptions) -> bool {
-    sheet.columns.has(Field::ForeignAmount)
+    sheet.has_foreign_amounts()
         || options
             .transactions
             .iter()
@@ -151,7 +151,8 @@ fn is_conversion_settled(sheet: &Sheet, options: &BooksOptions) -> bool {
 }
 
 fn is_exchange_rate(heading: &str) -> bool {
-    EXCHANGE_RATES.contains(&folded(heading))
+    let name: String = words(heading).filter(|word| currencies::of_label(word).is_none()).collect();
+    EXCHANGE_RATES.contains(&folded(&name))
 }
 
 /// Asks whether a column of currencies applies to amounts under a heading such as `Base amount`, or to amounts that have
@@ -193,10 +194,12 @@ fn of_other_amounts(sheet: &Sheet, settings: &ReadSettings) -> Option<Question> 
     (!numbers.is_empty()).then(|| question.at(lines(&numbers)))
 }
 
-/// Asks about the rows that have a foreign amount, but whose own amounts are blank.
+/// Asks about the rows that have a foreign amount, but whose own amounts are blank or zero.
 fn of_unconverted_amounts(sheet: &Sheet, rows: &[&Row]) -> Option<Question> {
-    let is_unconverted =
-        |row: &&&Row| sheet.amounts(row).next().is_none() && sheet.foreign_amounts(row).any(Cell::has_nonzero_digit);
+    let is_unconverted = |row: &&&Row| {
+        !sheet.amounts(row).any(|it| it.1.has_nonzero_digit())
+            && sheet.foreign_amounts(row).any(Cell::has_nonzero_digit)
+    };
     let numbers: Vec<usize> = rows.iter().filter(is_unconverted).map(|row| row.line).collect();
     let question = Question::new("the foreign amount is not converted: write its amount in the currency of the books")
         .answer(format!("--skip-rows {}", ranges(&numbers)), "if these rows do not count");

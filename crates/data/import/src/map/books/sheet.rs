@@ -311,13 +311,18 @@ impl Sheet {
         AMOUNT_FIELDS.into_iter().map(|field| (field, self.cell(row, field))).filter(|(_, cell)| cell.has_digit())
     }
 
-    /// Returns whether the column of currencies describes the foreign amounts, because they have no such column of
-    /// their own.
+    pub fn has_foreign_amounts(&self) -> bool {
+        self.rows.iter().any(|row| self.foreign_amounts(row).next().is_some())
+    }
+
+    /// Returns whether the column of currencies can describe the foreign amounts, because no other column gives them
+    /// different ones.
     pub fn has_original_currencies(&self) -> bool {
-        let is_own = |(column, heading): (usize, &Cell)| {
-            FOREIGN_CURRENCIES.contains(&folded(&heading.text)) && self.columns.fields.iter().all(|it| it.1 != column)
+        let differs = |row: &Row, column| {
+            !row.cell(column).is_blank() && row.cell(column).text != self.cell(row, Field::Currency).text
         };
-        self.columns.has(Field::ForeignAmount) && !self.header.filled().any(is_own)
+        let mut others = self.header.filled().filter(|it| FOREIGN_CURRENCIES.contains(&folded(&it.1.text)));
+        self.has_foreign_amounts() && !others.any(|(column, _)| self.rows.iter().any(|row| differs(row, column)))
     }
 
     /// Returns a row's cells that have an amount before its conversion.
