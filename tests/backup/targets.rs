@@ -76,6 +76,21 @@ async fn no_backup_builds_on_a_part_that_is_listed_but_unreadable() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_unreadable_manifest_raises_the_alarm_on_a_node_that_has_cached_it() {
+    let store = S3::start().await;
+    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {:?}\n", store.options());
+    let (cluster, _) = cluster_of(1, &settings).await;
+    let alarm = || cluster.ctl_json(&["backup", "status"])["alarm"].as_str().unwrap_or_default().to_owned();
+    let (older, _) = pay_and_back_up(&cluster, 100, "full").await;
+    pay_and_back_up(&cluster, 101, "full").await;
+    *store.fault.lock().unwrap() = Some((format!("manifests/{older}"), StatusCode::BAD_REQUEST));
+    wait_for_scrub_problem(&cluster, &older).await;
+    assert!(alarm().contains(&older), "alarm: {}", alarm());
+    *store.fault.lock().unwrap() = None;
+    wait_until(&cluster, || alarm().is_empty()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_test_restore_that_does_not_build_the_state_does_not_pass() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\ntrial_state_mib = 0\n", dir.path())).await;

@@ -11,6 +11,7 @@ use counterfoil_proto::v1::EarlierTimeline;
 use counterfoil_store::backup::Manifest;
 use counterfoil_store::backup::ancestors::Ancestor;
 use counterfoil_store::backup::check::{Depth, Finding};
+use counterfoil_store::backup::plan::Catalogue;
 
 /// The status of the backups, as seen by one node.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -75,6 +76,7 @@ impl BackupManager {
                 .or(alarm)
                 .or_else(|| manager_state.retention_alarm(self.shared.options.schedule.grace))
                 .or_else(|| manager_state.removal_alarm())
+                .or_else(|| self.manifest_alarm(catalogue))
                 .or_else(|| {
                     // Without a schedule, the log between two backups is not retained, so gaps are normal.
                     let options = &self.shared.options;
@@ -84,6 +86,15 @@ impl BackupManager {
             last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
             held_from: self.shared.hold.from().map(|from| from.0),
         }
+    }
+
+    /// Reports a manifest that has no intact copy. The catalogue does not show this, because it caches manifests.
+    fn manifest_alarm(&self, catalogue: &Catalogue) -> Option<String> {
+        self.shared.scrub.incomplete_units().into_iter().find_map(|(id, lost)| {
+            // The manifest is the last object.
+            let number = catalogue.find(&id)?.objects().len();
+            lost.contains(&number).then(|| format!("{} is damaged or unreadable", Manifest::object(&id)))
+        })
     }
 }
 
