@@ -223,7 +223,7 @@ fn row_numbers_and_order_quantities_are_recognized() {
 #[test]
 fn a_price_with_a_leading_zero_may_lack_its_separator() {
     let list = "Part;Qty;Price\nA;2;0,25\nB;001;0182";
-    assert!(error(list, &[]).contains("\"0182\" may lack a decimal separator"));
+    assert!(error(list, &[]).contains("\"0182\" may be missing a decimal separator"));
     for (answer, price) in [("0182=0.182", "0.182"), ("Price=1", "182")] {
         let catalogue = import(&with(options(&[list.as_bytes()], &[], Some("BOARD")), &[("value", answer)])).0;
         let parts = catalogue.expect("a catalogue").parts;

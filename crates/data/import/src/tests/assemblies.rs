@@ -191,7 +191,7 @@ fn a_note_beside_the_table_does_not_name_a_part() {
 #[test]
 fn a_line_total_confirms_a_price_with_a_leading_zero() {
     assert_eq!(read_with("Part,Qty,Price,Total\nA,2,012,24\nB,1,120,120", &[]).0, "BOARD = 2 A + 1 B");
-    assert!(error("Part,Qty,Price,Total\nA,2,012,-\nB,1,120,120", &[]).contains("may lack a decimal separator"));
+    assert!(error("Part,Qty,Price,Total\nA,2,012,-\nB,1,120,120", &[]).contains("may be missing a decimal separator"));
 }
 
 #[test]

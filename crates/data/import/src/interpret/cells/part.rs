@@ -39,8 +39,9 @@ impl Reader<'_> {
         let has_total = field == Field::Price && self.columns.cell(row, Field::LineTotal).has_digit();
         if cell.kind == table::Kind::Text && !is_scaled && !has_total && may_lack_separator(amount) {
             let factor = value_option(&self.columns.name(field), "1");
-            let reason =
-                format!("{amount:?} may lack a decimal separator, and so may other prices ({factor} if none does)");
+            let reason = format!(
+                "{amount:?} may be missing a decimal separator, and so may other prices ({factor} if none does)"
+            );
             return Err((field, reason));
         }
         if currencies::of_price(&price.unit).is_none() && !units::canonical(&price.unit).is_empty() {

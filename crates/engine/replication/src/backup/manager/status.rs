@@ -93,7 +93,7 @@ impl BackupManager {
         self.shared.scrub.incomplete_units().into_iter().find_map(|(id, lost)| {
             // The manifest is the last object.
             let number = catalogue.find(&id)?.objects().len();
-            lost.contains(&number).then(|| format!("{} is damaged or unreadable", Manifest::object(&id)))
+            lost.contains(&number).then(|| format!("{} is missing, corrupt or unreadable", Manifest::object(&id)))
         })
     }
 }
