@@ -4,15 +4,18 @@
 //! with their types, or the CSV heading. Keys that an earlier block lists for the same subcommand are not repeated.
 
 use std::path::Path;
+use std::time::{Duration, Instant};
 
 use counterfoil::client::{Client, ClientOptions};
 use counterfoil_devcluster::demo;
+use serde_json::Value;
 
 use super::{LEVEL_2, LEVEL_3, Names, counterfoil, http, json_keys, json_values, read, start_dev, unpack};
 use crate::support::dev::{Dev, free_ports};
 
 /// The first sequence of each command in the level 2 transcript that creates work orders or purchases.
 const LEVEL_2_CREATIONS: [u64; 4] = [70, 81, 85, 98];
+const HEARTBEATS_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Translates the ids of work orders and purchases in a command. They are sequences, and later levels emit more events.
 /// `created` has the released and the actual first sequence of each command that has created some.
@@ -53,14 +56,27 @@ pub fn assert_transcript(transcript: &str, creations: &[u64], directory: &Path, 
         if command.contains("work-order create") || command.contains("plan firm") {
             created.extend(creations.get(created.len()).copied().zip(sequence));
         }
-        let typed = json_keys(&values);
-        // A key that was null may have a value now.
-        let keys: Names = typed.iter().filter_map(|line| Some(line.rsplit_once(' ')?.0.to_owned())).collect();
-        let exists = |line: &str| line.strip_suffix(" null").map_or(typed.contains(line), |key| keys.contains(key));
-        let removed: Vec<&str> = lines.filter(|line| !exists(line)).collect();
+        let mut removed = missing_keys(lines.collect(), &values);
+        // A node reports φ only after several heartbeats from the current leader or its followers.
+        let deadline = Instant::now() + HEARTBEATS_TIMEOUT;
+        while !removed.is_empty() && command.starts_with("ctl cluster status") && Instant::now() < deadline {
+            std::thread::sleep(Duration::from_millis(100));
+            let output = counterfoil(directory, endpoints, command).output().expect("the binary runs");
+            removed = missing_keys(removed, &json_values(&output.stdout));
+        }
         assert!(removed.is_empty(), "{command}: removed or changed: {removed:#?}");
     }
     created
+}
+
+/// Returns the lines of a transcript whose key is not in `values`, or has another type there.
+fn missing_keys<'a>(mut lines: Vec<&'a str>, values: &[Value]) -> Vec<&'a str> {
+    let typed = json_keys(values);
+    // A key that was null may have a value now.
+    let keys: Names = typed.iter().filter_map(|line| Some(line.rsplit_once(' ')?.0.to_owned())).collect();
+    let exists = |line: &str| line.strip_suffix(" null").map_or(typed.contains(line), |key| keys.contains(key));
+    lines.retain(|line| !exists(line));
+    lines
 }
 
 #[test]
