@@ -376,6 +376,46 @@ fn codes_vouchers_and_reversals_carry_over_to_later_imports() {
 }
 
 #[test]
+fn accounts_that_share_a_name_stay_apart_in_later_imports() {
+    let books = Books::start();
+    let journal = |name: &str, entries: &[(u32, u32)]| {
+        let rows =
+            |(id, code): &(u32, u32)| format!("{id},2024-01-0{id},{code},{name},{id}\n,,40,income:sales,-{id}\n");
+        format!("Id,Date,Account Code,Account,Amount\n{}", String::from_iter(entries.iter().map(rows)))
+    };
+    let separate = ["--value", "(codes)=separate"];
+    assert_eq!(books.import(journal("assets:bank", &[(1, 10), (2, 11)]), &separate), [2, 0]);
+    assert_eq!(books.import(journal("assets:bank", &[(3, 11)]), &separate), [1, 0]);
+    assert_eq!(books.import(journal("assets:bank", &[(4, 10), (5, 11)]), &[]), [2, 0]);
+    assert_eq!(["assets:bank (10)", "assets:bank (11)"].map(|name| books.balance(name, "")), [500, 1_000]);
+
+    assert_eq!(books.import(journal("assets:till", &[(6, 20)]), &[]), [1, 0]);
+    books.assert_fails(&journal("assets:till", &[(7, 21)]), &[], 1, &["--value '(codes)=separate'"]);
+    assert_eq!(books.import(journal("assets:till", &[(7, 21)]), &separate), [1, 0]);
+    assert_eq!(books.import(journal("assets:till", &[(7, 21), (8, 20), (9, 22)]), &separate), [2, 1]);
+    let tills = ["assets:till", "assets:till (21)", "assets:till (22)"];
+    assert_eq!(tills.map(|name| books.balance(name, "")), [1_400, 700, 900]);
+}
+
+#[test]
+fn a_prefix_selects_one_of_several_books_with_the_same_label() {
+    let books = Books::start();
+    let journal = |tenant: &str, count: u32| {
+        let row = |id| format!("{id},2024-03-01,{tenant}:cash,{tenant}:capital,{id}\n");
+        format!("{NUMBERED}{}", String::from_iter((1..=count).map(row)))
+    };
+    assert_eq!(books.import(journal("club", 3), &["--issuer", "club"]), [3, 0]);
+    books.assert_fails(&journal("shop", 1), &["--issuer", "shop"], 1, &["--value '(books)=shop'"]);
+    let shop = ["--issuer", "shop", "--value", "(books)=shop"];
+    assert_eq!(books.import(journal("shop", 1), &shop), [1, 0]);
+    assert_eq!(books.import(journal("shop", 2), &shop), [1, 1]);
+    assert_eq!(books.import(journal("club", 4), &["--value", "(books)=club"]), [1, 3]);
+    assert_eq!(["club:cash", "shop:cash"].map(|name| books.balance(name, "")), [1_000, 300]);
+    books.assert_fails(&journal("shop", 2).replace(",2\n", ",7\n"), &shop, 1, &["differ from those imported"]);
+    books.assert_fails(&journal("club", 4), &shop, 2, &["outside shop", "lines 2-5"]);
+}
+
+#[test]
 fn a_chart_with_balances_can_precede_its_journal() {
     let books = Books::start();
     let chart = books.file("accounts.csv", "Name,Balance\nassets:bank,5\n");

@@ -28,6 +28,7 @@ use crate::reconcile::journal::{
     Opening, check_balances, check_chart, check_duplicates, check_effect, check_overlap, check_totals,
 };
 use crate::reconcile::reversals;
+use crate::reconcile::scope::Scope;
 
 /// What an import adds to the ledger, and what the ledger already has.
 #[derive(Debug)]
@@ -82,13 +83,16 @@ impl PreparedBooks {
         let level = preflight::check_feature_level(client).await?;
         let mut options = options.clone();
         if options.transactions.is_some() {
-            options.reading.recorded = earlier::recorded_reading(client, &options.label).await?;
+            options.reading.recorded = earlier::recorded_reading(client, &options).await?;
         }
         let options = &options;
         let assets = Assets::new(client.list(api::ListAssetsRequest::default()).await?, options)?;
         let mut files = Files::open(options, notes)?;
         if let Some(sheet) = files.journal.as_ref().filter(|_| options.accounts.is_none()) {
             files.chart.use_stored_codes(existing::stored_codes(client, sheet, options).await?);
+        }
+        if let Some(sheet) = files.journal.as_ref().filter(|_| files.chart.separates_codes) {
+            files.chart.codes_by_name = existing::codes_by_name(client, sheet).await?;
         }
         files.questions.extend(existing::match_renamed(client, &mut files.chart, options).await?);
         let transactions = files.transactions(options, &assets, today(), notes);
@@ -115,11 +119,12 @@ impl PreparedBooks {
         let mut reversals = earlier::Reversals::new();
         if let Some(sheet) = journal {
             (transactions, reversals) =
-                earlier::remove_imported(client, transactions, &unposted, &sheet, options).await?;
+                earlier::remove_imported(client, transactions, &unposted, &sheet, &chart, options).await?;
         }
         let already_imported = in_file - transactions.len();
         let mut books = Self {
             label,
+            scope: Scope::chosen(options),
             caller,
             path,
             assets,

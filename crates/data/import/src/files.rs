@@ -482,7 +482,7 @@ fn interpret(
     for (table, (section, entries)) in sections.iter().zip(&mut entries).enumerate() {
         // The index of each entry's member.
         let mut indexes: Vec<Option<usize>> = Vec::with_capacity(entries.len());
-        for Entry { row, fact, group, quantity, parent, .. } in entries {
+        for Entry { row, fact, group, quantity, batch, parent, .. } in entries {
             let (sheet, columns, group, quantity) = (section.sheet, &section.columns, *group, *quantity);
             let parent = parent.and_then(|parent| indexes[parent]);
             indexes.push(fact.is_some().then_some(members.len()));
@@ -494,6 +494,7 @@ fn interpret(
                 fact,
                 group,
                 quantity,
+                batch: batch.as_ref().map(|(size, unit)| (*size, unit.as_str())),
                 parent,
             }));
         }

@@ -14,7 +14,8 @@ pub struct AnswerArgs {
     /// Columns to ignore, by heading or position, such as Checked,#7 (#7 is the seventh column) (repeatable)
     #[arg(long, value_name = "COLUMNS")]
     ignore_columns: Vec<String>,
-    /// Meaning of an unknown status, side or unit, such as Q2=blocked, Old=exclude or Ltrs=l (repeatable)
+    /// Meaning of an unknown status, side or unit, such as Q2=blocked, Old=exclude or Ltrs=l (repeatable). A
+    /// semicolon separates pairs, and a backslash escapes a semicolon, an equals sign or a backslash
     #[arg(long = "value", value_name = "VALUE=MEANING", allow_hyphen_values = true)]
     values: Vec<String>,
     /// Lines to ignore, such as 7,12-15, or bom.csv:7 if there are several parts files (repeatable)

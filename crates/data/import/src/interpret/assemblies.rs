@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use counterfoil_core::command::DefineBom;
 
 use crate::base::{LineRemarks, Question};
+use crate::interpret::conversion::{Rate, in_base_unit};
 use crate::interpret::member::{Key, Member};
 use crate::interpret::naming;
 use crate::map::{Kind, PARENTS, SimilarRows};
@@ -103,16 +104,20 @@ impl Renamer<'_, '_> {
     /// without nested components is not compared, because it only refers to an assembly that is listed elsewhere.
     fn separate_by_contents(&mut self) -> Result<bool, Question> {
         let mut contents: BTreeMap<usize, Contents<Decimal>> = BTreeMap::new();
+        let mut batches = BTreeMap::new();
         for member in self.members.iter() {
             let (Some(parent), Some(quantity)) = (member.parent, member.quantity) else { continue };
-            let sum = contents.entry(parent).or_default().entry((member.key(), member.fact.unit.clone()));
+            let (quantity, unit) = in_base_unit(quantity, &member.fact.unit);
+            let sum = contents.entry(parent).or_default().entry((member.key(), unit));
             sum.and_modify(|sum| *sum = sum.and_then(|sum| sum.plus(quantity))).or_insert(Some(quantity));
+            batches.insert(parent, member.batch);
         }
-        let mut variants: BTreeMap<Key, BTreeMap<Contents<String>, Vec<usize>>> = BTreeMap::new();
+        let mut variants: BTreeMap<Key, BTreeMap<Contents<Rate>, Vec<usize>>> = BTreeMap::new();
         for (index, contents) in contents {
             let of_part = variants.entry(self.members[index].key()).or_default();
-            let ordered = contents.into_iter().map(|(part, sum)| (part, sum.map(|sum| sum.to_string())));
-            of_part.entry(ordered.collect()).or_default().push(index);
+            let rates =
+                contents.into_iter().map(|(part, sum)| (part, sum.map(|it| Rate::new(it, "", batches[&index]))));
+            of_part.entry(rates.collect()).or_default().push(index);
         }
         variants.retain(|_, variants| variants.len() > 1);
         let has_variants = !variants.is_empty();
@@ -125,9 +130,9 @@ impl Renamer<'_, '_> {
     }
 
     /// Fails if the user chose to merge, and an assembly has entirely different components in another table.
-    fn check_continued(&self, variants: &BTreeMap<Contents<String>, Vec<usize>>) -> Result<(), Question> {
+    fn check_continued(&self, variants: &BTreeMap<Contents<Rate>, Vec<usize>>) -> Result<(), Question> {
         let (contents, first) = variants.iter().map(|it| (it.0, it.1[0])).min_by_key(|it| it.1).expect("a variant");
-        let continues = |(other, rows): &(&Contents<String>, &Vec<usize>)| {
+        let continues = |(other, rows): &(&Contents<Rate>, &Vec<usize>)| {
             self.members[rows[0]].table != self.members[first].table
                 && other.keys().all(|it| !contents.contains_key(it))
         };

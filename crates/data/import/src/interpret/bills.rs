@@ -6,6 +6,7 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher, Hash};
 
 use crate::base::{LineRemarks, Question, argument, lines, ranges};
 use crate::interpret::cells::Reader;
+use crate::interpret::conversion::Rate;
 use crate::interpret::lists::{Bill, DEFAULT_PRODUCT, Usage};
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
@@ -101,8 +102,11 @@ fn arrange_by_assembly(
     let columns = reader.columns;
     let (mut row_ids, mut listed) = (BTreeSet::new(), BTreeMap::new());
     let mut differing = Vec::new();
-    let batch = |it: &Entry<'_>| it.quantity.filter(|_| nesting::answer(reader, it.row.line) == Some("row"));
-    let batches: Vec<Decimal> = entries.iter().map(|entry| batch(entry).unwrap_or(Decimal::ONE)).collect();
+    let batch = |it: &Entry<'_>| {
+        let size = it.quantity.filter(|_| nesting::answer(reader, it.row.line) == Some("row"))?;
+        Some((size, it.fact.as_ref()?.unit.clone()))
+    };
+    let batches: Vec<Option<(Decimal, String)>> = entries.iter().map(batch).collect();
     let mut assembly = 0;
     for (index, entry) in entries.iter_mut().enumerate() {
         let own: Vec<&str> = PARENTS.iter().map(|field| columns.text(entry.row, *field)).collect();
@@ -113,14 +117,12 @@ fn arrange_by_assembly(
         let is_repeated = match columns.text(entry.row, Field::RowId) {
             "" => {
                 let parent = parents.get(index).copied().flatten();
-                let (first, quantities) = listed.entry((assembly, fact.part.clone())).or_insert((parent, Vec::new()));
-                let (own, batch) = (entry.quantity.unwrap_or_default(), parent.map_or(Decimal::ONE, |it| batches[it]));
+                let (first, rates) = listed.entry((assembly, fact.part.clone())).or_insert((parent, Vec::new()));
+                let batch = parent.and_then(|parent| batches[parent].as_ref()).map(|it| (it.0, it.1.as_str()));
+                let rate = Rate::new(entry.quantity.unwrap_or_default(), &fact.unit, batch);
                 if *first == parent {
-                    quantities.push((own, batch, fact.unit.clone()));
-                } else if quantities
-                    .iter()
-                    .all(|(other, size, unit)| own.times(*size) != other.times(batch) || *unit != fact.unit)
-                {
+                    rates.push(rate);
+                } else if !rates.contains(&rate) {
                     differing.push(entry.row.line);
                 }
                 *first != parent

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::Question;
 use crate::interpret::conflicts::{Dated, Terms, superseded, superseded_prices};
-use crate::interpret::conversion::{Converter, in_pieces};
+use crate::interpret::conversion::{Converter, Rate, in_pieces};
 use crate::interpret::lists::{Bill, List, Loss, PartRow, Usage};
 use crate::interpret::naming::{self, PartName};
 pub use crate::interpret::part::Part;
@@ -58,6 +58,17 @@ pub struct Recipe {
 impl Recipe {
     fn has_batch_of(&self, other: &Self) -> bool {
         self.output == other.output && (self.unit == other.unit || self.unit.is_empty() || other.unit.is_empty())
+    }
+
+    /// Returns whether both require the same quantities per unit of the product.
+    fn is_equivalent(&self, other: &Self) -> bool {
+        let has_units = !self.unit.is_empty() && !other.unit.is_empty();
+        let rates = |recipe: &Self| {
+            let batch = Some((recipe.output, if has_units { recipe.unit.as_str() } else { "" }));
+            let rate = |it: &Line| (it.component.clone(), Rate::new(it.quantity, "", batch), it.optional, it.loss);
+            Vec::from_iter(recipe.lines.iter().map(rate))
+        };
+        rates(self) == rates(other)
     }
 
     /// Converts the output to the unit in which the files count the product, if they specify one.
@@ -148,7 +159,7 @@ impl Catalogue {
                     self.boms.insert(key, new);
                 }
                 // An assembly shared by several products is repeated in each product's file.
-                Some(known) if known.has_batch_of(&new) && known.lines == new.lines => {
+                Some(known) if known.is_equivalent(&new) => {
                     known.rows.extend(new.rows);
                     known.first_day = known.first_day.max(new.first_day);
                 }
@@ -249,16 +260,6 @@ impl Catalogue {
             let Some(part) = self.parts.get_mut(&key) else { continue };
             if is_new && list.kind != Kind::Item {
                 part.only_in_stock = Some(fact.line);
-            }
-            let has_other_name = fact.part.name != fact.own_number && alike(&fact.part.name) != alike(&part.name);
-            if list.kind == Kind::Stock && part.only_in_stock.is_some() && !fact.own_number.is_empty() && has_other_name
-            {
-                let PartRow { line, part: written, own_number, .. } = fact;
-                let name = &part.name;
-                self.notes.push(format!(
-                    "line {line}: {} was added to {name}: both have the number {own_number}",
-                    written.name
-                ));
             }
             // From now on, a row with the same name and another number is another part.
             if part.number.is_empty() && !fact.part.number.is_empty() {

@@ -93,3 +93,32 @@ pub fn is_dozen(unit: &str) -> bool {
 pub fn is_convertible(from: &str, to: &str) -> bool {
     Converter::to_first(from, to).is_some_and(|converter| converter.quantity(Decimal::default()).is_ok())
 }
+
+/// Returns a quantity in the one unit to which all measures of its kind convert, if that is exact.
+pub fn in_base_unit(quantity: Decimal, unit: &str) -> (Decimal, String) {
+    const BASE_UNITS: [&str; 4] = ["g", "mm", "mm2", "ml"];
+    let convert = |base: &&str| Some((Converter::to_first(unit, base)?.quantity(quantity).ok()?, (*base).to_owned()));
+    BASE_UNITS.iter().find_map(convert).unwrap_or_else(|| (quantity, unit.to_owned()))
+}
+
+/// The quantity of a component per unit of its assembly. It is equal for 0.6 kg in 1 kg and for 300 g in 500 g.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rate {
+    /// The numerator and the denominator, in lowest terms.
+    fraction: [i128; 2],
+    units: [String; 2],
+}
+
+impl Rate {
+    /// `batch` is the quantity and the unit of the assembly, unless the quantity is for one of it.
+    pub fn new(quantity: Decimal, unit: &str, batch: Option<(Decimal, &str)>) -> Self {
+        let (quantity, unit) = in_base_unit(quantity, unit);
+        let (batch, batch_unit) = batch.map_or((Decimal::ONE, String::new()), |it| in_base_unit(it.0, it.1));
+        let terms = [quantity, batch].map(Decimal::at_finest_scale);
+        let [mut divisor, mut rest] = terms;
+        while rest != 0 {
+            (divisor, rest) = (rest, divisor % rest);
+        }
+        Self { fraction: terms.map(|term| term / divisor.max(1)), units: [unit, batch_unit] }
+    }
+}

@@ -17,6 +17,8 @@ pub struct Member<'a> {
     /// See [`Entry::group`](crate::interpret::rows::Entry::group).
     pub group: Option<u64>,
     pub quantity: Option<Decimal>,
+    /// See [`Entry::batch`](crate::interpret::rows::Entry::batch).
+    pub batch: Option<(Decimal, &'a str)>,
     /// The index of the member of the enclosing assembly, in a nested list.
     pub parent: Option<usize>,
 }

@@ -1,7 +1,7 @@
 //! Extracts the identifiers of a row's part and assembly.
 
 use crate::map::headings::Kind as ListKind;
-use crate::map::{Columns, Field, IDENTITY};
+use crate::map::{Columns, Field, IDENTITY, ReadSettings};
 use crate::notation::is_placeholder;
 use crate::notation::vocabulary::{CAD_EXTENSIONS, CAD_NAMES, DEVICE_NAMES, folded};
 use crate::read::{Cell, Kind, Row};
@@ -32,6 +32,9 @@ impl PartName {
         self.id.is_empty() && self.number.is_empty() && self.name.is_empty()
     }
 }
+
+/// The name in `--value` for the different names that files give to one part number.
+pub const NAMES: &str = "(names)";
 
 /// The fields that hold part numbers, with the company's own number first.
 const NUMBERS: [Field; 3] = [Field::Number, Field::MakerNumber, Field::CatalogNumber];
@@ -164,12 +167,16 @@ pub fn is_default(name: &str) -> bool {
 }
 
 /// Returns the cells that must agree wherever another file lists the same part.
-pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
+pub fn attributes(columns: &Columns, row: &Row, settings: &ReadSettings) -> Vec<(&'static str, String)> {
     let is_unnumbered = NUMBERS.iter().all(|field| columns.text(row, *field).is_empty());
     let may_count_rows = columns.text(row, Field::Number).parse().is_ok_and(|number: usize| number <= row.line);
+    // Two sites can use one number for different parts, whose stock would be added up.
+    let is_added = columns.kind == ListKind::Stock && !columns.has(Field::PartId);
+    let compares_names = (may_count_rows || is_added && !columns.text(row, Field::Number).is_empty())
+        && settings.meaning(NAMES) != Some("merge");
     let is_identifying = |field: &Field| match field {
-        Field::Name => may_count_rows,
-        Field::Description if may_count_rows => !columns.has(Field::Name),
+        Field::Name => compares_names,
+        Field::Description if compares_names => !columns.has(Field::Name),
         Field::SupplierNumber | Field::Description => is_unnumbered && columns.kind == ListKind::Bill,
         Field::MakerNumber | Field::Value | Field::Variant => true,
         _ => false,
@@ -178,7 +185,7 @@ pub fn attributes(columns: &Columns, row: &Row) -> Vec<(&'static str, String)> {
     for (field, cell) in columns.used(row).filter(|(field, cell)| is_identifying(field) && !is_placeholder(&cell.text))
     {
         // One file's description can be another file's name.
-        let own = if may_count_rows && field == Field::Description { Field::Name.name() } else { field.name() };
+        let own = if compares_names && field == Field::Description { Field::Name.name() } else { field.name() };
         match attributes.iter_mut().find(|(name, _)| *name == own) {
             Some((_, text)) => *text = format!("{text} {}", cell.text),
             None => attributes.push((own, cell.text.clone())),

@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use crate::base::{Question, argument, listed, ranges};
+use crate::base::{Question, listed, ranges};
 use crate::interpret::cells::Reader;
 use crate::interpret::naming::{self, PartName};
 use crate::interpret::rows::Entry;
 use crate::map::evidence::HALF_CENT;
 use crate::map::settings::ReadSettings;
-use crate::map::{Columns, Field, PARENTS, programs, value_option};
+use crate::map::{Columns, Field, PARENTS, level, pairs, programs, value_option};
 use crate::notation::{Decimal, is_measure};
 
 /// The name in `--value` for the quantity of an assembly that the rows below it are for.
@@ -113,9 +113,15 @@ fn check(
     for (assembly, rows) in components {
         let entry = &entries[*assembly];
         let Some((fact, quantity)) = entry.fact.as_ref().zip(entry.quantity) else { continue };
-        let is_only_product = tops == 1 && product.is_none_or(|name| fact.part.is_called(name));
+        let is_multiple = |index: &usize| {
+            entries[*index].quantity.and_then(|it| it.divided_by(quantity)).is_some_and(|share| share.places() == 0)
+        };
+        // `--product` may only be another name for it.
+        let may_be_product = product.is_none_or(|name| fact.part.is_called(name))
+            || level(columns.text(entry.row, Field::Level)) == Some(0)
+            || rows.iter().all(is_multiple);
         let is_doubtful = has_totals
-            || is_top(entry) && (is_only_product || columns.has_any(PARENTS))
+            || is_top(entry) && (tops == 1 && may_be_product || columns.has_any(PARENTS))
             || has_levels && is_measure(&fact.unit)
             || costs_like(reader, entry, rows.iter().map(|index| &entries[*index]));
         if is_doubtful && quantity != Decimal::ONE && !quantity.is_zero() {
@@ -135,8 +141,7 @@ fn check(
     let rows = listed(doubtful.iter().map(|(line, text)| format!("{} (line {line})", text.replace("  ", " "))), ", ");
     let mut question = Question::new(format!("the components of these assemblies may be for their whole row: {rows}"));
     if !has_totals {
-        let pairs: Vec<String> = doubtful.iter().map(|it| format!("{}=row", own_name(reader, it.0))).collect();
-        let option = format!("--value {}", argument(&pairs.join(";")));
+        let option = pairs::option(doubtful.iter().map(|it| pairs::pair(&own_name(reader, it.0), "row")));
         question = question.answer(option, "if that is true only of these assemblies; specify =unit for an exception");
     }
     Err(question

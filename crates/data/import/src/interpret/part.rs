@@ -3,8 +3,9 @@
 use crate::base::Question;
 use crate::interpret::conversion::Converter;
 use crate::interpret::lists::{ItemSettings, PartRow};
+use crate::interpret::naming::NAMES;
 use crate::interpret::prices::Price;
-use crate::map::Kind;
+use crate::map::{Field, Kind, value_option};
 use crate::notation::{Decimal, alike, canonical};
 
 /// Both fields that can give a cost, as `--columns` disables them.
@@ -284,20 +285,18 @@ impl Part {
     }
 
     /// Fails if the row differs from an earlier one in a column that identifies the part.
-    fn check_identity(&mut self, row: &PartRow, file: usize) -> Result<(), String> {
+    fn check_identity(&mut self, row: &PartRow, file: usize) -> Result<(), Question> {
         if self.own_number.is_empty() {
             self.own_number.clone_from(&row.own_number);
         } else if !row.own_number.is_empty() && alike(&row.own_number) != alike(&self.own_number) {
-            return Err(format!("has part number {} here but {} in an earlier row", row.own_number, self.own_number));
+            let reason = format!("has part number {} here but {} in an earlier row", row.own_number, self.own_number);
+            return Err(reason.into());
         }
         for (name, text) in &row.attributes {
             match self.attributes.iter().find(|(other, ..)| other == name) {
                 // The reader of a file has already compared that file's rows.
                 Some((_, known, from)) if *from != file && alike(known) != alike(text) => {
-                    return Err(format!(
-                        "has {name} {text} here but {known} in another file. Give different parts different names and \
-                         numbers, or specify --similar-rows merge if they are the same part"
-                    ));
+                    return Err(other_attribute(name, text, known));
                 }
                 Some(_) => {}
                 None => self.attributes.push((name, text.clone(), file)),
@@ -305,6 +304,19 @@ impl Part {
         }
         Ok(())
     }
+}
+
+/// Returns the question about a part that another file describes differently.
+fn other_attribute(name: &str, text: &str, known: &str) -> Question {
+    let advice = "Give different parts different names and numbers";
+    if name == Field::Name.name() {
+        let question = Question::new(format!("is called {text} here but {known} in another file. {advice}"));
+        return question.answer(value_option(NAMES, "merge"), "if each such number is one part");
+    }
+    Question::new(format!(
+        "has {name} {text} here but {known} in another file. {advice}, or specify --similar-rows merge if they are the \
+         same part"
+    ))
 }
 
 /// Offers to leave out a field in which rows conflict.

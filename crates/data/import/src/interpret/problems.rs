@@ -6,6 +6,7 @@ use crate::base::report::LISTED_MAX;
 use crate::base::{Answer, Question, argument, listed, ranges};
 use crate::interpret::cells::{EXPIRY, Invalid, Reader};
 use crate::interpret::naming::other_name;
+use crate::map::pairs;
 use crate::map::sheet::NEGATIVE;
 use crate::map::{Field, IDENTITY, Kind, is_number, value_option};
 use crate::notation::dates::end_of_month;
@@ -54,7 +55,7 @@ pub fn cell_question(reader: &Reader<'_>, row: &Row, (field, reason): Invalid, f
         let number = numbers.find(|it| it.parse().is_ok_and(|value: f64| value > 0.0)).unwrap_or("1");
         let is_required = field == Field::Quantity || !field.is_figure();
         let replacement = if is_required { without_excess_places(number, ASSUMED_PLACES) } else { String::new() };
-        question = question.answer(REPLACE_VALUE, "").assuming(format!("{text}={replacement}"));
+        question = question.answer(REPLACE_VALUE, "").assuming(pairs::pair(text, &replacement));
     }
     let Some(column) = columns.column(field).filter(|_| field != reader.quantity_field()) else { return question };
     if field == Field::Loss && reader.figure(row, field).is_some() {
@@ -157,7 +158,8 @@ pub fn row_questions(problems: &[(usize, Question)], scope: &str) -> Vec<Questio
                 let pairs = BTreeSet::from_iter(problems.iter().filter_map(|it| it.1.assumption.as_deref()));
                 let pairs = Vec::from_iter(pairs);
                 if problems.len() > LISTED_MAX {
-                    let texts: Vec<&str> = pairs.iter().filter_map(|pair| Some(pair.rsplit_once('=')?.0)).collect();
+                    let texts = pairs.iter().filter_map(|pair| pairs::parse(pair)).flatten().map(|it| it.0);
+                    let texts = Vec::from_iter(texts);
                     question.text += &format!(". The texts are {texts:?}");
                 }
                 question = question.assuming(format!("--value {}", pairs.join(";"))).or_assuming([skip.clone()]);

@@ -11,6 +11,7 @@ use std::path::Path;
 
 use crate::base::ImportError;
 use crate::map::headings::Field;
+use crate::map::pairs;
 
 /// Pairs of a field and its column's heading or position. An empty heading means that no column has the field.
 type ColumnChoices = Vec<(Field, String)>;
@@ -164,10 +165,13 @@ impl Answers {
         }
         let mut reusable = Self::default();
         for (name, value) in self.pairs().filter(|it| !["skip-rows", "keep-rows", "product"].contains(&it.0)) {
-            let is_of_line = |pair: &str| name == "value" && pair.trim().to_lowercase().starts_with("(line ");
-            let pairs: Vec<&str> = value.split(';').filter(|pair| !is_of_line(pair)).collect();
-            if !pairs.is_empty() {
-                reusable.add(name, &pairs.join(";"));
+            if name != "value" || value.trim().is_empty() {
+                reusable.add(name, value);
+                continue;
+            }
+            let all = pairs::parse(value).ok_or_else(|| invalid(format!("{value:?} is not VALUE=MEANING")))?;
+            for (text, meaning) in all.iter().filter(|it| !it.0.trim().to_lowercase().starts_with("(line ")) {
+                reusable.add(name, &pairs::pair(text, meaning));
             }
         }
         let text = toml::to_string(&reusable.0).map_err(|error| invalid(error.to_string()))?;

@@ -10,7 +10,7 @@ use crate::map::headings::{Field, IDENTITY, Kind, PARENTS, hints, key};
 use crate::map::matrix::{COMPONENT_COLUMNS, PRODUCT_COLUMNS};
 use crate::map::shape::{IF_SUGGESTED, has_harmless_noun, is_harmless_heading};
 use crate::map::values::value_option;
-use crate::map::{advice, flows, products, side_by_side};
+use crate::map::{advice, flows, pairs, products, side_by_side};
 use crate::notation::vocabulary::{
     BALANCES, BILL_IDS, COMPONENTS, COSTS, HARMLESS, HARMLESS_PARTS, LIMITS, NOT_IDENTIFYING, REMARKS, VAGUE_QUANTITIES,
 };
@@ -128,8 +128,7 @@ pub fn incomplete(header: &Header, rows: &[&Row], kind: Kind, has: impl Fn(Field
         let stocks: Vec<usize> =
             numeric().map(|it| it.column).filter(|it| !mentions(&header.name(*it), &LIMITS)).collect();
         if kind == Kind::Stock && header.line > 0 && stocks.len() > 1 {
-            let pairs = stocks.iter().map(|it| format!("{}=location", header.value_name(*it)));
-            let option = format!("--value {}", argument(&Vec::from_iter(pairs).join(";")));
+            let option = pairs::option(stocks.iter().map(|it| pairs::pair(&header.value_name(*it), "location")));
             others.push((option, "instead of quantity=, if each of these columns holds the stock of one location"));
         }
         if kind == Kind::Bill && header.line > 0 && stocks.len() > 1 {

@@ -18,6 +18,7 @@ pub mod matrix;
 pub mod merged;
 pub mod missing;
 pub mod options;
+pub mod pairs;
 pub mod products;
 pub mod programs;
 pub mod questions;

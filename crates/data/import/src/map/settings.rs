@@ -9,6 +9,7 @@ use encoding_rs::Encoding;
 
 use crate::base::{ImportError, list};
 use crate::map::mapping::ColumnMapping;
+use crate::map::pairs;
 use crate::notation::{DateOrder, Decimal, DecimalMark};
 use crate::read::encoding;
 use crate::read::workbook::SHEET_SEPARATOR;
@@ -129,10 +130,7 @@ impl ReadSettings {
             ("columns", _) => self.columns.extend(ColumnMapping::parse(value)?),
             ("ignore-columns", _) => self.ignored_columns.extend(headings()),
             ("value", _) => {
-                // A semicolon before the first `=` of a pair belongs to the value.
-                let pieces: Vec<&str> = value.split(';').collect();
-                for pair in pieces.split_inclusive(|piece| piece.contains('=')).map(|pieces| pieces.join(";")) {
-                    let (text, meaning) = pair.rsplit_once('=').ok_or_else(|| expected("--value", "VALUE=MEANING"))?;
+                for (text, meaning) in pairs::parse(value).ok_or_else(|| expected("--value", "VALUE=MEANING"))? {
                     let meaning = Meaning { text: meaning.trim().to_owned(), is_used: Arc::default() };
                     self.values.insert(text.trim().to_lowercase(), meaning);
                 }

@@ -2,8 +2,9 @@
 
 use std::collections::{BTreeSet, HashSet};
 
-use crate::base::{Question, argument, list};
+use crate::base::{Question, list};
 use crate::map::evidence::Values;
+use crate::map::pairs;
 use crate::map::settings::ReadSettings;
 use crate::notation::vocabulary::{
     APPROVALS, BLOCKED, CREDITS, DEBITS, EXCLUDED, INCLUDED, MINOR_UNITS, POSTED, SCALES, UNPOSTED, USABLE, Words,
@@ -149,7 +150,7 @@ pub fn unit_questions<'a>(
 }
 
 pub fn value_option(text: &str, meaning: &str) -> String {
-    format!("--value {}", argument(&format!("{text}={meaning}")))
+    pairs::option([pairs::pair(text, meaning)])
 }
 
 fn unknown<'a>(

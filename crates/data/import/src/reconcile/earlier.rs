@@ -5,13 +5,15 @@ use std::collections::{HashMap, HashSet};
 use counterfoil_client::{Client, api, dates};
 use counterfoil_core::types::CommandId;
 
-use crate::base::{ImportError, Question, argument, collect_all, list, listed, unless_open};
+use crate::base::{ImportError, Question, collect_all, list, listed, unless_open};
 use crate::interpret::books::keys::{Identity, LABEL_KEY, VOUCHER_KEY, next_attempt};
-use crate::interpret::books::{Assets, Transaction, digest, lines_of, unit};
+use crate::interpret::books::{Assets, Chart, Transaction, digest, lines_of, unit};
 use crate::map::books::reading::READING_KEY;
 use crate::map::books::{BooksOptions, Field, RowRole, Sheet, identifier, keep_or_skip};
+use crate::map::pairs;
 use crate::notation::{DateOrder, readings};
 use crate::reconcile::journal::Opening;
+use crate::reconcile::scope::Scope;
 
 /// The entries that a file lists as drafts or as voided.
 #[derive(Debug, Default)]
@@ -59,6 +61,8 @@ struct Comparison {
     /// The keys of the transactions that the file has voided, unless they are reversed.
     voided: Vec<String>,
     reversals: Reversals,
+    /// The option that would exclude other tenants' transactions, if the label seems to have any.
+    narrower: Option<String>,
 }
 
 /// Returns the transactions that have legs and that the ledger does not have yet. Fails if a transaction may be a changed
@@ -68,11 +72,12 @@ pub async fn remove_imported(
     mut transactions: Vec<Transaction>,
     unposted: &UnpostedEntries,
     sheet: &Sheet,
+    chart: &Chart,
     options: &BooksOptions,
 ) -> Result<(Vec<Transaction>, Reversals), ImportError> {
     let label = &options.label;
-    let Comparison { is_imported, mut changed, missing, others, absent, voided, reversals } =
-        compare(client, &mut transactions, unposted, label, sheet.columns.has(Field::Memo)).await?;
+    let Comparison { is_imported, mut changed, missing, others, absent, voided, reversals, narrower } =
+        compare(client, &mut transactions, unposted, chart, options, sheet.columns.has(Field::Memo)).await?;
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
     let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
@@ -116,6 +121,10 @@ pub async fn remove_imported(
              Restore their ids or, if they are new, give the file its own --label. Nothing was changed"
         ))));
     }
+    let if_shared = "if the other transactions with this label are another tenant's";
+    if let Some(option) = narrower.as_ref().filter(|_| !conflicts.is_empty()) {
+        conflicts.push(Err(ImportError::Invalid(format!("Specify {option} instead {if_shared}"))));
+    }
     collect_all(conflicts)?;
     let reversed = lines_of(new.iter().filter(|it| it.first_attempt > 0 && !sheet.kept.contains(it.line)));
     let mut questions =
@@ -133,8 +142,9 @@ pub async fn remove_imported(
              If they were deleted or voided, reverse them with `transaction reverse` first",
             list(&removed)
         );
-        let option = format!("--value {}", argument(&(removed.join("=keep;") + "=keep")));
-        questions.push(Question::new(text).answer(option, "if they still count"));
+        let option = pairs::option(removed.iter().map(|key| pairs::pair(key, "keep")));
+        let question = Question::new(text).answer(option, "if they still count");
+        questions.push(narrower.into_iter().fold(question, |question, option| question.answer(option, if_shared)));
     }
     unless_open(Ok((new, reversals)), questions)
 }
@@ -148,10 +158,13 @@ fn with_label(label: &str) -> api::ListTransactionsRequest {
 }
 
 /// Returns the reading that the imports with a label recorded, or `None` if there were none.
-pub async fn recorded_reading(client: &Client, label: &str) -> Result<Option<String>, ImportError> {
+pub async fn recorded_reading(client: &Client, options: &BooksOptions) -> Result<Option<String>, ImportError> {
+    let (label, scope) = (&options.label, Scope::chosen(options));
     let mut pages = client.pages(with_label(label));
     while let Some(response) = pages.next().await? {
-        if let Some(imported) = response.transactions.iter().find(|it| Identity::of_key(&it.key, label).is_some()) {
+        if let Some(imported) =
+            response.transactions.iter().find(|it| scope.includes(it) && Identity::of_key(&it.key, label).is_some())
+        {
             let record = imported.metadata.iter().find(|entry| entry.key == READING_KEY);
             return Ok(Some(record.map_or_else(String::new, |entry| entry.value.clone())));
         }
@@ -163,16 +176,26 @@ async fn compare(
     client: &Client,
     transactions: &mut [Transaction],
     unposted: &UnpostedEntries,
-    label: &str,
+    chart: &Chart,
+    options: &BooksOptions,
     has_memos: bool,
 ) -> Result<Comparison, ImportError> {
+    let label = &options.label;
+    let scope = Scope::chosen(options);
+    scope.check(transactions, chart)?;
+    let own = Scope::of_file(transactions, chart);
     let indexes: HashMap<Identity, usize> = transactions.iter().map(|it| it.identity.clone()).zip(0..).collect();
     let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
     let mut comparison = Comparison { is_imported: vec![false; transactions.len()], ..Comparison::default() };
     let mut pages = client.pages(with_label(label));
     while let Some(response) = pages.next().await? {
         for earlier in response.transactions.iter().filter(|it| it.state() == api::TransactionState::Posted) {
-            let Some(identity) = Identity::of_key(&earlier.key, label) else { continue };
+            let Some(identity) = Identity::of_key(&earlier.key, label).filter(|_| scope.includes(earlier)) else {
+                continue;
+            };
+            if !own.includes(earlier) {
+                comparison.narrower = own.option();
+            }
             let is_in_effect = earlier.legs.iter().any(|leg| leg.reversed < leg.posted);
             let voucher = earlier.metadata.iter().find(|entry| entry.key == VOUCHER_KEY && is_in_effect);
             let is_same = |own: &String| voucher.is_none_or(|entry| own.is_empty() || *own == entry.value);

@@ -5,4 +5,5 @@ pub mod journal;
 pub mod movements;
 pub mod parts;
 pub mod reversals;
+pub mod scope;
 pub mod sums;

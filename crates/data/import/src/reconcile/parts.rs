@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::base::{Question, argument, listed, ranges};
 use crate::interpret::{Entry, Reader, is_text, tree};
 use crate::map::{Field, Kind, PARENTS, amount};
-use crate::notation::vocabulary::{TOTALS, folded};
+use crate::notation::vocabulary::{BARE_COSTS, TOTALS, folded};
 use crate::notation::{Decimal, PLACES_MAX, format_finest};
 use crate::read::Row;
 use crate::reconcile::sums::{ColumnSums, Term, wrong_totals};
@@ -40,7 +40,7 @@ impl PartsTable<'_> {
         questions.extend(self.extended_quantities(&multipliers));
         questions.extend(self.repeated_rows());
         questions.extend(self.missing_values());
-        questions.extend(self.summed_prices());
+        questions.extend(self.doubtful_prices());
         questions.extend(self.unread_total(&multipliers));
         let mut differences = BTreeMap::from_iter(self.declared_count());
         for field in [Field::Quantity, Field::TotalQuantity, Field::LineTotal, Field::Price] {
@@ -308,8 +308,9 @@ impl PartsTable<'_> {
         Some(question.answer(columns.header.ignore_option(column), condition))
     }
 
-    /// Asks if a total adds up the price column, which then may hold the price of each whole line.
-    fn summed_prices(&self) -> Option<Question> {
+    /// Asks if the price column may hold the price of each whole line: a total adds it up, or it is headed `Cost` and
+    /// has no total.
+    fn doubtful_prices(&self) -> Option<Question> {
         let columns = self.reader.columns;
         let is_open = columns.kind == Kind::Bill && !columns.is_chosen(Field::Price) && !columns.has(Field::LineTotal);
         let column = columns.column(Field::Price).filter(|_| is_open)?;
@@ -322,12 +323,19 @@ impl PartsTable<'_> {
         let of_costs = errors(true);
         let mut unexplained = errors(false);
         unexplained.retain(|line, error| of_costs.get(line).is_none_or(|other| *error > other / 3));
-        let mut totals =
-            self.rows.iter().filter(|it| self.totals.contains(&it.line) && !unexplained.contains_key(&it.line));
-        let row = totals.find(|row| self.reader.figure(row, Field::Price).is_some_and(|sum| !sum.is_zero()))?;
-        let mut priced = self.entries.iter().filter(|entry| entry.row.cell(column).has_digit());
+        let is_sum = |row: &Row| self.reader.figure(row, Field::Price).is_some_and(|sum| !sum.is_zero());
+        let totals: Vec<&Row> = self.rows.iter().filter(|it| self.totals.contains(&it.line) && is_sum(it)).collect();
+        let is_bare = columns.header.program.is_none() && BARE_COSTS.contains(&columns.header.keys[column]);
+        let question = match totals.iter().find(|it| !unexplained.contains_key(&it.line)) {
+            Some(row) => Question::new(columns.invalid(row, Field::Price, "adds up the prices").to_string()),
+            None if is_bare && totals.is_empty() => {
+                Question::new(format!("column {:?} may hold the cost of each whole line", columns.name(Field::Price)))
+            }
+            None => return None,
+        };
+        let mut priced = self.entries.iter().filter(|entry| entry.row.cell(column).has_nonzero_digit());
         priced.any(|entry| entry.quantity.is_some_and(|it| it != Decimal::ONE)).then(|| {
-            Question::new(columns.invalid(row, Field::Price, "adds up the prices").to_string())
+            question
                 .answer(columns.header.assign_option(Field::LineTotal, column), "if they are the prices of whole lines")
                 .answer(columns.header.assign_option(Field::Price, column), "if they are unit prices")
         })

@@ -1,7 +1,7 @@
 //! Bills of materials whose quantities are for more than one unit of the product.
 
 use super::books::assert_contains;
-use super::{Settings, bills, import, options, with};
+use super::{Settings, assert_settled, bills, import, options, with};
 
 /// Returns the bills and their outputs, or the error.
 fn batches(text: &str, settings: Settings<'_>) -> String {
@@ -79,4 +79,32 @@ fn a_repeated_assembly_must_repeat_its_quantities() {
     assert_contains(&batches(units, &[]), &["another quantity"]);
     let totals = text.replace("A,SUB,1", "A,SUB,2").replace("B,SUB,1", "B,SUB,3");
     assert_contains(&batches(&totals, &[("value", "(nested)=row")]), &["SUB = 2 BOLT"]);
+}
+
+#[test]
+fn one_recipe_can_be_repeated_in_other_units() {
+    let row = [("value", "(nested)=row")];
+    let levels = "Level,Part,Qty,Unit\n0,Kit,1,\n1,Door,1,\n2,Paint,2,kg\n3,Resin,1.25,kg\n\
+                  1,Lid,1,\n2,Paint,500,g\n3,Resin,312.5,g";
+    let parents = "Level,Parent,Part,Qty,Unit\n1,Door,Paint,2,kg\n2,Paint,Resin,1.25,kg\n\
+                   1,Lid,Paint,500,g\n2,Paint,Resin,312.5,g";
+    for text in [levels, parents] {
+        assert_contains(&batches(text, &row), &["Lid = 0.5 Paint", "Paint = 1.25 Resin", "2kg"]);
+        assert_contains(&batches(&text.replace("312.5,g", "0.3125,kg"), &row), &["Paint = 1.25 Resin"]);
+        assert_contains(&batches(&text.replace("312.5,g", "312.5,kg"), &row), &["quantit"]);
+        assert_contains(&batches(&text.replace("500,g", "500,kg"), &row), &["quantit"]);
+    }
+}
+
+#[test]
+fn the_only_top_row_is_a_question_whatever_the_product_is_called() {
+    let text = "Level,Part,Qty\n0,Cart,10\n1,Wheel,40";
+    assert_settled(text, ("value", "(nested)=row"), "BOARD = 10 Cart; Cart = 4 Wheel");
+    assert_settled(text, ("value", "(nested)=unit"), "BOARD = 10 Cart; Cart = 40 Wheel");
+    assert_settled(
+        "Item,Part,Qty\n1,Cart,10\n1.1,Wheel,40",
+        ("value", "(nested)=row"),
+        "BOARD = 10 Cart; Cart = 4 Wheel",
+    );
+    assert_settled(text.replace("40", "6"), ("value", "(nested)=unit"), "BOARD = 10 Cart; Cart = 6 Wheel");
 }

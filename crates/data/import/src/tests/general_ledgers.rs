@@ -99,3 +99,13 @@ fn postings_with_their_own_dates_can_take_the_first_one() {
     let books = read_with("", journal, options).expect("a journal");
     assert_contains(&books.transactions.concat(), &["2024-03-05", "a > b 500 USD"]);
 }
+
+#[test]
+fn the_margin_of_a_general_ledger_can_have_headings() {
+    let rows = "Prepaid,,,,,\n,Tax,,,,0\n,,2024-03-01,5,,5\n,Total Tax,,5,0,5\nTotal Prepaid,,,5,0,5\n\
+                Bank,,,,,0\n,,2024-03-01,,5,-5\nTotal Bank,,,0,5,-5";
+    for margin in [",", "Column1,Column2", "Account,", "Account,Subaccount"] {
+        let report = format!("{margin},Date,Debit,Credit,Balance\n{rows}");
+        assert_eq!(legs("", report, &[]), "Prepaid:Tax > Bank 500 USD", "{margin}");
+    }
+}

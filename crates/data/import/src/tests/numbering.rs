@@ -136,10 +136,17 @@ fn a_name_that_several_numbered_parts_share_is_a_question_about_its_line() {
 }
 
 #[test]
-fn stock_with_one_number_and_two_names_is_added_up_with_a_note() {
-    let options =
-        super::options(&[], &[b"Part No,Name,Qty\nA-100,Bolt,5", b"Part No,Name,Qty\nA-100,Schraube,7"], None);
-    let catalogue = super::import(&options).0.expect("one part");
-    assert_eq!(catalogue.parts.len(), 1);
-    assert_eq!(catalogue.notes, ["line 2: Schraube was added to Bolt: both have the number A-100"]);
+fn stock_files_that_give_one_number_two_names_are_a_question() {
+    for heading in ["Name", "Description"] {
+        let [north, south] = ["Bolt,5\nA-101,Nut,1", "Schraube,7\nA-101,NUT,2"]
+            .map(|rows| format!("Part No,{heading},Qty\nA-100,{rows}").into_bytes());
+        let counts = |settings| {
+            let catalogue = super::import(&super::with(super::options(&[], &[&north, &south], None), settings)).0?;
+            Ok::<_, String>(Vec::from_iter(catalogue.parts.values().filter_map(|it| Some(it.counted()?.to_string()))))
+        };
+        let error = counts(&[]).expect_err("two names");
+        assert!(error.contains("Schraube") && error.contains("'(names)=merge'") && !error.contains("NUT"), "{error}");
+        assert_eq!(counts(&[("value", "(names)=merge")]).expect("one part"), ["12", "3"]);
+        assert_eq!(counts(&[("similar-rows", "merge")]).expect("one part"), ["12", "3"]);
+    }
 }

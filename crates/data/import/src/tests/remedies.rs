@@ -355,3 +355,14 @@ fn a_code_that_differs_from_the_chart_can_be_another_account() {
     assert_contains(&legs(chart, journal, &[]), &["--value '(codes)=separate'"]);
     assert_contains(&legs(chart, journal, &[("value", "(codes)=separate")]), &["Rent (6000)", "500 USD"]);
 }
+
+#[test]
+fn the_advice_about_a_value_works_whatever_characters_it_has() {
+    for status in ["a=b;c", "a;b=c", "a\\", "a\\;b"] {
+        let file = format!("Item,Qty,Status\nA,1,OK\nB,2,\"{status}\"");
+        let error = stock_error(&file, &[]);
+        let option = error.lines().find(|line| line.contains("=blocked")).and_then(|it| it.trim().split("  ").next());
+        let (_, value) = option.and_then(crate::base::question::split_option).expect("an option");
+        assert!(stock(&file, &[("value", &value)]).is_ok(), "{value}");
+    }
+}

@@ -44,3 +44,22 @@ fn no_total_goes_unchecked() {
     assert!(error(list, &[both]).contains("--ignore-columns Foo"));
     assert_eq!(read_with(list, &[both, ("ignore-columns", "Foo")]).0, "BOARD = 100 A");
 }
+
+#[test]
+fn a_cost_that_nothing_confirms_as_a_unit_price_is_a_question() {
+    let cost = |text: &str, settings| {
+        let catalogue = super::import(&super::with(super::options(&[text.as_bytes()], &[], Some("Z")), settings)).0?;
+        let first = catalogue.parts.values().next().and_then(|part| part.cost.clone());
+        Ok::<_, String>(first.expect("a cost").per_unit(2)?.0)
+    };
+    for heading in ["Cost", "Cost ($)", "Kosten"] {
+        let error = cost(&format!("Part,Qty,{heading}\nA,4,10\nB,1,5"), &[]).expect_err("two readings");
+        assert!(error.contains("line-total=") && error.contains("price="), "{error}");
+    }
+    let text = "Part,Qty,Cost\nA,4,10\nB,1,5";
+    assert_eq!(cost(text, &[("columns", "line-total=Cost")]), Ok(250));
+    assert_eq!(cost(text, &[("columns", "price=Cost")]), Ok(1_000));
+    for settled in [text.replace("Cost", "Unit cost"), text.replace("A,4", "A,1"), format!("{text}\nTotal,,45")] {
+        assert_eq!(cost(&settled, &[]), Ok(1_000), "{settled}");
+    }
+}

@@ -1,18 +1,19 @@
 //! Loads the accounts of an import that the ledger already has, and compares them with the accounts file.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use counterfoil_client::api::right::Over;
 use counterfoil_client::api::{self, AccountType};
 use counterfoil_client::format::enum_name;
 use counterfoil_client::{Client, ClientError};
+use counterfoil_proto::convert::accounting::new_account_name;
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::apply::accounts;
 use crate::apply::known::QUERIES_IN_FLIGHT;
 use crate::base::{ImportError, Question, list, listed, unless_open};
 use crate::interpret::books::{Account, CODE_BYTES_MAX, CODE_KEY, Chart, account_name};
-use crate::map::books::{ACCOUNT_FIELDS, BooksOptions, Field, Sheet, identifier};
+use crate::map::books::{ACCOUNT_FIELDS, BooksOptions, CODES, Field, Sheet, identifier};
 use crate::map::value_option;
 
 /// The maximum number of names in one `GetAccountNames` request.
@@ -91,6 +92,7 @@ pub fn compare(
                 "{} {reason} in the ledger, but another in the journal: rename one",
                 wanted.name
             ));
+            let question = question.answer(value_option(CODES, "separate"), "to append the new code to each such name");
             questions.push(question.answer("--columns account-code=", "if they are one account"));
         }
         let (Some(line), Some(actual), open) = (wanted.line, actual, &wanted.open) else { continue };
@@ -126,9 +128,12 @@ fn conflict(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> 
     other_code(wanted, actual)
 }
 
+fn code_in(metadata: &[api::MetadataEntry]) -> Option<String> {
+    metadata.iter().find(|it| it.key == CODE_KEY).map(|it| it.value.clone())
+}
+
 fn other_code(wanted: &api::OpenAccount, actual: &api::Account) -> Option<String> {
-    let code = |entries: &[api::MetadataEntry]| entries.iter().find(|it| it.key == CODE_KEY).map(|it| it.value.clone());
-    let (wanted, actual) = code(&wanted.metadata).zip(code(&actual.metadata))?;
+    let (wanted, actual) = code_in(&wanted.metadata).zip(code_in(&actual.metadata))?;
     (wanted != actual).then(|| format!("has the code {actual}"))
 }
 
@@ -153,8 +158,11 @@ pub async fn stored_codes(
     for ((code, name), names) in codes.into_iter().zip(responses) {
         // Other books can use the same code, so a name next to the code must match too.
         let meaning = options.reading.meaning(name);
+        // A name gets its code only in an import that has several codes for it.
+        let suffix = format!(" ({code})");
         let wanted = account_name(meaning.unwrap_or(name));
-        let matches: Vec<&String> = names.iter().filter(|it| it.ends_with(&wanted)).collect();
+        let is_wanted = |stored: &&String| stored.trim_end_matches(&suffix).ends_with(wanted.trim_end_matches(&suffix));
+        let matches: Vec<&String> = names.iter().filter(is_wanted).collect();
         match (&matches[..], names.first()) {
             ([only], _) => stored.extend([(code.to_owned(), (*only).clone())]),
             ([], Some(_)) if meaning.is_none() => questions.push(rename_question(name, code, &names)),
@@ -166,13 +174,27 @@ pub async fn stored_codes(
     unless_open(Ok(stored), questions)
 }
 
+/// Returns the codes of the ledger's accounts whose names a journal uses next to a code.
+pub async fn codes_by_name(client: &Client, sheet: &Sheet) -> Result<HashMap<String, String>, ImportError> {
+    let coded = sheet.rows.iter().filter(|row| !sheet.cell(row, Field::Code).is_blank());
+    let mut names: BTreeSet<String> = coded.map(|row| account_name(&sheet.cell(row, Field::Account).text)).collect();
+    names.retain(|name| new_account_name(name, "name").is_ok());
+    let query = async |name: String| {
+        let request = api::ListNamedAccountsRequest { name_prefix: name.clone(), ..Default::default() };
+        let account = client.list(request).await?.into_iter().filter_map(|it| it.account).find(|it| it.name == name);
+        Ok::<_, ImportError>(account.and_then(|it| code_in(&it.metadata)).map(|code| (name, code)))
+    };
+    let codes: Vec<_> = futures::stream::iter(names).map(query).buffered(QUERIES_IN_FLIGHT).try_collect().await?;
+    Ok(codes.into_iter().flatten().collect())
+}
+
 /// Gives each account of the chart that was renamed since an earlier import its name in the ledger.
 pub async fn match_renamed(
     client: &Client,
     chart: &mut Chart,
     options: &BooksOptions,
 ) -> Result<Vec<Question>, ImportError> {
-    let code = |account: &Account| Some(account.open.metadata.iter().find(|it| it.key == CODE_KEY)?.value.clone());
+    let code = |account: &Account| code_in(&account.open.metadata);
     let codes: Vec<_> = chart.accounts.iter().enumerate().filter_map(|(index, it)| Some((index, code(it)?))).collect();
     let responses = names_by_code(client, codes.iter().map(|it| it.1.as_str()).collect()).await?;
     let mut questions = Vec::new();

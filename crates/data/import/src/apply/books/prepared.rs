@@ -10,11 +10,13 @@ use crate::apply::books::funding::BalanceKey;
 use crate::base::{ControlTotal, ImportError};
 use crate::interpret::books::{Account, Assets, Chart, Leg, Transaction, unit};
 use crate::reconcile::earlier::Reversals;
+use crate::reconcile::scope::Scope;
 
 /// Books that have been read, validated and compared with the ledger, but not yet sent.
 #[derive(Debug)]
 pub struct PreparedBooks {
     pub(crate) label: String,
+    pub(crate) scope: Scope,
     pub(crate) caller: api::GetCallerResponse,
     /// The transactions file.
     pub(crate) path: PathBuf,

@@ -155,11 +155,11 @@ impl<'a> Sender<'a> {
     }
 
     /// Returns whether the command that already has a step's key is not a transaction of these books. It was rejected,
-    /// and the user has corrected the file, or it belongs to books that the user may not read.
+    /// and the user has corrected the file, or it belongs to other books.
     async fn is_unrelated(&self, step: Step<'_>) -> Result<bool, ClientError> {
         let request = api::GetTransactionRequest { transaction_id: self.command(step).id, ..Default::default() };
         let earlier = found(self.client.get_transaction(request).await)?.and_then(|response| response.transaction);
-        Ok(earlier.is_none_or(|earlier| earlier.state() == api::TransactionState::Rejected))
+        Ok(earlier.is_none_or(|it| it.state() == api::TransactionState::Rejected || !self.books.scope.includes(&it)))
     }
 
     fn rejected(&self, step: Step<'_>, result: &api::CommandResult) -> ImportError {

@@ -58,7 +58,9 @@ pub struct Chart {
     /// The user's choice for a row whose name and code belong to different accounts.
     conflicts: String,
     /// Whether a known name with another code is another account.
-    separates_codes: bool,
+    pub separates_codes: bool,
+    /// The codes of the ledger's accounts by their names, if `separates_codes` is set.
+    pub codes_by_name: HashMap<String, String>,
     types: TypeWords,
     issuers: Vec<AccountName>,
 }
@@ -288,6 +290,9 @@ impl Chart {
                     .answer(value_option(CONFLICTS, "code"), "if the code is")
                     .answer("--columns account-code=", "to ignore all codes")),
             };
+        }
+        if !code.is_empty() && self.codes_by_name.get(&account_name(name)).is_some_and(|stored| stored != code) {
+            return self.resolve_described(&format!("{name} ({code})"), code, kind);
         }
         let index = self.resolve(name)?;
         let account = &mut self.accounts[index];

@@ -226,7 +226,7 @@ impl Reader<'_> {
             order_minimum,
             order_multiple,
             price_from: self.number(row, Field::PriceFrom, &unit)?,
-            attributes: naming::attributes(columns, row),
+            attributes: naming::attributes(columns, row, self.sheet.settings),
             unit,
             is_pieces,
             ..PartRow::default()

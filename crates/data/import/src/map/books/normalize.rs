@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use crate::base::{ImportError, Question, argument, lines};
+use crate::base::{ImportError, Question, lines};
 use crate::map::books::headings::{ACCOUNT_FIELDS, AMOUNT_FIELDS, Field};
 use crate::map::books::options::BooksOptions;
 use crate::map::books::roles::{entry_rows, has_no_amount, title_or_total};
 use crate::map::books::sheet::{RowRole, Sheet, has_movements, identifier, is_from_hledger, is_total};
 use crate::map::books::{details, partial_dates, swapped_dates};
 use crate::map::evidence::is_number;
+use crate::map::pairs;
 use crate::map::values::{SPELLING, value_option};
 use crate::notation::dates::looks_like_date;
 use crate::notation::vocabulary::{CREDIT_MARKS, DEBIT_MARKS, Words, folded};
@@ -117,13 +118,13 @@ fn unify_spellings(sheet: &mut Sheet, options: &BooksOptions) -> Result<(), Impo
                 chosen.clone_into(&mut cell.text);
             }
             let first = spellings.entry(key(&cell.text)).or_insert_with(|| cell.text.clone());
-            pairs.extend((*first != cell.text).then(|| format!("{}={first}", cell.text)));
+            pairs.extend((*first != cell.text).then(|| pairs::pair(&cell.text, first)));
         }
     }
     if pairs.is_empty() {
         return Ok(());
     }
-    let merge = format!("--value {}", argument(&Vec::from_iter(pairs).join(";")));
+    let merge = pairs::option(pairs);
     let question = Question::new("some accounts differ only in their spelling")
         .answer(merge, "if each pair is one account; put the spelling that the ledger has or should get last")
         .answer(value_option(SPELLING, "separate"), "if they are different accounts, or were imported as such");

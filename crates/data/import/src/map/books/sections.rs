@@ -12,7 +12,7 @@ const NAME_BYTES_MAX: usize = 256;
 /// `Rent - Other` holds the postings of `Rent` itself.
 const OTHER: &str = " - Other";
 
-/// A text to the left of all headings.
+/// A text in the margin, to the left of the postings.
 struct Label<'a> {
     /// The column and the indentation.
     depth: (usize, u8),
@@ -26,21 +26,27 @@ impl<'a> Label<'a> {
     }
 }
 
-/// Adds a column of accounts, if the table has none and each dated row is in a section that ends with its total.
-/// Returns whether it did.
-pub fn name_accounts(table: &mut Table, mapping: &Mapping) -> bool {
+/// Adds a column of accounts, if no dated row names one and each is in a section that ends with its total. Returns
+/// whether it did. A table that is readable as it is keeps its columns, unless its accounts are in the margin.
+pub fn name_accounts(table: &mut Table, mapping: &Mapping, is_readable: bool) -> bool {
     let header = table.rows.iter().take(HEADER_ROWS_MAX).enumerate().find_map(|(index, row)| {
         let fields = assign(row, &JOURNAL, mapping, &[]);
         let date = fields.iter().find(|it| it.0 == Field::Date && fields.len() > 1)?.1;
-        Some((index, date, fields.iter().any(|it| ACCOUNT_FIELDS.contains(&it.0))))
+        Some((index, date, fields.iter().filter(|it| ACCOUNT_FIELDS.contains(&it.0)).map(|it| it.1).max()))
     });
-    let Some((index, date, false)) = header else { return false };
+    let Some((index, date, account)) = header else { return false };
     let (header, rows) = table.rows[index..].split_first_mut().expect("the header is a row");
-    let margin = header.filled().next().expect("the header has a date").0;
+    let first_column = |row: &Row| row.filled().next().expect("the row has a date").0;
+    let dated = rows.iter().filter(|row| row.cell(date).has_digit());
+    let margin = dated.map(first_column).min().unwrap_or(0).max(first_column(header));
+    if account.map_or(is_readable, |column| column >= margin) {
+        return false;
+    }
     let column = rows.iter().map(|row| row.cells.len()).fold(header.cells.len(), usize::max);
     let fits = column < COLUMNS_MAX && column * rows.len() <= CELLS_MAX;
     let Some(accounts) = accounts(rows, margin, date).filter(|_| fits) else { return false };
-    header.set(column, Cell::text("Account"));
+    header.set(column, account.map_or_else(|| Cell::text("Account"), |it| header.cell(it).clone()));
+    header.cells[..margin].fill(Cell::default());
     let labels = rows.iter().filter_map(|row| Label::of(row, margin));
     let parents: HashSet<String> = labels.filter_map(|it| it.text.strip_suffix(OTHER)).map(str::to_owned).collect();
     for (index, account) in accounts.iter().enumerate() {

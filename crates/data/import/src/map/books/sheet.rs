@@ -136,8 +136,9 @@ impl Sheet {
             vec![delimited::table(&text, separator, &scope, |line| decided.contains(line)).map_err(in_file)?]
         };
         let mut ledgers = Vec::new();
-        for table in tables.iter_mut().filter(|table| layout.name == JOURNAL.name && find(table).is_err()) {
-            ledgers.extend(sections::name_accounts(table, &mapping).then(|| table.sheet.clone()));
+        for table in tables.iter_mut().filter(|_| layout.name == JOURNAL.name) {
+            let is_readable = find(table).is_ok();
+            ledgers.extend(sections::name_accounts(table, &mapping, is_readable).then(|| table.sheet.clone()));
         }
         let names = (tables.len() > 1).then(|| list(tables.iter().map(|table| &table.sheet)));
         let mut table = only_worksheet(tables, layout, find).map_err(in_file)?;
