@@ -107,7 +107,9 @@ impl Coverage {
                 EventBody::WorkOrderReplanned(event) if event.lines.is_empty() => self.see("WorkOrderReplanned"),
                 EventBody::WorkOrderReplanned(_) => self.see("WorkOrderReplanned once released"),
                 EventBody::CompletionUndone(_) => self.see("CompletionUndone"),
+                EventBody::DemandDelivered(it) if it.undone.is_some() => self.see("DemandDelivered by a reversal"),
                 EventBody::DemandDelivered(_) => self.see("DemandDelivered"),
+                EventBody::DemandRestored(it) if it.lines.is_empty() => self.see("DemandRestored without lines"),
                 EventBody::DemandRestored(_) => self.see("DemandRestored"),
                 EventBody::RoleSet(set) if set.prefix.is_some() => self.see("RoleSet over a prefix"),
                 EventBody::RoleSet(_)

@@ -582,8 +582,7 @@ class Rejection(OpenEnum):
     BALANCE_VERSION_DIFFERS = 191
     # The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
     UNDO_IS_FINAL = 192
-    # The reversal moved lots or returned stock, and its original has a later reversal or change. Undo a later reversal
-    # first.
+    # The reversal moved lots, and its original has a later reversal or change. Undo a later reversal first.
     LATER_REVERSAL_STANDS = 193
     # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
     # prefix has opened cannot create money outside it.
@@ -593,8 +592,7 @@ class Rejection(OpenEnum):
     GOODS_RETURNED = 195
     # Other orders have just searched too much of the books without trading. Retry with a new id.
     SEARCH_LIMIT = 196
-    # The reversal reopened a demand line that has been filled again, and another line is open. Deliver the goods with a
-    # new command instead of undoing the reversal.
+    # The receiver has too many later deliveries to find the demand to reopen. Return the goods, and add a demand line.
     DEMAND_REFILLED = 197
 
 

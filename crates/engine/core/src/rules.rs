@@ -168,7 +168,8 @@ pub(crate) enum Rule {
     /// The state has the last change of an account's type.
     TypeChangesNoted,
     /// A reversal and a cancelled or corrected trade reopen the demand that their original consumed, and are not
-    /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds.
+    /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds. This
+    /// applies only to originals from this level.
     UndoRestoresDemand,
 }
 

@@ -23,13 +23,20 @@ pub struct Deliveries {
     undos: Vec<Sequence>,
     /// The terms of the trade that the record cancels.
     cancelled: Option<TradeTerms>,
+    /// The last event below feature level 4.
+    upgraded_after: Sequence,
 }
 
 impl Fold {
     pub(super) fn begin_deliveries(&mut self, record: RecordView<'_>) {
         let reverses = |body: &EventBody| matches!(body, EventBody::TransferReversed(_) | EventBody::LegReversed(_));
         let is_reversal = self.level >= 4 && record.bodies().any(reverses);
-        self.planning.deliveries = Deliveries { is_reversal, ..Deliveries::default() };
+        let upgraded_after = if self.level < 4 {
+            record.sequence.plus(record.events().count() as u64 - 1)
+        } else {
+            self.planning.deliveries.upgraded_after
+        };
+        self.planning.deliveries = Deliveries { is_reversal, upgraded_after, ..Deliveries::default() };
     }
 
     /// Notes what an event delivered or undid. A return to a supplier is neither.
@@ -43,7 +50,7 @@ impl Fold {
             }
             EventBody::TradeSettled(trade) if trade.corrects > Sequence(0) => {
                 let old = deliveries.cancelled.expect("a correction follows a cancellation");
-                if self.level >= 4 {
+                if trade.original > deliveries.upgraded_after {
                     self.note_added(event, &old, &trade.terms);
                 }
             }
@@ -52,18 +59,37 @@ impl Fold {
         }
     }
 
-    /// Notes the goods and the payment that a correction adds to its trade.
+    /// Notes the goods, the payment and the fees that a correction adds to its trade.
     fn note_added(&mut self, event: Sequence, old: &TradeTerms, new: &TradeTerms) {
-        let market = &self.markets[&new.market].0;
-        let paid = |terms: &TradeTerms| terms.notional.0.saturating_sub(terms.fees.seller.0).max(0);
-        let goods = (market.base, new.seller, new.buyer, new.quantity.0 as i64 - old.quantity.0 as i64);
-        let payment = (market.quote, new.buyer, new.seller, paid(new) - paid(old));
-        for (asset, sender, receiver, added) in [goods, payment].into_iter().filter(|it| it.3 > 0) {
+        let [before, mut added] = [old, new].map(|terms| {
+            let (market, fees) = (&self.markets[&terms.market].0, terms.fees);
             let [hold, posted, reserved] = [Amount(0); 3];
-            let posting =
-                |account, amount| Posting { account, asset, amount, hold, posted, reserved, number: 0, back: 0 };
-            self.note_taken(event, &[posting(sender, Amount(-added)), posting(receiver, Amount(added))]);
+            let postings = [
+                (terms.seller, market.base, -(terms.quantity.0 as i64)),
+                (terms.buyer, market.base, terms.quantity.0 as i64),
+                (terms.buyer, market.quote, -terms.notional.0 - fees.buyer.0),
+                (terms.seller, market.quote, terms.notional.0 - fees.seller.0),
+                (market.fee_account, market.quote, fees.buyer.0 + fees.seller.0),
+            ];
+            let posting = |(account, asset, amount)| Posting {
+                account,
+                asset,
+                amount: Amount(amount),
+                hold,
+                posted,
+                reserved,
+                number: 0,
+                back: 0,
+            };
+            self.note_taken(event, &postings.map(posting));
+            self.planning.deliveries.taken.remove(&event).unwrap_or_default()
+        });
+        for (of, receivers) in &mut added {
+            for (receiver, units) in receivers {
+                *units = units.saturating_sub(before.get(of).and_then(|it| it.get(receiver)).copied().unwrap_or(0));
+            }
         }
+        self.planning.deliveries.taken.insert(event, added);
     }
 
     /// Checks and applies the lines of a delivery, or of an undo.
@@ -83,6 +109,7 @@ impl Fold {
             let delivered = open.delivered.entry(it.line).or_default();
             *delivered = if is_restored { *delivered - it.quantity.0 } else { *delivered + it.quantity.0 };
             assert_eq!(*delivered, it.delivered.0);
+            assert!(is_restored || it.delivered <= open.lines[&it.line].quantity, "a line is overfilled: {it:?}");
         }
     }
 
@@ -129,6 +156,9 @@ impl Fold {
                 let consume = |left, customer: &AccountId| self.consume_demand(*of, Some(*customer), left, &mut used);
                 let excess = [customer].into_iter().chain(others).fold(*quantity, consume);
                 rest += if self.is_transfer(of.1, *customer, of.0) { 0 } else { excess };
+                if self.level >= 4 {
+                    self.consume_demand(*of, None, std::mem::take(&mut rest), &mut used);
+                }
             }
             self.consume_demand(*of, None, rest, &mut used);
         }

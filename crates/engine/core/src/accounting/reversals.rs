@@ -3,16 +3,16 @@
 use super::totals::{LegTotals, TransactionTotals};
 use super::transactions::{STEPS_MAX, check_amounts, immediate};
 use crate::command::ReverseTransaction;
-use crate::event::{Effects, EventBody, LegChange, LegChanged, LegReversed};
+use crate::event::{DeliverySource, Effects, EventBody, LegChange, LegChanged, LegReversed, UndoneDelivery};
 use crate::figures::Figure;
 use crate::history::{HistoryView, Original};
 use crate::ledger::{Ledger, UndoTrail};
-use crate::production::Journal;
+use crate::production::{DemandChange, Journal};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::trading::Inflow;
-use crate::types::{Amount, AssetId, CommandId, Day};
+use crate::types::{Amount, AssetId, CommandId, Day, Quantity};
 
 impl Ledger {
     /// Reverses a transaction, last leg first, so that money that passed through an account can return the same way.
@@ -42,7 +42,9 @@ impl Ledger {
             return Err(Rejection::ReversalBeforeOriginal);
         }
         let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
-        self.check_undone_demand(&trails.iter().map(|trail| &trail.demand).collect::<Vec<_>>())?;
+        let demand: Vec<_> =
+            legs.iter().zip(&trails).map(|(leg, trail)| self.demand_of_leg(reverse, leg, trail)).collect();
+        self.check_undone_demand(demand.iter().flatten())?;
         let mut overdrawn = Vec::new();
         let mut undone_demand = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
@@ -75,7 +77,7 @@ impl Ledger {
             }
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
             ledger.post_undo(balances, amount.0, &trails[index], effects);
-            undone_demand.push((ledger.next_sequence(), &trails[index].demand));
+            undone_demand.extend(demand[index].map(|change| (ledger.next_sequence(), change)));
             ledger.emit(EventBody::LegChanged(event), effects);
             Ok(())
         });
@@ -85,8 +87,17 @@ impl Ledger {
         // Released programs take the reversed transaction from the last event.
         self.emit_reversed(&restored, effects);
         self.emit_reversed(&raised.collect::<Vec<_>>(), effects);
-        undone_demand.into_iter().for_each(|(movement, demand)| self.undo_demand(movement, demand, effects));
+        self.reverse_demand(undone_demand, effects);
         Ok(())
+    }
+
+    /// Returns the demand that the reversal of a leg changes. That of a hold does not require the records of its captures.
+    fn demand_of_leg(&self, reverse: &ReverseTransaction, leg: &LegTotals, trail: &UndoTrail) -> Option<DemandChange> {
+        let LegChanged { transaction, change, debit, credit, asset, .. } = leg.latest;
+        let quantity = Quantity(units(reverse.of(leg).min(leg.reversible())));
+        let of_hold = (UndoneDelivery { source: DeliverySource::Hold(transaction), quantity }, false);
+        let undone = if change == LegChange::Posted { trail.delivery } else { Some(of_hold) };
+        self.demand_of_reversal([credit, debit], asset, undone)
     }
 
     /// Reports the new totals of a transaction's legs, which are given last leg first.
@@ -126,11 +137,10 @@ impl Ledger {
         let mut restored = Vec::new();
         for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
             let amount = undo.of(refund).min(refund.reversible());
-            // A payment's total identifies the refunded lots and demand only if they are its last ones.
+            // A payment's total identifies the refunded lots only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             let precedes_change = now.reversed.0 - amount.0 < self.refunded_at_last_change(&now.latest).0;
-            let has_demand = || self.demand_lines(refund.latest.credit, refund.latest.asset).next().is_some();
-            if amount > Amount(0) && (!is_last || precedes_change) && (self.moves_lots(refund) || has_demand()) {
+            if amount > Amount(0) && (!is_last || precedes_change) && self.moves_lots(refund) {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
@@ -223,10 +233,8 @@ impl Ledger {
         if read.is_err() && history.entered(original, effects).is_none() {
             latest = latest.max(oldest_read);
         }
-        // Money can be refunded without the records of a hold's earlier captures, but lots and demand cannot be guessed.
-        let requires_records =
-            |leg: &LegTotals| self.moves_lots(leg) || self.has_delivered_demand(leg.latest.debit, leg.latest.asset);
-        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && requires_records(leg)) {
+        // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
+        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
             read?;
         }
         let journal = Journal::new(history, effects);

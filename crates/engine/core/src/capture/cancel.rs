@@ -45,6 +45,7 @@ impl Ledger {
             self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new)
         };
         let corrected = cancel.correction.map(correct).transpose()?;
+        let demand = self.demand_of_trade(trade.original, &trade.terms, corrected.as_ref());
         if corrected.is_none() && trade.is_from_book() && trade.terms.has_bounds() {
             trade.terms.fees = self.with_other_fills(&self.markets[market], trade, history, effects)?.terms.refunds();
             trade.terms.check_range()?;
@@ -59,7 +60,7 @@ impl Ledger {
             self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
         let kept = corrected.map_or(Quantity(0), |terms| terms.quantity);
         self.check_goods_not_returned(&trade, kept, history, effects)?;
-        let demand = self.demand_of_trade(&trade, corrected.as_ref(), history, effects)?;
+        self.check_undone_demand(&demand)?;
         returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
 
         let was_first = self.gave_first_price(market, &trade, history, effects);
@@ -95,7 +96,7 @@ impl Ledger {
             self.revise_prices(market, &revision, history, effects);
         }
         self.revise_opening(market, &trade, corrected.map(|new| new.price), was_first);
-        self.undo_demand(movement, &demand, effects);
+        self.revise_demand(&demand, (movement, cancellation.correction), effects);
         Ok(())
     }
 

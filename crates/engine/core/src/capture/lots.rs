@@ -11,8 +11,8 @@ use crate::rules::Rule;
 use crate::state::History;
 use crate::types::{AccountId, AssetId, Quantity, Sequence};
 
-/// The maximum number of a trade's corrections that are read to find its lots and its demand.
-pub const CORRECTIONS_MAX: usize = 1 << 10;
+/// The maximum number of a trade's corrections that are read to find its lots.
+const CORRECTIONS_MAX: usize = 1 << 10;
 
 /// The lots that one account gives back.
 #[derive(Debug)]

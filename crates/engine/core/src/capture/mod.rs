@@ -5,7 +5,6 @@
 
 mod cancel;
 mod cancellations;
-mod demand;
 mod fees;
 mod lots;
 mod open_reports;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::event::{Effects, TradeTerms};
+use crate::event::{Effects, Posting, TradeTerms};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::table::Slot;
@@ -89,6 +89,17 @@ impl Ledger {
             (market.fee_account, market.quote, terms.fees.buyer.0 + terms.fees.seller.0),
         ]
         .map(|(owner, asset, amount)| Movement { owner, asset, amount, hold: 0 })
+    }
+
+    /// Returns the amounts that settle a trade as postings, debits first.
+    pub(crate) fn postings_of(&self, terms: &TradeTerms) -> [Posting; 5] {
+        let mut movements = self.movements(terms);
+        movements.sort_by_key(|movement| movement.amount >= 0);
+        let [hold, posted, reserved] = [Amount(0); 3];
+        movements.map(|Movement { owner, asset, amount, .. }| {
+            let (account, asset) = (self.accounts[owner].account.id, self.assets[asset].id);
+            Posting { account, asset, amount: Amount(amount), hold, posted, reserved, number: 0, back: 0 }
+        })
     }
 
     /// Applies the net effect of movements to positions, as transfers. `traded` is the base asset, if the accounts'

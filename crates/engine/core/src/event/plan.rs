@@ -1,8 +1,8 @@
 //! Events for production plans and planned purchases. A plan's work orders use the ordinary work order events.
 
-use crate::codec::record;
+use crate::codec::{record, tagged};
 use crate::production::records::{ProductionPlan, Purchase};
-use crate::types::{AccountId, AssetId, PlanId, PlanLineId, Quantity, Sequence};
+use crate::types::{AccountId, AssetId, CommandId, PlanId, PlanLineId, Quantity, Sequence};
 
 record! {
     /// A plan was created; the event's sequence is its id.
@@ -57,9 +57,30 @@ record! {
     optional {
         /// The event that moved the goods. Below feature level 4, the lines are those of the whole record.
         1 => pub movement: Sequence,
-        /// For a reversal: the offset of each line's first unit among the units that moved. Otherwise it is empty, and
-        /// the lines follow each other from the first unit.
-        2 => pub offsets: Vec<Quantity>,
+        /// For a reversal: the delivery that it changed. `lines` is empty if all its units were in excess of the demand.
+        2 => pub undone: Option<UndoneDelivery>,
+    }
+}
+
+record! {
+    /// Units of a delivery that a reversal took back, or delivered again.
+    #[derive(Copy)]
+    pub struct UndoneDelivery {
+        /// The delivery's original.
+        pub source: DeliverySource,
+        /// The number of units. They are the first that the reversal moved.
+        pub quantity: Quantity,
+    }
+}
+
+tagged! {
+    /// The original that delivered goods, and that an undo refers to.
+    #[derive(Copy)]
+    pub enum DeliverySource {
+        /// The event that moved the goods. For a corrected trade, it is the first trade.
+        1 => Event(Sequence),
+        /// A pending transaction, with all its captures.
+        2 => Hold(CommandId),
     }
 }
 

@@ -3,14 +3,16 @@
 //! The commands of a chain, like the legs of a transaction, run in order. If one is rejected, the effects of the earlier
 //! ones are rolled back in reverse order, using their postings and a short undo log of their other changes.
 
+use std::collections::BTreeMap;
+
 use super::Ledger;
 use super::pendings::PendingEntry;
 use super::slots::Neighbours;
 use crate::command::Command;
 use crate::event::{Effects, EffectsMark, Origin};
 use crate::history::HistoryView;
-use crate::production::OriginChange;
 use crate::production::records::Lot;
+use crate::production::{Allocation, OriginChange, ReceiverKey};
 use crate::rejection::Rejection;
 use crate::state::{History, Table};
 use crate::table::Slot;
@@ -29,6 +31,8 @@ pub struct Undo {
     steps: Vec<Step>,
     /// The earlier records of the changed positions. There is at most one per posting, so they have no limit of their own.
     positions: Vec<(Slot, Option<Position>)>,
+    /// The allocations of each receiver before their first change.
+    allocations: BTreeMap<ReceiverKey, Vec<Allocation>>,
 }
 
 #[derive(Debug)]
@@ -104,6 +108,13 @@ impl Undo {
     /// Records a delivery against a demand line.
     pub fn line_delivered(&mut self, line: Slot, before: Quantity) {
         self.push(Step::LineDelivered { line, before });
+    }
+
+    /// Records a change to the allocations of a receiver.
+    pub fn allocations_changed(&mut self, key: ReceiverKey, before: Vec<Allocation>) {
+        if self.active {
+            self.allocations.entry(key).or_insert(before);
+        }
     }
 
     /// Records a change to what is known about the origin of goods.
@@ -195,6 +206,7 @@ impl Ledger {
         }
         self.undo.steps.clear();
         self.undo.positions.clear();
+        self.undo.allocations.clear();
         applied
     }
 
@@ -233,6 +245,9 @@ impl Ledger {
                 Some(position) => self.positions.entries[slot] = position,
                 None => _ = self.positions.entries.pop(),
             }
+        }
+        while let Some((key, before)) = self.undo.allocations.pop_last() {
+            self.store_allocations(key, before);
         }
         while let Some(step) = self.undo.steps.pop() {
             match step {

@@ -16,8 +16,7 @@ use crate::accounting::Profile;
 use crate::capture::{BalanceKey, CaptureKey};
 use crate::codec::{Decode, Encode, optional, record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
-use crate::production::LineKey;
-use crate::production::{BlockKey, OriginKey, ValueKey};
+use crate::production::{BlockKey, OriginKey, ReceiverKey, ValueKey};
 use crate::state::{RestoreError, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::trading::{ControlKey, TermsKey};
@@ -99,8 +98,8 @@ tagged! {
         33 => LocalAccount(AccountId),
         /// The last event that changed the type of a named account. The key's number is zero.
         34 => LastTypeChange(u8),
-        /// The event that started a line of a firmed plan.
-        35 => LineStart(LineKey),
+        /// The demand lines of a receiver's deliveries. See `production/allocations.rs`.
+        35 => Allocations(ReceiverKey),
     }
 }
 
@@ -277,7 +276,7 @@ impl Ledger {
         let production = &mut self.production;
         match of {
             PieceKey::Details(asset) => _ = production.details.insert(asset, read(bytes)?),
-            PieceKey::LineStart(key) => _ = production.line_starts.insert(key, read(bytes)?),
+            PieceKey::Allocations(key) => _ = production.allocations.insert(key, read(bytes)?),
             PieceKey::Policy(key) => _ = production.policies.insert(key, read(bytes)?),
             PieceKey::Capacity(key) => _ = production.capacities.insert(key, read(bytes)?),
             PieceKey::Deviations(order) => _ = production.deviations.insert(order, read(bytes)?),

@@ -112,12 +112,13 @@ impl Ledger {
             trail.costs(),
             &Journal::new(history, effects),
         )?;
-        self.check_undone_demand(&[&trail.demand])?;
+        let demand = self.demand_of_reversal([back.debit, back.credit], back.asset, trail.delivery);
+        self.check_undone_demand(&demand)?;
         let movement = self.next_sequence();
         self.apply_transfer(id, back, Some(&trail), effects)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);
-        self.undo_demand(movement, &trail.demand, effects);
+        self.reverse_demand(demand.map(|change| (movement, change)), effects);
         Ok(())
     }
 
@@ -145,7 +146,7 @@ impl Ledger {
             true
         });
         // Without the record, a position's cost becomes an estimate, but lots and demand cannot be guessed.
-        if read.is_err() && (is_tracked || self.has_delivered_demand(left.debit, left.asset)) {
+        if is_tracked || [left.debit, left.credit].into_iter().any(|it| self.affects_demand(it, left.asset)) {
             read?;
         }
         Ok(trail)

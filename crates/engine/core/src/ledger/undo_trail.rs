@@ -7,9 +7,9 @@
 use std::ops::Range;
 
 use super::Ledger;
-use crate::event::{Effects, LotMove, RecordView};
+use crate::event::{Effects, LotMove, RecordView, UndoneDelivery};
+use crate::production::RecordedCost;
 use crate::production::lots::LotPortion;
-use crate::production::{RecordedCost, UndoneDemand};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
@@ -22,8 +22,8 @@ pub(crate) struct UndoTrail {
     missing: Range<u64>,
     /// The units' lots, last moved first. Empty if the asset is not lot-tracked.
     pub lots: Vec<LotPortion>,
-    /// The units' demand lines.
-    pub demand: UndoneDemand,
+    /// The delivery that the units may belong to, and whether the undo delivers them again.
+    pub delivery: Option<(UndoneDelivery, bool)>,
     /// The event that moved the units, if they all moved in one.
     pub source: Option<UndoneEvent>,
     /// All events that moved the units.
@@ -45,11 +45,7 @@ pub(crate) struct UndoneEvent {
 impl UndoTrail {
     /// Starts to look for the last `quantity` of the `left` units that have not been undone.
     pub fn of_last(quantity: u64, left: u64) -> Self {
-        Self {
-            missing: left.saturating_sub(quantity)..left,
-            demand: UndoneDemand::of_reversal(left),
-            ..Self::default()
-        }
+        Self { missing: left.saturating_sub(quantity)..left, ..Self::default() }
     }
 
     pub fn is_complete(&self) -> bool {
@@ -76,7 +72,7 @@ impl UndoTrail {
         }
         if let Some((_, [posting, ..])) = record.event(event) {
             self.costs.extend(record.costs_of(event, posting.asset, units.into()));
-            self.demand.add(record, (event, posting.asset), moved.start, &self.missing);
+            self.delivery = record.undone_delivery(event, self.missing.clone());
         }
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {

@@ -15,15 +15,16 @@
 
 use std::collections::BTreeMap;
 
+use super::allocations::{ReceiverKey, Shipment};
 use super::records::{PlanLine, Plant};
-use crate::event::{DeliveredLine, DemandDelivered, Effects, EventBody, Posting, RecordView, SettledTrade};
+use crate::event::{
+    DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, LegChange, Posting, RecordView,
+};
 use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{
-    AccountId, Amount, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, Sequence, Side, StockMoveKind,
-};
+use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlantId, Quantity, Sequence, StockMoveKind};
 
 /// The lines that compete for a delivery: those of one asset, plant and customer. General demand has no customer.
 pub type DemandGroup = (AssetId, PlantId, Option<AccountId>);
@@ -42,9 +43,37 @@ type StockChanges = BTreeMap<(AssetId, PlantId), i128>;
 type Deliveries = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
 
 /// The lines that one movement has consumed.
-struct Consumed {
+pub(super) struct Consumed {
     lines: Vec<DeliveredLine>,
     lines_max: usize,
+}
+
+impl Consumed {
+    pub const fn new() -> Self {
+        Self { lines: Vec::new(), lines_max: DemandDelivered::LINES_MAX }
+    }
+
+    /// Ends a movement, and returns its lines. The command's next movement can consume fewer.
+    pub fn take_lines(&mut self) -> Vec<DeliveredLine> {
+        self.lines_max -= self.lines.len().saturating_sub(1);
+        std::mem::take(&mut self.lines)
+    }
+}
+
+impl<'a> RecordView<'a> {
+    /// Returns the events whose postings can be deliveries, each with its original.
+    fn movements(self) -> impl Iterator<Item = (Sequence, DeliverySource, &'a [Posting])> {
+        self.events().filter_map(|(event, body, postings)| {
+            let source = match body {
+                EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => return None,
+                EventBody::TradeCancelled(_) => return None,
+                EventBody::TradeSettled(trade) if trade.id != trade.original => return None,
+                EventBody::LegChanged(leg) if leg.change != LegChange::Posted => DeliverySource::Hold(leg.transaction),
+                _ => DeliverySource::Event(event),
+            };
+            Some((event, source, postings))
+        })
+    }
 }
 
 impl Plant {
@@ -58,81 +87,91 @@ impl Ledger {
     /// event if any demand was consumed.
     #[inline]
     pub(crate) fn consume_delivered_demand(&mut self, effects: &mut Effects) {
-        if !self.production.plans.open_demand.is_empty() && self.has(Rule::DeliveriesConsumeDemand) {
+        let has_demand = !self.production.plans.open_demand.is_empty() || !self.production.allocations.is_empty();
+        if has_demand && self.has(Rule::DeliveriesConsumeDemand) {
             self.deliver(effects);
         }
     }
 
+    /// Returns whether a plant has open demand for an asset, or demand that an undo can reopen.
+    pub(super) fn counts_deliveries(&self, of: (AssetId, PlantId)) -> bool {
+        self.production.plans.has_open_demand(of)
+            || self.production.allocations.range(ReceiverKey::all_of(of)).next().is_some()
+    }
+
     #[cold]
     fn deliver(&mut self, effects: &mut Effects) {
-        let by_movement = effects.last_record().map(|record| self.deliveries_of(record)).unwrap_or_default();
-        let mut consumed = Consumed { lines: Vec::new(), lines_max: DemandDelivered::LINES_MAX };
-        for (movement, deliveries) in by_movement {
-            for (of, receivers) in deliveries {
-                let mut left = 0;
-                for (receiver, quantity) in receivers {
-                    let excess = self.fill_customer_orders(of, receiver, quantity, &mut consumed);
-                    left += if self.is_supplied_by(receiver, of.0, of.1) { 0 } else { excess };
-                }
+        let Some(record) = effects.last_record() else { return };
+        let mut consumed = Consumed::new();
+        if !self.has(Rule::UndoRestoresDemand) {
+            let mut deliveries = Deliveries::new();
+            record.movements().for_each(|(.., postings)| self.add_deliveries(postings, &mut deliveries));
+            for (of @ (item, plant), receivers) in deliveries {
+                let fill = |(receiver, units)| {
+                    self.fill_customer_orders(ReceiverKey { item, plant, receiver }, units, &mut consumed)
+                };
+                let left = receivers.into_iter().map(fill).sum();
                 self.consume_demand(of, None, left, &mut consumed);
             }
-            let lines = std::mem::take(&mut consumed.lines);
-            if !lines.is_empty() {
-                consumed.lines_max -= lines.len() - 1;
-                let delivered = DemandDelivered { lines, movement, offsets: Vec::new() };
-                self.emit(EventBody::DemandDelivered(Box::new(delivered)), effects);
+            self.emit_demand(
+                true,
+                DemandDelivered { lines: consumed.lines, movement: Sequence(0), undone: None },
+                effects,
+            );
+        } else if !record.is_reversal() {
+            let movements =
+                record.movements().map(|(event, source, postings)| (event, self.shipments_of(source, postings)));
+            for (movement, shipments) in movements.filter(|it| !it.1.is_empty()).collect::<Vec<_>>() {
+                shipments.into_iter().for_each(|shipment| self.ship(shipment, movement, &mut consumed));
+                self.emit_demand(
+                    true,
+                    DemandDelivered { lines: consumed.take_lines(), movement, undone: None },
+                    effects,
+                );
             }
         }
     }
 
-    /// Returns the deliveries of each event of a record. Below feature level 4, they are added up under the key 0.
-    fn deliveries_of(&self, record: RecordView<'_>) -> BTreeMap<Sequence, Deliveries> {
-        let mut by_movement = BTreeMap::<Sequence, Deliveries>::new();
-        let follows_undos = self.has(Rule::UndoRestoresDemand);
-        let is_reversal = |body: &EventBody| matches!(body, EventBody::TransferReversed(_) | EventBody::LegReversed(_));
-        if follows_undos && record.bodies().any(is_reversal) {
-            return by_movement;
+    /// Reports demand that was delivered or restored, unless there is nothing to report.
+    pub(super) fn emit_demand(&mut self, delivers: bool, demand: DemandDelivered, effects: &mut Effects) {
+        if !demand.lines.is_empty() || demand.undone.is_some() {
+            let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
+            self.emit(event(Box::new(demand)), effects);
         }
-        for (sequence, body, postings) in record.events() {
-            let added;
-            let postings = match body {
-                EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => continue,
-                EventBody::TradeCancelled(_) => continue,
-                EventBody::TradeSettled(trade) if trade.id != trade.original && !follows_undos => continue,
-                EventBody::TradeSettled(trade) if trade.id != trade.original => {
-                    added = [Side::Sell, Side::Buy].map(|side| self.postings_of_added_units(record, trade, side));
-                    added.as_flattened()
-                }
-                _ => postings,
-            };
-            let movement = if follows_undos { sequence } else { Sequence(0) };
-            for (key, change) in self.stock_changes(postings).into_iter().filter(|(_, change)| *change < 0) {
-                let receivers = by_movement.entry(movement).or_default().entry(key).or_default();
-                self.note_receivers(key, -change, postings, receivers);
-            }
-        }
-        by_movement
     }
 
-    /// Returns the movement of the units that a correction adds to one side of its trade.
-    fn postings_of_added_units(&self, record: RecordView<'_>, correction: &SettledTrade, side: Side) -> [Posting; 2] {
-        let (asset, [sender, receiver]) = self.given_by(&correction.terms, side);
-        let units = record.units_added_by(correction, side);
-        let added = i64::try_from(units.end - units.start).expect("a trade moves amounts");
-        let [hold, posted, reserved] = [Amount(0); 3];
-        [(sender, Amount(-added)), (receiver, Amount(added))].map(|(account, amount)| Posting {
-            account,
-            asset,
-            amount,
-            hold,
-            posted,
-            reserved,
-            number: 0,
-            back: 0,
-        })
+    /// Counts a shipment of the event `movement` against demand, and notes its lines for an undo.
+    pub(super) fn ship(&mut self, shipment: Shipment, movement: Sequence, consumed: &mut Consumed) {
+        let (key, first) = (shipment.key, consumed.lines.len());
+        let left = self.fill_customer_orders(key, shipment.quantity.into(), consumed);
+        self.consume_demand((key.item, key.plant), None, left, consumed);
+        self.allocate(shipment, movement, &consumed.lines[first..]);
     }
 
-    /// Returns an event's net change to each plant's stock of assets that have open demand. Goods that go to a plant's
+    /// Returns the shipments of one event's postings.
+    pub(super) fn shipments_of(&self, source: DeliverySource, postings: &[Posting]) -> Vec<Shipment> {
+        let (mut deliveries, mut shipments) = (Deliveries::new(), Vec::new());
+        self.add_deliveries(postings, &mut deliveries);
+        for ((item, plant), receivers) in deliveries {
+            let mut debits = postings.iter().filter(|it| it.asset == item && it.amount.0 < 0).map(|it| it.account);
+            let sender =
+                debits.find(|it| self.plant_of(*it).is_ok_and(|of| of.id == plant)).expect("a location sent it");
+            shipments.extend(receivers.into_iter().map(|(receiver, units)| {
+                let quantity = units.try_into().expect("an event moves amounts");
+                Shipment { key: ReceiverKey { item, plant, receiver }, sender, source, quantity }
+            }));
+        }
+        shipments
+    }
+
+    /// Adds the deliveries of one event's postings.
+    fn add_deliveries(&self, postings: &[Posting], deliveries: &mut Deliveries) {
+        for (key, change) in self.stock_changes(postings).into_iter().filter(|(_, change)| *change < 0) {
+            self.note_receivers(key, -change, postings, deliveries.entry(key).or_default());
+        }
+    }
+
+    /// Returns an event's net change to each plant's stock of assets whose deliveries count. Goods that go to a plant's
     /// own issuers do not count as leaving it. An event's debits precede its credits, so when the loop reaches a credit
     /// to an issuer, it already knows which plant lost the goods.
     fn stock_changes(&self, postings: &[Posting]) -> StockChanges {
@@ -142,7 +181,7 @@ impl Ledger {
             let change = i128::from(posting.amount.0);
             if let Some(&plant) = production.locations.get(&posting.account) {
                 let key = (posting.asset, production.plants[plant].plant.id);
-                if production.plans.has_open_demand(key) {
+                if self.counts_deliveries(key) {
                     *taken.entry(key).or_default() += change;
                 }
             } else if change > 0 {
@@ -178,18 +217,14 @@ impl Ledger {
     }
 
     /// Counts a delivered quantity against the receiver's customer orders, and then against those of the other
-    /// locations of its plant, in the plant's order. Returns the quantity left over.
-    fn fill_customer_orders(
-        &mut self,
-        of: (AssetId, PlantId),
-        receiver: AccountId,
-        quantity: i128,
-        consumed: &mut Consumed,
-    ) -> i128 {
+    /// locations of its plant, in the plant's order. Returns the quantity that is left for general demand.
+    fn fill_customer_orders(&mut self, key: ReceiverKey, quantity: i128, consumed: &mut Consumed) -> i128 {
+        let (of, receiver) = ((key.item, key.plant), key.receiver);
         let left = self.consume_demand(of, Some(receiver), quantity, consumed);
         let plant = self.plant_of(receiver).ok().filter(|_| left > 0 && self.has(Rule::TransfersFillOrders));
         let locations = plant.map(|plant| plant.locations.clone()).unwrap_or_default();
-        locations.into_iter().fold(left, |left, location| self.consume_demand(of, Some(location), left, consumed))
+        let left = locations.into_iter().fold(left, |left, it| self.consume_demand(of, Some(it), left, consumed));
+        if self.is_supplied_by(receiver, key.item, key.plant) { 0 } else { left }
     }
 
     /// Counts a delivered quantity against a customer's demand lines, or against general demand if `customer` is
@@ -238,7 +273,7 @@ mod tests {
     };
     use crate::fixture::{ANN, BOB, ISSUER, USD, limit, pending, transfer};
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, YARD, code};
-    use crate::types::OverIssue;
+    use crate::types::{OverIssue, Side};
 
     fn line(number: u32, quantity: u64, due: i32) -> DemandLine {
         DemandLine { line: PlanLineId(number), product: WHEEL, quantity: Quantity(quantity), due: Day(due) }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::allocations::{Allocation, Share};
 use super::items::fits;
 use super::records::{IssuedLot, LotTerms, OperationProgress, OrderYield, PlanLine, Purchase, Requirement, WorkOrder};
 use super::work_orders::WorkOrderEntry;
@@ -111,6 +112,19 @@ impl Ledger {
         ensure!(count == plans.lines.len(), PlanLine, 0, "a line belongs to no plan");
         ensure!(open == plans.open_demand.len(), PlanLine, 0, "the open demand index has extra entries");
         ensure!(plans.by_id.len() == plans.entries.len(), Plan, 0, "the id index does not match the table");
+        let mut allocated = std::collections::BTreeMap::<_, u128>::new();
+        for (key, allocations) in &self.production.allocations {
+            ensure!(allocations.iter().all(Allocation::is_in_range), Piece, 0, "an allocation has too many units");
+            let shares = allocations.iter().flat_map(Allocation::shares);
+            for (plan, line, quantity) in shares.filter_map(Share::on_line) {
+                let row =
+                    plans.line_slot(plan, line).map(|at| &plans.lines[at]).filter(|row| row.line.product == key.item);
+                let sum = allocated.entry((plan, line)).or_default();
+                *sum += u128::from(quantity.0);
+                let is_delivered = row.is_some_and(|row| *sum <= row.delivered.0.into());
+                ensure!(is_delivered, Piece, 0, "allocated units are not delivered on their line");
+            }
+        }
         Ok(())
     }
 

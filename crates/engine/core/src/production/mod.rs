@@ -7,6 +7,7 @@
 //! share the same balances, so goods go to whichever order or work order reserves them first. Trading depends on
 //! production for lots, for blocked stock, and for orders that are linked to a planned purchase.
 
+mod allocations;
 mod blocking;
 mod boms;
 mod complete;
@@ -64,8 +65,10 @@ use std::collections::BTreeMap;
 use crate::command::{Capacity, PolicyKey, ResolvedCommand, StockPolicy, WorkCentreKey};
 use crate::ledger::slots::KeyedTable;
 use crate::table::{HashSeed, Slot};
-use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, Sequence, WorkOrderId};
+use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
 
+use allocations::Allocations;
+pub(crate) use allocations::{Allocation, ReceiverKey};
 use boms::BomEntry;
 use groups::Groups;
 use items::ItemEntry;
@@ -73,13 +76,12 @@ use lot_table::LotTable;
 use lots::LotTransit;
 use on_order::OnOrder;
 use origins::Origins;
-pub(crate) use plans::LineKey;
 use plans::Plans;
 use plants::PlantEntry;
 use purchases::Purchases;
 use records::{Deviation, ItemDetails};
 use search::SearchIndex;
-pub(crate) use undone_demand::UndoneDemand;
+pub(crate) use undone_demand::DemandChange;
 use usage::Usage;
 use valuation::Values;
 use work_orders::WorkOrders;
@@ -132,8 +134,7 @@ pub(crate) struct Production {
     pub(crate) capacities: BTreeMap<WorkCentreKey, Capacity>,
     pub(crate) deviations: BTreeMap<WorkOrderId, Vec<Deviation>>,
     pub(crate) exact_prices: BTreeMap<PurchaseId, ExactPrice>,
-    /// The event that added a line to a firmed plan, or that last changed its product.
-    pub(crate) line_starts: BTreeMap<LineKey, Sequence>,
+    pub(crate) allocations: Allocations,
     pub(crate) origins: Origins,
     pub(crate) values: Values,
 }
@@ -163,7 +164,7 @@ impl Production {
             capacities: BTreeMap::new(),
             deviations: BTreeMap::new(),
             exact_prices: BTreeMap::new(),
-            line_starts: BTreeMap::new(),
+            allocations: BTreeMap::new(),
             origins: Origins::default(),
             values: Values::default(),
         }

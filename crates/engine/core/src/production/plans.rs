@@ -9,17 +9,15 @@ use std::collections::BTreeMap;
 use super::deliveries::{DemandGroup, DemandKey, OpenDemand};
 use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
-use crate::codec::record;
 use crate::command::{ClosePlan, CreatePlan, DemandLine, SetPlanLines};
 use crate::event::{Effects, EventBody, PlanClosed, PlanCreated};
 use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence, Source};
+use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Source};
 
 /// The in-memory form of a plan.
 #[derive(Debug)]
@@ -45,17 +43,6 @@ pub struct Plans {
     pub open_demand: OpenDemand,
 }
 
-record! {
-    /// The key of a plan's line.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct LineKey {
-        /// The plan.
-        pub plan: PlanId,
-        /// The line.
-        pub line: PlanLineId,
-    }
-}
-
 impl Plans {
     /// Returns whether a plant has any open demand for an asset.
     pub fn has_open_demand(&self, (asset, plant): (AssetId, PlantId)) -> bool {
@@ -70,10 +57,9 @@ impl Plans {
         open.take_while(move |(key, _)| (key.0, key.1, key.2) == group).map(|(_, line)| *line)
     }
 
-    /// Returns the group of a firmed plan's line.
-    pub fn group_of(&self, line: Slot) -> DemandGroup {
-        let (asset, plant, customer, ..) = self.demand_key(line).expect("the plan is firmed");
-        (asset, plant, customer)
+    /// Returns the slot of an open plan's line.
+    pub fn line_slot(&self, plan: PlanId, line: PlanLineId) -> Option<Slot> {
+        self.entries[*self.by_id.get(&plan)?].lines.get(&line).copied()
     }
 
     /// Returns a line's key in the open demand index, or `None` if its plan is a draft.
@@ -136,9 +122,11 @@ impl Ledger {
         let slot = self.known_plan(set.plan)?;
         self.check_plan_lines(slot, set)?;
 
-        self.note_line_starts(slot, set);
+        let plans = &self.production.plans;
+        let product_of = |line| plans.line_slot(set.plan, line).map(|at| plans.lines[at].line.product);
+        let replaced = set.set.iter().filter(|new| product_of(new.line).is_some_and(|old| old != new.product));
+        self.end_allocated_lines(slot, &replaced.map(|new| new.line).chain(set.remove.iter().copied()).collect());
         for line in &set.remove {
-            self.forget_line_start(LineKey { plan: set.plan, line: *line });
             let plans = &mut self.production.plans;
             let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
             plans.unindex_line(at);
@@ -176,28 +164,6 @@ impl Ledger {
         self.touch(Table::Plan, slot);
         self.emit(EventBody::PlanLinesSet(Box::new(set.clone())), effects);
         Ok(())
-    }
-
-    /// Notes the lines that a command starts in a firmed plan, so that the undo of an earlier delivery skips them.
-    fn note_line_starts(&mut self, plan: Slot, set: &SetPlanLines) {
-        if self.production.plans.entries[plan].plan.state != PlanState::Firmed || !self.has(Rule::UndoRestoresDemand) {
-            return;
-        }
-        for new in &set.set {
-            let plans = &self.production.plans;
-            let old = plans.entries[plan].lines.get(&new.line).map(|at| plans.lines[*at].line.product);
-            if old != Some(new.product) {
-                let (key, event) = (LineKey { plan: set.plan, line: new.line }, self.next_sequence());
-                self.production.line_starts.insert(key, event);
-                self.put_pieces(PieceKey::LineStart(key), Some(&event));
-            }
-        }
-    }
-
-    fn forget_line_start(&mut self, key: LineKey) {
-        if self.production.line_starts.remove(&key).is_some() {
-            self.put_pieces(PieceKey::LineStart(key), None::<&Sequence>);
-        }
     }
 
     fn check_plan_lines(&self, slot: Slot, set: &SetPlanLines) -> Result<(), Rejection> {
@@ -240,11 +206,11 @@ impl Ledger {
 
     pub(crate) fn close_plan(&mut self, close: &ClosePlan, effects: &mut Effects) -> Result<(), Rejection> {
         let slot = self.known_plan(close.plan)?;
+        self.end_allocated_lines(slot, &self.production.plans.entries[slot].lines.keys().copied().collect());
         let lines: Vec<Slot> = self.production.plans.entries[slot].lines.values().copied().collect();
         lines.into_iter().for_each(|line| self.production.plans.unindex_line(line));
         let entry = self.production.plans.entries.remove(slot);
         self.production.plans.by_id.remove(&close.plan);
-        entry.lines.keys().for_each(|line| self.forget_line_start(LineKey { plan: close.plan, line: *line }));
         self.production.groups.remove(&entry.plan);
         self.touch(Table::Plan, slot);
         if entry.customer.is_some() {

@@ -1,164 +1,164 @@
-//! The demand that a reversal or a cancelled trade reopens.
+//! The demand that a reversal or a cancelled or corrected trade changes.
 //!
-//! A delivery's record lists the lines that it consumed. Its first units went to those lines, in order, and any excess
-//! to none. An undo takes back the last units, and reopens their lines. Undoing a reversal delivers to the same lines
-//! again, so every unit that stands is on the line that its first record names. A line is skipped if its plan is closed,
-//! or if it has since been removed or given another product.
+//! An undo takes its units out of the receiver's [allocations](super::allocations). Undoing a reversal delivers them
+//! again, to the demand that is open then.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::plans::LineKey;
-use super::records::PlanLine;
-use crate::event::{DeliveredLine, DemandDelivered, Effects, EventBody, RecordView};
+use super::allocations::{ReceiverKey, Share, Shipment, take_back};
+use super::deliveries::Consumed;
+use crate::event::{
+    DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, RecordView, TradeTerms, UndoneDelivery,
+};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::Table;
-use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Quantity, Sequence};
 
-/// The demand lines of the units that one undo takes back.
-#[derive(Debug, Clone, Default)]
-pub struct UndoneDemand {
-    /// The last units come first.
-    lines: Vec<UndoneLine>,
-    /// Whether the undone event was itself an undo.
-    delivers: bool,
-    /// For a reversal, which can be undone in turn: the number of the original's units that stood before it.
-    standing: Option<u64>,
-}
-
+/// Units of an original that one event takes back from a receiver, or delivers to it.
 #[derive(Debug, Clone, Copy)]
-struct UndoneLine {
-    line: DeliveredLine,
-    /// The event that moved the units.
-    event: Sequence,
-    /// The number that follows that of the last unit.
-    end: u64,
+pub struct DemandChange {
+    shipment: Shipment,
+    delivers: bool,
 }
 
-impl UndoneDemand {
-    pub fn of_reversal(standing: u64) -> Self {
-        Self { standing: Some(standing), ..Self::default() }
-    }
-
-    /// Adds the lines of the units `undone`, of an event that moved an asset's units from the number `first`.
-    pub fn add(
-        &mut self,
-        record: RecordView<'_>,
-        (event, asset): (Sequence, AssetId),
-        first: u64,
-        undone: &Range<u64>,
-    ) {
-        let Some((demand, was_restored)) = record.demand_of(event, asset) else { return };
-        let known = self.lines.len();
-        let mut end = first;
-        for (index, line) in demand.lines.iter().enumerate().filter(|(_, line)| line.product == asset) {
-            let start = demand.offsets.get(index).map_or(end, |offset| first + offset.0);
-            end = start + line.quantity.0;
-            let quantity = Quantity(end.min(undone.end).saturating_sub(start.max(undone.start)));
-            if quantity.0 > 0 {
-                self.lines.push(UndoneLine {
-                    line: DeliveredLine { quantity, ..*line },
-                    event,
-                    end: end.min(undone.end),
-                });
-            }
+impl RecordView<'_> {
+    /// Returns the delivery that the reversal of an event's units `undone` changes, and whether it delivers them again.
+    pub(crate) fn undone_delivery(self, event: Sequence, undone: Range<u64>) -> Option<(UndoneDelivery, bool)> {
+        if !self.is_reversal() {
+            let quantity = Quantity(undone.end - undone.start);
+            return Some((UndoneDelivery { source: DeliverySource::Event(event), quantity }, false));
         }
-        self.lines[known..].reverse();
-        self.delivers = was_restored;
-    }
-}
-
-impl<'a> RecordView<'a> {
-    /// Returns the demand that an event's movement of an asset changed, and whether it restored that demand. Below
-    /// feature level 4, a record does not name the event, so it must be the only one that moved the asset.
-    fn demand_of(self, event: Sequence, asset: AssetId) -> Option<(&'a DemandDelivered, bool)> {
-        let is_only_movement = || {
-            let mut others = self.events().filter(|(sequence, ..)| *sequence != event).flat_map(|it| it.2);
-            others.all(|posting| posting.asset != asset || posting.amount.0 == 0)
-        };
-        self.bodies().find_map(|body| match body {
-            EventBody::DemandDelivered(it) if it.movement == event => Some((&**it, false)),
-            EventBody::DemandDelivered(it) if it.movement == Sequence(0) && is_only_movement() => Some((&**it, false)),
-            EventBody::DemandRestored(it) if it.movement == event => Some((&**it, true)),
+        let (units, was_restored) = self.bodies().find_map(|body| match body {
+            EventBody::DemandDelivered(it) if it.movement == event => Some((it.undone?, false)),
+            EventBody::DemandRestored(it) if it.movement == event => Some((it.undone?, true)),
             _ => None,
-        })
+        })?;
+        let quantity = Quantity(undone.end.min(units.quantity.0).saturating_sub(undone.start));
+        Some((UndoneDelivery { quantity, ..units }, was_restored))
+    }
+
+    pub(super) fn is_reversal(self) -> bool {
+        self.bodies().any(|body| matches!(body, EventBody::TransferReversed(_) | EventBody::LegReversed(_)))
     }
 }
 
 impl Ledger {
-    /// Returns whether an account's plant has a line with deliveries of an item. An undo then requires the records of
-    /// its original.
-    pub(crate) fn has_delivered_demand(&self, account: AccountId, item: AssetId) -> bool {
-        self.demand_lines(account, item).any(|row| row.delivered.0 > 0)
+    /// Returns whether a movement of an asset to or from an account can change demand.
+    pub(crate) fn affects_demand(&self, account: AccountId, asset: AssetId) -> bool {
+        self.plant_of(account).is_ok_and(|plant| self.counts_deliveries((asset, plant.id)))
     }
 
-    /// Returns the lines of an item in the plans of an account's plant. It reads all plans, so keep it off common paths.
-    pub(crate) fn demand_lines(&self, account: AccountId, item: AssetId) -> impl Iterator<Item = &PlanLine> {
-        let (plans, plant) = (&self.production.plans, self.plant_of(account).ok().map(|plant| plant.id));
-        let of_plant = plans.entries.iter().filter(move |(_, entry)| Some(entry.plan.plant) == plant);
-        let lines = of_plant.flat_map(|(_, entry)| entry.lines.values()).map(|at| &plans.lines[*at]);
-        lines.filter(move |row| row.line.product == item)
+    /// Returns the change of a reversal that moves an item from `debit` to `credit`.
+    pub(crate) fn demand_of_reversal(
+        &self,
+        [debit, credit]: [AccountId; 2],
+        item: AssetId,
+        undone: Option<(UndoneDelivery, bool)>,
+    ) -> Option<DemandChange> {
+        let (units, delivers) = undone.filter(|it| it.0.quantity.0 > 0 && self.has(Rule::UndoRestoresDemand))?;
+        let (sender, receiver) = if delivers { (debit, credit) } else { (credit, debit) };
+        let key = ReceiverKey { item, plant: self.plant_of(sender).ok()?.id, receiver };
+        Some(DemandChange {
+            shipment: Shipment { key, sender, source: units.source, quantity: units.quantity.0 },
+            delivers,
+        })
     }
 
-    /// Rejects the undos of one command if they change more lines than one command can consume, or if they would deliver
-    /// more than a line requires while another line of its customer waits for these units.
-    pub(crate) fn check_undone_demand(&self, undos: &[&UndoneDemand]) -> Result<(), Rejection> {
-        let further_lines: usize = undos.iter().map(|undo| undo.lines.len().saturating_sub(1)).sum();
-        if further_lines >= DemandDelivered::LINES_MAX {
-            return Err(Rejection::PlanTooLarge);
+    /// Returns the changes of a trade that is cancelled, or that gets the terms `new`: the difference for each receiver.
+    /// Both the goods and the payment can be items, and the fee account is a receiver too.
+    pub(crate) fn demand_of_trade(
+        &self,
+        original: Sequence,
+        old: &TradeTerms,
+        new: Option<&TradeTerms>,
+    ) -> Vec<DemandChange> {
+        // An older trade may have been reduced without reopening its demand.
+        if original <= self.level_4_after() {
+            return Vec::new();
         }
-        let mut added = BTreeMap::<Slot, u128>::new();
-        for undone in undos.iter().filter(|undo| undo.delivers).flat_map(|undo| &undo.lines) {
-            if let Some(at) = self.slot_of_undone(undone) {
-                *added.entry(at).or_default() += u128::from(undone.line.quantity.0);
+        let shipments = |terms| self.shipments_of(DeliverySource::Event(original), &self.postings_of(terms));
+        let (old, new) = (shipments(old), new.map(shipments).unwrap_or_default());
+        let mut changes = Vec::new();
+        for (own, others, delivers) in [(&old, &new, false), (&new, &old, true)] {
+            for shipment in own {
+                let common = others.iter().find(|it| it.key == shipment.key).map_or(0, |it| it.quantity);
+                let shipment = Shipment { quantity: shipment.quantity.saturating_sub(common), ..*shipment };
+                changes.extend((shipment.quantity > 0).then_some(DemandChange { shipment, delivers }));
             }
         }
-        let plans = &self.production.plans;
-        let is_left_open = |at: Slot| u128::from(plans.lines[at].open()) > added.get(&at).copied().unwrap_or(0);
-        let overfilled = added.iter().filter(|(at, units)| **units > plans.lines[**at].open().into());
-        let groups: BTreeSet<_> = overfilled.map(|(at, _)| plans.group_of(*at)).collect();
-        if groups.into_iter().any(|group| plans.open_lines(group).any(is_left_open)) {
-            return Err(Rejection::DemandRefilled);
-        }
-        Ok(())
+        changes
     }
 
-    /// Changes the lines of the units that the event `movement` took back, and reports them.
-    pub(crate) fn undo_demand(&mut self, movement: Sequence, undone: &UndoneDemand, effects: &mut Effects) {
-        let mut changed = DemandDelivered { lines: Vec::new(), movement, offsets: Vec::new() };
-        for it in &undone.lines {
-            if let Some(line) = self.undo_line(it, undone.delivers) {
-                changed.lines.push(line);
-                changed.offsets.extend(undone.standing.map(|standing| Quantity(standing - it.end)));
-            }
+    /// Rejects the changes of one command if an allocation is unknown, or if they reopen more lines than one command can
+    /// consume.
+    pub(crate) fn check_undone_demand<'a>(
+        &self,
+        changes: impl IntoIterator<Item = &'a DemandChange>,
+    ) -> Result<(), Rejection> {
+        let (mut copies, mut further_lines) = (BTreeMap::new(), 0);
+        for DemandChange { shipment, .. } in changes.into_iter().filter(|change| !change.delivers) {
+            let allocations = copies.entry(shipment.key).or_insert_with(|| self.allocations_of(shipment.key));
+            further_lines += take_back(allocations, shipment)?.1.len().saturating_sub(1);
         }
-        if !changed.lines.is_empty() {
-            let event = if undone.delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-            self.emit(event(Box::new(changed)), effects);
+        if further_lines < DemandDelivered::LINES_MAX { Ok(()) } else { Err(Rejection::PlanTooLarge) }
+    }
+
+    /// Applies the changes of a reversal, each with the event that moved its units. A change that affects no line is
+    /// reported too, because the undo of the reversal reads it.
+    pub(crate) fn reverse_demand(
+        &mut self,
+        changes: impl IntoIterator<Item = (Sequence, DemandChange)>,
+        effects: &mut Effects,
+    ) {
+        let mut consumed = Consumed::new();
+        for (movement, change) in changes {
+            let (quantity, lines) = self.change_demand(movement, change, &mut consumed);
+            let undone = (quantity.0 > 0).then_some(UndoneDelivery { source: change.shipment.source, quantity });
+            self.emit_demand(change.delivers, DemandDelivered { lines, movement, undone }, effects);
         }
     }
 
-    /// Returns the slot of a line, unless it is a later line with the same number.
-    fn slot_of_undone(&self, undone: &UndoneLine) -> Option<Slot> {
-        let plans = &self.production.plans;
-        let DeliveredLine { plan, line, product, .. } = undone.line;
-        let at = *plans.entries[*plans.by_id.get(&plan)?].lines.get(&line)?;
-        let is_later =
-            self.production.line_starts.get(&LineKey { plan, line }).is_some_and(|start| *start > undone.event);
-        (!is_later && plans.lines[at].line.product == product).then_some(at)
+    /// Applies the changes of a trade: the reductions for the event `cancellation`, and the increases for `correction`.
+    pub(crate) fn revise_demand(
+        &mut self,
+        changes: &[DemandChange],
+        (cancellation, correction): (Sequence, Option<Sequence>),
+        effects: &mut Effects,
+    ) {
+        let mut consumed = Consumed::new();
+        for (movement, delivers) in [(cancellation, false)].into_iter().chain(correction.map(|event| (event, true))) {
+            let own = changes.iter().filter(|change| change.delivers == delivers);
+            let lines: Vec<_> = own.flat_map(|change| self.change_demand(movement, *change, &mut consumed).1).collect();
+            self.emit_demand(delivers, DemandDelivered { lines, movement, undone: None }, effects);
+        }
     }
 
-    fn undo_line(&mut self, undone: &UndoneLine, delivers: bool) -> Option<DeliveredLine> {
-        let at = self.slot_of_undone(undone)?;
-        let before = self.production.plans.lines[at].delivered;
-        let quantity_max = if delivers { i64::MAX.unsigned_abs() - before.0 } else { before.0 };
-        let quantity = Some(undone.line.quantity.0.min(quantity_max)).filter(|quantity| *quantity > 0)?;
-        let delivered = Quantity(if delivers { before.0 + quantity } else { before.0 - quantity });
-        self.undo.line_delivered(at, before);
-        self.set_delivered(at, delivered);
-        self.touch(Table::PlanLine, at);
-        Some(DeliveredLine { quantity: Quantity(quantity), delivered, ..undone.line })
+    /// Returns the number of units that a change delivered or took out of the allocations, and their lines.
+    fn change_demand(
+        &mut self,
+        movement: Sequence,
+        DemandChange { shipment, delivers }: DemandChange,
+        consumed: &mut Consumed,
+    ) -> (Quantity, Vec<DeliveredLine>) {
+        if delivers {
+            self.ship(shipment, movement, consumed);
+            return (Quantity(shipment.quantity), consumed.take_lines());
+        }
+        let mut allocations = self.allocations_of(shipment.key);
+        let (found, shares) = take_back(&mut allocations, &shipment).expect("the change was checked");
+        self.set_allocations(shipment.key, allocations);
+        let reopen = |(plan, line, quantity): (_, _, Quantity)| {
+            let at = self.production.plans.line_slot(plan, line).expect("an allocated line exists");
+            let before = self.production.plans.lines[at].delivered;
+            let delivered = Quantity(before.0 - quantity.0);
+            self.undo.line_delivered(at, before);
+            self.set_delivered(at, delivered);
+            self.touch(Table::PlanLine, at);
+            DeliveredLine { plan, line, product: shipment.key.item, quantity, delivered }
+        };
+        (Quantity(found), shares.iter().filter_map(Share::on_line).map(reopen).collect())
     }
 }

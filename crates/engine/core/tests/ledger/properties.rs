@@ -73,7 +73,7 @@ fn invariants_hold_after_every_command() {
         Rejection::PrefixNotFunded,
         // It takes two partial refunds of lots, and the undoing of the first; see undone-refund-lots.txt.
         Rejection::LaterReversalStands,
-        // It takes a refund, a replacement and an undo; see undone-delivery-changes.txt.
+        // It requires hundreds of deliveries; see undone-delivery-limit.txt.
         Rejection::DemandRefilled,
         Rejection::UnknownPrincipal,
         Rejection::RoleNotGranted,

@@ -82,7 +82,8 @@ pub fn event(body: &EventBody, names: &Names) -> String {
             let line = |it: &DeliveredLine| {
                 format!("{} for {}", goods(it.quantity, it.product, names), line_of(it.plan, it.line, names))
             };
-            format!("{verb}: {}", delivered.lines.iter().map(line).collect::<Vec<_>>().join("; "))
+            let lines = delivered.lines.iter().map(line).collect::<Vec<_>>().join("; ");
+            format!("{verb}: {}", if lines.is_empty() { "no line" } else { &lines })
         }
         other => unreachable!("{other:?} is not a planning event"),
     }

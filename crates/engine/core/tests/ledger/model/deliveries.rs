@@ -1,95 +1,113 @@
-//! Models the demand that deliveries consume, and that their undos reopen. Each original has a stack of its units.
+//! Models the demand that deliveries consume, and that their undos reopen. Each receiver has a list of its deliveries.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use counterfoil_core::command::TransferMode;
-use counterfoil_core::event::{DeliveredLine, DemandDelivered, EventBody, LegChange, SettledTrade, TradeTerms};
-use counterfoil_core::types::{AccountId, AssetId, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence};
+use counterfoil_core::event::{
+    DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, SettledTrade, TradeTerms, UndoneDelivery,
+};
+use counterfoil_core::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence};
 
 use super::Model;
 use super::lots::Movement;
 use super::planning::OpenPlan;
 use super::undo::{Original, UNDO_RULES};
 
-/// More units than any trade pays in fees. They follow those that the other side receives.
-const FEE_UNITS: u64 = 1 << 40;
+/// An item, the plant that delivers it, and the account that receives it.
+type Receiver = (AssetId, PlantId, AccountId);
 
-/// The stock that left plants, by receiver.
-type Taken = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
+/// The stock that left plants.
+type Taken = BTreeMap<Receiver, i128>;
 
-/// Consecutive units of an event: its sequence, the offset of the first unit, and the offset after the last.
-type Units = (u64, u64, u64);
+/// What units are counted against, in the order of consumption.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Target {
+    Line { turn: usize, due: Day, plan: PlanId, line: PlanLineId, ended: Option<u64> },
+    Excess,
+}
 
-/// A line, and the offset of its first unit in an event.
-type Share = (u64, DeliveredLine);
+type Units = BTreeMap<Target, u64>;
+
+#[derive(Debug, Clone)]
+struct Delivery {
+    source: DeliverySource,
+    event: u64,
+    units: Units,
+}
+
+/// What undoing an original does.
+#[derive(Debug, Clone, Copy)]
+struct Effect {
+    receiver: Receiver,
+    source: DeliverySource,
+    delivers: bool,
+    /// For a reversal: the number of its last units that changed no delivery.
+    unrelated: u64,
+}
 
 #[derive(Debug, Clone, Default)]
 pub struct Deliveries {
     /// The stock that each event of the current record has removed. Below feature level 4, they all have the key 0.
     pub taken: BTreeMap<u64, Taken>,
-    /// The events of the current record that moved each asset.
-    movers: BTreeMap<AssetId, Vec<u64>>,
-    /// The lines that each event changed.
-    lines: BTreeMap<u64, Vec<Share>>,
-    /// The events that restored demand.
-    restorations: BTreeSet<u64>,
-    stacks: BTreeMap<(Original, AssetId), Vec<Units>>,
-    /// The units that were taken from each stack, last taken last.
-    undone: BTreeMap<(Original, AssetId), Vec<Units>>,
+    /// The originals of the current record's events, and the sources of their deliveries.
+    originals: BTreeMap<u64, (Option<Original>, DeliverySource)>,
+    by_receiver: BTreeMap<Receiver, Vec<Delivery>>,
+    effects: BTreeMap<Original, Effect>,
+    /// The last event below feature level 4.
+    upgraded_after: u64,
 }
 
-/// Removes the last `quantity` units of a stack, and returns them last first.
-fn pop(stack: &mut Vec<Units>, mut quantity: u64) -> Vec<Units> {
-    let mut taken = Vec::new();
-    while let Some((event, start, end)) = stack.pop_if(|_| quantity > 0) {
-        let part = quantity.min(end - start);
-        quantity -= part;
-        taken.push((event, end - part, end));
-        stack.extend((start < end - part).then_some((event, start, end - part)));
+fn is_open(target: &Target) -> bool {
+    matches!(target, Target::Line { ended: None, .. })
+}
+
+/// Moves up to `quantity` of the last units from one set to another. Returns their number.
+fn move_last(from: &mut Units, to: &mut Units, quantity: u64) -> u64 {
+    let mut moved = 0;
+    for (target, units) in from.iter_mut().rev() {
+        let part = (quantity - moved).min(*units);
+        (*units, moved) = (*units - part, moved + part);
+        *to.entry(*target).or_default() += part;
     }
-    taken
+    [from, to].into_iter().for_each(|units| units.retain(|_, units| *units > 0));
+    moved
 }
 
 impl Deliveries {
-    fn push(&mut self, original: (Original, AssetId), event: u64, quantity: u64) {
-        self.stacks.entry(original).or_default().push((event, 0, quantity));
-    }
-
-    /// Puts the units that were last taken from an original's stack back.
-    pub fn restore_last(&mut self, original: (Original, AssetId), mut quantity: u64) {
-        let undone = self.undone.entry(original).or_default();
-        while let Some((event, start, end)) = undone.pop_if(|_| quantity > 0) {
-            let part = quantity.min(end - start);
-            quantity -= part;
-            undone.extend((start + part < end).then_some((event, start + part, end)));
-            let stack = self.stacks.entry(original).or_default();
-            let first = stack.pop_if(|last| (last.0, last.2) == (event, start)).map_or(start, |last| last.1);
-            stack.push((event, first, start + part));
-        }
-    }
-
-    /// Returns the lines of units that are taken back in this order, with their offsets in the undo.
-    fn shares_of(&self, taken: &[Units], asset: AssetId) -> Vec<Share> {
-        let (mut shares, mut before) = (Vec::new(), 0);
-        for &(event, start, end) in taken {
-            for &(offset, line) in self.lines.get(&event).into_iter().flatten().rev().filter(|it| it.1.product == asset)
-            {
-                let last = end.min(offset + line.quantity.0);
-                let quantity = Quantity(last.saturating_sub(start.max(offset)));
-                shares.extend((quantity.0 > 0).then(|| (before + end - last, DeliveredLine { quantity, ..line })));
+    /// Marks the lines of a plan that an event ends.
+    pub fn end_lines(&mut self, id: PlanId, ends: impl Fn(PlanLineId) -> bool, event: u64) {
+        let end = |(mut target, units)| {
+            if let Target::Line { plan, line, ended: ended @ None, .. } = &mut target {
+                *ended = (*plan == id && ends(*line)).then_some(event);
             }
-            before += end - start;
+            (target, units)
+        };
+        for delivery in self.by_receiver.values_mut().flatten() {
+            delivery.units = delivery.units.clone().into_iter().map(end).collect();
         }
-        shares
+        self.forget_finished();
     }
 
-    fn delivers(&self, taken: &[Units]) -> bool {
-        taken.iter().any(|it| self.restorations.contains(&it.0))
+    fn forget_finished(&mut self) {
+        self.by_receiver.retain(|_, list| list.iter().any(|it| it.units.keys().any(is_open)));
     }
 
-    /// Forgets the deliveries of a line whose number a new line reuses.
-    pub fn forget(&mut self, plan: PlanId, line: PlanLineId) {
-        self.lines.values_mut().for_each(|shares| shares.retain(|it| (it.1.plan, it.1.line) != (plan, line)));
+    /// Removes an original's last units, and lets each later delivery exchange its last units for better ones. Returns the
+    /// number of removed units, and what is left over.
+    fn take_back(&mut self, receiver: Receiver, source: DeliverySource, quantity: u64) -> (u64, Units) {
+        let list = self.by_receiver.entry(receiver).or_default();
+        let (mut found, mut reopened) = (0, Units::new());
+        for index in (0..list.len()).rev() {
+            let (mut free, wanted) = (Units::new(), if list[index].source == source { quantity - found } else { 0 });
+            found += move_last(&mut list[index].units, &mut free, wanted);
+            for later in &mut list[index + 1..] {
+                free.retain(|it, _| !matches!(it, Target::Line { ended: Some(end), .. } if *end < later.event));
+                let offered = move_last(&mut free, &mut later.units, u64::MAX);
+                move_last(&mut later.units, &mut free, offered);
+            }
+            move_last(&mut free, &mut reopened, u64::MAX);
+        }
+        self.forget_finished();
+        (found, reopened)
     }
 }
 
@@ -98,12 +116,31 @@ impl Model {
         self.items.iter().any(|item| item.asset == asset)
     }
 
-    /// Records the stock that an event moved from a plant's locations to accounts outside the plant.
-    pub(super) fn note_taken(&mut self, event: u64, movements: &[Movement]) {
-        for movement in movements.iter().filter(|it| it.amount != 0) {
-            self.deliveries.movers.entry(movement.asset).or_default().push(event);
+    /// Records the stock that an event moved out of plants, and the event's original.
+    pub(super) fn note_taken(&mut self, body: &EventBody, event: u64, movements: &[Movement]) {
+        let (taken, key) = (self.taken_by(movements), if self.level >= UNDO_RULES { event } else { 0 });
+        for (receiver, quantity) in taken {
+            *self.deliveries.taken.entry(key).or_default().entry(receiver).or_default() += quantity;
         }
-        let key = if self.level >= UNDO_RULES { event } else { 0 };
+        if self.level < UNDO_RULES {
+            self.deliveries.upgraded_after = event;
+        }
+        let own = DeliverySource::Event(Sequence(event));
+        let original = match body {
+            EventBody::Transferred(it) => (Some(Original::Transfer(it.id)), own),
+            EventBody::PendingPosted(it) => (Some(Original::Transfer(it.transfer)), own),
+            EventBody::LegChanged(it) => {
+                let source = if it.change == LegChange::Posted { own } else { DeliverySource::Hold(it.transaction) };
+                (Some(Original::Leg(it.transaction, it.leg)), source)
+            }
+            _ => (None, own),
+        };
+        self.deliveries.originals.insert(event, original);
+    }
+
+    /// Returns the stock that moved from a plant's locations to accounts outside the plant.
+    fn taken_by(&self, movements: &[Movement]) -> Taken {
+        let mut taken = Taken::new();
         for plant in self.plants.iter().filter(|_| self.level >= 2) {
             let own = [plant.production, plant.scrap, plant.adjustment];
             let stays =
@@ -117,123 +154,114 @@ impl Model {
                     it.amount > 0 && (self.level >= 3 || !self.is_transfer(plant.plant, it.account, asset))
                 };
                 let received: Vec<_> = movements.iter().filter(|it| it.asset == asset).filter(is_delivery).collect();
-                let receivers = self.deliveries.taken.entry(key).or_default().entry((asset, plant.plant)).or_default();
                 for movement in received {
                     let part = quantity.min(movement.amount);
                     if part > 0 && !plant.locations.contains(&movement.account) && !own.contains(&movement.account) {
-                        *receivers.entry(movement.account).or_default() += part;
+                        *taken.entry((asset, plant.plant, movement.account)).or_default() += part;
                         quantity -= part;
                     }
                 }
             }
         }
+        taken
     }
 
-    /// Adds the units that an event moved to the stack of its original. Corrections add theirs separately.
-    pub(super) fn note_units(&mut self, body: &EventBody, event: u64, movements: &[Movement]) {
-        let (original, amount) = match body {
-            EventBody::Transferred(it) if it.transfer.mode == TransferMode::Immediate => {
-                (Original::Transfer(it.id), it.transfer.amount)
-            }
-            EventBody::PendingPosted(it) => (Original::Transfer(it.transfer), it.amount),
-            EventBody::LegChanged(it)
-                if matches!(it.change, LegChange::Posted | LegChange::Captured | LegChange::Settled) =>
-            {
-                (Original::Leg(it.transaction, it.leg), it.amount)
-            }
-            _ => {
-                let trade = SettledTrade::of(Sequence(event), self.time, body).filter(|it| it.id == it.original);
-                for (asset, _, units) in trade.map(|it| self.given(&it.terms)).into_iter().flatten() {
-                    self.deliveries.push((Original::Trade(Sequence(event)), asset), event, units + FEE_UNITS);
-                }
-                return;
-            }
-        };
-        if let Some(movement) = movements.first() {
-            self.deliveries.push((original, movement.asset), event, amount.0.unsigned_abs());
-        }
-    }
-
-    /// Returns the goods and the payment of a trade, each with its sender and its receiver.
-    fn given(&self, terms: &TradeTerms) -> [(AssetId, [AccountId; 2], u64); 2] {
+    /// Returns the stock that a trade with these terms moves out of plants.
+    fn taken_by_trade(&self, terms: &TradeTerms) -> Taken {
         let market = &self.market(terms.market).expect("a trade's market exists").0;
-        let paid = (terms.notional.0 - terms.fees.seller.0).max(0).unsigned_abs();
-        [
-            (market.base, [terms.seller, terms.buyer], terms.quantity.0),
-            (market.quote, [terms.buyer, terms.seller], paid),
-        ]
+        let [notional, buyer, seller] =
+            [terms.notional, terms.fees.buyer, terms.fees.seller].map(|it| i128::from(it.0));
+        let movements = [
+            (terms.seller, market.base, -i128::from(terms.quantity.0)),
+            (terms.buyer, market.base, terms.quantity.0.into()),
+            (terms.buyer, market.quote, -notional - buyer),
+            (terms.seller, market.quote, notional - seller),
+            (market.fee_account, market.quote, buyer + seller),
+        ];
+        self.taken_by(&movements.map(|(account, asset, amount)| Movement { account, asset, amount, before: 0 }))
     }
 
-    /// Delivers the units that a correction adds to a trade, and takes back those that it or a cancellation removes.
-    pub(super) fn revise_deliveries(&mut self, old: &SettledTrade, new: Option<SettledTrade>) -> Option<EventBody> {
-        let original = Original::Trade(old.original);
-        let mut undone = Vec::new();
-        for (index, (asset, [sender, receiver], before)) in self.given(&old.terms).into_iter().enumerate() {
-            let after = new.map_or(0, |new| self.given(&new.terms)[index].2);
-            let stack = self.deliveries.stacks.entry((original, asset)).or_default();
-            let standing: u64 = stack.iter().map(|it| it.2 - it.1).sum();
-            if new.is_none() || after < before {
-                undone.push((original, asset, standing - after));
-            } else {
-                pop(stack, standing - before);
-                undone.push((original, asset, 0));
-            }
-            if let Some(new) = new.filter(|_| after > before) {
-                self.deliveries.push((original, asset), new.id.0, after - before);
-                let movement = |account, amount| Movement { account, asset, amount, before: 0 };
-                let added = i128::from(after - before);
-                if self.level >= UNDO_RULES {
-                    self.note_taken(new.id.0, &[movement(sender, -added), movement(receiver, added)]);
-                }
-            }
+    /// Takes back the units that a cancellation or a correction removes from a trade, and delivers those that it adds.
+    pub(super) fn revise_deliveries(&mut self, old: &SettledTrade, new: Option<SettledTrade>) -> Vec<EventBody> {
+        if old.original.0 <= self.deliveries.upgraded_after {
+            return Vec::new();
         }
-        self.undo_delivery(&undone, self.sequence + 1)
+        let source = DeliverySource::Event(old.original);
+        let before = self.taken_by_trade(&old.terms);
+        let after = new.map(|new| self.taken_by_trade(&new.terms)).unwrap_or_default();
+        let surplus = |one: &Taken, other: &Taken| -> Vec<(Receiver, u64)> {
+            let differences = one.iter().map(|(key, units)| (*key, units - other.get(key).unwrap_or(&0)));
+            differences.filter(|it| it.1 > 0).map(|(key, units)| (key, units as u64)).collect()
+        };
+        let (mut restored, mut delivered) = (Vec::new(), Vec::new());
+        for (receiver, quantity) in surplus(&before, &after) {
+            restored.extend(self.reopen(receiver, source, quantity).1);
+        }
+        let correction = new.map_or(0, |new| new.id.0);
+        for (receiver, quantity) in surplus(&after, &before) {
+            delivered.extend(self.consume(receiver, source, correction, quantity));
+        }
+        let events = [(false, restored, self.sequence + 1), (true, delivered, correction)];
+        let events = events.into_iter().filter(|it| !it.1.is_empty());
+        events.map(|(delivers, lines, movement)| demand_event(delivers, lines, movement, None)).collect()
     }
 
-    /// Counts the stock that left plants as deliveries against demand: first against the receiving accounts' customer
-    /// orders and those of their plants' other locations, then, except for transfers, against the other plans.
+    /// Counts the stock that left plants as deliveries against demand.
     pub(super) fn deliver(&mut self, events: &mut Vec<EventBody>) {
-        let movers = std::mem::take(&mut self.deliveries.movers);
+        let originals = std::mem::take(&mut self.deliveries.originals);
         for (movement, taken) in std::mem::take(&mut self.deliveries.taken) {
-            let lines = self.consume(taken);
-            for line in &lines {
-                let movers = &movers[&line.product];
-                let only_mover = movers.iter().all(|it| *it == movers[0]).then_some(movers[0]);
-                if let Some(event) = Some(movement).filter(|it| *it > 0).or(only_mover) {
-                    let shares = self.deliveries.lines.entry(event).or_default();
-                    let offset =
-                        shares.iter().filter(|it| it.1.product == line.product).map(|it| it.1.quantity.0).sum();
-                    shares.push((offset, *line));
+            let mut lines = Vec::new();
+            if movement == 0 {
+                self.consume_together(taken, &mut lines);
+            } else {
+                let (original, source) = originals[&movement];
+                for (receiver, quantity) in taken {
+                    lines.extend(self.consume(receiver, source, movement, quantity as u64));
+                    let effect = Effect { receiver, source, delivers: false, unrelated: 0 };
+                    self.deliveries.effects.extend(original.map(|original| (original, effect)));
                 }
             }
-            if !lines.is_empty() {
-                let movement = Sequence(movement);
-                events.push(EventBody::DemandDelivered(Box::new(DemandDelivered {
-                    lines,
-                    movement,
-                    offsets: Vec::new(),
-                })));
-            }
+            events.extend((!lines.is_empty()).then(|| demand_event(true, lines, movement, None)));
         }
     }
 
-    fn consume(&mut self, taken: Taken) -> Vec<DeliveredLine> {
-        let mut emitted = Vec::new();
-        for (of, receivers) in taken {
-            let mut left = 0;
-            for (customer, quantity) in receivers {
-                let mut excess = self.deliver_to(of, Some(customer), quantity, &mut emitted);
-                let plant = self.plant_of(customer).filter(|_| self.level >= 3);
-                for location in plant.map(|plant| plant.locations.clone()).unwrap_or_default() {
-                    excess = self.deliver_to(of, Some(location), excess, &mut emitted);
+    /// Returns the customers whose orders a receiver's deliveries consume: itself, and its plant's locations.
+    fn customers_of(&self, receiver: AccountId) -> Vec<Option<AccountId>> {
+        let locations = self.plant_of(receiver).filter(|_| self.level >= 3).into_iter().flat_map(|it| &it.locations);
+        [&receiver].into_iter().chain(locations).copied().map(Some).collect()
+    }
+
+    /// Consumes demand as below feature level 4: the orders of all receivers of an item, and then the other plans.
+    fn consume_together(&mut self, taken: Taken, lines: &mut Vec<DeliveredLine>) {
+        for same in Vec::from_iter(taken).chunk_by(|one, next| (one.0.0, one.0.1) == (next.0.0, next.0.1)) {
+            let (of, mut left) = ((same[0].0.0, same[0].0.1), 0);
+            for &((.., receiver), mut quantity) in same {
+                for customer in self.customers_of(receiver) {
+                    quantity = self.deliver_to(of, customer, quantity, lines);
                 }
-                if !self.is_transfer(of.1, customer, of.0) {
-                    left += excess;
-                }
+                left += if self.is_transfer(of.1, receiver, of.0) { 0 } else { quantity };
             }
-            self.deliver_to(of, None, left, &mut emitted);
+            self.deliver_to(of, None, left, lines);
         }
-        emitted
+    }
+
+    /// Consumes the orders of a receiver's customers and then, except for transfers, the other plans.
+    fn consume(&mut self, key: Receiver, source: DeliverySource, event: u64, quantity: u64) -> Vec<DeliveredLine> {
+        let (asset, plant, receiver) = key;
+        let forecast = (!self.is_transfer(plant, receiver, asset)).then_some((usize::MAX, None));
+        let (mut lines, mut units, mut left) = (Vec::new(), Units::new(), i128::from(quantity));
+        for (turn, customer) in self.customers_of(receiver).into_iter().enumerate().chain(forecast) {
+            let first = lines.len();
+            left = self.deliver_to((asset, plant), customer, left, &mut lines);
+            for &DeliveredLine { plan, line, quantity, .. } in &lines[first..] {
+                let due = self.open_plan_mut(plan).lines.iter().find(|it| it.line == line).expect("consumed").due;
+                units.insert(Target::Line { turn, due, plan, line, ended: None }, quantity.0);
+            }
+        }
+        units.extend((left > 0).then_some((Target::Excess, left as u64)));
+        self.deliveries.by_receiver.entry(key).or_default().push(Delivery { source, event, units });
+        self.deliveries.forget_finished();
+        lines
     }
 
     /// Consumes demand lines by due day. Returns the quantity left over.
@@ -270,66 +298,43 @@ impl Model {
         left
     }
 
-    /// Takes back the last units of an original in the event `movement`, which is then no delivery of its own.
-    pub(super) fn undo_delivery(&mut self, undone: &[(Original, AssetId, u64)], movement: u64) -> Option<EventBody> {
-        let deliveries = &mut self.deliveries;
-        let (mut shares, mut delivers) = (Vec::new(), false);
-        for &(original, asset, quantity) in undone {
-            let units = pop(deliveries.stacks.entry((original, asset)).or_default(), quantity);
-            deliveries.undone.entry((original, asset)).or_default().extend(&units);
-            delivers |= deliveries.delivers(&units);
-            shares.extend(deliveries.shares_of(&units, asset));
-        }
-        if self.level < UNDO_RULES {
-            return None;
-        }
-        deliveries.taken.remove(&movement);
-        let change = |(offset, line): Share| Some((offset, self.change_line(line, delivers)?));
-        let shares: Vec<Share> = shares.into_iter().filter_map(change).collect();
-        let (mut offsets, lines): (Vec<_>, Vec<_>) = shares.iter().map(|it| (Quantity(it.0), it.1)).unzip();
-        if matches!(undone[0].0, Original::Trade(_)) {
-            offsets.clear();
-        }
-        self.deliveries.lines.insert(movement, shares);
-        self.deliveries.restorations.extend((!delivers).then_some(movement));
-        let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-        (!lines.is_empty()).then(|| event(Box::new(DemandDelivered { lines, movement: Sequence(movement), offsets })))
-    }
-
-    /// Returns whether undoing these quantities of reversals would overfill a line, and leave a similar line open.
-    pub(super) fn is_refilled(&self, undone: &[(Original, AssetId, u64)]) -> bool {
-        let mut added = Vec::new();
-        for &(original, asset, quantity) in undone {
-            let units = pop(&mut self.deliveries.stacks.get(&(original, asset)).cloned().unwrap_or_default(), quantity);
-            added.extend(
-                self.deliveries.shares_of(&units, asset).into_iter().filter(|_| self.deliveries.delivers(&units)),
-            );
-        }
-        let mut outcomes = BTreeSet::new();
-        for open in self.plans.iter().filter(|open| open.plan.state == PlanState::Firmed) {
-            for line in &open.lines {
-                let is_own =
-                    |it: &&Share| (it.1.plan, it.1.line, it.1.product) == (open.plan.id, line.line, line.product);
-                let units: u64 = added.iter().filter(is_own).map(|it| it.1.quantity.0).sum();
-                let wanted = line.quantity.0.saturating_sub(open.delivered.get(&line.line).copied().unwrap_or(0));
-                outcomes.insert(((open.plan.plant, open.customer, line.product), units.cmp(&wanted)));
+    /// Takes back an original's last units. Returns the number of those that were delivered, and the reopened lines.
+    fn reopen(&mut self, receiver: Receiver, source: DeliverySource, quantity: u64) -> (u64, Vec<DeliveredLine>) {
+        let (found, units) = self.deliveries.take_back(receiver, source, quantity);
+        let mut lines = Vec::new();
+        for (target, quantity) in units.into_iter().rev() {
+            if let Target::Line { plan, line, ended: None, .. } = target {
+                let delivered = self.open_plan_mut(plan).delivered.get_mut(&line).expect("it was delivered");
+                *delivered -= quantity;
+                let (product, quantity, delivered) = (receiver.0, Quantity(quantity), Quantity(*delivered));
+                lines.push(DeliveredLine { plan, line, product, quantity, delivered });
             }
         }
-        outcomes
-            .iter()
-            .any(|(group, outcome)| outcome.is_gt() && outcomes.contains(&(*group, std::cmp::Ordering::Less)))
+        (found, lines)
     }
 
-    fn change_line(&mut self, line: DeliveredLine, delivers: bool) -> Option<DeliveredLine> {
-        let open = self.plans.iter_mut().find(|open| open.plan.id == line.plan)?;
-        open.lines.iter().find(|it| (it.line, it.product) == (line.line, line.product))?;
-        let delivered = open.delivered.entry(line.line).or_default();
-        let quantity = if delivers { line.quantity.0 } else { line.quantity.0.min(*delivered) };
-        *delivered = if delivers { *delivered + quantity } else { *delivered - quantity };
-        (quantity > 0).then_some(DeliveredLine {
-            quantity: Quantity(quantity),
-            delivered: Quantity(*delivered),
-            ..line
-        })
+    /// Undoes the last units of an original in the event `movement`, which is then no delivery of its own.
+    pub(super) fn undo_delivery(&mut self, original: Original, quantity: u64, movement: u64) -> Option<EventBody> {
+        self.deliveries.taken.remove(&movement);
+        let effect = self.deliveries.effects.get_mut(&original)?;
+        let skipped = effect.unrelated.min(quantity);
+        effect.unrelated -= skipped;
+        let Effect { receiver, source, delivers, .. } = *effect;
+        let related = Some(quantity - skipped).filter(|units| *units > 0)?;
+        let (found, lines) = if delivers {
+            (related, self.consume(receiver, source, movement, related))
+        } else {
+            self.reopen(receiver, source, related)
+        };
+        let reversal = self.deliveries.originals[&movement].0.expect("a reversal is an original");
+        let effect = Effect { receiver, source, delivers: !delivers, unrelated: quantity - found };
+        self.deliveries.effects.insert(reversal, effect);
+        let undone = UndoneDelivery { source, quantity: Quantity(found) };
+        (found > 0).then(|| demand_event(delivers, lines, movement, Some(undone)))
     }
+}
+
+fn demand_event(delivers: bool, lines: Vec<DeliveredLine>, movement: u64, undone: Option<UndoneDelivery>) -> EventBody {
+    let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
+    event(Box::new(DemandDelivered { lines, movement: Sequence(movement), undone }))
 }

@@ -165,8 +165,7 @@ impl Model {
         events.push(body);
         let sequence = self.sequence + events.len() as u64;
         let mut movements = std::mem::take(&mut self.movements);
-        self.note_taken(sequence, &movements);
-        self.note_units(events.last().expect("the event was just added"), sequence, &movements);
+        self.note_taken(events.last().expect("the event was just added"), sequence, &movements);
         movements.retain(|movement| self.is_tracked(movement.asset));
         self.origins.is_clean_return = match events.last() {
             Some(EventBody::StockMoved(moved)) if moved.kind == StockMoveKind::Return => {

@@ -110,6 +110,7 @@ impl Model {
             Body::ClosePlan(close) => {
                 let plan = self.open_plan(close.plan).expect("checked").plan;
                 self.plans.retain(|open| open.plan.id != plan.id);
+                self.deliveries.end_lines(plan.id, |_| true, self.sequence + 1);
                 if plan.state == PlanState::Firmed {
                     self.planning_changed = self.sequence + 1;
                 }
@@ -216,7 +217,6 @@ impl Model {
             set.set.iter().any(|new| (new.line, new.product) == (old.line, old.product)) || !named(old)
         };
         let kept: Vec<PlanLineId> = open.lines.iter().filter(|old| same(old)).map(|old| old.line).collect();
-        let started = set.set.iter().map(|new| new.line).filter(|line| !kept.contains(line));
         open.delivered.retain(|line, _| kept.contains(line));
         open.lines.retain(|line| !named(line));
         open.lines.extend(&set.set);
@@ -225,9 +225,7 @@ impl Model {
         if open.plan.state == PlanState::Firmed {
             self.planning_changed = changed;
         }
-        if self.level >= super::undo::UNDO_RULES {
-            started.for_each(|line| self.deliveries.forget(set.plan, line));
-        }
+        self.deliveries.end_lines(set.plan, |line| !kept.contains(&line), changed);
         EventBody::PlanLinesSet(Box::new(set.clone()))
     }
 

@@ -221,12 +221,7 @@ impl Model {
         let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
         if let Some((payment, then)) = &refunded {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
-                let plant = self.plant_of(leg.credit).map(|it| it.plant);
-                let mut lines =
-                    self.plans.iter().filter(|open| Some(open.plan.plant) == plant).flat_map(|open| &open.lines);
-                let has_demand = lines.any(|line| line.product == leg.asset);
-                let is_numbered =
-                    (self.is_tracked(leg.asset) || has_demand) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
+                let is_numbered = self.is_tracked(leg.asset) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
                 require(
                     !is_numbered
                         || now.reversed + leg.reversed == then.reversed
@@ -236,9 +231,6 @@ impl Model {
                 )?;
             }
         }
-        let units =
-            |leg: &Leg| (Original::Leg(reverse.original, leg.number), leg.asset, leg.refund(reverse).unsigned_abs());
-        require(!self.is_refilled(&legs.iter().map(units).collect::<Vec<_>>()), Rejection::DemandRefilled, None)?;
         let record = self.sequence + 1;
         self.is_forced = reverse.force;
         self.add_transaction(id, false, None);
@@ -258,7 +250,7 @@ impl Model {
                 );
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
-                undone.push((units(leg), record + events.len() as u64));
+                undone.push((original, amount.unsigned_abs(), record + events.len() as u64));
             }
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
@@ -269,14 +261,12 @@ impl Model {
                 let is_last = reversed(&self.transactions[&payment].legs) + leg.reversed == reversed(then);
                 let counted_until = if is_last { counted_until } else { Some(self.date) };
                 self.restore_last(Original::Leg(payment, leg.number), leg.refund(reverse).into());
-                self.deliveries
-                    .restore_last((Original::Leg(payment, leg.number), leg.asset), leg.refund(reverse).unsigned_abs());
                 events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }
         }
         events
             .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
-        events.extend(undone.into_iter().filter_map(|(units, movement)| self.undo_delivery(&[units], movement)));
+        events.extend(undone.into_iter().filter_map(|(leg, units, event)| self.undo_delivery(leg, units, event)));
         let after = self.transactions[&reverse.original].legs.clone();
         let own = self.transactions.get_mut(&id).expect("added");
         own.refunded = Some((reverse.original, after));

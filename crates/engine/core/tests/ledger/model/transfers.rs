@@ -97,8 +97,6 @@ impl Model {
             Some(it) if it.debit == back.credit && it.credit == back.debit && it.asset == back.asset => {
                 rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
                 self.check_payment(back, rejections);
-                let undone = (Original::Transfer(reverse.original), back.asset, back.amount.0.unsigned_abs());
-                rejections.extend(self.is_refilled(&[undone]).then_some(Rejection::DemandRefilled));
                 let units = self.last_received(Original::Transfer(reverse.original), back.amount.0.into());
                 self.check_undone((back.debit, back.asset), (self.sequence + 1, None), &units, rejections);
             }
@@ -115,8 +113,8 @@ impl Model {
         let Transfer { debit, credit, asset, amount, .. } = *settled;
         let left = Reversible { debit, credit, asset, amount };
         events.push(EventBody::TransferReversed(Box::new(TransferReversed { original: reverse.original, left })));
-        let undone = (Original::Transfer(reverse.original), asset, reverse.transfer.amount.0.unsigned_abs());
-        events.extend(self.undo_delivery(&[undone], self.sequence + 1));
+        let quantity = reverse.transfer.amount.0.unsigned_abs();
+        events.extend(self.undo_delivery(Original::Transfer(reverse.original), quantity, self.sequence + 1));
         events
     }
 }
