@@ -259,6 +259,12 @@ fn undone_deliveries_match_reference_model() {
     total.demand(10, ["DemandDelivered by a reversal", "DemandRestored without lines"]);
 }
 
+/// In this sequence, a transaction is rejected because one of its own legs has quarantined the goods of the next.
+#[test]
+fn quarantine_in_rejected_transaction_matches_reference_model() {
+    run(2995, Features { deliveries: true, accounting: true, ..Features::default() });
+}
+
 #[test]
 fn accounting_matches_reference_model() {
     let features = Features { accounting: true, ..Features::default() };

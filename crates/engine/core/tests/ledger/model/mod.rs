@@ -307,6 +307,7 @@ impl Model {
 
     /// Applies one unlinked command or one whole chain.
     pub fn apply(&mut self, commands: &[Command]) -> Vec<Expected> {
+        self.origins.rejection = commands.iter().find_map(|command| self.origins.rejections.remove(&command.key()));
         if let Some(results) = self.deny(commands) {
             return results;
         }

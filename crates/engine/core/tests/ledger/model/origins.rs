@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{Body, LotChange, ReleaseIssuedLot, Substitute};
+use counterfoil_core::command::{Body, CommandKey, LotChange, ReleaseIssuedLot, Substitute};
 use counterfoil_core::event::{EventBody, LotMove, LotSet};
 use counterfoil_core::production::records::{LotTerms, WorkOrder};
 use counterfoil_core::types::{AccountId, AssetId, Code, WorkOrderId};
@@ -38,6 +38,10 @@ pub struct Origins {
     pub possible_return: Option<u64>,
     /// The lots that the core has quarantined. Only it knows the deliveries that a supplier has not returned.
     pub previewed: BTreeSet<(AssetId, String)>,
+    /// The blocked stock that the core's rejections report. A rejected command's quarantines have no events.
+    pub rejections: BTreeMap<CommandKey, (AccountId, AssetId, i128)>,
+    /// The entry of `rejections` for the current command or chain.
+    pub rejection: Option<(AccountId, AssetId, i128)>,
     pub released: BTreeSet<(WorkOrderId, AssetId, Code)>,
     /// The material that ended orders consumed beyond their BOM, as (product, component, quantity, units of the order).
     pub contents: Vec<(AssetId, AssetId, u64, u64)>,
@@ -85,7 +89,10 @@ impl Model {
             }
         };
         let is_return = self.origins.possible_return.filter(|_| is_issuer && self.level >= 4).is_some_and(|event| {
-            debit.before > 0 || self.origins.previewed.contains(&(debit.asset, format!("L{event}")))
+            let is_missing = |(account, asset, blocked)| asset == debit.asset && self.blocked(account, asset) < blocked;
+            debit.before > 0
+                || self.origins.rejection.is_some_and(is_missing)
+                || self.origins.previewed.contains(&(debit.asset, format!("L{event}")))
         });
         (is_suspect && !is_named && (is_return || self.has_blocked_lots(debit.asset))).then_some(LOT_UNKNOWN)
     }
