@@ -327,7 +327,8 @@ numbered! {
         BalanceVersionDiffers = 191,
         /// The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
         UndoIsFinal = 192,
-        /// The reversal moved lots, and its original has a later reversal or change. Undo a later reversal first.
+        /// A capture of the same item followed the refund, or a later reversal of lots stands. Undo that reversal
+        /// first.
         LaterReversalStands = 193,
         /// The amount would leave a name prefix whose accounts do not have it in total.
         PrefixNotFunded = 194,
@@ -335,7 +336,8 @@ numbered! {
         GoodsReturned = 195,
         /// Other orders have just searched too much of the books without trading. Retry with a new id.
         SearchLimit = 196,
-        /// The receiver has too many later deliveries to find the demand to reopen. Return the goods, and add a demand line.
+        /// The receiver has too many later deliveries to find the demand to reopen. Return the goods, and add a demand
+        /// line.
         DemandRefilled = 197,
     }
 }

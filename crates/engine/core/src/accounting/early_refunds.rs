@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use super::TransactionTotals;
 use crate::codec::record;
-use crate::event::{Effects, LegChanged};
+use crate::event::{Effects, LegChange, LegChanged};
 use crate::history::{HistoryView, RecordArchived};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -20,6 +20,8 @@ record! {
     pub struct EarlyRefund {
         /// The total of each leg. `None` if it is unknown, because the hold had captures below feature level 4.
         pub reversed: Option<Vec<Amount>>,
+        /// The total of each leg when it last captured an item. It is empty until a capture follows a refund.
+        pub at_capture: Vec<Amount>,
         /// An event by which the hold had ended.
         pub ended_by: Option<Sequence>,
     }
@@ -66,8 +68,18 @@ impl Ledger {
     /// Keeps the totals of a transaction's reversals, in the order of its legs, if it is an open hold.
     pub(super) fn note_early_refund(&mut self, id: CommandId, reversed: impl Iterator<Item = Amount>) {
         if self.has(Rule::HoldsAgeFromChange) && !self.pendings.legs(id).is_empty() {
-            self.put_early_refund(id, EarlyRefund { reversed: Some(reversed.collect()), ended_by: None });
+            let at_capture = self.early_refunds.by_hold.get(&id).map(|it| it.at_capture.clone()).unwrap_or_default();
+            self.put_early_refund(id, EarlyRefund { reversed: Some(reversed.collect()), at_capture, ended_by: None });
         }
+    }
+
+    /// Notes that these legs of a hold have captured items, whose units are numbered after those that stood.
+    pub(super) fn note_numbered_capture(&mut self, id: CommandId, legs: &[usize]) {
+        let Some(mut refund) = self.early_refunds.by_hold.get(&id).cloned() else { return };
+        let Some(reversed) = &refund.reversed else { return };
+        refund.at_capture.resize(reversed.len(), Amount(0));
+        legs.iter().for_each(|index| refund.at_capture[*index] = reversed[*index]);
+        self.put_early_refund(id, refund);
     }
 
     /// Returns what was refunded of a hold's leg while the hold was open.
@@ -76,10 +88,11 @@ impl Ledger {
         totals.map_or(Amount(0), |totals| totals[usize::from(leg) - 1])
     }
 
-    /// Returns the `refunded` total of a leg's last change. `known` may precede the void or expiry that ended a hold.
-    pub(super) fn refunded_at_last_change(&self, known: &LegChanged) -> Amount {
-        let has_ended = known.change.leaves_pending() && self.pendings.legs(known.transaction).is_empty();
-        if has_ended { self.early_refund(known.transaction, known.leg) } else { known.refunded }
+    /// Returns what had been refunded of a leg when it last captured an item.
+    pub(super) fn refunded_at_last_capture(&self, leg: &LegChanged) -> Amount {
+        // An immediate transaction can have the id of a hold that has left the key window.
+        let refund = self.early_refunds.by_hold.get(&leg.transaction).filter(|_| leg.change != LegChange::Posted);
+        refund.and_then(|it| it.at_capture.get(usize::from(leg.leg) - 1)).copied().unwrap_or_default()
     }
 
     pub(super) fn forget_early_refund(&mut self, id: CommandId) {
@@ -108,7 +121,7 @@ impl Ledger {
         self.put_pieces(PieceKey::EarlyRefundsSince(0), Some(&sequence));
         let captured = self.pendings.entries.iter().filter(|(_, entry)| entry.pending.posted > Amount(0));
         for id in captured.map(|(_, entry)| entry.pending.id).collect::<Vec<_>>() {
-            self.put_early_refund(id, EarlyRefund { reversed: None, ended_by: None });
+            self.put_early_refund(id, EarlyRefund { reversed: None, at_capture: Vec::new(), ended_by: None });
         }
     }
 

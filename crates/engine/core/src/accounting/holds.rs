@@ -61,6 +61,7 @@ impl Ledger {
             return Err(self.blame_leg(leg, Rejection::CaptureOutOfProportion));
         }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
+        let mut numbered = Vec::new();
         self.apply_legs(legs.len(), effects, |ledger, index, effects| {
             let leg = &mut legs[index].1;
             let amount = post.amounts.get(index).copied().unwrap_or(leg.amount);
@@ -77,6 +78,7 @@ impl Ledger {
                 let route = ledger.route(leg.debit, leg.credit, leg.asset, false)?;
                 ledger.check_inflow(leg.credit, leg.asset, amount.0.into(), Inflow::Capture)?;
                 ledger.move_amount(route, amount, released, effects);
+                numbered.extend(ledger.is_item(leg.asset).then_some(index));
             } else {
                 ledger.release(leg, released, effects);
             }
@@ -85,6 +87,7 @@ impl Ledger {
             ledger.emit_leg(leg, change, amount, effects);
             Ok(())
         })?;
+        self.note_numbered_capture(post.transaction, &numbered);
         for (slot, leg) in legs {
             if post.keep_pending {
                 self.update_pending(slot, leg);

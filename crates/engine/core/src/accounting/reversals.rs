@@ -91,7 +91,8 @@ impl Ledger {
         Ok(())
     }
 
-    /// Returns the demand that the reversal of a leg changes. That of a hold does not require the records of its captures.
+    /// Returns the demand that the reversal of a leg changes. That of a hold does not require the records of its
+    /// captures.
     fn demand_of_leg(&self, reverse: &ReverseTransaction, leg: &LegTotals, trail: &UndoTrail) -> Option<DemandChange> {
         let LegChanged { transaction, change, debit, credit, asset, .. } = leg.latest;
         let quantity = Quantity(units(reverse.of(leg).min(leg.reversible())));
@@ -139,8 +140,9 @@ impl Ledger {
             let amount = undo.of(refund).min(refund.reversible());
             // A payment's total identifies the refunded lots only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
-            let precedes_change = now.reversed.0 - amount.0 < self.refunded_at_last_change(&now.latest).0;
-            if amount > Amount(0) && (!is_last || precedes_change) && self.moves_lots(refund) {
+            // A later capture of an item has reused the numbers of the refunded units.
+            let is_renumbered = now.reversed.0 - amount.0 < self.refunded_at_last_capture(&now.latest).0;
+            if amount > Amount(0) && (is_renumbered || !is_last && self.moves_lots(refund)) {
                 return Err(Rejection::LaterReversalStands);
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");

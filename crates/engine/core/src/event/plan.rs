@@ -57,7 +57,7 @@ record! {
     optional {
         /// The event that moved the goods. Below feature level 4, the lines are those of the whole record.
         1 => pub movement: Sequence,
-        /// For a reversal: the delivery that it changed. `lines` is empty if all its units were in excess of the demand.
+        /// For a reversal: the delivery that it changed. `lines` is empty if no line of an open plan changed.
         2 => pub undone: Option<UndoneDelivery>,
     }
 }

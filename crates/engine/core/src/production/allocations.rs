@@ -43,7 +43,8 @@ record! {
 record! {
     /// The units of a delivery, or of consecutive deliveries that all went to one line.
     pub struct Allocation {
-        /// The original of the first delivery. `None` for the summary of the oldest allocations, which cannot be undone.
+        /// The original of the first delivery. `None` for the summary of the oldest allocations, which cannot be
+        /// undone.
         source: Option<DeliverySource>,
         /// The location that sent the units.
         sender: AccountId,
@@ -164,8 +165,8 @@ impl Allocation {
     }
 }
 
-/// Removes a shipment, as the last units of its original, from a receiver's allocations. Returns the number of units that
-/// it found, and the shares to reopen, last first.
+/// Removes a shipment, as the last units of its original, from a receiver's allocations. Returns the number of units
+/// that it found, and the shares to reopen, last first.
 pub(super) fn take_back(
     allocations: &mut Vec<Allocation>,
     shipment: &Shipment,

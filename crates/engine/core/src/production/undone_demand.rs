@@ -67,8 +67,8 @@ impl Ledger {
         })
     }
 
-    /// Returns the changes of a trade that is cancelled, or that gets the terms `new`: the difference for each receiver.
-    /// Both the goods and the payment can be items, and the fee account is a receiver too.
+    /// Returns the changes of a trade that is cancelled, or that gets the terms `new`: the difference for each
+    /// receiver. Both the goods and the payment can be items, and the fee account is a receiver too.
     pub(crate) fn demand_of_trade(
         &self,
         original: Sequence,
@@ -92,8 +92,8 @@ impl Ledger {
         changes
     }
 
-    /// Rejects the changes of one command if an allocation is unknown, or if they reopen more lines than one command can
-    /// consume.
+    /// Rejects the changes of one command if an allocation is unknown, or if they reopen more lines than one command
+    /// can consume.
     pub(crate) fn check_undone_demand<'a>(
         &self,
         changes: impl IntoIterator<Item = &'a DemandChange>,

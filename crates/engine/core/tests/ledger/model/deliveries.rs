@@ -91,8 +91,8 @@ impl Deliveries {
         self.by_receiver.retain(|_, list| list.iter().any(|it| it.units.keys().any(is_open)));
     }
 
-    /// Removes an original's last units, and lets each later delivery exchange its last units for better ones. Returns the
-    /// number of removed units, and what is left over.
+    /// Removes an original's last units, and lets each later delivery exchange its last units for better ones. Returns
+    /// the number of removed units, and what is left over.
     fn take_back(&mut self, receiver: Receiver, source: DeliverySource, quantity: u64) -> (u64, Units) {
         let list = self.by_receiver.entry(receiver).or_default();
         let (mut found, mut reopened) = (0, Units::new());

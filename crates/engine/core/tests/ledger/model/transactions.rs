@@ -36,7 +36,7 @@ pub struct Leg {
     pub held: i64,
     pub posted: i64,
     pub reversed: i64,
-    /// For lots: the reversed total as of the last reversal at feature level 4, and as of the leg's last change.
+    /// For items: the reversed total as of the last reversal at feature level 4, and as of the leg's last capture.
     refunded: [i64; 2],
     /// Whether a refund stood after the last reversal while the leg was pending.
     has_early_refund: bool,
@@ -221,11 +221,10 @@ impl Model {
         let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
         if let Some((payment, then)) = &refunded {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
-                let is_numbered = self.is_tracked(leg.asset) && leg.refund(reverse) > 0 && leg.reversed < leg.posted;
+                let undone = leg.refund(reverse).min(leg.posted - leg.reversed);
+                let is_in_order = now.reversed + leg.reversed == then.reversed || !self.is_tracked(leg.asset);
                 require(
-                    !is_numbered
-                        || now.reversed + leg.reversed == then.reversed
-                            && now.reversed - leg.refund(reverse).min(leg.posted - leg.reversed) >= now.refunded[1],
+                    undone <= 0 || is_in_order && now.reversed - undone >= now.refunded[1],
                     Rejection::LaterReversalStands,
                     None,
                 )?;
@@ -364,7 +363,6 @@ impl Model {
         let leg = transaction.legs.iter_mut().find(|leg| leg.number == number).expect("known");
         let before = *leg;
         let refunded = if is_item { leg.refunded[0] } else { 0 };
-        leg.refunded[1] = refunded;
         match change {
             LegChange::Posted => leg.posted = amount,
             LegChange::Held | LegChange::Increased => leg.held += amount,
@@ -373,8 +371,11 @@ impl Model {
             LegChange::Voided | LegChange::Expired => leg.held = 0,
         }
         let Leg { debit, credit, asset, posted, held, .. } = *leg;
-        for earlier in transaction.postings.iter_mut().filter(|it| it.0 == number) {
-            earlier.2 = earlier.2.min(before.posted - refunded);
+        if posted > before.posted {
+            leg.refunded[1] = refunded;
+            for earlier in transaction.postings.iter_mut().filter(|it| it.0 == number) {
+                earlier.2 = earlier.2.min(before.posted - refunded);
+            }
         }
         transaction.postings.push((number, before.posted - refunded, posted - refunded, self.date));
         self.change(debit, asset, (before.posted - posted).into(), (held - before.held).into());
