@@ -259,10 +259,13 @@ fn undone_deliveries_match_reference_model() {
     total.demand(10, ["DemandDelivered by a reversal", "DemandRestored without lines"]);
 }
 
-/// In this sequence, a transaction is rejected because one of its own legs has quarantined the goods of the next.
+/// These sequences have rare cases. A transaction (2995) and a chain (7239) are rejected because of goods that they have
+/// put in quarantine themselves. A refund is undone after its hold was increased (4697).
 #[test]
-fn quarantine_in_rejected_transaction_matches_reference_model() {
-    run(2995, Features { deliveries: true, accounting: true, ..Features::default() });
+fn rare_undos_and_quarantines_match_reference_model() {
+    for seed in [2995, 4697, 7239] {
+        run(seed, Features { deliveries: true, accounting: true, ..Features::default() });
+    }
 }
 
 #[test]

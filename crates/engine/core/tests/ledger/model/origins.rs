@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, CommandKey, LotChange, ReleaseIssuedLot, Substitute};
 use counterfoil_core::event::{EventBody, LotMove, LotSet};
+use counterfoil_core::figures::Figure;
 use counterfoil_core::production::records::{LotTerms, WorkOrder};
 use counterfoil_core::types::{AccountId, AssetId, Code, WorkOrderId};
 
@@ -38,10 +39,10 @@ pub struct Origins {
     pub possible_return: Option<u64>,
     /// The lots that the core has quarantined. Only it knows the deliveries that a supplier has not returned.
     pub previewed: BTreeSet<(AssetId, String)>,
-    /// The blocked stock that the core's rejections report. A rejected command's quarantines have no events.
-    pub rejections: BTreeMap<CommandKey, (AccountId, AssetId, i128)>,
+    /// The figures of the core's rejections that blocked stock can cause. A rejected command's quarantines have no events.
+    pub rejections: BTreeMap<CommandKey, Vec<Figure>>,
     /// The entry of `rejections` for the current command or chain.
-    pub rejection: Option<(AccountId, AssetId, i128)>,
+    pub rejection: Option<Vec<Figure>>,
     pub released: BTreeSet<(WorkOrderId, AssetId, Code)>,
     /// The material that ended orders consumed beyond their BOM, as (product, component, quantity, units of the order).
     pub contents: Vec<(AssetId, AssetId, u64, u64)>,
@@ -88,13 +89,27 @@ impl Model {
                 self.origins.receivers.contains(&(debit.account, debit.asset)) || is_issuer && debit.before > 0
             }
         };
-        let is_return = self.origins.possible_return.filter(|_| is_issuer && self.level >= 4).is_some_and(|event| {
-            let is_missing = |(account, asset, blocked)| asset == debit.asset && self.blocked(account, asset) < blocked;
-            debit.before > 0
-                || self.origins.rejection.is_some_and(is_missing)
-                || self.origins.previewed.contains(&(debit.asset, format!("L{event}")))
-        });
+        let is_return = self
+            .origins
+            .possible_return
+            .filter(|_| is_issuer && self.level >= 4)
+            .is_some_and(|event| debit.before > 0 || self.is_quarantined_by_core(debit.asset, format!("L{event}")));
         (is_suspect && !is_named && (is_return || self.has_blocked_lots(debit.asset))).then_some(LOT_UNKNOWN)
+    }
+
+    /// Returns whether the core reports a new lot as quarantined, or rejects the command for stock that only it blocks.
+    /// Lot numbers in a rejected chain cannot be compared, because the model misses some of its events.
+    fn is_quarantined_by_core(&self, asset: AssetId, number: String) -> bool {
+        let is_rejected = match self.origins.rejection.as_deref().unwrap_or_default() {
+            [Figure::Account(account), Figure::Asset(of), .., Figure::Blocked(blocked)] => {
+                *of == asset && self.blocked(*account, asset) < *blocked
+            }
+            [Figure::Asset(of), Figure::Lot(lot), .., Figure::Quarantined(true)] => {
+                *of == asset && !self.is_blocked_lot(asset, *lot)
+            }
+            _ => false,
+        };
+        is_rejected || self.origins.previewed.contains(&(asset, number))
     }
 
     pub(super) fn quarantine(&mut self, asset: AssetId, number: Code, reason: &str, events: &mut Vec<EventBody>) {

@@ -4,7 +4,6 @@
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Revaluation, RevalueStock};
 use counterfoil_core::event::{EventBody, Record};
-use counterfoil_core::figures::Figure;
 use counterfoil_core::types::{AccountId, AssetId, PlantId, Quantity, Sequence, ValueStage};
 
 use super::Model;
@@ -29,13 +28,11 @@ impl Model {
                         .find_map(|it| if let EventBody::LegRejected(leg) = it { Some(*leg) } else { None });
                     self.delivery_rejections.push((sequence.0, it.reason, leg))
                 }
-                EventBody::Rejected(it) => {
-                    if let [Figure::Account(account), Figure::Asset(asset), .., Figure::Blocked(blocked)] =
-                        it.figures[..]
-                    {
-                        let key = record.origin.expect("only a command is rejected").key;
-                        self.origins.rejections.insert(key, (account, asset, blocked));
-                    }
+                EventBody::Rejected(it)
+                    if matches!(it.reason, Rejection::InsufficientAvailable | Rejection::LotBlocked) =>
+                {
+                    let figures = it.figures.to_vec();
+                    self.origins.rejections.extend(record.origin.map(|origin| (origin.key, figures)));
                 }
                 _ => {}
             }
