@@ -33,6 +33,8 @@ pub struct Undo {
     positions: Vec<(Slot, Option<Position>)>,
     /// The allocations of each receiver before their first change.
     allocations: BTreeMap<ReceiverKey, Vec<Allocation>>,
+    /// The reason to reject the current part, if its own postings revealed one.
+    rejection: Option<Rejection>,
 }
 
 #[derive(Debug)]
@@ -65,6 +67,12 @@ impl Undo {
     /// Returns whether the current changes may still be rolled back.
     pub fn is_active(&self) -> bool {
         self.active
+    }
+
+    /// Makes the current command or leg fail when it ends.
+    pub fn reject(&mut self, reason: Rejection) {
+        assert!(self.active, "only changes that can be rolled back are rejected afterwards");
+        self.rejection = Some(reason);
     }
 
     /// Records that a balance was added to this account.
@@ -196,6 +204,7 @@ impl Ledger {
         self.undo.active = true;
         let applied = (0..parts).try_for_each(|index| {
             let applied = apply(self, index, effects);
+            let applied = self.undo.rejection.take().map_or(applied, Err);
             let bounded = if self.undo.steps.len() <= steps_max { Ok(()) } else { Err(Rejection::LotsAboveMax) };
             applied.and(bounded).map_err(|reason| PartFailure { index, reason })
         });

@@ -60,24 +60,44 @@ impl Ledger {
         let inflow = if is_new { Inflow::New } else { Inflow::HoldOrReversal };
         self.check_inflow(transfer.credit, transfer.asset, amount.into(), inflow)?;
 
-        let debit = self.balance_slot(debtor, asset);
-        match transfer.mode {
-            TransferMode::Immediate => {
-                let credit = self.balance_slot(creditor, asset);
-                if let Some(trail) = undone {
-                    self.post_undo([debit, credit], amount, trail, effects);
-                } else {
-                    self.post(debit, -amount, 0, effects);
-                    self.post(credit, amount, 0, effects);
+        self.post_transfer(asset, effects, |ledger, effects| {
+            let debit = ledger.balance_slot(debtor, asset);
+            match transfer.mode {
+                TransferMode::Immediate => {
+                    let credit = ledger.balance_slot(creditor, asset);
+                    if let Some(trail) = undone {
+                        ledger.post_undo([debit, credit], amount, trail, effects);
+                    } else {
+                        ledger.post(debit, -amount, 0, effects);
+                        ledger.post(credit, amount, 0, effects);
+                    }
+                }
+                TransferMode::Pending { expires_at } => {
+                    ledger.post(debit, 0, amount, effects);
+                    ledger.add_pending(debtor, ledger.pending_of(id, transfer, expires_at));
                 }
             }
-            TransferMode::Pending { expires_at } => {
-                self.post(debit, 0, amount, effects);
-                self.add_pending(debtor, self.pending_of(id, transfer, expires_at));
-            }
+            ledger.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone() }), effects);
+        })
+    }
+
+    /// Runs `post`. If it moves lots, it runs under the undo log, because their quarantine can reject the transfer.
+    #[inline]
+    fn post_transfer(
+        &mut self,
+        asset: Slot,
+        effects: &mut Effects,
+        post: impl Fn(&mut Self, &mut Effects),
+    ) -> Result<(), Rejection> {
+        if !self.balances.tracks_lots(asset) || self.undo.is_active() {
+            post(self, effects);
+            return Ok(());
         }
-        self.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone() }), effects);
-        Ok(())
+        let posted = self.atomically(1, usize::MAX, effects, |ledger, _, effects| {
+            post(ledger, effects);
+            Ok(())
+        });
+        posted.map_err(|failure| failure.reason)
     }
 
     /// Reverses a transfer. The state does not store settled transfers, so the reversible amount is read from the
@@ -182,13 +202,15 @@ impl Ledger {
         let debit = self.balance_slot(debtor, asset);
         self.check_lot_span(debit, amount.0)?;
 
-        self.remove_pending(slot);
-        let credit = self.balance_slot(creditor, asset);
-        self.post(debit, -amount.0, -pending.amount.0, effects);
-        self.post(credit, amount.0, 0, effects);
         let (code, user_data) = if self.has(Rule::CompoundKeys) { (pending.code, pending.user_data) } else { (0, 0) };
-        self.emit(EventBody::PendingPosted(PendingPosted { transfer: pending.id, amount, code, user_data }), effects);
-        Ok(())
+        self.post_transfer(asset, effects, |ledger, effects| {
+            ledger.remove_pending(slot);
+            let credit = ledger.balance_slot(creditor, asset);
+            ledger.post(debit, -amount.0, -pending.amount.0, effects);
+            ledger.post(credit, amount.0, 0, effects);
+            let posted = PendingPosted { transfer: pending.id, amount, code, user_data };
+            ledger.emit(EventBody::PendingPosted(posted), effects);
+        })
     }
 
     /// Voids a pending transfer. This also works for frozen accounts, because a reservation can always be released.

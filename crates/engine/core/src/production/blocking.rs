@@ -21,6 +21,7 @@ use super::origins::{OrderLot, OriginChange, OriginKey};
 use super::records::{LotTerms, Requirement, WorkOrder};
 use crate::command::{LotChange, ReleaseIssuedLot};
 use crate::event::{BlockedBalance, BlockedStock, Effects, EventBody, LotSet, Posting};
+use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -124,15 +125,33 @@ impl Ledger {
             return;
         }
         let terms = LotTerms { quarantined: true, ..before };
-        if cause == Cause::SourceBlocked {
+        // An asset's first blocked lot suspends the credit of all locations. `LotMerged` keeps its released behaviour.
+        let suspends_credit = !self.has_blocked_lots(asset) && cause != Cause::LotMerged;
+        if cause == Cause::SourceBlocked || suspends_credit && !self.undo.is_active() {
             self.put_terms(terms, effects);
         } else {
             // Unlike `put_terms`, `store_terms` releases no reservations. Reservations cannot be released during
-            // matching or in a linked chain, and none need to be, because no reservation depends on a new lot.
+            // matching or in a transfer. None depends on a new lot, unless it was made on credit.
             self.store_terms(terms);
             self.undo.origin_changed(OriginChange::Quarantined(before));
+            if suspends_credit && let Err(reason) = self.check_no_credit_reserved(asset) {
+                self.undo.reject(reason);
+            }
         }
         self.emit(EventBody::LotSet(Box::new(LotSet { terms, change: cause.change() })), effects);
+    }
+
+    /// Rejects blocking a lot while a location's reservations exceed its usable stock, because the lot could settle them.
+    fn check_no_credit_reserved(&self, asset: AssetId) -> Result<(), Rejection> {
+        self.locations_holding(asset).try_for_each(|location| {
+            let reserved = self.balance(location, asset).map_or(0, |balance| balance.reserved.0);
+            let available = self.unreserved(location, asset);
+            if reserved == 0 || available >= 0 {
+                return Ok(());
+            }
+            let figures = [Figure::Available(available), Figure::Reserved(reserved.into()), Figure::Quarantined(true)];
+            Err(self.explain_for(Rejection::LotBlocked, location, asset, figures))
+        })
     }
 
     /// Returns the provenance of the goods that an order makes next.

@@ -125,13 +125,17 @@ impl Tracker {
             if let Some((path, unit)) = blocked.clone().find(|(_, it)| !ledger.lot_terms(asset, it.lot).is_blocked()) {
                 return escape(path, (account, unit));
             }
-            let blocked = blocked.count() as i64;
-            if blocked > 0 && ledger.plants().any(|plant| plant.locations.contains(&account)) {
-                let balance = ledger.balance(account, asset).expect("the account has stock");
-                assert!(ledger.blocked_stock(account, asset) as i64 >= blocked);
-                if balance.reserved.0 > balance.posted.0 - blocked {
-                    return escape(RESERVED, balance);
-                }
+            if ledger.plants().any(|plant| plant.locations.contains(&account)) {
+                assert!(ledger.blocked_stock(account, asset) >= blocked.count() as u64);
+            }
+        }
+        // The ledger also blocks units that the tracker knows to be good. Blocked units can move to any other location.
+        let locations = ledger.plants().flat_map(|plant| &plant.locations);
+        let balances: Vec<_> = locations.flat_map(|location| ledger.balances(*location)).collect();
+        for balance in balances.iter().filter(|it| it.reserved.0 > 0) {
+            let blocked = |account| ledger.blocked_stock(account, balance.asset) as i64;
+            if balance.available().0 < blocked(balance.account) && balances.iter().any(|it| blocked(it.account) > 0) {
+                return escape(RESERVED, balance);
             }
         }
         Ok(())

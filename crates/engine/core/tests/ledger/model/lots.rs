@@ -202,7 +202,7 @@ impl Model {
             events.push(EventBody::LotsMoved(LotsMoved { moves }));
         }
         for (asset, number, reason) in to_quarantine {
-            self.quarantine(asset, number, reason, events);
+            self.quarantine((asset, number), reason, is_transfer, events);
         }
     }
 

@@ -397,7 +397,16 @@ impl Model {
         }
         self.date = command.annotations.as_ref().and_then(|it| it.effective_date).unwrap_or(Day::of(self.time));
         self.try_transaction(command).unwrap_or_else(|| match self.rejection_reasons(command) {
-            reasons if reasons.is_empty() => Ok(self.apply_command(command)),
+            reasons if reasons.is_empty() => {
+                let may_conflict = command.body.is_linkable() && self.reserved_on_credit().next().is_some();
+                let before = may_conflict.then(|| self.clone());
+                let events = self.apply_command(command);
+                if self.origins.is_credit_conflict {
+                    *self = before.expect("the reservation preceded the transfer");
+                    return Err((vec![Rejection::LotBlocked], None));
+                }
+                Ok(events)
+            }
             reasons => Err((reasons, None)),
         })
     }

@@ -43,6 +43,8 @@ pub struct Origins {
     pub rejections: BTreeMap<CommandKey, Vec<Figure>>,
     /// The entry of `rejections` for the current command or chain.
     pub rejection: Option<Vec<Figure>>,
+    /// Whether a transfer or a leg has created an asset's first blocked lot while a location has reserved on credit.
+    pub is_credit_conflict: bool,
     pub released: BTreeSet<(WorkOrderId, AssetId, Code)>,
     /// The material that ended orders consumed beyond their BOM, as (product, component, quantity, units of the order).
     pub contents: Vec<(AssetId, AssetId, u64, u64)>,
@@ -107,21 +109,36 @@ impl Model {
             [Figure::Asset(of), Figure::Lot(lot), .., Figure::Quarantined(true)] => {
                 *of == asset && !self.is_blocked_lot(asset, *lot)
             }
+            [Figure::Account(_), Figure::Asset(of), .., Figure::Quarantined(true)] => *of == asset,
             _ => false,
         };
         is_rejected || self.origins.previewed.contains(&(asset, number))
     }
 
-    pub(super) fn quarantine(&mut self, asset: AssetId, number: Code, reason: &str, events: &mut Vec<EventBody>) {
+    /// Returns the assets of which a location has reserved more than its usable stock.
+    pub(super) fn reserved_on_credit(&self) -> impl Iterator<Item = AssetId> {
+        let reserving = self.balances.iter().filter(|(key, it)| it.reserved > 0 && self.plant_of(key.0).is_some());
+        reserving.filter(|(key, _)| self.unheld(key.0, key.1) < 0).map(|(key, _)| key.1)
+    }
+
+    pub(super) fn quarantine(
+        &mut self,
+        (asset, number): (AssetId, Code),
+        reason: &str,
+        is_transfer: bool,
+        events: &mut Vec<EventBody>,
+    ) {
         let before = self.terms(asset, number);
         if before.quarantined {
             return;
         }
         let terms = LotTerms { quarantined: true, ..before };
-        if reason == SOURCE_BLOCKED {
+        let is_first = !self.has_blocked_lots(asset);
+        if reason == SOURCE_BLOCKED || is_first && !is_transfer {
             events.extend(self.put_terms(terms));
         } else {
             self.lot_terms.insert((asset, number), terms);
+            self.origins.is_credit_conflict |= is_first && self.reserved_on_credit().any(|it| it == asset);
         }
         events.push(quarantined(terms, reason));
     }

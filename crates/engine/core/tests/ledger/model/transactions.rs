@@ -142,7 +142,7 @@ impl Model {
             self.check_leg_receiver(&leg, if new.pending || new.force { 0 } else { amount })?;
             self.transactions.get_mut(&id).expect("added").legs.push(leg);
             let change = if new.pending { LegChange::Held } else { LegChange::Posted };
-            self.change_leg(id, number, change, amount, &mut events);
+            self.change_leg(id, number, change, amount, &mut events)?;
         }
         require(new.conditions.iter().all(|it| self.is_within_bounds(it)), Rejection::BalanceConditionFailed, None)?;
         Ok(events)
@@ -168,7 +168,7 @@ impl Model {
                 self.check_leg(&leg, 0)?;
                 check(Vec::from_iter(self.capture_exceeds(leg.credit, leg.asset, amount.into())), Some(leg.number))?;
             }
-            self.change_leg(post.transaction, leg.number, change, amount, &mut events);
+            self.change_leg(post.transaction, leg.number, change, amount, &mut events)?;
         }
         Ok(events)
     }
@@ -185,7 +185,7 @@ impl Model {
             if amount > 0 {
                 self.check_leg(&leg, amount)?;
             }
-            self.change_leg(increase.transaction, leg.number, LegChange::Increased, amount, &mut events);
+            self.change_leg(increase.transaction, leg.number, LegChange::Increased, amount, &mut events)?;
         }
         Ok(events)
     }
@@ -252,7 +252,7 @@ impl Model {
                 undone.push((original, amount.unsigned_abs(), record + events.len() as u64));
             }
             self.transactions.get_mut(&id).expect("added").legs.push(back);
-            self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events);
+            self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events)?;
         }
         if let Some((payment, ref then)) = refunded {
             for leg in legs.iter().rev() {
@@ -350,9 +350,17 @@ impl Model {
     }
 
     /// Changes a leg, and emits its event and the lots that it moved.
-    fn change_leg(&mut self, id: CommandId, number: u16, change: LegChange, amount: i64, events: &mut Vec<EventBody>) {
+    fn change_leg(
+        &mut self,
+        id: CommandId,
+        number: u16,
+        change: LegChange,
+        amount: i64,
+        events: &mut Vec<EventBody>,
+    ) -> Result<(), Failure> {
         let event = self.leg_event(id, number, change, amount);
         self.emit(events, event);
+        require(!self.origins.is_credit_conflict, Rejection::LotBlocked, Some(number))
     }
 
     /// Changes a leg and the balances of its accounts, and returns the event.
