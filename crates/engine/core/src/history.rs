@@ -209,7 +209,7 @@ impl<'a, H: History> HistoryView<'a, H> {
     }
 
     /// Returns a topic's last event between two events, both exclusive.
-    fn last_between(&self, topic: Topic, after: Sequence, before: Sequence, effects: &Effects) -> Option<Sequence> {
+    pub fn last_between(&self, topic: Topic, after: Sequence, before: Sequence, effects: &Effects) -> Option<Sequence> {
         let newest = effects.last_sequence_before(before, |body| Topic::of(body) == Some(topic));
         let until = Some(Sequence(before.0 - 1)).filter(|until| *until > after);
         newest.filter(|it| *it > after).or_else(|| self.history.last_event(topic, after, until?))

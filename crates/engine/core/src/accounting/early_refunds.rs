@@ -7,10 +7,11 @@ use std::collections::BTreeMap;
 
 use super::TransactionTotals;
 use crate::codec::record;
-use crate::event::{Effects, LegChange, LegChanged};
-use crate::history::{HistoryView, RecordArchived};
+use crate::event::{Effects, EventBody, LegChange, LegChanged};
+use crate::history::{CHANGES_MAX, HistoryView, Original, RecordArchived, Topic};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
+use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
 use crate::types::{Amount, CommandId, Sequence};
@@ -93,6 +94,71 @@ impl Ledger {
         // An immediate transaction can have the id of a hold that has left the key window.
         let refund = self.early_refunds.by_hold.get(&leg.transaction).filter(|_| leg.change != LegChange::Posted);
         refund.and_then(|it| it.at_capture.get(usize::from(leg.leg) - 1)).copied().unwrap_or_default()
+    }
+
+    /// Returns what had been refunded of a leg before the capture with this sequence. The capture's event omits that
+    /// total if the last refund was below feature level 4.
+    pub(super) fn refunded_before(
+        &self,
+        (sequence, capture): (Sequence, &LegChanged),
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<Amount, RecordArchived> {
+        let follows_capture = capture.amount > Amount(0) && capture.posted > capture.amount;
+        if capture.refunded > Amount(0) || !follows_capture || !self.is_item(capture.asset) {
+            return Ok(capture.refunded);
+        }
+        let entered = history.entered(Original::Transaction(capture.transaction), effects);
+        let since = entered.unwrap_or(self.horizons().keys);
+        if since > self.level_4_after() {
+            return Ok(capture.refunded);
+        }
+        let topic = Topic::ReversalsOfTransaction(capture.transaction);
+        let Some(refund) = history.last_between(topic, since, sequence, effects) else {
+            // The key horizon may hide a refund.
+            return if entered.is_none() && sequence <= self.level_4_after() {
+                Err(RecordArchived)
+            } else {
+                Ok(Amount(0))
+            };
+        };
+        if refund > self.level_4_after() {
+            return Ok(capture.refunded);
+        }
+        history.read_indexed(refund, effects, |record| {
+            let total = record.bodies().find_map(|body| match body {
+                EventBody::LegReversed(it) if it.leg == capture.leg => Some(it.reversed),
+                _ => None,
+            });
+            total.expect("a refund reports the total of each leg")
+        })
+    }
+
+    /// Returns whether a leg captured an item after a refund from below feature level 4, of which the state has no total.
+    pub(super) fn has_capture_after_old_refund(
+        &self,
+        leg: &LegChanged,
+        refund: Sequence,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<bool, Rejection> {
+        if refund > self.level_4_after() || !self.is_item(leg.asset) {
+            return Ok(false);
+        }
+        let is_capture = |body: &EventBody| {
+            matches!(body, EventBody::LegChanged(it) if (it.transaction, it.leg) == (leg.transaction, leg.leg)
+                && matches!(it.change, LegChange::Captured | LegChange::Settled)
+                && it.amount > Amount(0))
+        };
+        let (topic, mut before) = (Topic::ChangesOfTransaction(leg.transaction), Sequence(u64::MAX));
+        for _ in 0..CHANGES_MAX {
+            let Some(change) = history.last_between(topic, refund, before, effects) else { return Ok(false) };
+            if history.read_indexed(change, effects, |record| record.bodies().any(is_capture))? {
+                return Ok(true);
+            }
+            before = change;
+        }
+        Err(Rejection::LotsAboveMax)
     }
 
     pub(super) fn forget_early_refund(&mut self, id: CommandId) {

@@ -135,13 +135,15 @@ impl Ledger {
         if now.legs().first().is_some_and(|leg| leg.latest.transaction == id) {
             return Ok(Vec::new());
         }
+        let entered = history.entered(Original::Transaction(undo.original), effects).expect("the refund has legs");
         let mut restored = Vec::new();
         for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
             let amount = undo.of(refund).min(refund.reversible());
             // A payment's total identifies the refunded lots only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             // A later capture of an item has reused the numbers of the refunded units.
-            let is_renumbered = now.reversed.0 - amount.0 < self.refunded_at_last_capture(&now.latest).0;
+            let is_renumbered = now.reversed.0 - amount.0 < self.refunded_at_last_capture(&now.latest).0
+                || amount > Amount(0) && self.has_capture_after_old_refund(&now.latest, entered, history, effects)?;
             if amount > Amount(0) && (is_renumbered || !is_last && self.moves_lots(refund)) {
                 return Err(Rejection::LaterReversalStands);
             }
@@ -213,6 +215,8 @@ impl Ledger {
         }
         let original = Original::Transaction(reverse.original);
         let mut oldest_read = None;
+        // The legs with a capture whose units cannot be numbered.
+        let mut is_unknown = vec![false; legs.len()];
         let read = history.read_changes(original, effects, |record| {
             oldest_read = Some(Day::of(record.stamp.time));
             let date = record.effective_date();
@@ -221,9 +225,18 @@ impl Ledger {
                     && it.transaction == reverse.original
                     && matches!(it.change, LegChange::Posted | LegChange::Captured | LegChange::Settled)
                 {
-                    let trail = &mut trails[usize::from(legs[0].latest.leg.abs_diff(it.leg))];
-                    let standing = units(it.posted) - units(it.refunded);
-                    let may_stand = !trail.is_complete() && self.is_unnumbered_capture(it);
+                    let index = usize::from(legs[0].latest.leg.abs_diff(it.leg));
+                    let trail = &mut trails[index];
+                    if trail.is_complete() || is_unknown[index] {
+                        continue;
+                    }
+                    let Ok(refunded) = self.refunded_before((sequence, it), history, effects) else {
+                        is_unknown[index] = true;
+                        latest = latest.max(Some(date));
+                        continue;
+                    };
+                    let standing = units(it.posted) - units(refunded);
+                    let may_stand = self.is_unnumbered_capture(it);
                     if trail.add(record, sequence, standing - units(it.amount)..standing, |_| true) || may_stand {
                         latest = latest.max(Some(date));
                     }
@@ -238,6 +251,9 @@ impl Ledger {
         // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
         if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
             read?;
+            if is_unknown.iter().zip(legs).any(|(is_unknown, leg)| *is_unknown && self.moves_lots(leg)) {
+                return Err(Rejection::HistoryArchived);
+            }
         }
         let journal = Journal::new(history, effects);
         for (LegChanged { debit, credit, asset, .. }, trail) in legs.iter().map(|leg| leg.latest).zip(&trails) {

@@ -260,10 +260,11 @@ fn undone_deliveries_match_reference_model() {
 }
 
 /// These sequences have rare cases. A transaction (2995) and a chain (7239) are rejected because of goods that they have
-/// put in quarantine themselves. A refund is undone after its hold was increased (4697).
+/// put in quarantine themselves. A refund is undone after its hold was increased (4697). A hold is refunded after the upgrade,
+/// and was refunded between its captures before it (5464).
 #[test]
 fn rare_undos_and_quarantines_match_reference_model() {
-    for seed in [2995, 4697, 7239] {
+    for seed in [2995, 4697, 5464, 7239] {
         run(seed, Features { deliveries: true, accounting: true, ..Features::default() });
     }
 }

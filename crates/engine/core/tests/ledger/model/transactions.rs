@@ -223,11 +223,10 @@ impl Model {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
                 let undone = leg.refund(reverse).min(leg.posted - leg.reversed);
                 let is_in_order = now.reversed + leg.reversed == then.reversed || !self.is_tracked(leg.asset);
-                require(
-                    undone <= 0 || is_in_order && now.reversed - undone >= now.refunded[1],
-                    Rejection::LaterReversalStands,
-                    None,
-                )?;
+                let is_old = then.refunded[0] != then.reversed;
+                let is_renumbered = now.reversed - undone < now.refunded[1]
+                    || is_old && self.is_item(leg.asset) && now.posted > then.posted;
+                require(undone <= 0 || is_in_order && !is_renumbered, Rejection::LaterReversalStands, None)?;
             }
         }
         let record = self.sequence + 1;
@@ -379,13 +378,15 @@ impl Model {
             LegChange::Voided | LegChange::Expired => leg.held = 0,
         }
         let Leg { debit, credit, asset, posted, held, .. } = *leg;
+        // The event omits the refunds from below feature level 4.
+        let reversed = if is_item { before.reversed } else { 0 };
         if posted > before.posted {
             leg.refunded[1] = refunded;
             for earlier in transaction.postings.iter_mut().filter(|it| it.0 == number) {
-                earlier.2 = earlier.2.min(before.posted - refunded);
+                earlier.2 = earlier.2.min(before.posted - reversed);
             }
         }
-        transaction.postings.push((number, before.posted - refunded, posted - refunded, self.date));
+        transaction.postings.push((number, before.posted - reversed, posted - reversed, self.date));
         self.change(debit, asset, (before.posted - posted).into(), (held - before.held).into());
         self.change(credit, asset, (posted - before.posted).into(), 0);
         let (transaction, leg, [amount, posted, held]) = (id, number, [amount, posted, held].map(Amount));
