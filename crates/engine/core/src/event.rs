@@ -45,8 +45,8 @@ pub use execution::{ExecType, Execution};
 pub use gateway::GatewaySessionUpdated;
 pub use lots::{BlockedBalance, BlockedStock, LotExpired, LotSet};
 pub use plan::{
-    DeliveredLine, DeliverySource, DemandDelivered, OrderPeg, PlanClosed, PlanCreated, PlanFirmed, PurchaseClosed,
-    PurchaseLinked, PurchasePlanned, PurchaseReceived, UndoneDelivery,
+    DeliveredLine, DeliverySource, DemandDelivered, HoldLeg, OrderPeg, PlanClosed, PlanCreated, PlanFirmed,
+    PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived, UndoneDelivery,
 };
 pub use production::{
     LotMove, LotsMoved, MaterialMoved, MaterialsIssued, MaterialsMissing, MaterialsReturned, MissingMaterial,

@@ -25,6 +25,10 @@ pub struct Deliveries {
     cancelled: Option<TradeTerms>,
     /// The last event below feature level 4.
     upgraded_after: Sequence,
+    /// The most stock that any replaced version of a trade removed, by the trade's original.
+    largest: BTreeMap<Sequence, Taken>,
+    /// All stock that the record's correction adds, if an earlier version of its trade had some of it.
+    added_again: Option<Taken>,
 }
 
 impl Fold {
@@ -36,7 +40,8 @@ impl Fold {
         } else {
             self.planning.deliveries.upgraded_after
         };
-        self.planning.deliveries = Deliveries { is_reversal, upgraded_after, ..Deliveries::default() };
+        let largest = std::mem::take(&mut self.planning.deliveries.largest);
+        self.planning.deliveries = Deliveries { is_reversal, upgraded_after, largest, ..Deliveries::default() };
     }
 
     /// Notes what an event delivered or undid. A return to a supplier is neither.
@@ -51,7 +56,7 @@ impl Fold {
             EventBody::TradeSettled(trade) if trade.corrects > Sequence(0) => {
                 let old = deliveries.cancelled.expect("a correction follows a cancellation");
                 if trade.original > deliveries.upgraded_after {
-                    self.note_added(event, &old, &trade.terms);
+                    self.note_added(event, trade.original, &old, &trade.terms);
                 }
             }
             _ if deliveries.is_reversal => deliveries.undos.push(event),
@@ -60,8 +65,8 @@ impl Fold {
     }
 
     /// Notes the goods, the payment and the fees that a correction adds to its trade.
-    fn note_added(&mut self, event: Sequence, old: &TradeTerms, new: &TradeTerms) {
-        let [before, mut added] = [old, new].map(|terms| {
+    fn note_added(&mut self, event: Sequence, original: Sequence, old: &TradeTerms, new: &TradeTerms) {
+        let [before, after] = [old, new].map(|terms| {
             let (market, fees) = (&self.markets[&terms.market].0, terms.fees);
             let [hold, posted, reserved] = [Amount(0); 3];
             let postings = [
@@ -84,12 +89,25 @@ impl Fold {
             self.note_taken(event, &postings.map(posting));
             self.planning.deliveries.taken.remove(&event).unwrap_or_default()
         });
-        for (of, receivers) in &mut added {
+        let deliveries = &mut self.planning.deliveries;
+        let largest = deliveries.largest.entry(original).or_default();
+        for (of, receivers) in &before {
             for (receiver, units) in receivers {
-                *units = units.saturating_sub(before.get(of).and_then(|it| it.get(receiver)).copied().unwrap_or(0));
+                let most = largest.entry(*of).or_default().entry(*receiver).or_default();
+                *most = (*most).max(*units);
             }
         }
-        self.planning.deliveries.taken.insert(event, added);
+        let [added, new] = [&before, &*largest].map(|other| {
+            let mut rest = after.clone();
+            for (of, receivers) in &mut rest {
+                for (receiver, units) in receivers {
+                    *units = units.saturating_sub(other.get(of).and_then(|it| it.get(receiver)).copied().unwrap_or(0));
+                }
+            }
+            rest
+        });
+        deliveries.added_again = (added != new).then_some(added);
+        deliveries.taken.insert(event, new);
     }
 
     /// Checks and applies the lines of a delivery, or of an undo.
@@ -100,7 +118,17 @@ impl Fold {
             self.assert_deliveries_reported();
             let expected = self.consumed_demand(&later.remove(&demand.movement).expect("the event removed stock"));
             let lines = demand.lines.iter().map(|it| ((it.plan, it.line), it.quantity.0));
-            assert_eq!(lines.collect::<Vec<_>>(), expected, "the earliest demand must be consumed first");
+            if let Some(added) = self.planning.deliveries.added_again.take() {
+                // Units that the trade had before return to their lines, which may have ended.
+                let [least, most] = [expected, self.consumed_demand(&added)].map(|it| it.iter().map(|it| it.1).sum());
+                let total: u64 = lines.map(|it| it.1).sum();
+                assert!(
+                    (least..=most).contains(&total),
+                    "a correction must deliver {least} to {most} units: {demand:?}"
+                );
+            } else {
+                assert_eq!(lines.collect::<Vec<_>>(), expected, "the earliest demand must be consumed first");
+            }
             self.planning.deliveries.taken = later;
         }
         for it in &demand.lines {

@@ -96,7 +96,7 @@ impl Ledger {
     fn demand_of_leg(&self, reverse: &ReverseTransaction, leg: &LegTotals, trail: &UndoTrail) -> Option<DemandChange> {
         let LegChanged { transaction, change, debit, credit, asset, .. } = leg.latest;
         let quantity = Quantity(units(reverse.of(leg).min(leg.reversible())));
-        let of_hold = (UndoneDelivery { source: DeliverySource::Hold(transaction), quantity }, false);
+        let of_hold = (UndoneDelivery { source: DeliverySource::hold(transaction, leg.latest.leg), quantity }, false);
         let undone = if change == LegChange::Posted { trail.delivery } else { Some(of_hold) };
         self.demand_of_reversal([credit, debit], asset, undone)
     }

@@ -45,7 +45,7 @@ impl Ledger {
             self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new)
         };
         let corrected = cancel.correction.map(correct).transpose()?;
-        let demand = self.demand_of_trade(trade.original, &trade.terms, corrected.as_ref());
+        let demand = self.demand_of_trade(&trade, corrected.as_ref(), |version| history.trade(version, effects))?;
         if corrected.is_none() && trade.is_from_book() && trade.terms.has_bounds() {
             trade.terms.fees = self.with_other_fills(&self.markets[market], trade, history, effects)?.terms.refunds();
             trade.terms.check_range()?;

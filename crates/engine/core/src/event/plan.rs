@@ -79,14 +79,34 @@ tagged! {
     pub enum DeliverySource {
         /// The event that moved the goods. For a corrected trade, it is the first trade.
         1 => Event(Sequence),
-        /// A pending transaction, with all its captures.
-        2 => Hold(CommandId),
+        /// A leg of a pending transaction, with all its captures.
+        2 => Hold(HoldLeg),
+    }
+}
+
+record! {
+    /// A leg of a pending transaction.
+    #[derive(Copy)]
+    pub struct HoldLeg {
+        /// The transaction's id.
+        pub transaction: CommandId,
+        /// The leg's number, starting at 1.
+        pub leg: u16,
+    }
+}
+
+impl DeliverySource {
+    /// Returns the source of the captures of a hold's leg.
+    #[must_use]
+    pub const fn hold(transaction: CommandId, leg: u16) -> Self {
+        Self::Hold(HoldLeg { transaction, leg })
     }
 }
 
 impl DemandDelivered {
     /// The maximum number of lines that one command consumes, plus one for each further movement. It keeps the record
-    /// small enough to store and send. Anything delivered beyond that consumes no demand.
+    /// small enough to store and send. From feature level 4, a larger transfer or stock movement is rejected. Anything
+    /// else that is delivered beyond the limit consumes no demand.
     pub const LINES_MAX: usize = 10_000;
 }
 

@@ -276,7 +276,7 @@ impl Ledger {
         let production = &mut self.production;
         match of {
             PieceKey::Details(asset) => _ = production.details.insert(asset, read(bytes)?),
-            PieceKey::Allocations(key) => _ = production.allocations.insert(key, read(bytes)?),
+            PieceKey::Allocations(key) => _ = production.allocations.replace(key, read(bytes)?),
             PieceKey::Policy(key) => _ = production.policies.insert(key, read(bytes)?),
             PieceKey::Capacity(key) => _ = production.capacities.insert(key, read(bytes)?),
             PieceKey::Deviations(order) => _ = production.deviations.insert(order, read(bytes)?),

@@ -21,6 +21,7 @@ use crate::event::{
     DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, LegChange, Posting, RecordView,
 };
 use crate::ledger::Ledger;
+use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -53,6 +54,22 @@ impl Consumed {
         Self { lines: Vec::new(), lines_max: DemandDelivered::LINES_MAX }
     }
 
+    pub fn lines_from(&self, first: usize) -> &[DeliveredLine] {
+        &self.lines[first..]
+    }
+
+    /// Adds up the entries of each line, starting at `first`.
+    pub fn merge_from(&mut self, first: usize) {
+        let mut positions = BTreeMap::new();
+        for entry in self.lines.split_off(first) {
+            let position = *positions.entry((entry.plan, entry.line)).or_insert(self.lines.len());
+            match self.lines.get_mut(position) {
+                Some(kept) => *kept = DeliveredLine { quantity: Quantity(kept.quantity.0 + entry.quantity.0), ..entry },
+                None => self.lines.push(entry),
+            }
+        }
+    }
+
     /// Ends a movement, and returns its lines. The command's next movement can consume fewer.
     pub fn take_lines(&mut self) -> Vec<DeliveredLine> {
         self.lines_max -= self.lines.len().saturating_sub(1);
@@ -68,7 +85,9 @@ impl<'a> RecordView<'a> {
                 EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => return None,
                 EventBody::TradeCancelled(_) => return None,
                 EventBody::TradeSettled(trade) if trade.id != trade.original => return None,
-                EventBody::LegChanged(leg) if leg.change != LegChange::Posted => DeliverySource::Hold(leg.transaction),
+                EventBody::LegChanged(leg) if leg.change != LegChange::Posted => {
+                    DeliverySource::hold(leg.transaction, leg.leg)
+                }
                 _ => DeliverySource::Event(event),
             };
             Some((event, source, postings))
@@ -93,10 +112,39 @@ impl Ledger {
         }
     }
 
+    /// Rejects a movement that would consume more lines than its event can list.
+    #[inline]
+    pub(crate) fn check_delivered_lines(
+        &self,
+        [from, to]: [AccountId; 2],
+        item: AssetId,
+        quantity: u64,
+    ) -> Result<(), Rejection> {
+        let is_too_large = self.production.plans.open_demand.len() > DemandDelivered::LINES_MAX
+            && self.has(Rule::UndoRestoresDemand)
+            && self.consumes_too_many_lines([from, to], item, quantity);
+        if is_too_large { Err(Rejection::PlanTooLarge) } else { Ok(()) }
+    }
+
+    #[cold]
+    fn consumes_too_many_lines(&self, [from, to]: [AccountId; 2], item: AssetId, quantity: u64) -> bool {
+        let is_left = |plant: &&Plant| !plant.locations.contains(&to) && !plant.is_own_issuer(to);
+        let Some(plant) = self.plant_of(from).ok().filter(is_left).map(|it| it.id) else { return false };
+        let others = self.plant_of(to).into_iter().flat_map(|it| &it.locations).filter(|it| **it != to);
+        let general = (!self.is_supplied_by(to, item, plant)).then_some(None);
+        let (plans, mut left) = (&self.production.plans, quantity);
+        let customers = [&to].into_iter().chain(others).copied().map(Some).chain(general);
+        let mut consumed = customers.flat_map(|customer| plans.open_lines((item, plant, customer))).take_while(|at| {
+            let before = left;
+            left = left.saturating_sub(plans.lines[*at].open());
+            before > 0
+        });
+        consumed.nth(DemandDelivered::LINES_MAX).is_some()
+    }
+
     /// Returns whether a plant has open demand for an asset, or demand that an undo can reopen.
     pub(super) fn counts_deliveries(&self, of: (AssetId, PlantId)) -> bool {
-        self.production.plans.has_open_demand(of)
-            || self.production.allocations.range(ReceiverKey::all_of(of)).next().is_some()
+        self.production.plans.has_open_demand(of) || self.production.allocations.of_item(of).next().is_some()
     }
 
     #[cold]
@@ -142,10 +190,16 @@ impl Ledger {
 
     /// Counts a shipment of the event `movement` against demand, and notes its lines for an undo.
     pub(super) fn ship(&mut self, shipment: Shipment, movement: Sequence, consumed: &mut Consumed) {
-        let (key, first) = (shipment.key, consumed.lines.len());
-        let left = self.fill_customer_orders(key, shipment.quantity.into(), consumed);
+        let first = consumed.lines.len();
+        self.consume_for(shipment.key, shipment.quantity, consumed);
+        let allocations = self.production.allocations.get(shipment.key).to_vec();
+        self.allocate(allocations, shipment, movement, consumed.lines_from(first), Vec::new());
+    }
+
+    /// Counts a quantity against all demand for which a receiver is eligible.
+    pub(super) fn consume_for(&mut self, key: ReceiverKey, quantity: u64, consumed: &mut Consumed) {
+        let left = self.fill_customer_orders(key, quantity.into(), consumed);
         self.consume_demand((key.item, key.plant), None, left, consumed);
-        self.allocate(shipment, movement, &consumed.lines[first..]);
     }
 
     /// Returns the shipments of one event's postings.
@@ -238,22 +292,29 @@ impl Ledger {
     ) -> i128 {
         let mut left = u64::try_from(quantity).unwrap_or(u64::MAX);
         while left > 0 && consumed.lines.len() < consumed.lines_max {
-            let plans = &mut self.production.plans;
-            let Some(at) = plans.open_lines((of.0, of.1, customer)).next() else { break };
-            let row = &mut plans.lines[at];
-            self.undo.line_delivered(at, row.delivered);
-            let quantity = left.min(row.open());
-            left -= quantity;
-            row.delivered.0 += quantity;
-            let PlanLine { plan, line, delivered } = *row;
-            if row.open() == 0 {
-                plans.unindex_line(at);
-            }
-            self.touch(Table::PlanLine, at);
-            let (line, product, quantity) = (line.line, line.product, Quantity(quantity));
-            consumed.lines.push(DeliveredLine { plan, line, product, quantity, delivered });
+            let Some(at) = self.production.plans.open_lines((of.0, of.1, customer)).next() else { break };
+            left -= self.consume_line(at, left, consumed);
         }
         left.into()
+    }
+
+    /// Counts up to `quantity` units against a line. Returns their number.
+    pub(super) fn consume_line(&mut self, at: Slot, quantity: u64, consumed: &mut Consumed) -> u64 {
+        let plans = &mut self.production.plans;
+        let row = &mut plans.lines[at];
+        let quantity = Quantity(quantity.min(row.open()));
+        if quantity.0 == 0 || consumed.lines.len() >= consumed.lines_max {
+            return 0;
+        }
+        self.undo.line_delivered(at, row.delivered);
+        row.delivered.0 += quantity.0;
+        let PlanLine { plan, line, delivered } = *row;
+        if row.open() == 0 {
+            plans.unindex_line(at);
+        }
+        self.touch(Table::PlanLine, at);
+        consumed.lines.push(DeliveredLine { plan, line: line.line, product: line.product, quantity, delivered });
+        quantity.0
     }
 
     /// Sets a line's delivered quantity, and updates the index of open demand.
@@ -353,6 +414,27 @@ mod tests {
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Sell, 5, 1) }));
         shop.accept(Body::NewOrder(NewOrder { market, ..limit(BOB, Side::Buy, 5, 1) }));
         assert_eq!(open(&shop, plan), [(1, 38)]);
+    }
+
+    #[test]
+    fn delivery_to_too_many_lines_is_rejected() {
+        let (mut shop, last) = shop(&[line(1, 1, 30)]);
+        let (plan, most) = (draft(&mut shop, &[]), DemandDelivered::LINES_MAX as u32);
+        for numbers in Vec::from_iter(0..most).chunks(SetPlanLines::LINES_MAX) {
+            shop.accept(set(plan, &numbers.iter().map(|number| line(*number, 1, 20)).collect::<Vec<_>>()));
+        }
+        firm(&mut shop, plan);
+        let (location, asset, quantity, from) = (SHELF, WHEEL, Quantity(40_000), SUPPLIER);
+        shop.accept(Body::from(ReceiveStock { location, asset, quantity, from, lot: None }));
+        let (id, all) = (shop.id_of_next(1), most + 1);
+        shop.accept(Body::Transfer(pending(SHELF, ANN, WHEEL, all.into(), None)));
+        let post = Body::PostPending(PostPending { transfer: id, amount: None });
+        for body in [issue(all.into(), BOB), Body::Transfer(transfer(SHELF, ANN, WHEEL, all.into())), post] {
+            assert_eq!(shop.expect_rejection(body), Rejection::PlanTooLarge);
+        }
+        shop.accept(Body::Transfer(transfer(SHELF, YARD, WHEEL, all.into())));
+        assert_eq!(consumed_lines(&shop.accept(issue(most.into(), BOB))), Some(DemandDelivered::LINES_MAX));
+        assert_eq!(open(&shop, last), [(1, 1)]);
     }
 
     #[test]

@@ -113,9 +113,9 @@ impl Ledger {
         ensure!(open == plans.open_demand.len(), PlanLine, 0, "the open demand index has extra entries");
         ensure!(plans.by_id.len() == plans.entries.len(), Plan, 0, "the id index does not match the table");
         let mut allocated = std::collections::BTreeMap::<_, u128>::new();
-        for (key, allocations) in &self.production.allocations {
+        for (key, allocations) in self.production.allocations.iter() {
             ensure!(allocations.iter().all(Allocation::is_in_range), Piece, 0, "an allocation has too many units");
-            let shares = allocations.iter().flat_map(Allocation::shares);
+            let shares = allocations.iter().filter(|it| !it.is_undone).flat_map(|it| &it.shares);
             for (plan, line, quantity) in shares.filter_map(Share::on_line) {
                 let row =
                     plans.line_slot(plan, line).map(|at| &plans.lines[at]).filter(|row| row.line.product == key.item);

@@ -38,6 +38,7 @@ mod promise;
 mod purchase_orders;
 mod purchases;
 mod query;
+mod reallocation;
 mod receipts;
 pub mod records;
 mod release;
@@ -164,7 +165,7 @@ impl Production {
             capacities: BTreeMap::new(),
             deviations: BTreeMap::new(),
             exact_prices: BTreeMap::new(),
-            allocations: BTreeMap::new(),
+            allocations: Allocations::default(),
             origins: Origins::default(),
             values: Values::default(),
         }

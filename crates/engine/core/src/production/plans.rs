@@ -123,8 +123,10 @@ impl Ledger {
         self.check_plan_lines(slot, set)?;
 
         let plans = &self.production.plans;
-        let product_of = |line| plans.line_slot(set.plan, line).map(|at| plans.lines[at].line.product);
-        let replaced = set.set.iter().filter(|new| product_of(new.line).is_some_and(|old| old != new.product));
+        let old = |new: &DemandLine| plans.line_slot(set.plan, new.line).map(|at| plans.lines[at].line);
+        let replaced = set.set.iter().filter(|new| old(new).is_some_and(|old| old.product != new.product));
+        let rescheduled = set.set.iter().filter(|new| old(new).is_some_and(|old| old.due != new.due));
+        let rescheduled = rescheduled.map(|new| new.line).collect();
         self.end_allocated_lines(slot, &replaced.map(|new| new.line).chain(set.remove.iter().copied()).collect());
         for line in &set.remove {
             let plans = &mut self.production.plans;
@@ -154,6 +156,7 @@ impl Ledger {
             self.production.plans.index_open_line(at);
             self.touch(Table::PlanLine, at);
         }
+        self.reschedule_allocated_lines(slot, &rescheduled);
         let changed = self.next_sequence();
         let entry = &mut self.production.plans.entries[slot];
         entry.plan.lines = entry.lines.len() as u32;

@@ -1,27 +1,34 @@
 //! The demand that a reversal or a cancelled or corrected trade changes.
 //!
-//! An undo takes its units out of the receiver's [allocations](super::allocations). Undoing a reversal delivers them
-//! again, to the demand that is open then.
+//! An undo takes its units out of the receiver's [allocations](super::allocations). Undoing a reversal, or correcting a
+//! reduced trade back, [puts them back](super::reallocation).
 
-use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::allocations::{ReceiverKey, Share, Shipment, take_back};
+use super::allocations::{Allocation, ReceiverKey, Share, Shipment, total};
 use super::deliveries::Consumed;
+use super::reallocation::{Reallocation, Removal};
 use crate::event::{
-    DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, RecordView, TradeTerms, UndoneDelivery,
+    DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, RecordView, SettledTrade, TradeTerms,
+    UndoneDelivery,
 };
+use crate::history::RecordArchived;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::types::{AccountId, AssetId, Quantity, Sequence};
 
+/// The maximum number of a trade's versions that a correction reads.
+const VERSIONS_MAX: usize = 256;
+
 /// Units of an original that one event takes back from a receiver, or delivers to it.
 #[derive(Debug, Clone, Copy)]
 pub struct DemandChange {
     shipment: Shipment,
     delivers: bool,
+    /// For a trade: the number of units by which it was larger earlier. `None` for a reversal.
+    earlier: Option<u64>,
 }
 
 impl RecordView<'_> {
@@ -45,6 +52,23 @@ impl RecordView<'_> {
     }
 }
 
+/// Returns the largest `size` among the earlier versions of a trade, which `read` returns.
+fn largest_version(
+    trade: &SettledTrade,
+    size: impl Fn(&TradeTerms) -> u64,
+    read: impl Fn(Sequence) -> Result<Option<SettledTrade>, RecordArchived>,
+) -> Result<u64, Rejection> {
+    let (mut version, mut largest) = (*trade, 0);
+    for _ in 0..VERSIONS_MAX {
+        if version.id == version.original {
+            return Ok(largest);
+        }
+        version = read(version.corrects)?.ok_or(Rejection::DemandRefilled)?;
+        largest = largest.max(size(&version.terms));
+    }
+    Err(Rejection::DemandRefilled)
+}
+
 impl Ledger {
     /// Returns whether a movement of an asset to or from an account can change demand.
     pub(crate) fn affects_demand(&self, account: AccountId, asset: AssetId) -> bool {
@@ -64,32 +88,46 @@ impl Ledger {
         Some(DemandChange {
             shipment: Shipment { key, sender, source: units.source, quantity: units.quantity.0 },
             delivers,
+            earlier: None,
         })
     }
 
     /// Returns the changes of a trade that is cancelled, or that gets the terms `new`: the difference for each
-    /// receiver. Both the goods and the payment can be items, and the fee account is a receiver too.
+    /// receiver. Both the goods and the payment can be items, and the fee account is a receiver too. `earlier` returns
+    /// one of the trade's earlier versions.
     pub(crate) fn demand_of_trade(
         &self,
-        original: Sequence,
-        old: &TradeTerms,
+        trade: &SettledTrade,
         new: Option<&TradeTerms>,
-    ) -> Vec<DemandChange> {
+        earlier: impl Fn(Sequence) -> Result<Option<SettledTrade>, RecordArchived>,
+    ) -> Result<Vec<DemandChange>, Rejection> {
+        let SettledTrade { original, terms: ref old, .. } = *trade;
         // An older trade may have been reduced without reopening its demand.
         if original <= self.level_4_after() {
-            return Vec::new();
+            return Ok(Vec::new());
         }
-        let shipments = |terms| self.shipments_of(DeliverySource::Event(original), &self.postings_of(terms));
+        let shipments =
+            |terms: &TradeTerms| self.shipments_of(DeliverySource::Event(original), &self.postings_of(terms));
         let (old, new) = (shipments(old), new.map(shipments).unwrap_or_default());
         let mut changes = Vec::new();
         for (own, others, delivers) in [(&old, &new, false), (&new, &old, true)] {
             for shipment in own {
-                let common = others.iter().find(|it| it.key == shipment.key).map_or(0, |it| it.quantity);
-                let shipment = Shipment { quantity: shipment.quantity.saturating_sub(common), ..*shipment };
-                changes.extend((shipment.quantity > 0).then_some(DemandChange { shipment, delivers }));
+                let units = |of: &[Shipment]| of.iter().find(|it| it.key == shipment.key).map_or(0, |it| it.quantity);
+                let common = units(others);
+                if shipment.quantity > common {
+                    let shipment = Shipment { quantity: shipment.quantity - common, ..*shipment };
+                    let size = |terms: &TradeTerms| units(&shipments(terms));
+                    let largest = match delivers.then(|| largest_version(trade, size, &earlier)) {
+                        // The versions are required only if the allocations do not account for the increase.
+                        Some(Err(reason)) if self.undone_units(&shipment) < shipment.quantity => return Err(reason),
+                        largest => largest.and_then(Result::ok).unwrap_or(0),
+                    };
+                    let earlier = Some(largest.saturating_sub(common));
+                    changes.push(DemandChange { shipment, delivers, earlier });
+                }
             }
         }
-        changes
+        Ok(changes)
     }
 
     /// Rejects the changes of one command if an allocation is unknown, or if they reopen more lines than one command
@@ -98,10 +136,9 @@ impl Ledger {
         &self,
         changes: impl IntoIterator<Item = &'a DemandChange>,
     ) -> Result<(), Rejection> {
-        let (mut copies, mut further_lines) = (BTreeMap::new(), 0);
+        let (mut reallocation, mut further_lines) = (Reallocation::new(self), 0);
         for DemandChange { shipment, .. } in changes.into_iter().filter(|change| !change.delivers) {
-            let allocations = copies.entry(shipment.key).or_insert_with(|| self.allocations_of(shipment.key));
-            further_lines += take_back(allocations, shipment)?.1.len().saturating_sub(1);
+            further_lines += reallocation.take_back(shipment)?.reopened.len().saturating_sub(1);
         }
         if further_lines < DemandDelivered::LINES_MAX { Ok(()) } else { Err(Rejection::PlanTooLarge) }
     }
@@ -140,16 +177,25 @@ impl Ledger {
     fn change_demand(
         &mut self,
         movement: Sequence,
-        DemandChange { shipment, delivers }: DemandChange,
+        DemandChange { shipment, delivers, earlier }: DemandChange,
         consumed: &mut Consumed,
     ) -> (Quantity, Vec<DeliveredLine>) {
         if delivers {
-            self.ship(shipment, movement, consumed);
+            self.ship_again(shipment, earlier.unwrap_or(0), movement, consumed);
             return (Quantity(shipment.quantity), consumed.take_lines());
         }
-        let mut allocations = self.allocations_of(shipment.key);
-        let (found, shares) = take_back(&mut allocations, &shipment).expect("the change was checked");
-        self.set_allocations(shipment.key, allocations);
+        let mut reallocation = Reallocation::new(self);
+        let Removal { mut freed, reopened } = reallocation.take_back(&shipment).expect("the change was checked");
+        let found = total(&freed);
+        if found > 0 {
+            // The record of a reversal has the number of units that were found. That of a correction does not.
+            freed.extend(earlier.map(|_| Share::forgotten(shipment.quantity - found)));
+            self.append_allocation(
+                reallocation.get_mut(shipment.key),
+                Allocation::new(&shipment, movement, freed, true),
+            );
+        }
+        self.set_all_allocations(reallocation.changed);
         let reopen = |(plan, line, quantity): (_, _, Quantity)| {
             let at = self.production.plans.line_slot(plan, line).expect("an allocated line exists");
             let before = self.production.plans.lines[at].delivered;
@@ -159,6 +205,6 @@ impl Ledger {
             self.touch(Table::PlanLine, at);
             DeliveredLine { plan, line, product: shipment.key.item, quantity, delivered }
         };
-        (Quantity(found), shares.iter().filter_map(Share::on_line).map(reopen).collect())
+        (Quantity(found), reopened.iter().filter_map(Share::on_line).map(reopen).collect())
     }
 }

@@ -1,6 +1,6 @@
-//! Models the demand that deliveries consume, and that their undos reopen. Each receiver has a list of its deliveries.
+//! Models the demand that deliveries consume, and that their undos reopen. All deliveries are in one list.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::event::{
     DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, SettledTrade, TradeTerms, UndoneDelivery,
@@ -18,10 +18,23 @@ type Receiver = (AssetId, PlantId, AccountId);
 /// The stock that left plants.
 type Taken = BTreeMap<Receiver, i128>;
 
+/// A line that units are counted against.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Line {
+    turn: usize,
+    due: Day,
+    plan: PlanId,
+    line: PlanLineId,
+    ended: Option<u64>,
+    customer: Option<AccountId>,
+    is_shared: bool,
+}
+
 /// What units are counted against, in the order of consumption.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Target {
-    Line { turn: usize, due: Day, plan: PlanId, line: PlanLineId, ended: Option<u64> },
+    Forgotten,
+    Line(Line),
     Excess,
 }
 
@@ -29,9 +42,12 @@ type Units = BTreeMap<Target, u64>;
 
 #[derive(Debug, Clone)]
 struct Delivery {
+    receiver: Receiver,
     source: DeliverySource,
     event: u64,
     units: Units,
+    /// Whether the event is an undo, which freed the units.
+    is_undone: bool,
 }
 
 /// What undoing an original does.
@@ -50,14 +66,20 @@ pub struct Deliveries {
     pub taken: BTreeMap<u64, Taken>,
     /// The originals of the current record's events, and the sources of their deliveries.
     originals: BTreeMap<u64, (Option<Original>, DeliverySource)>,
-    by_receiver: BTreeMap<Receiver, Vec<Delivery>>,
+    list: Vec<Delivery>,
     effects: BTreeMap<Original, Effect>,
     /// The last event below feature level 4.
     upgraded_after: u64,
 }
 
-fn is_open(target: &Target) -> bool {
-    matches!(target, Target::Line { ended: None, .. })
+fn open_line(target: &Target) -> Option<Line> {
+    if let Target::Line(line @ Line { ended: None, .. }) = target { Some(*line) } else { None }
+}
+
+fn add(to: &mut Units, target: Target, units: u64) {
+    if units > 0 {
+        *to.entry(target).or_default() += units;
+    }
 }
 
 /// Moves up to `quantity` of the last units from one set to another. Returns their number.
@@ -73,45 +95,121 @@ fn move_last(from: &mut Units, to: &mut Units, quantity: u64) -> u64 {
 }
 
 impl Deliveries {
-    /// Marks the lines of a plan that an event ends.
-    pub fn end_lines(&mut self, id: PlanId, ends: impl Fn(PlanLineId) -> bool, event: u64) {
-        let end = |(mut target, units)| {
-            if let Target::Line { plan, line, ended: ended @ None, .. } = &mut target {
-                *ended = (*plan == id && ends(*line)).then_some(event);
-            }
-            (target, units)
-        };
-        for delivery in self.by_receiver.values_mut().flatten() {
-            delivery.units = delivery.units.clone().into_iter().map(end).collect();
-        }
-        self.forget_finished();
-    }
-
+    /// Forgets the receivers that have no units on an open line, and no delivery after one to an open shared line.
     fn forget_finished(&mut self) {
-        self.by_receiver.retain(|_, list| list.iter().any(|it| it.units.keys().any(is_open)));
-    }
-
-    /// Removes an original's last units, and lets each later delivery exchange its last units for better ones. Returns
-    /// the number of removed units, and what is left over.
-    fn take_back(&mut self, receiver: Receiver, source: DeliverySource, quantity: u64) -> (u64, Units) {
-        let list = self.by_receiver.entry(receiver).or_default();
-        let (mut found, mut reopened) = (0, Units::new());
-        for index in (0..list.len()).rev() {
-            let (mut free, wanted) = (Units::new(), if list[index].source == source { quantity - found } else { 0 });
-            found += move_last(&mut list[index].units, &mut free, wanted);
-            for later in &mut list[index + 1..] {
-                free.retain(|it, _| !matches!(it, Target::Line { ended: Some(end), .. } if *end < later.event));
-                let offered = move_last(&mut free, &mut later.units, u64::MAX);
-                move_last(&mut later.units, &mut free, offered);
-            }
-            move_last(&mut free, &mut reopened, u64::MAX);
+        self.list.retain(|it| !it.units.is_empty());
+        let (mut shared, mut kept) = (BTreeSet::new(), BTreeSet::new());
+        for Delivery { receiver, units, .. } in &self.list {
+            let lines: Vec<_> = units.keys().filter_map(open_line).collect();
+            kept.extend((!lines.is_empty() || shared.contains(&(receiver.0, receiver.1))).then_some(*receiver));
+            shared.extend(lines.iter().any(|it| it.is_shared).then_some((receiver.0, receiver.1)));
         }
-        self.forget_finished();
-        (found, reopened)
+        self.list.retain(|it| kept.contains(&it.receiver));
     }
 }
 
 impl Model {
+    /// Notes that the next event changes a plan. `due` returns the new due day of a line, or `None` if the line ends.
+    pub(super) fn revise_lines(&mut self, plan: PlanId, due: impl Fn(PlanLineId) -> Option<Day>) {
+        let (mut list, mut removed) = (std::mem::take(&mut self.deliveries.list), BTreeMap::<_, u64>::new());
+        for delivery in list.iter_mut().rev() {
+            for (mut target, mut units) in std::mem::take(&mut delivery.units) {
+                if let Some(line) = open_line(&target).filter(|it| it.plan == plan) {
+                    let ended = due(line.line).is_none().then_some(self.sequence + 1);
+                    if ended.is_some() && !delivery.is_undone {
+                        let removed = removed.entry(line.line).or_default();
+                        let excess = units.min(self.surplus(line) - *removed);
+                        (*removed, units) = (*removed + excess, units - excess);
+                        add(&mut delivery.units, Target::Excess, excess);
+                    }
+                    target = Target::Line(Line { due: due(line.line).unwrap_or(line.due), ended, ..line });
+                }
+                add(&mut delivery.units, target, units);
+            }
+        }
+        self.deliveries.list = list;
+        self.deliveries.forget_finished();
+    }
+
+    /// Returns the delivered and the ordered quantity of a line.
+    fn progress(&self, line: Line) -> (u64, u64) {
+        let open = self.plans.iter().find(|it| it.plan.id == line.plan).expect("the plan is open");
+        let ordered = open.lines.iter().find(|it| it.line == line.line).expect("the line exists").quantity.0;
+        (open.delivered.get(&line.line).copied().unwrap_or(0), ordered)
+    }
+
+    fn surplus(&self, line: Line) -> u64 {
+        let (delivered, ordered) = self.progress(line);
+        delivered.saturating_sub(ordered)
+    }
+
+    /// Returns the turn of a customer's lines in a receiver's deliveries, if they consume those lines.
+    fn turn_of(&self, (asset, plant, receiver): Receiver, customer: Option<AccountId>) -> Option<usize> {
+        let forecast = (customer.is_none() && !self.is_transfer(plant, receiver, asset)).then_some(usize::MAX);
+        self.customers_of(receiver).iter().position(|it| *it == customer).or(forecast)
+    }
+
+    fn target_for(&self, receiver: Receiver, target: Target) -> Option<Target> {
+        let Target::Line(line) = target else { return None };
+        let turn =
+            self.turn_of(receiver, line.customer).filter(|_| line.is_shared || line.customer == Some(receiver.2));
+        Some(Target::Line(Line { turn: turn?, ..line }))
+    }
+
+    /// Removes free units from their lines: all of them, or only those above a line's quantity, which become excess.
+    fn release_units(&mut self, free: &mut Units, only_surplus: bool, reopened: &mut Units) {
+        for (target, units) in std::mem::take(free) {
+            let mut excess = 0;
+            if let Some(line) = open_line(&target) {
+                let part = if only_surplus { units.min(self.surplus(line)) } else { units };
+                *self.open_plan_mut(line.plan).delivered.get_mut(&line.line).expect("it was delivered") -= part;
+                add(reopened, target, part);
+                excess = if only_surplus { part } else { 0 };
+            }
+            add(free, target, units - excess);
+            add(free, Target::Excess, excess);
+        }
+    }
+
+    /// Removes an original's last units, and lets each later delivery exchange its last units for better ones. Returns
+    /// what is left over, and the units that were removed from lines.
+    fn take_back_units(&mut self, receiver: Receiver, source: DeliverySource, quantity: u64) -> [Units; 2] {
+        let mut list = std::mem::take(&mut self.deliveries.list);
+        let (mut found, mut freed, mut reopened) = (0, Units::new(), Units::new());
+        for index in (0..list.len()).rev() {
+            if (list[index].receiver, list[index].source, list[index].is_undone) != (receiver, source, false) {
+                continue;
+            }
+            let mut free = Units::new();
+            found += move_last(&mut list[index].units, &mut free, quantity - found);
+            self.release_units(&mut free, true, &mut reopened);
+            let competes =
+                |it: &&mut Delivery| !it.is_undone && (it.receiver.0, it.receiver.1) == (receiver.0, receiver.1);
+            for later in list[index + 1..].iter_mut().filter(competes) {
+                let since = if let DeliverySource::Event(original) = later.source { original.0 } else { later.event };
+                let was_open = |it: &Target| !matches!(it, Target::Line(Line { ended: Some(end), .. }) if *end < since);
+                let mut offered = 0;
+                for (target, units) in std::mem::take(&mut free) {
+                    let own = self.target_for(later.receiver, target).filter(was_open);
+                    add(if own.is_some() { &mut later.units } else { &mut free }, own.unwrap_or(target), units);
+                    offered += own.map_or(0, |_| units);
+                }
+                move_last(&mut later.units, &mut free, offered);
+                self.release_units(&mut free, true, &mut reopened);
+            }
+            self.release_units(&mut free, false, &mut reopened);
+            move_last(&mut free, &mut freed, u64::MAX);
+        }
+        self.deliveries.list = list;
+        [freed, reopened].map(|units| {
+            let mut ranked = Units::new();
+            units
+                .into_iter()
+                .for_each(|(it, units)| add(&mut ranked, self.target_for(receiver, it).unwrap_or(it), units));
+            ranked
+        })
+    }
+
     pub(super) fn is_item(&self, asset: AssetId) -> bool {
         self.items.iter().any(|item| item.asset == asset)
     }
@@ -130,7 +228,8 @@ impl Model {
             EventBody::Transferred(it) => (Some(Original::Transfer(it.id)), own),
             EventBody::PendingPosted(it) => (Some(Original::Transfer(it.transfer)), own),
             EventBody::LegChanged(it) => {
-                let source = if it.change == LegChange::Posted { own } else { DeliverySource::Hold(it.transaction) };
+                let source =
+                    if it.change == LegChange::Posted { own } else { DeliverySource::hold(it.transaction, it.leg) };
                 (Some(Original::Leg(it.transaction, it.leg)), source)
             }
             _ => (None, own),
@@ -195,11 +294,14 @@ impl Model {
         };
         let (mut restored, mut delivered) = (Vec::new(), Vec::new());
         for (receiver, quantity) in surplus(&before, &after) {
-            restored.extend(self.reopen(receiver, source, quantity).1);
+            restored.extend(self.reopen(receiver, source, self.sequence + 1, quantity, true).1);
         }
         let correction = new.map_or(0, |new| new.id.0);
         for (receiver, quantity) in surplus(&after, &before) {
-            delivered.extend(self.consume(receiver, source, correction, quantity));
+            let versions = self.trades.iter().filter(|it| it.original == old.original && it.id < old.id);
+            let largest = versions.filter_map(|it| self.taken_by_trade(&it.terms).get(&receiver).copied()).max();
+            let earlier = (largest.unwrap_or(0) - before.get(&receiver).unwrap_or(&0)).max(0) as u64;
+            delivered.extend(self.consume(receiver, source, correction, quantity, Some(earlier)));
         }
         let events = [(false, restored, self.sequence + 1), (true, delivered, correction)];
         let events = events.into_iter().filter(|it| !it.1.is_empty());
@@ -216,7 +318,7 @@ impl Model {
             } else {
                 let (original, source) = originals[&movement];
                 for (receiver, quantity) in taken {
-                    lines.extend(self.consume(receiver, source, movement, quantity as u64));
+                    lines.extend(self.consume(receiver, source, movement, quantity as u64, None));
                     let effect = Effect { receiver, source, delivers: false, unrelated: 0 };
                     self.deliveries.effects.extend(original.map(|original| (original, effect)));
                 }
@@ -245,23 +347,79 @@ impl Model {
         }
     }
 
-    /// Consumes the orders of a receiver's customers and then, except for transfers, the other plans.
-    fn consume(&mut self, key: Receiver, source: DeliverySource, event: u64, quantity: u64) -> Vec<DeliveredLine> {
+    /// Consumes the orders of a receiver's customers and then, except for transfers, the other plans. `earlier` is set
+    /// if the units first return to where undos took them from, and is the least number of units that were undone.
+    fn consume(
+        &mut self,
+        key: Receiver,
+        source: DeliverySource,
+        event: u64,
+        quantity: u64,
+        earlier: Option<u64>,
+    ) -> Vec<DeliveredLine> {
         let (asset, plant, receiver) = key;
-        let forecast = (!self.is_transfer(plant, receiver, asset)).then_some((usize::MAX, None));
-        let (mut lines, mut units, mut left) = (Vec::new(), Units::new(), i128::from(quantity));
-        for (turn, customer) in self.customers_of(receiver).into_iter().enumerate().chain(forecast) {
-            let first = lines.len();
-            left = self.deliver_to((asset, plant), customer, left, &mut lines);
-            for &DeliveredLine { plan, line, quantity, .. } in &lines[first..] {
-                let due = self.open_plan_mut(plan).lines.iter().find(|it| it.line == line).expect("consumed").due;
-                units.insert(Target::Line { turn, due, plan, line, ended: None }, quantity.0);
+        let (mut lines, mut units, mut excess) = (Vec::new(), Units::new(), Vec::new());
+        let is_own = |it: &Delivery| earlier.is_some() && it.is_undone && (it.receiver, it.source) == (key, source);
+        let undone = self.deliveries.list.iter().enumerate().rev().filter(|it| is_own(it.1));
+        let undone: Vec<_> =
+            undone.flat_map(|(at, it)| it.units.iter().map(move |(target, units)| (at, *target, *units))).collect();
+        let forgotten = earlier.unwrap_or(0).saturating_sub(undone.iter().map(|it| it.2).sum()).min(quantity);
+        add(&mut units, Target::Forgotten, forgotten);
+        let (mut wanted, mut new) = (quantity - forgotten, 0);
+        for (at, target, available) in undone {
+            let (part, undo) = (wanted.min(available), &mut self.deliveries.list[at]);
+            wanted -= part;
+            undo.units.remove(&target);
+            add(&mut undo.units, target, available - part);
+            match target {
+                Target::Excess => excess.push((at, part)),
+                Target::Line(line) if line.ended.is_none_or(|end| end > undo.event) => {
+                    new += part - self.refill(key, target, part, &mut lines);
+                }
+                _ => add(&mut units, target, part),
             }
         }
-        units.extend((left > 0).then_some((Target::Excess, left as u64)));
-        self.deliveries.by_receiver.entry(key).or_default().push(Delivery { source, event, units });
+        let forecast = (!self.is_transfer(plant, receiver, asset)).then_some(None);
+        let mut left = i128::from(wanted + new);
+        for customer in self.customers_of(receiver).into_iter().chain(forecast) {
+            left = self.deliver_to((asset, plant), customer, left, &mut lines);
+        }
+        for (at, mut left) in excess {
+            let later = self.deliveries.list[at + 1..].iter();
+            let later = later.filter(|it| it.is_undone && (it.receiver.0, it.receiver.1) == (asset, plant));
+            for (target, freed) in later.flat_map(|it| it.units.clone()).collect::<Vec<_>>() {
+                left -= self.refill(key, target, left.min(freed), &mut lines);
+            }
+        }
+        for next in std::mem::take(&mut lines) {
+            match lines.iter_mut().find(|it| (it.plan, it.line) == (next.plan, next.line)) {
+                Some(same) => (same.quantity.0, same.delivered) = (same.quantity.0 + next.quantity.0, next.delivered),
+                None => lines.push(next),
+            }
+        }
+        for &DeliveredLine { plan, line, quantity, .. } in &lines {
+            let open = self.open_plan_mut(plan);
+            let (due, customer) = (open.lines.iter().find(|it| it.line == line).expect("consumed").due, open.customer);
+            let is_shared = customer.is_none_or(|it| self.plant_of(it).is_some());
+            let turn = self.turn_of(key, customer).expect("the receiver is eligible");
+            add(&mut units, Target::Line(Line { turn, due, plan, line, ended: None, customer, is_shared }), quantity.0);
+        }
+        let counted: u64 = units.values().sum();
+        add(&mut units, Target::Excess, quantity - counted);
+        self.deliveries.list.push(Delivery { receiver: key, source, event, units, is_undone: false });
         self.deliveries.forget_finished();
         lines
+    }
+
+    /// Counts units against an open line as far as it has room. Returns their number.
+    fn refill(&mut self, key: Receiver, target: Target, units: u64, lines: &mut Vec<DeliveredLine>) -> u64 {
+        let Some(open) = open_line(&target).filter(|it| self.turn_of(key, it.customer).is_some()) else { return 0 };
+        let (before, ordered) = self.progress(open);
+        let (Line { plan, line, .. }, part) = (open, units.min(ordered.saturating_sub(before)));
+        self.open_plan_mut(plan).delivered.insert(line, before + part);
+        let (quantity, delivered) = (Quantity(part), Quantity(before + part));
+        lines.extend((part > 0).then_some(DeliveredLine { plan, line, product: key.0, quantity, delivered }));
+        part
     }
 
     /// Consumes demand lines by due day. Returns the quantity left over.
@@ -299,18 +457,25 @@ impl Model {
     }
 
     /// Takes back an original's last units. Returns the number of those that were delivered, and the reopened lines.
-    fn reopen(&mut self, receiver: Receiver, source: DeliverySource, quantity: u64) -> (u64, Vec<DeliveredLine>) {
-        let (found, units) = self.deliveries.take_back(receiver, source, quantity);
-        let mut lines = Vec::new();
-        for (target, quantity) in units.into_iter().rev() {
-            if let Target::Line { plan, line, ended: None, .. } = target {
-                let delivered = self.open_plan_mut(plan).delivered.get_mut(&line).expect("it was delivered");
-                *delivered -= quantity;
-                let (product, quantity, delivered) = (receiver.0, Quantity(quantity), Quantity(*delivered));
-                lines.push(DeliveredLine { plan, line, product, quantity, delivered });
-            }
-        }
-        (found, lines)
+    fn reopen(
+        &mut self,
+        receiver: Receiver,
+        source: DeliverySource,
+        event: u64,
+        quantity: u64,
+        is_trade: bool,
+    ) -> (u64, Vec<DeliveredLine>) {
+        let [mut units, reopened] = self.take_back_units(receiver, source, quantity);
+        let found = units.values().sum();
+        add(&mut units, Target::Forgotten, if is_trade && found > 0 { quantity - found } else { 0 });
+        self.deliveries.list.push(Delivery { receiver, source, event, units, is_undone: true });
+        self.deliveries.forget_finished();
+        let lines = reopened.into_iter().rev().map(|(target, quantity)| {
+            let open = open_line(&target).expect("only open lines are reopened");
+            let (quantity, delivered) = (Quantity(quantity), Quantity(self.progress(open).0));
+            DeliveredLine { plan: open.plan, line: open.line, product: receiver.0, quantity, delivered }
+        });
+        (found, lines.collect())
     }
 
     /// Undoes the last units of an original in the event `movement`, which is then no delivery of its own.
@@ -322,9 +487,9 @@ impl Model {
         let Effect { receiver, source, delivers, .. } = *effect;
         let related = Some(quantity - skipped).filter(|units| *units > 0)?;
         let (found, lines) = if delivers {
-            (related, self.consume(receiver, source, movement, related))
+            (related, self.consume(receiver, source, movement, related, Some(0)))
         } else {
-            self.reopen(receiver, source, related)
+            self.reopen(receiver, source, movement, related, false)
         };
         let reversal = self.deliveries.originals[&movement].0.expect("a reversal is an original");
         let effect = Effect { receiver, source, delivers: !delivers, unrelated: quantity - found };

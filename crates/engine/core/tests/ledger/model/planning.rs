@@ -109,8 +109,8 @@ impl Model {
             Body::FirmPlan(firm) => self.firm(id, firm),
             Body::ClosePlan(close) => {
                 let plan = self.open_plan(close.plan).expect("checked").plan;
+                self.revise_lines(plan.id, |_| None);
                 self.plans.retain(|open| open.plan.id != plan.id);
-                self.deliveries.end_lines(plan.id, |_| true, self.sequence + 1);
                 if plan.state == PlanState::Firmed {
                     self.planning_changed = self.sequence + 1;
                 }
@@ -217,6 +217,10 @@ impl Model {
             set.set.iter().any(|new| (new.line, new.product) == (old.line, old.product)) || !named(old)
         };
         let kept: Vec<PlanLineId> = open.lines.iter().filter(|old| same(old)).map(|old| old.line).collect();
+        let due = |line| set.set.iter().chain(&open.lines).find(|it| it.line == line).map(|it| it.due);
+        let due: Vec<_> = kept.iter().map(|line| (*line, due(*line))).collect();
+        self.revise_lines(set.plan, |line| due.iter().find(|it| it.0 == line)?.1);
+        let open = self.open_plan_mut(set.plan);
         open.delivered.retain(|line, _| kept.contains(line));
         open.lines.retain(|line| !named(line));
         open.lines.extend(&set.set);
@@ -225,7 +229,6 @@ impl Model {
         if open.plan.state == PlanState::Firmed {
             self.planning_changed = changed;
         }
-        self.deliveries.end_lines(set.plan, |line| !kept.contains(&line), changed);
         EventBody::PlanLinesSet(Box::new(set.clone()))
     }
 
