@@ -105,8 +105,8 @@ impl DeliverySource {
 
 impl DemandDelivered {
     /// The maximum number of lines that one command consumes, plus one for each further movement. It keeps the record
-    /// small enough to store and send. From feature level 4, a larger transfer or stock movement is rejected. Anything
-    /// else that is delivered beyond the limit consumes no demand.
+    /// small enough to store and send. From feature level 4, a larger transfer, stock movement or immediate leg is
+    /// rejected. Anything else that is delivered beyond the limit consumes no demand.
     pub const LINES_MAX: usize = 10_000;
 }
 

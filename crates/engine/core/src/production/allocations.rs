@@ -4,7 +4,8 @@
 //! that its own undo can put them back.
 //!
 //! The state has a receiver's allocations only while one of them is on a line of an open plan, or can move up to such a
-//! line, and has a limited number of them. Deliveries below feature level 4 have none, so their demand is never reopened.
+//! line, and has a limited number of them. Deliveries below feature level 4 have none, so their demand is never
+//! reopened.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -329,12 +329,12 @@ impl Ledger {
 mod tests {
     use super::*;
     use crate::command::{
-        Body, ClosePlan, CreatePlan, DemandLine, FirmPlan, IssueStock, MoveStock, NewOrder, PostPending, ReceiveStock,
-        ScrapStock, SetPlanLines,
+        AccountRef, Body, ClosePlan, CreatePlan, DemandLine, FirmPlan, IssueStock, Leg, MoveStock, NewOrder,
+        PostPending, ReceiveStock, ScrapStock, SetPlanLines, Transaction,
     };
     use crate::fixture::{ANN, BOB, ISSUER, USD, limit, pending, transfer};
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, YARD, code};
-    use crate::types::{OverIssue, Side};
+    use crate::types::{Amount, OverIssue, Side};
 
     fn line(number: u32, quantity: u64, due: i32) -> DemandLine {
         DemandLine { line: PlanLineId(number), product: WHEEL, quantity: Quantity(quantity), due: Day(due) }
@@ -429,7 +429,11 @@ mod tests {
         let (id, all) = (shop.id_of_next(1), most + 1);
         shop.accept(Body::Transfer(pending(SHELF, ANN, WHEEL, all.into(), None)));
         let post = Body::PostPending(PostPending { transfer: id, amount: None });
-        for body in [issue(all.into(), BOB), Body::Transfer(transfer(SHELF, ANN, WHEEL, all.into())), post] {
+        let [debit, credit] = [SHELF, ANN].map(AccountRef::Id);
+        let legs = vec![Leg { debit, credit, asset, amount: Amount(all.into()), up_to: false }];
+        let transaction = Body::Transaction(Transaction { legs, ..Default::default() });
+        for body in [issue(all.into(), BOB), Body::Transfer(transfer(SHELF, ANN, WHEEL, all.into())), post, transaction]
+        {
             assert_eq!(shop.expect_rejection(body), Rejection::PlanTooLarge);
         }
         shop.accept(Body::Transfer(transfer(SHELF, YARD, WHEEL, all.into())));

@@ -1,8 +1,8 @@
 //! Moves deliveries between demand lines when one of them is undone, or delivered again.
 //!
 //! An undo takes back a delivery's last units, and offers their lines to all later deliveries, oldest first. A delivery
-//! that would have consumed such a line moves up to it, and offers its own last line instead. The undo reopens the lines
-//! that are left at the end. It therefore does not matter which of two equal deliveries is undone.
+//! that would have consumed such a line moves up to it, and offers its own last line instead. The undo reopens the
+//! lines that are left at the end. It therefore does not matter which of two equal deliveries is undone.
 
 use std::collections::BTreeMap;
 
