@@ -582,7 +582,7 @@ class Rejection(OpenEnum):
     BALANCE_VERSION_DIFFERS = 191
     # The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
     UNDO_IS_FINAL = 192
-    # A capture of the same item followed the refund, or a later reversal of lots stands. Undo that reversal first.
+    # A capture of the same item followed the refund, or lots have a later reversal. Undo that reversal first.
     LATER_REVERSAL_STANDS = 193
     # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
     # prefix has opened cannot create money outside it.

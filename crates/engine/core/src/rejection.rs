@@ -327,8 +327,7 @@ numbered! {
         BalanceVersionDiffers = 191,
         /// The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
         UndoIsFinal = 192,
-        /// A capture of the same item followed the refund, or a later reversal of lots stands. Undo that reversal
-        /// first.
+        /// A capture of the same item followed the refund, or lots have a later reversal. Undo that reversal first.
         LaterReversalStands = 193,
         /// The amount would leave a name prefix whose accounts do not have it in total.
         PrefixNotFunded = 194,

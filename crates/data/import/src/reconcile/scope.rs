@@ -1,4 +1,4 @@
-//! Tells apart the books of several tenants that share a label, for a user who can read more than one of them.
+//! Separates the books of several tenants that share a label, for a user who can read more than one of them.
 
 use counterfoil_client::api;
 

@@ -74,7 +74,7 @@ impl Ledger {
         }
     }
 
-    /// Notes that these legs of a hold have captured items, whose units are numbered after those that stood.
+    /// Notes that these legs of a hold have captured items, whose units are numbered after the unrefunded ones.
     pub(super) fn note_numbered_capture(&mut self, id: CommandId, legs: &[usize]) {
         let Some(mut refund) = self.early_refunds.by_hold.get(&id).cloned() else { return };
         let Some(reversed) = &refund.reversed else { return };
