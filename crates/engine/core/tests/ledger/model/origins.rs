@@ -39,7 +39,7 @@ pub struct Origins {
     pub possible_return: Option<u64>,
     /// The lots that the core has quarantined. Only it knows the deliveries that a supplier has not returned.
     pub previewed: BTreeSet<(AssetId, String)>,
-    /// The figures of the core's rejections that blocked stock can cause. A rejected command's quarantines have no events.
+    /// The details of the core's rejections that blocked stock can cause. A rejected command's quarantines have no events.
     pub rejections: BTreeMap<CommandKey, Vec<Figure>>,
     /// The entry of `rejections` for the current command or chain.
     pub rejection: Option<Vec<Figure>>,
