@@ -25,6 +25,18 @@ record! {
         pub at_capture: Vec<Amount>,
         /// An event by which the hold had ended.
         pub ended_by: Option<Sequence>,
+        /// Set by the first refund at feature level 4, if the hold had captures below that level.
+        pub unreported: Option<UnreportedRefunds>,
+    }
+}
+
+record! {
+    /// The refunds from below feature level 4, which a hold's captures omit until its next refund.
+    pub struct UnreportedRefunds {
+        /// An event of that next refund.
+        pub until: Sequence,
+        /// The total of each leg.
+        pub totals: Vec<Amount>,
     }
 }
 
@@ -67,11 +79,19 @@ impl Ledger {
     }
 
     /// Keeps the totals of a transaction's reversals, in the order of its legs, if it is an open hold.
-    pub(super) fn note_early_refund(&mut self, id: CommandId, reversed: impl Iterator<Item = Amount>) {
-        if self.has(Rule::HoldsAgeFromChange) && !self.pendings.legs(id).is_empty() {
-            let at_capture = self.early_refunds.by_hold.get(&id).map(|it| it.at_capture.clone()).unwrap_or_default();
-            self.put_early_refund(id, EarlyRefund { reversed: Some(reversed.collect()), at_capture, ended_by: None });
+    pub(super) fn note_early_refund(&mut self, id: CommandId, [before, after]: [Vec<Amount>; 2]) {
+        if !self.has(Rule::HoldsAgeFromChange) || self.pendings.legs(id).is_empty() {
+            return;
         }
+        let kept = self.early_refunds.by_hold.get(&id);
+        let at_capture = kept.map(|it| it.at_capture.clone()).unwrap_or_default();
+        let unreported = match kept {
+            Some(EarlyRefund { reversed: None, .. }) => {
+                Some(UnreportedRefunds { until: self.sequence(), totals: before })
+            }
+            _ => kept.and_then(|it| it.unreported.clone()),
+        };
+        self.put_early_refund(id, EarlyRefund { reversed: Some(after), at_capture, ended_by: None, unreported });
     }
 
     /// Notes that these legs of a hold have captured items, whose units are numbered after the unrefunded ones.
@@ -107,6 +127,10 @@ impl Ledger {
         let follows_capture = capture.amount > Amount(0) && capture.posted > capture.amount;
         if capture.refunded > Amount(0) || !follows_capture || !self.is_item(capture.asset) {
             return Ok(capture.refunded);
+        }
+        let kept = self.early_refunds.by_hold.get(&capture.transaction).and_then(|it| it.unreported.as_ref());
+        if let Some(kept) = kept.filter(|it| self.level_4_after() < sequence && sequence < it.until) {
+            return Ok(kept.totals[usize::from(capture.leg) - 1]);
         }
         let entered = history.entered(Original::Transaction(capture.transaction), effects);
         let since = entered.unwrap_or(self.horizons().keys);
@@ -187,7 +211,10 @@ impl Ledger {
         self.put_pieces(PieceKey::EarlyRefundsSince(0), Some(&sequence));
         let captured = self.pendings.entries.iter().filter(|(_, entry)| entry.pending.posted > Amount(0));
         for id in captured.map(|(_, entry)| entry.pending.id).collect::<Vec<_>>() {
-            self.put_early_refund(id, EarlyRefund { reversed: None, at_capture: Vec::new(), ended_by: None });
+            self.put_early_refund(
+                id,
+                EarlyRefund { reversed: None, at_capture: Vec::new(), ended_by: None, unreported: None },
+            );
         }
     }
 

@@ -84,9 +84,10 @@ impl Ledger {
         reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
         overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
         let raised = legs.iter().map(|leg| LegTotals { reversed: Amount(leg.reversed.0 + reverse.of(leg).0), ..**leg });
-        // Released programs take the reversed transaction from the last event.
-        self.emit_reversed(&restored, effects);
-        self.emit_reversed(&raised.collect::<Vec<_>>(), effects);
+        // Released programs take the reversed transaction from the last event. No capture follows an undone refund, so
+        // its payment's earlier totals do not matter.
+        self.emit_reversed(&restored, &restored, effects);
+        self.emit_reversed(&legs.iter().map(|leg| **leg).collect::<Vec<_>>(), &raised.collect::<Vec<_>>(), effects);
         self.reverse_demand(undone_demand, effects);
         Ok(())
     }
@@ -102,9 +103,12 @@ impl Ledger {
     }
 
     /// Reports the new totals of a transaction's legs, which are given last leg first.
-    fn emit_reversed(&mut self, legs: &[LegTotals], effects: &mut Effects) {
+    fn emit_reversed(&mut self, before: &[LegTotals], legs: &[LegTotals], effects: &mut Effects) {
         let Some(last) = legs.first() else { return };
-        self.note_early_refund(last.latest.transaction, legs.iter().rev().map(|leg| leg.reversed));
+        if last.latest.change != LegChange::Posted {
+            let totals = [before, legs].map(|legs| legs.iter().rev().map(|leg| leg.reversed).collect());
+            self.note_early_refund(last.latest.transaction, totals);
+        }
         for &LegTotals { latest, reversed, restored_on } in legs {
             let LegChanged { transaction: original, leg, debit, credit, asset, .. } = latest;
             self.emit(
