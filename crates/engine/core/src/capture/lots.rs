@@ -57,7 +57,7 @@ impl Ledger {
         let undone = (quantity.0 - kept.0).into();
         self.check_cost_of_trade(trade, undone, &Journal::new(history, effects))?;
         let checked = self.check_still_delivered(&[trade.original], None, [buyer, seller], item, undone);
-        let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery());
+        let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery(item));
         if checked.is_err() && matches!(was_valued(), Ok(Some(true))) { checked } else { Ok(()) }
     }
 

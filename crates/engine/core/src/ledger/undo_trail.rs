@@ -70,7 +70,9 @@ impl UndoTrail {
         if units == 0 {
             return false;
         }
+        let mut is_delivery = false;
         if let Some((_, [posting, ..])) = record.event(event) {
+            is_delivery = record.is_valued_delivery(posting.asset);
             self.costs.extend(record.costs_of(event, posting.asset, units.into()));
             self.delivery = record.undone_delivery(event, self.missing.clone());
         }
@@ -86,7 +88,7 @@ impl UndoTrail {
         let is_only = self.events.is_empty() && moved.start <= self.missing.start;
         self.events.push(event);
         self.transaction = record.event(event).and_then(|(body, _)| body.transaction());
-        self.has_other_movement |= !record.is_valued_delivery();
+        self.has_other_movement |= !is_delivery;
         self.source = is_only.then(|| UndoneEvent { sequence: event, standing: self.missing.end - moved.start });
         self.missing.end = moved.start;
         true

@@ -89,6 +89,7 @@ impl Ledger {
         self.update_usage(|usage, ledger| usage.add_plant(ledger, slot));
         self.touch(Table::Plant, slot);
         self.touch(Table::Calendar, slot);
+        self.note_new_locations(&added);
         self.emit(EventBody::PlantDefined(new), effects);
         for location in added {
             self.block_stock_in(location, effects);

@@ -31,9 +31,9 @@ impl DeliveryKey {
 }
 
 impl RecordView<'_> {
-    /// Returns whether the record took valued goods out of a plant, other than by reversing their receipt.
-    pub(crate) fn is_valued_delivery(self) -> bool {
-        self.value_changes().any(|it| it.change.quantity < 0) && reversed_in(self).original.is_none()
+    /// Returns whether the record took valued units of an item out of a plant, other than by reversing their receipt.
+    pub(crate) fn is_valued_delivery(self, item: AssetId) -> bool {
+        self.value_changes().any(|it| it.item == item && it.change.quantity < 0) && reversed_in(self).original.is_none()
     }
 }
 
@@ -128,6 +128,14 @@ impl Values {
 }
 
 impl Ledger {
+    /// Notes that the next event makes these accounts locations. What they sent before was not a delivery.
+    pub(crate) fn note_new_locations(&mut self, locations: &[AccountId]) {
+        if self.has(Rule::UndoReplaysRecord) {
+            let event = self.next_sequence();
+            locations.iter().for_each(|location| *self.production.values.location_since.edit(*location) = event);
+        }
+    }
+
     /// Returns whether goods that an account sends without a price count as a return.
     pub(crate) fn has_unreturned_goods(&self, account: AccountId, item: AssetId) -> bool {
         let deliveries = self.production.values.deliveries.get(&DeliveryKey { item, account });
@@ -166,7 +174,9 @@ impl Ledger {
         let is_earlier = deliveries.iter().any(|it| *it <= self.level_4_after());
         let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
         let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (would_issue || is_earlier || is_merged_returned);
-        if !may_lack_mark || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
+        let since = self.production.values.location_since.get(&to);
+        let was_outside = since.is_some_and(|since| deliveries.iter().any(|it| it < since));
+        if !may_lack_mark || was_outside || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
             return Ok(());
         }
         let may_contain = |layer: &Layer| {

@@ -88,6 +88,8 @@ tagged! {
         15 => Repriced(AssetId),
         /// Older units that a work order has finished.
         16 => OutputPage(OutputPage),
+        /// The event that made an account a location, from feature level 4.
+        17 => LocationSince(AccountId),
     }
 }
 
@@ -165,6 +167,7 @@ pub struct Values {
     pub(super) unmatched: UndoMap<DeliveryKey, i128>,
     pub(super) detached: UndoMap<Sequence, i128>,
     pub(super) repriced: UndoMap<AssetId, Sequence>,
+    pub(super) location_since: UndoMap<AccountId, Sequence>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
@@ -253,6 +256,7 @@ impl Values {
         self.unmatched.roll_back();
         self.detached.roll_back();
         self.repriced.roll_back();
+        self.location_since.roll_back();
         self.purchases.roll_back();
         self.inputs.roll_back();
         self.outputs.roll_back();
@@ -274,6 +278,7 @@ impl Ledger {
         self.store_map(|values| &mut values.unmatched, ValueKey::Unmatched);
         self.store_map(|values| &mut values.detached, ValueKey::Detached);
         self.store_map(|values| &mut values.repriced, ValueKey::Repriced);
+        self.store_map(|values| &mut values.location_since, ValueKey::LocationSince);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
         self.store_map(|values| &mut values.outputs, ValueKey::Output);
@@ -315,6 +320,7 @@ impl Ledger {
             ValueKey::Unmatched(key) => read(&mut values.unmatched, key, bytes)?,
             ValueKey::Detached(key) => read(&mut values.detached, key, bytes)?,
             ValueKey::Repriced(key) => read(&mut values.repriced, key, bytes)?,
+            ValueKey::LocationSince(key) => read(&mut values.location_since, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,
