@@ -169,7 +169,7 @@ pub(crate) enum Rule {
     TypeChangesNoted,
     /// A reversal and a cancelled or corrected trade reopen the demand that their original consumed, and are not
     /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds. This
-    /// applies only to originals from this level.
+    /// applies only to originals from this level. A delivery consumes any number of lines, and their total is limited.
     UndoRestoresDemand,
 }
 

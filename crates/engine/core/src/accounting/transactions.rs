@@ -85,7 +85,6 @@ impl Ledger {
             } else if let Err(failure) = funds {
                 deferred.overdrawn.push(self.overdraw(failure, route.debtor, route.asset, amount.0)?);
             }
-            self.check_delivered_lines([debit, credit], leg.asset, amount.0.unsigned_abs())?;
             self.post_leg(route, immediate(id, number, [debit, credit], leg.asset, amount, new.force), effects);
             return Ok(());
         }

@@ -36,6 +36,9 @@ impl SetPlanLines {
     pub const LINES_MAX: usize = 1_000;
     /// The maximum number of lines per plan. A plan is closed in a single step, which must stay short.
     pub const PLAN_LINES_MAX: usize = 10_000;
+    /// The maximum number of lines in all open plans and customer orders, from feature level 4. One delivery can
+    /// consume them all, and its record must stay small enough to store and send.
+    pub const ALL_LINES_MAX: usize = if cfg!(test) { 2 * Self::PLAN_LINES_MAX } else { 2_000_000 };
 }
 
 record! {

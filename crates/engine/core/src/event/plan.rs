@@ -57,7 +57,8 @@ record! {
     optional {
         /// The event that moved the goods. Below feature level 4, the lines are those of the whole record.
         1 => pub movement: Sequence,
-        /// For a reversal: the delivery that it changed. `lines` is empty if no line of an open plan changed.
+        /// For a reversal: the delivery that it changed, in the movement's first event. `lines` is empty if no line of
+        /// an open plan changed.
         2 => pub undone: Option<UndoneDelivery>,
     }
 }
@@ -104,9 +105,8 @@ impl DeliverySource {
 }
 
 impl DemandDelivered {
-    /// The maximum number of lines that one command consumes, plus one for each further movement. It keeps the record
-    /// small enough to store and send. From feature level 4, a larger transfer, stock movement or immediate leg is
-    /// rejected. Anything else that is delivered beyond the limit consumes no demand.
+    /// The maximum number of lines in one event. Further events report a movement's other lines. Below feature level 4,
+    /// a command consumes no others.
     pub const LINES_MAX: usize = 10_000;
 }
 

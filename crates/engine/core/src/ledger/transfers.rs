@@ -59,9 +59,6 @@ impl Ledger {
         let is_new = transfer.mode == TransferMode::Immediate && undone.is_none();
         let inflow = if is_new { Inflow::New } else { Inflow::HoldOrReversal };
         self.check_inflow(transfer.credit, transfer.asset, amount.into(), inflow)?;
-        if is_new {
-            self.check_delivered_lines([transfer.debit, transfer.credit], transfer.asset, amount.unsigned_abs())?;
-        }
 
         self.post_transfer(asset, effects, |ledger, effects| {
             let debit = ledger.balance_slot(debtor, asset);
@@ -202,7 +199,6 @@ impl Ledger {
         self.check_allowed(creditor, pending.asset)?;
         let asset = self.known_asset(pending.asset)?;
         self.check_inflow(pending.credit, pending.asset, amount.0.into(), Inflow::Capture)?;
-        self.check_delivered_lines([pending.debit, pending.credit], pending.asset, amount.0.unsigned_abs())?;
         let debit = self.balance_slot(debtor, asset);
         self.check_lot_span(debit, amount.0)?;
 

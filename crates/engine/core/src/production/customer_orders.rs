@@ -23,6 +23,7 @@ impl Ledger {
         if order.lines.len() > SetPlanLines::LINES_MAX {
             return Err(Rejection::PlanTooLarge);
         }
+        self.check_added_lines(order.lines.len())?;
         let mut numbers: Vec<PlanLineId> = order.lines.iter().map(|line| line.line).collect();
         numbers.sort_unstable();
         if numbers.windows(2).any(|pair| pair[0] == pair[1]) {

@@ -21,7 +21,6 @@ use crate::event::{
     DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, LegChange, Posting, RecordView,
 };
 use crate::ledger::Ledger;
-use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -46,12 +45,13 @@ type Deliveries = BTreeMap<(AssetId, PlantId), BTreeMap<AccountId, i128>>;
 /// The lines that one movement has consumed.
 pub(super) struct Consumed {
     lines: Vec<DeliveredLine>,
+    /// Below feature level 4, a command consumes only the lines that one event can list.
     lines_max: usize,
 }
 
 impl Consumed {
     pub const fn new() -> Self {
-        Self { lines: Vec::new(), lines_max: DemandDelivered::LINES_MAX }
+        Self { lines: Vec::new(), lines_max: usize::MAX }
     }
 
     pub fn lines_from(&self, first: usize) -> &[DeliveredLine] {
@@ -70,9 +70,8 @@ impl Consumed {
         }
     }
 
-    /// Ends a movement, and returns its lines. The command's next movement can consume fewer.
+    /// Ends a movement, and returns its lines.
     pub fn take_lines(&mut self) -> Vec<DeliveredLine> {
-        self.lines_max -= self.lines.len().saturating_sub(1);
         std::mem::take(&mut self.lines)
     }
 }
@@ -112,36 +111,6 @@ impl Ledger {
         }
     }
 
-    /// Rejects a movement that would consume more lines than its event can list.
-    #[inline]
-    pub(crate) fn check_delivered_lines(
-        &self,
-        [from, to]: [AccountId; 2],
-        item: AssetId,
-        quantity: u64,
-    ) -> Result<(), Rejection> {
-        let is_too_large = self.production.plans.open_demand.len() > DemandDelivered::LINES_MAX
-            && self.has(Rule::UndoRestoresDemand)
-            && self.consumes_too_many_lines([from, to], item, quantity);
-        if is_too_large { Err(Rejection::PlanTooLarge) } else { Ok(()) }
-    }
-
-    #[cold]
-    fn consumes_too_many_lines(&self, [from, to]: [AccountId; 2], item: AssetId, quantity: u64) -> bool {
-        let is_left = |plant: &&Plant| !plant.locations.contains(&to) && !plant.is_own_issuer(to);
-        let Some(plant) = self.plant_of(from).ok().filter(is_left).map(|it| it.id) else { return false };
-        let others = self.plant_of(to).into_iter().flat_map(|it| &it.locations).filter(|it| **it != to);
-        let general = (!self.is_supplied_by(to, item, plant)).then_some(None);
-        let (plans, mut left) = (&self.production.plans, quantity);
-        let customers = [&to].into_iter().chain(others).copied().map(Some).chain(general);
-        let mut consumed = customers.flat_map(|customer| plans.open_lines((item, plant, customer))).take_while(|at| {
-            let before = left;
-            left = left.saturating_sub(plans.lines[*at].open());
-            before > 0
-        });
-        consumed.nth(DemandDelivered::LINES_MAX).is_some()
-    }
-
     /// Returns whether a plant has open demand for an asset, or demand that an undo can reopen.
     pub(super) fn counts_deliveries(&self, of: (AssetId, PlantId)) -> bool {
         self.production.plans.has_open_demand(of) || self.production.allocations.of_item(of).next().is_some()
@@ -152,6 +121,7 @@ impl Ledger {
         let Some(record) = effects.last_record() else { return };
         let mut consumed = Consumed::new();
         if !self.has(Rule::UndoRestoresDemand) {
+            consumed.lines_max = DemandDelivered::LINES_MAX;
             let mut deliveries = Deliveries::new();
             record.movements().for_each(|(.., postings)| self.add_deliveries(postings, &mut deliveries));
             for (of @ (item, plant), receivers) in deliveries {
@@ -182,9 +152,12 @@ impl Ledger {
 
     /// Reports demand that was delivered or restored, unless there is nothing to report.
     pub(super) fn emit_demand(&mut self, delivers: bool, demand: DemandDelivered, effects: &mut Effects) {
-        if !demand.lines.is_empty() || demand.undone.is_some() {
-            let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-            self.emit(event(Box::new(demand)), effects);
+        let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
+        let DemandDelivered { lines, movement, mut undone } = demand;
+        let without_lines = (lines.is_empty() && undone.is_some()).then_some(&lines[..]);
+        for lines in lines.chunks(DemandDelivered::LINES_MAX).chain(without_lines) {
+            let part = DemandDelivered { lines: lines.to_vec(), movement, undone: undone.take() };
+            self.emit(event(Box::new(part)), effects);
         }
     }
 
@@ -303,7 +276,7 @@ impl Ledger {
         let plans = &mut self.production.plans;
         let row = &mut plans.lines[at];
         let quantity = Quantity(quantity.min(row.open()));
-        if quantity.0 == 0 || consumed.lines.len() >= consumed.lines_max {
+        if quantity.0 == 0 {
             return 0;
         }
         self.undo.line_delivered(at, row.delivered);
@@ -330,9 +303,11 @@ mod tests {
     use super::*;
     use crate::command::{
         AccountRef, Body, ClosePlan, CreatePlan, DemandLine, FirmPlan, IssueStock, Leg, MoveStock, NewOrder,
-        PostPending, ReceiveStock, ScrapStock, SetPlanLines, Transaction,
+        PlaceCustomerOrder, PostPending, PostTransaction, ReceiveStock, ReverseTransfer, ScrapStock, SetPlanLines,
+        Transaction,
     };
     use crate::fixture::{ANN, BOB, ISSUER, USD, limit, pending, transfer};
+    use crate::rejection::Rejection;
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, YARD, code};
     use crate::types::{Amount, OverIssue, Side};
 
@@ -416,29 +391,109 @@ mod tests {
         assert_eq!(open(&shop, plan), [(1, 38)]);
     }
 
-    #[test]
-    fn delivery_to_too_many_lines_is_rejected() {
-        let (mut shop, last) = shop(&[line(1, 1, 30)]);
-        let (plan, most) = (draft(&mut shop, &[]), DemandDelivered::LINES_MAX as u32);
-        for numbers in Vec::from_iter(0..most).chunks(SetPlanLines::LINES_MAX) {
+    const MANY: u64 = DemandDelivered::LINES_MAX as u64 + 2;
+
+    /// Adds a firmed plan with a line of one wheel for each number.
+    fn add_lines(shop: &mut Shop, count: usize) -> PlanId {
+        let plan = draft(shop, &[]);
+        for numbers in Vec::from_iter(0..count as u32).chunks(SetPlanLines::LINES_MAX) {
             shop.accept(set(plan, &numbers.iter().map(|number| line(*number, 1, 20)).collect::<Vec<_>>()));
         }
-        firm(&mut shop, plan);
-        let (location, asset, quantity, from) = (SHELF, WHEEL, Quantity(40_000), SUPPLIER);
+        firm(shop, plan);
+        plan
+    }
+
+    /// Creates a shop with [`MANY`] lines of one wheel, and the stock for them.
+    fn shop_with_many_lines(mut shop: Shop) -> Shop {
+        add_lines(&mut shop, DemandDelivered::LINES_MAX);
+        add_lines(&mut shop, 2);
+        let (location, asset, quantity, from) = (SHELF, WHEEL, Quantity(MANY), SUPPLIER);
         shop.accept(Body::from(ReceiveStock { location, asset, quantity, from, lot: None }));
-        let (id, all) = (shop.id_of_next(1), most + 1);
-        shop.accept(Body::Transfer(pending(SHELF, ANN, WHEEL, all.into(), None)));
-        let post = Body::PostPending(PostPending { transfer: id, amount: None });
+        shop
+    }
+
+    fn lines_per_event(events: &[EventBody]) -> Vec<usize> {
+        let lines = events.iter().filter_map(|body| match body {
+            EventBody::DemandDelivered(it) | EventBody::DemandRestored(it) => Some(it.lines.len()),
+            _ => None,
+        });
+        lines.collect()
+    }
+
+    fn open_lines(shop: &Shop) -> u64 {
+        shop.ledger.production.plans.open_demand.len() as u64
+    }
+
+    fn legs(amounts: &[u64], pending: bool) -> Body {
         let [debit, credit] = [SHELF, ANN].map(AccountRef::Id);
-        let legs = vec![Leg { debit, credit, asset, amount: Amount(all.into()), up_to: false }];
-        let transaction = Body::Transaction(Transaction { legs, ..Default::default() });
-        for body in [issue(all.into(), BOB), Body::Transfer(transfer(SHELF, ANN, WHEEL, all.into())), post, transaction]
-        {
+        let leg = |amount: &u64| Leg {
+            debit: debit.clone(),
+            credit: credit.clone(),
+            asset: WHEEL,
+            amount: Amount(*amount as i64),
+            up_to: false,
+        };
+        Body::Transaction(Transaction { legs: amounts.iter().map(leg).collect(), pending, ..Default::default() })
+    }
+
+    #[test]
+    fn every_kind_of_delivery_consumes_more_lines_than_one_event_lists() {
+        let capture = |shop: &mut Shop| {
+            let transaction = shop.id_of_next(1);
+            shop.accept(legs(&[MANY], true));
+            Body::PostTransaction(PostTransaction { transaction, amounts: Vec::new(), keep_pending: false })
+        };
+        let trade = |shop: &mut Shop| {
+            let market = shop.open_market(WHEEL);
+            shop.accept(Body::Transfer(transfer(ISSUER, BOB, USD, MANY as i64)));
+            shop.accept(Body::NewOrder(NewOrder { market, ..limit(SHELF, Side::Sell, MANY, 1) }));
+            Body::NewOrder(NewOrder { market, ..limit(BOB, Side::Buy, MANY, 1) })
+        };
+        let deliveries: [&dyn Fn(&mut Shop) -> Body; 4] =
+            [&trade, &capture, &|_| issue(MANY, BOB), &|_| legs(&[MANY / 2; 2], false)];
+        for (kind, delivery) in deliveries.into_iter().enumerate() {
+            let mut shop = shop_with_many_lines(shop(&[]).0);
+            let body = delivery(&mut shop);
+            let lines = lines_per_event(&shop.accept(body));
+            assert_eq!(open_lines(&shop), 0, "delivery {kind}");
+            assert_eq!((lines.len(), lines.iter().sum()), (2, MANY as usize), "delivery {kind}");
+        }
+    }
+
+    #[test]
+    fn undos_change_more_lines_than_one_event_lists() {
+        let mut shop = shop_with_many_lines(shop(&[]).0);
+        let mut original = shop.id_of_next(1);
+        shop.accept(Body::Transfer(transfer(SHELF, ANN, WHEEL, MANY as i64)));
+        for (from, to, open) in [(ANN, SHELF, MANY), (SHELF, ANN, 0)] {
+            let reverse = ReverseTransfer { original, transfer: transfer(from, to, WHEEL, MANY as i64) };
+            original = shop.id_of_next(1);
+            let lines = lines_per_event(&shop.accept(Body::ReverseTransfer(Box::new(reverse))));
+            assert_eq!((lines, open_lines(&shop)), (vec![DemandDelivered::LINES_MAX, 2], open));
+        }
+    }
+
+    #[test]
+    fn feature_level_3_consumes_the_lines_of_one_event() {
+        let mut old = Shop::new();
+        old.raise_to(3);
+        let mut shop = shop_with_many_lines(old);
+        let lines = lines_per_event(&shop.accept(issue(MANY, BOB)));
+        assert_eq!((lines, open_lines(&shop)), (vec![DemandDelivered::LINES_MAX], 2));
+    }
+
+    #[test]
+    fn lines_above_the_limit_of_all_plans_are_rejected() {
+        let (mut shop, first) = shop(&[]);
+        let plans = [(); 2].map(|()| add_lines(&mut shop, SetPlanLines::ALL_LINES_MAX / 2));
+        let lines = vec![line(1, 1, 20)];
+        let order = PlaceCustomerOrder { plant: PLANT, customer: BOB, number: code("SO-1"), lines: lines.clone() };
+        for body in [set(first, &lines), Body::PlaceCustomerOrder(order.clone())] {
             assert_eq!(shop.expect_rejection(body), Rejection::PlanTooLarge);
         }
-        shop.accept(Body::Transfer(transfer(SHELF, YARD, WHEEL, all.into())));
-        assert_eq!(consumed_lines(&shop.accept(issue(most.into(), BOB))), Some(DemandDelivered::LINES_MAX));
-        assert_eq!(open(&shop, last), [(1, 1)]);
+        shop.accept(set(plans[0], &[line(1, 5, 21)]));
+        shop.accept(Body::SetPlanLines(SetPlanLines { plan: plans[0], set: Vec::new(), remove: vec![PlanLineId(1)] }));
+        shop.accept(Body::PlaceCustomerOrder(order));
     }
 
     #[test]

@@ -187,7 +187,14 @@ impl Ledger {
         if entry.lines.len() - set.remove.len() + new > SetPlanLines::PLAN_LINES_MAX {
             return Err(Rejection::PlanTooLarge);
         }
+        self.check_added_lines(new.saturating_sub(set.remove.len()))?;
         set.set.iter().try_for_each(|line| self.check_demand(entry.plan.plant, line))
+    }
+
+    /// Rejects lines beyond the limit for all plans.
+    pub(super) fn check_added_lines(&self, added: usize) -> Result<(), Rejection> {
+        let room = SetPlanLines::ALL_LINES_MAX.saturating_sub(self.production.plans.lines.len());
+        if added > room && self.has(Rule::UndoRestoresDemand) { Err(Rejection::PlanTooLarge) } else { Ok(()) }
     }
 
     /// Rejects demand for an unknown item or a made item without a BOM, and demand with an invalid quantity. Demand

@@ -194,9 +194,6 @@ impl Ledger {
         if !kind.is_write_off() && !is_blocked {
             self.check_outflow(sender, Some(receiver), asset, amount)?;
         }
-        if kind != StockMoveKind::Return {
-            self.check_delivered_lines([from, to], id, quantity.0)?;
-        }
         if self.accounts[sender].account.issuer {
             self.check_tracked(id, lot)?;
         } else {

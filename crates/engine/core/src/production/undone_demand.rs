@@ -130,17 +130,14 @@ impl Ledger {
         Ok(changes)
     }
 
-    /// Rejects the changes of one command if an allocation is unknown, or if they reopen more lines than one command
-    /// can consume.
+    /// Rejects the changes of one command if an allocation is unknown.
     pub(crate) fn check_undone_demand<'a>(
         &self,
         changes: impl IntoIterator<Item = &'a DemandChange>,
     ) -> Result<(), Rejection> {
-        let (mut reallocation, mut further_lines) = (Reallocation::new(self), 0);
-        for DemandChange { shipment, .. } in changes.into_iter().filter(|change| !change.delivers) {
-            further_lines += reallocation.take_back(shipment)?.reopened.len().saturating_sub(1);
-        }
-        if further_lines < DemandDelivered::LINES_MAX { Ok(()) } else { Err(Rejection::PlanTooLarge) }
+        let mut reallocation = Reallocation::new(self);
+        let mut undos = changes.into_iter().filter(|change| !change.delivers);
+        undos.try_for_each(|change| reallocation.take_back(&change.shipment).map(drop))
     }
 
     /// Applies the changes of a reversal, each with the event that moved its units. A change that affects no line is
