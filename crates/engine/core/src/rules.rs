@@ -16,7 +16,7 @@ use crate::types::{Sequence, Stamp};
 pub const LEVEL_FIRST: u32 = 1;
 
 /// The newest level that this version supports. New clusters start at this level.
-pub const LEVEL_NEWEST: u32 = 4;
+pub const LEVEL_NEWEST: u32 = 5;
 
 /// The first level at which proposals include the callers of their commands.
 pub const CALLERS_SINCE: u32 = 2;
@@ -171,6 +171,8 @@ pub(crate) enum Rule {
     /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds. This
     /// applies only to originals from this level. A delivery consumes any number of lines, and their total is limited.
     UndoRestoresDemand,
+    /// The guards that level 4 added reject only the harmful cases, and accept the others as level 3 did.
+    NarrowGuards,
 }
 
 impl Rule {
@@ -224,6 +226,7 @@ impl Rule {
             | Self::TypeChangesNoted
             | Self::UndoRestoresDemand
             | Self::ClosedChart => 4,
+            Self::NarrowGuards => 5,
         }
     }
 }
