@@ -51,7 +51,16 @@ pub enum ResultPosition {
 pub fn level_3_or_later(seed: u64) -> u32 {
     // Keeps the level independent of the other choices that are made from the seed.
     const SALT: u64 = u64::from_le_bytes(*b"level 3+");
-    Rng::new(seed ^ SALT).between(3, u64::from(LEVEL_NEWEST)) as u32
+    let mut rng = Rng::new(seed ^ SALT);
+    // Half of the seeds start at level 3, however many levels there are: tests name seeds that have rare upgrades.
+    if rng.below(2) == 0 { 3 } else { rng.between(4, u64::from(LEVEL_NEWEST)) as u32 }
+}
+
+/// Chooses the level to which a ledger below the newest level is raised: level 4 or a later one. Tests thus cover
+/// upgrades that skip a level as well as those that do not.
+pub fn upgrade_target(from: u32, seed: u64) -> u32 {
+    const SALT: u64 = u64::from_le_bytes(*b"upgrades");
+    Rng::new(seed ^ SALT).between(u64::from(from.max(3) + 1), u64::from(LEVEL_NEWEST)) as u32
 }
 
 impl Session {
@@ -119,7 +128,7 @@ impl Session {
         // Upgrade the cluster at a random point in the sequence.
         if self.fold.level < LEVEL_NEWEST && word.is_multiple_of(16) {
             let first = self.bench.records.len();
-            self.bench.raise(LEVEL_NEWEST);
+            self.bench.raise(upgrade_target(self.fold.level, word));
             self.bench.records[first..].iter().for_each(|record| self.fold.add(record, None));
         }
         let (time, commands) = self.generator.proposal(&mut Rng::new(word), &self.fold);

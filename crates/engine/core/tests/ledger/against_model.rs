@@ -17,12 +17,16 @@ use counterfoil_testkit::coverage::{
 };
 use counterfoil_testkit::fold::Fold;
 use counterfoil_testkit::generate::Generator;
-use counterfoil_testkit::session::level_3_or_later;
+use counterfoil_testkit::session::{level_3_or_later, upgrade_target};
 use counterfoil_testkit::swarm::Swarm;
 
 /// The number of sequences, and of proposals in each. A failure names a seed and a step.
 const SEQUENCES: u64 = 4_000;
 const STEPS: usize = 120;
+/// The number of proposals after which an upgrade to a closed level is followed by another.
+const STEPS_BETWEEN_UPGRADES: usize = 40;
+/// The upgrades that the tests of accounting must cover.
+const UPGRADES: [&str; 3] = ["upgrade from 3 to 4", "upgrade from 3 to 5", "upgrade from 4 to 5"];
 /// The number of sequences with access control.
 const ACCESS_SEQUENCES: u64 = 500;
 /// The number of additional sequences that all have accounting commands, each with and without access control.
@@ -93,15 +97,18 @@ impl Pair {
         self.compare_balances();
     }
 
-    fn raise(&mut self) {
+    fn raise(&mut self, to: u32) {
         let first = self.bench.records.len();
-        self.bench.raise(LEVEL_NEWEST);
+        self.bench.raise(to);
         let record = self.bench.records[first].clone();
         self.fold.add(&record, None);
         self.counters.record(&record);
-        self.model.level = LEVEL_NEWEST;
-        self.model.opened_since_close = Some(Default::default());
-        self.model.note_auctions_in_progress();
+        let from = std::mem::replace(&mut self.model.level, to);
+        self.counters.see(&format!("upgrade from {from} to {to}"));
+        if from < 4 {
+            self.model.opened_since_close = Some(Default::default());
+            self.model.note_auctions_in_progress();
+        }
         self.model.preview(&record);
         let mut events = vec![record.events[0].body.clone()];
         self.model.finish_record(&mut events);
@@ -192,8 +199,8 @@ fn run(
         pair.propose(generator.now, preamble);
     }
     for step in 0..STEPS {
-        if step == upgraded_at && pair.fold.level < LEVEL_NEWEST {
-            pair.raise();
+        if [upgraded_at, upgraded_at + STEPS_BETWEEN_UPGRADES].contains(&step) && pair.fold.level < LEVEL_NEWEST {
+            pair.raise(upgrade_target(pair.fold.level, seed));
         }
         if has_access_control {
             for sent in generator.access_proposals(&mut rng, &pair.fold) {
@@ -274,6 +281,7 @@ fn accounting_matches_reference_model() {
     let features = Features { accounting: true, ..Features::default() };
     let Some(total) = run_all(ACCOUNTING_SEQUENCES, features) else { return };
     total.demand(100, interesting_in_accounting().iter().map(String::as_str));
+    total.demand(10, UPGRADES);
     total.demand(3, ["LegChanged by a write-off"]);
     let rejections =
         Rejection::ALL.iter().filter(|it| (Rejection::AccountNameTaken..Rejection::MarketSuspended).contains(it));
@@ -292,6 +300,7 @@ fn accounting_permissions_match_reference_model() {
     let features = Features { access_control: true, accounting: true, ..Features::default() };
     let Some(total) = run_all(ACCOUNTING_SEQUENCES, features) else { return };
     total.demand(1_000, ["CommandDenied", "RoleSet over a prefix"]);
+    total.demand(10, UPGRADES);
     total.demand(50, interesting_in_accounting().iter().map(String::as_str));
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons, Timeline, Volume};
 use counterfoil_core::command::{Body, Command, CommandKey, Proposal, SetKeyWindow};
 use counterfoil_core::event::{EventBody, Outcome, Record};
-use counterfoil_core::rules::{ARCHIVE_SINCE, LEVEL_NEWEST};
+use counterfoil_core::rules::{ACCEPTED_LOSS_SINCE, ARCHIVE_SINCE, LEVEL_NEWEST};
 use counterfoil_core::types::{CommandId, PrincipalId, Sequence, StockCause, Timestamp};
 use counterfoil_core::{Decode as _, Encode as _, Rejection};
 use counterfoil_rng::Rng;
@@ -279,7 +279,7 @@ fn adding_a_volume_changes_few_records_however_many_there_are() {
 
 #[test]
 fn losses_require_their_level_and_timelines_only_a_newer_program() {
-    for level in [ARCHIVE_SINCE, LEVEL_NEWEST] {
+    for level in ARCHIVE_SINCE..=LEVEL_NEWEST {
         let mut bench = with_events(level, 4);
         assert_eq!(bench.ledger.format_level(), level);
         let fork = ArchiveStep::Fork(Timeline { id: 7, parent_cluster: 1, first_retimed: None });
@@ -289,7 +289,7 @@ fn losses_require_their_level_and_timelines_only_a_newer_program() {
             bench.propose_step(step);
         }
         let restored = Bench::restored_from(&bench).ledger;
-        assert_eq!(restored.lost_volumes().len(), usize::from(level == LEVEL_NEWEST));
+        assert_eq!(restored.lost_volumes().len(), usize::from(level >= ACCEPTED_LOSS_SINCE));
         assert_eq!((restored.forks().len(), restored.forks()[0].sequence), (1, Sequence(4)));
         assert_eq!((restored.feature_level(), restored.format_level()), (level, level.max(4)));
     }

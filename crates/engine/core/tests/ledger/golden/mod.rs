@@ -116,9 +116,11 @@ impl Transcript {
             return Ok(());
         }
         if line == "upgrade" {
-            let first = self.bench.records.len();
-            self.bench.raise(LEVEL_NEWEST);
-            self.show(first, None);
+            self.upgrade(LEVEL_NEWEST);
+            return Ok(());
+        }
+        if let Some(level) = line.strip_prefix("upgrade to ") {
+            self.upgrade(level.parse().map_err(|_| format!("expected a feature level: {level}"))?);
             return Ok(());
         }
         if line == "elect" {
@@ -173,6 +175,12 @@ impl Transcript {
         assert_eq!(next_record, self.bench.records.len(), "every record must belong to a command or a deadline");
         self.check(&outcomes, first);
         Ok(())
+    }
+
+    fn upgrade(&mut self, level: u32) {
+        let first = self.bench.records.len();
+        self.bench.raise(level);
+        (first..self.bench.records.len()).for_each(|position| self.show(position, None));
     }
 
     /// Proposes to move the archive horizon to the last event, or the key horizon to the archive horizon. Then drops the
