@@ -13,12 +13,18 @@ from oracle import Schema, assert_balances, parquet_table, query_duckdb
 RELEASES = Path(__file__).resolve().parents[1] / "released"
 # An export keeps its schema version, so it gets no table that would miss its earlier events.
 VERSION_2_TABLES = ("lot_movements", "value_postings", "market_terms", "account_groups", "account_terms", "forced_legs")
+ABSENT_TABLES = {"86b1b5a": VERSION_2_TABLES, "f8ea26d5": ()}
 
 
-@pytest.fixture(scope="module", params=["86b1b5a"])
-def released(request, tmp_path_factory):
-    directory = tmp_path_factory.mktemp(request.param)
-    with zipfile.ZipFile(RELEASES / request.param / "dev.zip") as archive:
+@pytest.fixture(scope="module", params=ABSENT_TABLES)
+def release(request):
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def released(release, tmp_path_factory):
+    directory = tmp_path_factory.mktemp(release)
+    with zipfile.ZipFile(RELEASES / release / "dev.zip") as archive:
         archive.extractall(directory)
     return directory
 
@@ -39,9 +45,9 @@ def uninterrupted(export, postgres, schema):
     return Schema(postgres, schema)
 
 
-def assert_continued(before, after, uninterrupted):
+def assert_continued(release, before, after, uninterrupted):
     whole = uninterrupted.read_postgres()
-    for table in VERSION_2_TABLES:
+    for table in ABSENT_TABLES[release]:
         del whole[table]
         assert not before.pop(table, None), table
         assert not after.pop(table, None), table
@@ -52,28 +58,28 @@ def assert_continued(before, after, uninterrupted):
         assert after[table][: len(rows)] == rows, table
 
 
-def test_a_postgres_export_continues(released, cluster, export, postgres, uninterrupted):
+def test_a_postgres_export_continues(release, released, cluster, export, postgres, uninterrupted):
     dump = (released / "postgres.sql").read_text(encoding="utf-8")
     postgres.execute(f"DROP SCHEMA IF EXISTS released CASCADE; SET ROLE exporter; {dump}")
     before = Schema(postgres, "released").read_postgres()
     export("postgres", "--to", postgres.url(), "--schema", "released").run()
-    assert_continued(before, Schema(postgres, "released").read_postgres(), uninterrupted)
+    assert_continued(release, before, Schema(postgres, "released").read_postgres(), uninterrupted)
     assert_balances(cluster, postgres.rows, "released.postings")
 
 
-def test_a_parquet_export_continues(released, cluster, export, uninterrupted):
+def test_a_parquet_export_continues(release, released, cluster, export, uninterrupted):
     directory = released / "parquet"
     files = {path: path.read_bytes() for path in directory.rglob("*.parquet")}
     before = uninterrupted.read_parquet(directory)
     export("parquet", "--to", directory).run()
     assert {path: path.read_bytes() for path in files} == files
-    assert_continued(before, uninterrupted.read_parquet(directory), uninterrupted)
+    assert_continued(release, before, uninterrupted.read_parquet(directory), uninterrupted)
     assert_balances(cluster, query_duckdb, parquet_table(directory, "postings"))
 
 
-def test_webhooks_continue_after_the_cursor(released, export, receiver, uninterrupted):
+def test_webhooks_continue_after_the_cursor(release, released, export, receiver, uninterrupted):
     delivered = json.loads((released / "webhook-events.json").read_text())
     shutil.copy(released / "webhook-cursor.json", receiver.cursor_file)
     export(*receiver.options()).run()
     before = uninterrupted.read_webhooks(delivered)
-    assert_continued(before, uninterrupted.read_webhooks(delivered + receiver.events()), uninterrupted)
+    assert_continued(release, before, uninterrupted.read_webhooks(delivered + receiver.events()), uninterrupted)

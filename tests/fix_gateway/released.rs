@@ -5,8 +5,8 @@ use std::time::Instant;
 use nix::sys::signal::Signal;
 
 use super::failover::saving;
-use super::support::{LOGON, Trader, Venue, connect};
-use crate::released::{LEVEL_3, start_dev};
+use super::support::{Gateway, LOGON, Trader, Venue, connect};
+use crate::released::{LEVEL_3, LEVEL_4, start_dev};
 use crate::support::dev::{TIMEOUT, free_ports};
 
 #[test]
@@ -32,6 +32,36 @@ fn a_session_continues_from_a_level_3_store() {
         ann.expect(&format!("{report}|43=Y"));
     }
     ann.send("F|11=c|41=b").expect("8|34=10|150=4|11=c|41=b|14=4");
+}
+
+/// Continues the level 4 session through the gateway that `start` returns, after an upgrade.
+fn assert_level_4_session_continues(start: fn(&Venue, &str) -> Gateway) {
+    let dir = tempfile::tempdir().unwrap();
+    let dev = start_dev(LEVEL_4, dir.path(), free_ports());
+    let venue = Venue { dev, dir };
+    venue.ctl("cluster upgrade");
+    let gateway = start(&venue, "[[session]]\ncomp_id = 'ANN'\naccounts = [1001]");
+    let mut ann = Trader::new(connect(&gateway.address), "ANN");
+    ann.next_seq_num = 5;
+    ann.send(LOGON).expect("A|34=6");
+    // This fill happened after the released gateway had stopped.
+    ann.expect("8|34=7|43=|97=|150=F|11=b|14=4|151=5|6=101.00");
+    ann.send("2|7=2|16=4");
+    let reports = std::fs::read_to_string(venue.dir.path().join("fix-reports.txt")).unwrap();
+    for report in reports.lines() {
+        ann.expect(&format!("{report}|43=Y"));
+    }
+    ann.send("F|11=c|41=b").expect("8|34=8|150=4|11=c|41=b|14=4");
+}
+
+#[test]
+fn a_session_continues_from_a_level_4_store() {
+    assert_level_4_session_continues(Venue::gateway);
+}
+
+#[test]
+fn a_session_continues_from_a_level_4_cluster_without_its_files() {
+    assert_level_4_session_continues(Venue::diskless_gateway);
 }
 
 #[test]

@@ -9,19 +9,22 @@ use std::time::{Duration, Instant};
 use counterfoil::core::rules::LEVEL_NEWEST;
 use serde_json::Value;
 
-use super::{LEVEL_1, LEVEL_2, LEVEL_3, counterfoil, json_values, outputs, read, unpack};
+use super::{LEVEL_1, LEVEL_2, LEVEL_3, LEVEL_4, counterfoil, json_values, outputs, read, unpack};
 
 /// The state digests when the clusters were stopped.
 const LEVEL_1_DIGEST: &str = "bacb95579da870a8495eca1286008143";
 const LEVEL_2_DIGEST: &str = "b1e6cbeb4c9cae0a4d9751d026787223";
 const LEVEL_3_DIGEST: &str = "2861a906bd612b6d96ac5e6ae690e59f";
+const LEVEL_4_DIGEST: &str = "539db5f348db93bc58aa9b60a9123039";
 /// The digests where the last backups end, one event earlier.
 const LEVEL_2_BACKUP_DIGEST: &str = "d02bc2018a014a822c7acfcd3a32a575";
 const LEVEL_3_BACKUP_DIGEST: &str = "8bc87ff4b2cd8f35595d3453ce07ddb2";
+const LEVEL_4_BACKUP_DIGEST: &str = "adaa2cf34c487e54e3a134a0df4bda87";
 
 /// The addresses in the stored membership of the level 1 and level 2 clusters.
 pub const ENDPOINTS: &str = "127.0.0.1:25101,127.0.0.1:25102,127.0.0.1:25103";
 pub const LEVEL_3_ENDPOINTS: &str = "127.0.0.1:24101,127.0.0.1:24102,127.0.0.1:24103";
+pub const LEVEL_4_ENDPOINTS: &str = "127.0.0.1:30101,127.0.0.1:30102,127.0.0.1:30103";
 const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Runs the binary with JSON output. Returns its messages if it fails.
@@ -191,6 +194,16 @@ fn level_3_data_opens_and_upgrades() {
 }
 
 #[test]
+fn level_4_data_opens_and_upgrades() {
+    let directory = unpack(LEVEL_4);
+    assert_verifies(directory.path(), "data/node-1", LEVEL_4_DIGEST);
+    let cluster = Cluster::start(directory.path());
+    // Node 3 was down, and must catch up to serve these queries.
+    cluster.assert_queries("127.0.0.1:30103");
+    cluster.assert_upgrades_from(4, LEVEL_4_ENDPOINTS);
+}
+
+#[test]
 fn level_1_backups_restore() {
     assert_restores(LEVEL_1, LEVEL_1_DIGEST);
 }
@@ -204,4 +217,9 @@ fn level_2_backups_restore() {
 #[test]
 fn level_3_backups_restore() {
     assert_restores(LEVEL_3, LEVEL_3_BACKUP_DIGEST);
+}
+
+#[test]
+fn level_4_backups_restore() {
+    assert_restores(LEVEL_4, LEVEL_4_BACKUP_DIGEST);
 }

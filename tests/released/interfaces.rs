@@ -55,7 +55,12 @@ fn messages_and_rpcs_keep_their_names_and_numbers() {
 /// Clients rely on these levels to refuse what an older node would skip.
 #[test]
 fn additions_to_released_messages_and_enums_state_their_level() {
-    let releases = [include_str!("9098fec/api.txt"), include_str!("3854503/api.txt"), include_str!("86b1b5a/api.txt")];
+    let releases = [
+        include_str!("9098fec/api.txt"),
+        include_str!("3854503/api.txt"),
+        include_str!("86b1b5a/api.txt"),
+        include_str!("f8ea26d5/api.txt"),
+    ];
     assert_eq!(releases.len() as u32, LEVEL_NEWEST - 1);
     let level_of =
         |text: String| (1..).zip(releases).find(|(_, it)| it.contains(&text)).map_or(LEVEL_NEWEST, |it| it.0);

@@ -9,6 +9,8 @@ mod outputs;
 mod rust_client;
 #[path = "86b1b5a/rust_client.rs"]
 mod rust_client_level_3;
+#[path = "f8ea26d5/rust_client.rs"]
+mod rust_client_level_4;
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -25,6 +27,8 @@ const LEVEL_1: &str = "9098fec";
 const LEVEL_2: &str = "3854503";
 /// The commit that released feature level 3.
 pub const LEVEL_3: &str = "86b1b5a";
+/// The commit that released feature level 4.
+pub const LEVEL_4: &str = "f8ea26d5";
 
 /// An interface, with one line for each name.
 type Names = BTreeSet<String>;
@@ -49,7 +53,7 @@ fn pinned(file: &str, current: &Names) -> Vec<(String, Names)> {
         .filter_map(|directory| Some(directory.file_name()?.to_str()?.to_owned()))
         .map(|release| (release.clone(), read(&release, file).lines().map(str::to_owned).collect()))
         .collect();
-    assert!(releases.iter().any(|(release, _)| release == LEVEL_3), "the last release does not pin {file}");
+    assert!(releases.iter().any(|(release, _)| release == LEVEL_4), "the last release does not pin {file}");
     releases
 }
 

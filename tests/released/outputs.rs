@@ -10,7 +10,7 @@ use counterfoil::client::{Client, ClientOptions};
 use counterfoil_devcluster::demo;
 use serde_json::Value;
 
-use super::{LEVEL_2, LEVEL_3, Names, counterfoil, http, json_keys, json_values, read, start_dev, unpack};
+use super::{LEVEL_2, LEVEL_3, LEVEL_4, Names, counterfoil, http, json_keys, json_values, read, start_dev, unpack};
 use crate::support::dev::{Dev, free_ports};
 
 /// The first sequence of each command in the level 2 transcript that creates work orders or purchases.
@@ -99,13 +99,22 @@ fn level_2_outputs_and_pages_still_exist() {
     dev.stop();
 }
 
-/// The transcript runs on the release's own ledger, and so at level 3. Its ids therefore need no translation.
+/// The transcript runs on the release's own ledger, and so at its level. Its ids therefore need no translation.
+fn assert_outputs_and_pages(release: &str) {
+    let directory = unpack(release);
+    let port = free_ports();
+    let mut dev = start_dev(release, directory.path(), port);
+    assert_transcript(&read(release, "outputs.txt"), &[], directory.path(), &format!("127.0.0.1:{port}"));
+    http::assert_routes(port, &read(release, "http-pages.txt"));
+    dev.stop();
+}
+
 #[test]
 fn level_3_outputs_and_pages_still_exist() {
-    let directory = unpack(LEVEL_3);
-    let port = free_ports();
-    let mut dev = start_dev(LEVEL_3, directory.path(), port);
-    assert_transcript(&read(LEVEL_3, "outputs.txt"), &[], directory.path(), &format!("127.0.0.1:{port}"));
-    http::assert_routes(port, &read(LEVEL_3, "http-pages.txt"));
-    dev.stop();
+    assert_outputs_and_pages(LEVEL_3);
+}
+
+#[test]
+fn level_4_outputs_and_pages_still_exist() {
+    assert_outputs_and_pages(LEVEL_4);
 }

@@ -434,7 +434,11 @@ mod tests {
         let level_1 = include_str!("../../../../../tests/released/9098fec/raft-messages.txt");
         assert_round_trips(ClusterId(0x6883_a5a2_9f91_8234_8806_ceb9_1212_9d01), level_1);
         let level_3 = include_str!("../../../../../tests/released/86b1b5a/raft-messages.txt");
-        assert_round_trips(ClusterId(0x362a_87f4_27d6_92fc_bfe3_1d45_1575_0048), level_3);
+        let level_4 = include_str!("../../../../../tests/released/f8ea26d5/raft-messages.txt");
+        // Both clusters had the same name, from which the id is derived.
+        for messages in [level_3, level_4] {
+            assert_round_trips(ClusterId(0x362a_87f4_27d6_92fc_bfe3_1d45_1575_0048), messages);
+        }
     }
 
     fn assert_round_trips(cluster: ClusterId, messages: &str) {

@@ -159,6 +159,7 @@ fn released_metrics_keep_their_types_and_labels() {
         include_str!("../../../../../tests/released/9098fec/metrics.txt"),
         include_str!("../../../../../tests/released/3854503/metrics.txt"),
         include_str!("../../../../../tests/released/86b1b5a/metrics.txt"),
+        include_str!("../../../../../tests/released/f8ea26d5/metrics.txt"),
     ];
     for line in releases.iter().flat_map(|release| release.lines()) {
         let [name, kind, labels @ ..] = &line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
