@@ -78,6 +78,12 @@ task_upgrades() {
   done
 }
 
+## Runs the released clients' tests and examples, and the released guides' commands, against this build.
+task_old-programs() {
+  build_debug
+  tests/released/programs/check "$binary"
+}
+
 ## Checks the Python client, with the newest and the oldest grpcio.
 task_python() {
   install_packages python3-venv
