@@ -19,7 +19,7 @@ from counterfoil.times import from_nanoseconds
 
 def main() -> None:
     postings, trades = [], []
-    with Client(sys.argv[1]) as ledger:
+    with Client(sys.argv[1], api_level=5) as ledger:
         assets = {asset.asset_id: asset.code for asset in ledger.list_assets()}
         newest = ledger.get_status().sequence
         records = ledger.watch(from_sequence=1)

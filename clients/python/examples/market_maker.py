@@ -69,7 +69,7 @@ async def main() -> None:
     parser.add_argument("--price", type=Decimal, default=Decimal("187.20"), help="initial price if the market has no trades")
     parser.add_argument("--seconds", type=float, default=60)
     arguments = parser.parse_args()
-    async with AsyncClient(arguments.endpoints) as client:
+    async with AsyncClient(arguments.endpoints, api_level=5) as client:
         with suppress(asyncio.TimeoutError):
             await asyncio.wait_for(make_market(client, arguments.account, arguments.market, arguments.price), arguments.seconds)
 

@@ -62,6 +62,9 @@ class FakeNode(
         self.status_calls = 0
         self.ledgers: list[str] = []
         self.clusters: list[str] = []
+        # The API level that each batch and session declared, and the warnings of their responses.
+        self.api_levels: list[str | None] = []
+        self.warnings: list[str] = []
         # The statuses for the open `Health/Watch` calls to send, one queue per call. None ends a call.
         self.health_watches: list[queue.SimpleQueue[int | None]] = []
         self.health_checks = 0
@@ -108,8 +111,11 @@ class FakeNode(
         named = dict(context.invocation_metadata()).get("counterfoil-ledger-id", "")
         self.ledgers.append(named)
         self.clusters.append(dict(context.invocation_metadata()).get("counterfoil-cluster-id", ""))
-        if not named:
-            context.send_initial_metadata((("counterfoil-ledger-id", LEDGER),))
+        self._begin_response(context, () if named else (("counterfoil-ledger-id", LEDGER),))
+
+    def _begin_response(self, context: grpc.ServicerContext, metadata: tuple[tuple[str, str], ...]) -> None:
+        self.api_levels.append(dict(context.invocation_metadata()).get("counterfoil-api-level"))
+        context.send_initial_metadata((*metadata, *(("counterfoil-warning", text) for text in self.warnings)))
 
     def Submit(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
         try:
@@ -120,7 +126,7 @@ class FakeNode(
         return commands_pb2.SubmitResponse(results=results)
 
     def Session(self, requests: Iterator[Any], context: grpc.ServicerContext) -> Iterator[Any]:  # noqa: N802
-        context.send_initial_metadata(())
+        self._begin_response(context, ())
         yield from self.session(requests)
 
     @staticmethod

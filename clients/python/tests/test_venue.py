@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import warnings
 from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
 from decimal import Decimal
@@ -133,7 +134,7 @@ def test_a_reported_trade_is_confirmed_and_corrected(cluster: DevCluster, market
     asyncio.run(run())
 
 
-def test_market_data_follows_corrections_and_cancellations(client: Client, market: int) -> None:
+def test_market_data_follows_corrections_and_cancellations(cluster: DevCluster, client: Client, market: int) -> None:
     first = trade(client, market, "10")
     books = client.watch_book(market_id=market)
     candles = client.watch_candles(market_id=market, interval_seconds=WEEK, from_time=1, cancellations=True)
@@ -159,6 +160,10 @@ def test_market_data_follows_corrections_and_cancellations(client: Client, marke
     ]
     plain = client.watch_trades(market_id=market, from_sequence=first)
     with pytest.warns(UserWarning, match="skipped the cancellation"):
+        assert [each.trade_id for each in itertools.islice(plain, 3)] == [first, second, third]
+    with Client(cluster.endpoints, api_level=3) as old, warnings.catch_warnings():
+        warnings.simplefilter("error", UserWarning)
+        plain = old.watch_trades(market_id=market, from_sequence=first)
         assert [each.trade_id for each in itertools.islice(plain, 3)] == [first, second, third]
     bodies = (event.body for record in client.watch(from_sequence=first) for event in record.events)
     assert next(body for body in bodies if isinstance(body, m.TradeCancelled)).last_price == Decimal("10.20")

@@ -4,12 +4,18 @@ import { NodeMonitor } from "./failover.js";
 import type { ClientOptions } from "./options.js";
 
 const FAILOVER_MS = 3_000;
+const API_LEVELS = [3, 4, 5];
+/** `fetch` joins the values of a repeated header with this text, which a value may contain too. */
+const SEPARATOR = ", ";
 /** The longest delay that `setTimeout` supports. A longer timer would fire at once. */
 export const DELAY_MAX_MS = 2 ** 31 - 1;
 
 export class Cluster {
   readonly options: ClientOptions;
   readonly failoverMs: number;
+  readonly apiLevel: number | undefined;
+  /** The highest feature level that a node has reported. It only rises. */
+  featureLevel = 1;
   /** The cancel functions of the calls, streams and sessions in progress. */
   readonly operations = new Set<() => void>();
   isClosed = false;
@@ -19,6 +25,8 @@ export class Cluster {
   endpoint: string;
   readonly #endpoints: string[];
   readonly #monitors = new Map<string, NodeMonitor>();
+  /** The warnings that were logged, each between two separators. */
+  readonly #warnings: string[] = [];
 
   constructor(options: ClientOptions) {
     if (!Array.isArray(options?.endpoints) || options.endpoints.length === 0) {
@@ -28,6 +36,7 @@ export class Cluster {
     checkId("ledgerId", options.ledgerId);
     this.ledgerId = options.ledgerId?.toLowerCase();
     this.options = options;
+    this.apiLevel = declaredApiLevel(options.apiLevel);
     this.failoverMs = Math.min(checkDuration("failoverMs", options.failoverMs ?? FAILOVER_MS), DELAY_MAX_MS);
     this.#endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];
     this.endpoint = this.#endpoints[0] as string;
@@ -51,6 +60,15 @@ export class Cluster {
     return token;
   }
 
+  /** Logs those warnings of a response's header that are new. */
+  warn(header: string): void {
+    let text = SEPARATOR + header + SEPARATOR;
+    for (const logged of this.#warnings) text = text.replace(logged, SEPARATOR);
+    if (text === SEPARATOR || this.#warnings.some((logged) => logged.includes(text))) return;
+    this.#warnings.push(text);
+    console.warn(`counterfoil: ${text.slice(SEPARATOR.length, -SEPARATOR.length)}`);
+  }
+
   /** Moves on from a failed node, unless another call already has. */
   failOver(failed: string): void {
     if (failed !== this.endpoint) return;
@@ -61,6 +79,20 @@ export class Cluster {
 export function checkDuration(name: string, milliseconds: number): number {
   if (typeof milliseconds === "number" && milliseconds > 0) return milliseconds;
   throw new RangeError(`${name} must be a positive number of milliseconds`);
+}
+
+/** Returns the level of the option, or else of the environment, which a browser does not have. */
+function declaredApiLevel(option: number | undefined): number | undefined {
+  const expected = `expected one of the levels that this client knows: ${API_LEVELS.join(", ")}`;
+  if (option !== undefined) {
+    if (!API_LEVELS.includes(option)) throw new RangeError(`invalid apiLevel ${option}: ${expected}`);
+    return option;
+  }
+  const { process } = globalThis as { process?: { env?: { COUNTERFOIL_API_LEVEL?: string } } };
+  const text = process?.env?.COUNTERFOIL_API_LEVEL;
+  const level = API_LEVELS.find((known) => String(known) === text);
+  if (text && !level) throw new RangeError(`invalid COUNTERFOIL_API_LEVEL ${text}: ${expected}`);
+  return level;
 }
 
 function checkId(name: string, id: string | undefined): void {

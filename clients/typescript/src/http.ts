@@ -6,6 +6,7 @@ import { RequestError } from "./errors.js";
 import type { Waiter } from "./failover.js";
 import type { Calls } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
+import { checkApiLevel, requiresLevelCheck } from "./levels.js";
 import type { CallOptions } from "./options.js";
 import { post } from "./post.js";
 import { type Attempt, Retry } from "./retry.js";
@@ -19,6 +20,23 @@ export async function call(
   if (!Object.hasOwn(METHODS, name) || METHODS[name].isStream) throw new TypeError(`${name} is not a unary method`);
   const { path, input, output, isIdempotent } = METHODS[name];
   const body = encode(input, request);
+  return withRetries(cluster, isIdempotent, options, async (attempt, signal) => {
+    if (requiresLevelCheck(cluster, path)) await checkApiLevel(cluster, attempt, signal);
+    return decode(output, await post(cluster, attempt, path, body, signal));
+  });
+}
+
+/** Checks the API level before a WebSocket is opened. */
+export function confirmApiLevel(cluster: Cluster, options: CallOptions): Promise<void> {
+  return withRetries(cluster, true, options, (attempt, signal) => checkApiLevel(cluster, attempt, signal));
+}
+
+async function withRetries<T>(
+  cluster: Cluster,
+  isIdempotent: boolean,
+  options: CallOptions,
+  send: (attempt: Attempt, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const retry = new Retry(cluster, options);
   let limitMs = isIdempotent ? cluster.failoverMs : DELAY_MAX_MS;
   try {
@@ -36,8 +54,7 @@ export async function call(
       const waiter = callWaiter(cluster, attempt, controller);
       if (isIdempotent) monitor.add(waiter);
       try {
-        const response = post(cluster, attempt, path, body, controller.signal);
-        return decode(output, await response.finally(() => monitor.remove(waiter)));
+        return await send(attempt, controller.signal).finally(() => monitor.remove(waiter));
       } catch (error) {
         // A node that used up the deadline may be hung.
         if (retry.signal.aborted && !retry.isCancelled) cluster.failOver(attempt.endpoint);

@@ -32,6 +32,8 @@ export interface ClientOptions extends Omit<CallOptions, "signal"> {
   ledgerId?: string;
   /** Declares that the program adds a market's `priceDecimals` to the scale of its prices. Only then can it use such a market. */
   finePrices?: boolean;
+  /** The API level that the program was written for. The default is COUNTERFOIL_API_LEVEL, or else no declaration. */
+  apiLevel?: number;
   /** The silence after which the client tries another node, in milliseconds. The default is 3,000. */
   failoverMs?: number;
   /** Replaces the global `fetch`, for example to present a client certificate. */

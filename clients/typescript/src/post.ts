@@ -17,6 +17,7 @@ export async function post(
   if (cluster.ledgerId) headers["counterfoil-ledger-id"] = cluster.ledgerId;
   if (cluster.options.clusterId) headers["counterfoil-cluster-id"] = cluster.options.clusterId;
   if (cluster.options.finePrices) headers["counterfoil-fine-prices"] = "1";
+  if (cluster.apiLevel && !attempt.isUndeclared) headers["counterfoil-api-level"] = String(cluster.apiLevel);
   const send = cluster.options.fetch ?? fetch;
   const init: RequestInit = { method: "POST", headers, body, signal, redirect: "error" };
   const sentAt = performance.now();
@@ -26,6 +27,9 @@ export async function post(
       `${attempt.endpoint}: ${(error.cause instanceof Error && error.cause.message) || error.message}`,
     );
   });
+  // A replacement for `fetch` may return no headers.
+  const warnings = response.headers?.get("counterfoil-warning");
+  if (warnings) cluster.warn(warnings);
   const json = (await response.json().catch(() => undefined)) as Partial<ErrorBody> | undefined;
   if (json) cluster.monitor(attempt.endpoint).recordResponse(sentAt);
   if (response.ok && json) return json;

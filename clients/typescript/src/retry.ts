@@ -16,6 +16,8 @@ const backoffs = new WeakMap<RequestError, Promise<void>>();
 export interface Attempt {
   endpoint: string;
   token: string | undefined;
+  /** Omits the API level. */
+  isUndeclared?: boolean;
 }
 
 export class Retry {

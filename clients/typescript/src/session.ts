@@ -16,6 +16,8 @@ import {
 } from "./errors.js";
 import type { CancelSessionAfterInput, CommandInput, CommandResult, SessionResponse } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
+import { confirmApiLevel } from "./http.js";
+import { requiresLevelCheck } from "./levels.js";
 import type { CallOptions } from "./options.js";
 import { type Attempt, Retry } from "./retry.js";
 import { checkSize, Socket, type SocketCall } from "./socket.js";
@@ -37,6 +39,7 @@ export class Session {
   /** Resolves when the session has ended: with `undefined` after `close`, and otherwise with the error. */
   readonly closed: Promise<unknown>;
   readonly #cluster: Cluster;
+  readonly #options: CallOptions;
   readonly #retry: Retry;
   /** Makes each new connection resume this session's leases, and no others. */
   readonly #clientId = newId();
@@ -60,6 +63,7 @@ export class Session {
 
   constructor(cluster: Cluster, options: CallOptions) {
     this.#cluster = cluster;
+    this.#options = options;
     this.#retry = new Retry(cluster, options);
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
@@ -84,6 +88,7 @@ export class Session {
       }
       this.#pending.push({ ...this.#request(commands), caller: { resolve, reject } });
       if (this.#call || this.#isConnecting) this.#flush();
+      else if (requiresLevelCheck(this.#cluster, METHODS.Session.path)) this.#connectAfterLevelCheck();
       else this.#connect();
     });
   }
@@ -108,6 +113,14 @@ export class Session {
     const changed = new Set(this.#pending.flatMap((request) => request.commands.map(timerKey)));
     const timers = keys.filter((key) => !changed.has(key)).flatMap((key) => this.#timers.get(key) ?? []);
     return timers.map((timer) => this.#request([timer]));
+  }
+
+  #connectAfterLevelCheck(): void {
+    this.#isConnecting = true;
+    confirmApiLevel(this.#cluster, { ...this.#options, signal: this.#retry.signal }).then(
+      () => this.#connect(),
+      (failure: unknown) => this.#end(failure),
+    );
   }
 
   #connect(): void {

@@ -74,7 +74,7 @@ export class Socket implements Waiter {
     this.#monitor = cluster.monitor(endpoint);
     this.endpoint = endpoint;
     this.#socket = (cluster.options.createWebSocket ?? createWebSocket)(
-      `${endpoint.replace("http", "ws")}/v1/websocket${clientId ? `?clientId=${clientId}` : ""}`,
+      socketUrl(endpoint, clientId, cluster.apiLevel),
     );
     this.#socket.onopen = (): void => {
       for (const text of this.#unsent ?? []) this.#socket.send(text);
@@ -198,6 +198,12 @@ export class Socket implements Waiter {
     this.#listeners.clear();
     for (const listener of listeners) listener.onError(error);
   }
+}
+
+/** The API level is in the URL because a node of version 0.3.0 would refuse it in `Authenticate`. */
+function socketUrl(endpoint: string, clientId: string | undefined, apiLevel: number | undefined): string {
+  const query = [clientId && `clientId=${clientId}`, apiLevel && `apiLevel=${apiLevel}`].filter(Boolean).join("&");
+  return `${endpoint.replace("http", "ws")}/v1/websocket${query && `?${query}`}`;
 }
 
 function createWebSocket(url: string): WebSocket {

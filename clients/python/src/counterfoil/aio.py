@@ -7,11 +7,13 @@ from collections.abc import AsyncIterator, Iterable, Sequence
 from typing import Any, Generic, TypeVar
 
 from . import books, fork, streams
+from .api_level import declared
 from .calls import AsyncCalls
 from .commands import UNSET, Command
 from .core import Core
 from .errors import CommandRejected
 from .fields import Time
+from .ledger import Ledger
 from .messages import Candle, CommandBody, CommandResult, EventFilter, MarketStatistics, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS, Nodes
 from .options import Options, Tls
@@ -25,7 +27,7 @@ class AsyncClient(AsyncCalls):
 
     The client connects on first use. List every node in `endpoints`: the client does not fetch the cluster's members, so it
     cannot rely on other nodes for failover. `token` requires `tls`. With `cluster_id`, nodes of any other cluster refuse
-    every request.
+    every request. `api_level` declares the API level that the program was written for; it defaults to COUNTERFOIL_API_LEVEL.
     """
 
     def __init__(
@@ -36,12 +38,14 @@ class AsyncClient(AsyncCalls):
         options: Options | None = None,
         token: str | None = None,
         cluster_id: str | None = None,
+        api_level: int | None = None,
     ) -> None:
         fork.check()
         if token is not None and tls is None:
             raise ValueError("a token requires TLS, because it would be sent in clear text: pass tls=Tls(ca=...)")
         options = options or Options()
-        self._core = Core(Nodes(endpoints, options, tls), options, token, cluster_id)
+        ledger = Ledger(token, cluster_id, declared(api_level))
+        self._core = Core(Nodes(endpoints, options, tls), options, ledger)
         self.stubs = self._core.stubs
 
     async def __aenter__(self) -> AsyncClient:

@@ -33,7 +33,7 @@ class Client(Calls):
 
     The client connects on first use. List every node in `endpoints`: the client does not fetch the cluster's members, so it
     cannot rely on other nodes for failover. `token` requires `tls`. With `cluster_id`, nodes of any other cluster refuse
-    every request.
+    every request. `api_level` declares the API level that the program was written for; it defaults to COUNTERFOIL_API_LEVEL.
     """
 
     def __init__(
@@ -44,8 +44,9 @@ class Client(Calls):
         options: Options | None = None,
         token: str | None = None,
         cluster_id: str | None = None,
+        api_level: int | None = None,
     ) -> None:
-        self._client = AsyncClient(endpoints, tls=tls, options=options, token=token, cluster_id=cluster_id)
+        self._client = AsyncClient(endpoints, tls=tls, options=options, token=token, cluster_id=cluster_id, api_level=api_level)
         self._core = self._client._core
         self.stubs = Stubs(lambda method, request: background.run(self._core.call(method, request)))
 

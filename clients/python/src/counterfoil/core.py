@@ -53,9 +53,9 @@ def _decoding_results(commands: Sequence[Command], results: Sequence[Any]) -> It
 class Core:
     """Makes calls, and converts between decimal amounts and the wire format."""
 
-    def __init__(self, nodes: Nodes, options: Options, token: str | None = None, cluster_id: str | None = None) -> None:
+    def __init__(self, nodes: Nodes, options: Options, ledger: Ledger) -> None:
         self.nodes, self.options = nodes, options
-        self.ledger, self.facts = Ledger(token, cluster_id), Facts()
+        self.ledger, self.facts = ledger, Facts()
         self.detector = FailoverDetector(nodes, self.ledger)
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
@@ -65,10 +65,11 @@ class Core:
         """Sends a protobuf request, with retries and failover, and returns the response."""
 
         async def one(node: Node, timeout: float) -> Any:
+            await self.levels.check_api_level(node, method, timeout)
             await self.levels.check(node, request, timeout)
             call = method.start(node.channel, request, self.ledger.metadata(), timeout)
             response = await call
-            await self.ledger.read_id(call)
+            await self.ledger.read_metadata(call)
             return response
 
         return await call_with_retries(self.nodes, self.detector, self.options, one)
@@ -105,6 +106,7 @@ class Core:
 
     async def _event_at(self, sequence: int) -> Any:
         async def one(node: Node, timeout: float) -> Any:
+            await self.levels.check_api_level(node, self.stubs.event.Watch, timeout)
             request = events_pb2.WatchRequest(from_sequence=sequence)
             call = self.stubs.event.Watch.start(node.channel, request, self.ledger.metadata(), timeout)
             async for response in call:

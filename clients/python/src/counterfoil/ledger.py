@@ -1,4 +1,4 @@
-"""The metadata of every request: the bearer token, and the ids that pin a client to one cluster and one ledger.
+"""The metadata of every request: the bearer token, the API level, and the ids that pin a client to one cluster and ledger.
 
 Separately created clusters can have the same name, and a client may be given endpoints of several by mistake. The first
 response carries the ledger id. Every later request includes that id, and nodes of another ledger return an error.
@@ -7,10 +7,13 @@ response carries the ledger id. Every later request includes that id, and nodes 
 from __future__ import annotations
 
 import re
+import warnings
 from typing import Any
 
 _METADATA = "counterfoil-ledger-id"
 _CLUSTER_METADATA = "counterfoil-cluster-id"
+_API_LEVEL_METADATA = "counterfoil-api-level"
+_WARNING_METADATA = "counterfoil-warning"
 # Declares that the client applies a market's `price_decimals`.
 _FINE_PRICES = ("counterfoil-fine-prices", "1")
 _CLUSTER_ID = re.compile(r"[0-9A-Fa-f]{32}")
@@ -20,25 +23,34 @@ _TOKEN = re.compile(r"cf_[A-Za-z0-9._~+/-]+=*")
 
 
 class Ledger:
-    """The ledger id, which is empty until a node has reported it, the cluster id and the token."""
+    """The ledger id, which is empty until a node has reported it, the cluster id, the token and the API level."""
 
-    def __init__(self, token: str | None = None, cluster_id: str | None = None) -> None:
+    def __init__(self, token: str | None = None, cluster_id: str | None = None, api_level: int | None = None) -> None:
         if token is not None and not (isinstance(token, str) and _TOKEN.fullmatch(token)):
             raise ValueError("invalid token: it does not start with cf_, or contains an invalid character such as a line break")
         if cluster_id is not None and not (isinstance(cluster_id, str) and _CLUSTER_ID.fullmatch(cluster_id)):
             raise ValueError("invalid cluster_id: expected 32 hexadecimal digits, as `ctl cluster status` shows")
         self.id = ""
+        self.api_level = api_level
+        self._declaration = () if api_level is None else ((_API_LEVEL_METADATA, str(api_level)),)
+        self._warnings: set[str] = set()
         authorization = () if token is None else (("authorization", f"Bearer {token}"),)
         cluster = () if cluster_id is None else ((_CLUSTER_METADATA, cluster_id),)
         self._fixed = (*authorization, *cluster, _FINE_PRICES)
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
-        """Returns the request metadata that identifies the caller and the ledger."""
+        """Returns the request metadata that identifies the caller and the ledger, and declares the API level."""
+        return self.identity() + self._declaration
+
+    def identity(self) -> tuple[tuple[str, str], ...]:
+        """Returns the request metadata without the API level."""
         return (*self._fixed, (_METADATA, self.id)) if self.id else self._fixed
 
-    async def read_id(self, call: Any) -> None:
-        """Reads the ledger id from a response's metadata, unless the id is already known."""
-        if not self.id:
-            for key, value in await call.initial_metadata():
-                if key == _METADATA and not self.id:
-                    self.id = value
+    async def read_metadata(self, call: Any) -> None:
+        """Reads the ledger id from a response's metadata, unless the id is already known, and reports each new warning."""
+        for key, value in await call.initial_metadata() or ():
+            if key == _METADATA and not self.id:
+                self.id = value
+            elif key == _WARNING_METADATA and value not in self._warnings:
+                self._warnings.add(value)
+                warnings.warn(value, stacklevel=1)

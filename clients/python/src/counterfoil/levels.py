@@ -1,7 +1,8 @@
 """Refuses requests that the cluster would misread, because an older node ignores the fields that it does not know.
 
 A command may use what the cluster's feature level has. The rest of a request may use what the receiving node knows, which
-differs between the nodes during a rolling upgrade.
+differs between the nodes during a rolling upgrade. An older node also ignores a declared API level, so the cluster's feature
+level must have reached it.
 """
 
 from __future__ import annotations
@@ -16,10 +17,17 @@ from .errors import Refusal, RequestRefused
 from .ledger import Ledger
 from .nodes import Node
 from .notations import is_repeated, option
-from .stubs import Stubs
+from .stubs import Method, Stubs
 from .v1 import cluster_pb2, commands_pb2, queries_pb2
 
 _FIRST_LEVEL = 1
+_UPGRADE = "upgrade every node, and run `ctl cluster upgrade`"
+# These calls inspect and upgrade a cluster of any level. `GetCaller` must also serve a caller that may not read the level.
+_ANY_API_LEVEL = (
+    "/counterfoil.v1.ClusterService/",
+    "/counterfoil.v1.BackupService/",
+    "/counterfoil.v1.AccessService/GetCaller",
+)
 
 
 @dataclass(frozen=True)
@@ -50,19 +58,37 @@ class Levels:
         await self.fetch_status(node, timeout)
         field = self._find(request, node.level)
         if field is not None and field.required_level <= node.level:
-            await self._require_leader(node, timeout)
-            # The status is a stale read. After a linearizable read, it includes every completed upgrade.
-            read = queries_pb2.ListAssetsRequest(page=queries_pb2.Page(size=1))
-            await self._stubs.query.ListAssets.start(node.channel, read, self._ledger.metadata(), timeout)
-            await self.fetch_status(node, timeout)
+            await self._fetch_current_status(node, timeout)
             field = self._find(request, node.level)
         if field is not None:
             raise RequestRefused(self._refusal(field, node))
 
+    async def check_api_level(self, node: Node, method: Method, timeout: float) -> None:
+        """Raises `RequestRefused` if the declared API level is above the cluster's, or `grpc.RpcError` if the node fails."""
+        level = self._ledger.api_level
+        if level is None or level <= self._cluster_level or method.path.startswith(_ANY_API_LEVEL):
+            return
+        await self.fetch_status(node, timeout)
+        if self._cluster_level < level <= node.level:
+            await self._fetch_current_status(node, timeout)
+        if self._cluster_level < level:
+            message = f"API level {level} is declared, but the cluster is at feature level {self._cluster_level}: {_UPGRADE}"
+            raise RequestRefused(Refusal(grpc.StatusCode.FAILED_PRECONDITION, message, "LEVEL_TOO_LOW"))
+
+    async def _fetch_current_status(self, node: Node, timeout: float) -> None:
+        """The status is a stale read. After a linearizable read, it includes every completed upgrade.
+
+        These requests declare no API level, which a node that lags would refuse.
+        """
+        await self._require_leader(node, timeout)
+        read = queries_pb2.ListAssetsRequest(page=queries_pb2.Page(size=1))
+        await self._stubs.query.ListAssets.start(node.channel, read, self._ledger.identity(), timeout)
+        await self.fetch_status(node, timeout)
+
     async def _require_leader(self, node: Node, timeout: float) -> None:
         """Raises a retryable error until a leader refuses an empty batch. Before that, a new cluster has no level."""
         try:
-            await self._stubs.command.Submit.start(node.channel, commands_pb2.SubmitRequest(), self._ledger.metadata(), timeout)
+            await self._stubs.command.Submit.start(node.channel, commands_pb2.SubmitRequest(), self._ledger.identity(), timeout)
         except grpc.RpcError as error:
             if Refusal.of_call(error).status is not grpc.StatusCode.INVALID_ARGUMENT:
                 raise
@@ -73,7 +99,7 @@ class Levels:
             node.channel, cluster_pb2.GetStatusRequest(), self._ledger.metadata(), timeout
         )
         status = await call
-        await self._ledger.read_id(call)
+        await self._ledger.read_metadata(call)
         self._cluster_level = max(self._cluster_level, status.feature_level)
         node.level = max(_FIRST_LEVEL, status.feature_level_known)
         return status
@@ -100,7 +126,7 @@ class Levels:
 
     def _refusal(self, field: UnsupportedField, node: Node) -> Refusal:
         if field.is_in_command:
-            cause = f"the cluster is at level {self._cluster_level}: upgrade every node, and run `ctl cluster upgrade`"
+            cause = f"the cluster is at level {self._cluster_level}: {_UPGRADE}"
         else:
             cause = f"{node.endpoint} supports only level {node.level}: upgrade that node"
         message = f"{field.path} requires feature level {field.required_level}, but {cause}"

@@ -266,6 +266,12 @@ class Session:
 
     async def _stream(self, node: Node) -> Refusal:
         """Runs one stream until it ends, and returns the error that ended it."""
+        try:
+            await self._core.levels.check_api_level(node, self._core.stubs.command.Session, self._core.options.attempt)
+        except grpc.RpcError as error:
+            return Refusal.of_call(error)
+        except RequestRefused as error:
+            return error.refusal
         stub: Any = commands_pb2_grpc.CommandServiceStub(node.channel)
         call = stub.Session(metadata=(*self._core.ledger.metadata(), self._client_id))
         self._stream_progress = time.monotonic()
@@ -356,7 +362,7 @@ class Session:
 
     async def _read(self, call: Any) -> Refusal:
         try:
-            await self._core.ledger.read_id(call)
+            await self._core.ledger.read_metadata(call)
             async for response in call:
                 self._stream_progress = self._progress = time.monotonic()
                 refusal = Refusal.of_session(response.error) if response.HasField("error") else None

@@ -12,7 +12,7 @@ from typing import Any
 
 import grpc.aio
 
-from . import fork
+from . import api_level, fork
 from .codec import Scope
 from .core import Core
 from .errors import NoAnswer, Refusal, RequestRefused
@@ -84,11 +84,12 @@ async def responses(
         try:
             request = next_request()
             with core.detector.monitor(node) as hung:
+                await unless_hung(hung, core.levels.check_api_level(node, method, core.options.attempt))
                 await unless_hung(hung, core.levels.check(node, request, core.options.attempt))
                 call = method.start(channel, request, core.ledger.metadata() + timeline.metadata())
                 timeline.receive(await unless_hung(hung, call.initial_metadata()) or ())
                 opened = time.monotonic()
-                await core.ledger.read_id(call)
+                await core.ledger.read_metadata(call)
                 while (response := await unless_hung(hung, call.read())) is not grpc.aio.EOF:
                     failing_since, backoff = None, Backoff()
                     timeline.text = getattr(response, "timeline", "") or timeline.text
@@ -166,9 +167,10 @@ async def records(
         yield [await core.decode(record) for record in whole], after
 
 
-def _yields_cancellation(cancellations: bool | None, market_id: int) -> bool:
+def _yields_cancellation(core: Core, cancellations: bool | None, market_id: int) -> bool:
     """Warns if the program has not chosen. A program for an earlier release would mistake a cancellation for a trade."""
-    if cancellations is None:
+    # In version 0.2.0, the default was False.
+    if cancellations is None and core.ledger.api_level != api_level.OLDEST:
         warnings.warn(
             f"a stream skipped the cancellation of a trade in market {market_id}: "
             "pass cancellations=True to receive cancellations, or False to ignore them",
@@ -190,7 +192,7 @@ async def trades(
     async for response in responses(core, core.stubs.market_data.StreamTrades, next_request, timeline):
         resume = response.through_sequence + 1
         batch = [await core.decode(trade) for trade in response.trades]
-        if response.cancelled_trade_ids and _yields_cancellation(cancellations, market_id):
+        if response.cancelled_trade_ids and _yields_cancellation(core, cancellations, market_id):
             batch += [Trade(trade_id=each, market_id=market_id, cancelled=True) for each in response.cancelled_trade_ids]
             # A cancellation must precede all later trades, or a stream that resumes after one of them could miss it.
             batch.sort(key=lambda trade: (trade.trade_id, trade.cancelled))
@@ -237,7 +239,7 @@ async def candles(
                 continue
             through = response.through_sequence
             for at, candle in sorted(received.items()):
-                if candle != yielded.get(at) and (candle.trades or _yields_cancellation(cancellations, market_id)):
+                if candle != yielded.get(at) and (candle.trades or _yields_cancellation(core, cancellations, market_id)):
                     yield await core.decode(candle, Scope(request))
             yielded = dict(sorted((yielded | received).items())[-_CANDLES_RECHECKED:])
             received = {}
