@@ -171,6 +171,9 @@ pub(crate) enum Rule {
     /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds. This
     /// applies only to originals from this level. A delivery consumes any number of lines, and their total is limited.
     UndoRestoresDemand,
+    /// A new leader extends each lease at once, to one timeout from then. Previously it added a whole timeout to the
+    /// lease's end.
+    LeasesExtendedAtElection,
     /// The guards that level 4 added reject only the harmful cases, and accept the others as level 3 did.
     NarrowGuards,
 }
@@ -226,7 +229,7 @@ impl Rule {
             | Self::TypeChangesNoted
             | Self::UndoRestoresDemand
             | Self::ClosedChart => 4,
-            Self::NarrowGuards => 5,
+            Self::LeasesExtendedAtElection | Self::NarrowGuards => 5,
         }
     }
 }

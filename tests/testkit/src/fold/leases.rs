@@ -49,6 +49,10 @@ impl Fold {
                 let is_extended = command.is_none();
                 let may_extend = before.is_some_and(|before| before.term != record.stamp.term || !before.is_extended);
                 assert!(!is_extended || may_extend, "one leader extended a lease twice: {record:?}");
+                // From level 5, an election does not use up the extension for a stall.
+                let elected =
+                    before.filter(|before| is_extended && before.term != record.stamp.term && self.level >= 5);
+                let is_extended = elected.map_or(is_extended, |before| before.is_extended);
                 let lease =
                     Lease { session: set.session, ends_at, term: record.stamp.term, is_disabled: false, is_extended };
                 self.venue.leases.insert(key, lease);

@@ -237,6 +237,10 @@ impl Ledger {
         self.follows_stall = proposal.follows_stall;
         self.search_budget = SearchBudget::default();
         self.touch(Table::Header, 0);
+        // An archive step has no record of its own, so a replay of the journal could not tell its term.
+        if proposal.archive.is_none() {
+            self.extend_leases_after_election(stamp, effects);
+        }
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
             self.raise_level(level, stamp, effects);
         }

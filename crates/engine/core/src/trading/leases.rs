@@ -2,7 +2,8 @@
 //!
 //! A connection holds a lease and renews it. Its orders belong to the lease, and are cancelled when the lease ends. An
 //! order under a lease that has ended is rejected. No client can renew a lease while there is no leader, so a new leader
-//! extends each lease once. So does a leader that has stalled without losing its term.
+//! gives each lease one timeout from the start of its term. A leader that has stalled without losing its term extends a
+//! lease once.
 //!
 //! A client that chooses its lease's id resumes the lease on a new connection. Any other lease is *anonymous*: a node
 //! assigns its id, which is the same on each connection if the client sends a client id. Without either id, the ledger
@@ -21,7 +22,8 @@ use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
-use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Term, Timestamp};
+use crate::rules::Rule;
+use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Stamp, Term, Timestamp};
 
 /// The maximum number of leases per account.
 const LEASES_MAX: usize = 1 << 10;
@@ -78,6 +80,8 @@ impl Lease {
 pub(super) struct Leases {
     pub(super) orders: OrderTags<LeaseId>,
     by_key: BTreeMap<LeaseKey, Lease>,
+    /// The term that every enabled lease is known to have. It only saves a search, so it is not stored.
+    common_term: Option<Term>,
 }
 
 impl Leases {
@@ -213,6 +217,29 @@ impl Ledger {
         }
     }
 
+    /// Gives each lease from an earlier term at least its grace period from now. Each gets a record, so that the journal
+    /// shows every change of the state.
+    pub(crate) fn extend_leases_after_election(&mut self, stamp: Stamp, effects: &mut Effects) {
+        if !self.has(Rule::LeasesExtendedAtElection)
+            || self.terms.leases.common_term.replace(stamp.term) == Some(stamp.term)
+        {
+            return;
+        }
+        let mut earlier = self.terms.leases.by_key.clone();
+        earlier.retain(|_, lease| lease.term != stamp.term && !lease.is_disabled);
+        for (key, lease) in earlier {
+            let ends_at = lease.ends_at.max(self.end_of_grace(&lease));
+            self.begin_record(stamp, None, effects);
+            self.publish_lease(key, Lease { ends_at, term: stamp.term, ..lease }, effects);
+            self.finish_record(None, effects);
+        }
+    }
+
+    /// Returns the time by which a client that can reach the cluster from now on has renewed its lease.
+    fn end_of_grace(&self, lease: &Lease) -> Timestamp {
+        self.time_after(lease.seconds.min(GRACE_SECONDS_MAX)).expect("a lease has a timeout")
+    }
+
     /// Ends a lease whose time has come, or extends it if the cluster may have prevented its renewal.
     pub(crate) fn lease_due(&mut self, account: AccountId, id: LeaseId, effects: &mut Effects) {
         let key = LeaseKey { account, lease: id };
@@ -221,7 +248,7 @@ impl Ledger {
             return self.remove_lease(key, lease.session, effects);
         }
         if lease.term != self.term || (self.follows_stall && !lease.is_extended) {
-            let ends_at = self.time_after(lease.seconds.min(GRACE_SECONDS_MAX)).expect("a lease has a timeout");
+            let ends_at = self.end_of_grace(&lease);
             return self.publish_lease(key, Lease { ends_at, term: self.term, is_extended: true, ..lease }, effects);
         }
         if !self.hand_over(account, id, lease) {

@@ -452,10 +452,12 @@ impl SequencerTask {
         left.map_or(DEADLINE_CHECK_INTERVAL, |left| left.clamp(TICK_RETRY, DEADLINE_CHECK_INTERVAL))
     }
 
-    /// Proposes a tick (an empty proposal) if a deadline has passed, so that the ledger processes it.
+    /// Proposes a tick (an empty proposal) if a deadline has passed, so that the ledger processes it. A new leader does
+    /// not wait for the deadline, because its first proposal starts the grace period of the leases.
     fn tick_if_due(&mut self) {
-        let Some(now) = self.replica.clock().now() else { return };
-        if !self.broken && self.next_deadline().is_some_and(|deadline| self.time_until(deadline, now).is_zero()) {
+        let (Some(now), Some(deadline)) = (self.replica.clock().now(), self.next_deadline()) else { return };
+        let is_new_term = self.term != self.leadership.borrow().term;
+        if !self.broken && (is_new_term || self.time_until(deadline, now).is_zero()) {
             self.propose(now);
         }
     }

@@ -107,6 +107,15 @@ impl Model {
         events
     }
 
+    /// Returns the event for the next lease that an election has not yet extended. Level 4 waits for the lease's end.
+    pub(super) fn extend_next_lease(&mut self) -> Option<EventBody> {
+        let waiting = self.leases.iter_mut().filter(|it| it.elections < self.elections && !it.is_disabled);
+        let lease = waiting.min_by_key(|it| (it.account, it.id)).filter(|_| self.level >= 5)?;
+        lease.elections = self.elections;
+        lease.ends_at = lease.ends_at.max(Timestamp(self.time.0 + lease.seconds.min(10) * SECOND));
+        Some(lease.event(Some(lease.ends_at)))
+    }
+
     pub(super) fn lease_due(&mut self, account: AccountId, id: LeaseId) -> Vec<EventBody> {
         let lease = self.leases.remove(self.lease(account, id).expect("the lease is due"));
         let is_excused = lease.elections < self.elections || (self.follows_stall && !lease.is_extended);

@@ -247,6 +247,10 @@ impl Model {
     pub fn pass_time(&mut self, time: Timestamp) -> Vec<Vec<EventBody>> {
         self.time = self.time.max(time);
         let mut records = Vec::new();
+        while let Some(extended) = self.extend_next_lease() {
+            self.sequence += 1;
+            records.push(vec![extended]);
+        }
         while let Some((at, due)) = self.next_due().filter(|(at, _)| *at <= self.time) {
             let mut events = Vec::new();
             match due {
