@@ -213,13 +213,16 @@ impl TradingCalendar {
         self.changes(day, day).last().map(|change| change.at)
     }
 
+    /// Returns whether the calendar has sessions that the weekly hours and the end of its schedule do not show: it has
+    /// no last date, or one-off sessions.
+    pub(crate) fn has_unlisted_sessions(&self, now: Timestamp) -> bool {
+        self.last_day.is_none() || self.one_off_sessions.iter().any(|session| session.day >= self.date_at(now))
+    }
+
     /// Returns whether a fixed schedule that trades on `weekdays` ends before this calendar's last date. Holidays count
     /// as trading dates, because an edit can remove them. A fixed schedule never has the one-off sessions.
     pub(crate) fn outlasts(&self, schedule: &[PhaseChange], weekdays: u8, now: Timestamp) -> bool {
-        if self.one_off_sessions.iter().any(|session| session.day >= self.date_at(now)) {
-            return true;
-        }
-        let Some(last) = self.last_day else { return true };
+        let Some(last) = self.last_day.filter(|_| !self.has_unlisted_sessions(now)) else { return true };
         let end = schedule.last().map_or(now, |change| Timestamp(change.at.0.saturating_sub(1)));
         let first = self.date_at(now).0.max(self.date_at(end).0 + 1);
         (first..=last.0).take(7).any(|day| weekdays & (1 << Day(day).weekday()) != 0)

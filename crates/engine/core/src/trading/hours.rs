@@ -53,13 +53,15 @@ impl Ledger {
             calendar.check_opens(self.time())?;
             return self.run_calendar(market, calendar.clone(), None, effects);
         }
-        // An older client cannot see the last date, so its fixed schedule must never move that date earlier.
-        if let Some(calendar) = &set.calendar
-            && self
-                .running_calendar(set.market)
-                .is_some_and(|it| it.outlasts(&set.changes, calendar.weekdays, self.time()))
-        {
-            return Err(Rejection::InvalidCalendar);
+        if let (Some(calendar), Some(running)) = (&set.calendar, self.running_calendar(set.market)) {
+            // An older client's fixed schedule must not drop sessions that the client cannot see.
+            let drops_sessions = match self.has(Rule::NarrowGuards) {
+                true => running.has_unlisted_sessions(self.time()),
+                false => running.outlasts(&set.changes, calendar.weekdays, self.time()),
+            };
+            if drops_sessions {
+                return Err(Rejection::InvalidCalendar);
+            }
         }
         if set.older_form
             && let Some(first) = set.changes.first()

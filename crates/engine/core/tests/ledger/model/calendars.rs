@@ -30,8 +30,9 @@ impl Model {
                 let end = Day::of(Timestamp(set.changes.last()?.at.0.saturating_sub(1))).0;
                 let first = Day::of(self.time).0.max(end + 1);
                 let weekly = TradingCalendar { holidays: Vec::new(), ..set.calendar.clone()? };
-                let is_longer =
-                    stored.last_day.is_none_or(|last| (first..=last.0).any(|day| trades_on(&weekly, Day(day))));
+                let is_longer = stored
+                    .last_day
+                    .is_none_or(|last| self.level < 5 && (first..=last.0).any(|day| trades_on(&weekly, Day(day))));
                 let is_longer = is_longer || stored.one_off_sessions.iter().any(|it| it.day >= Day::of(self.time));
                 (is_longer && !stored.offsets.is_empty()).then(|| (set.market, Err(vec![Rejection::InvalidCalendar])))
             }
