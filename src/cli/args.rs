@@ -6,9 +6,9 @@ use std::time::Duration;
 use clap::{Args, ValueEnum};
 
 use super::error::CliError;
-use super::profiles;
+use super::profiles::{self, Profile};
 use crate::client::notation::TimeUnit;
-use crate::client::{Client, ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS, notation};
+use crate::client::{ApiLevel, Client, ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS, notation};
 use crate::config::Config;
 use crate::machine;
 use crate::net::tls::{Credentials, TlsFiles, dial_tls, dial_uncertified};
@@ -67,6 +67,9 @@ pub struct Connection {
     /// Whether prices reach the user's program as integers, without a declaration that it knows their decimal places.
     #[arg(skip)]
     pub may_misread_prices: bool,
+    /// The API level that the user has declared. Only `ctl` has one: the other tools interpret responses themselves.
+    #[arg(skip)]
+    pub api_level: Option<ApiLevel>,
 }
 
 impl Connection {
@@ -96,15 +99,20 @@ impl Connection {
     }
 
     fn given_endpoints(&self) -> Result<Vec<String>, CliError> {
-        let profile = self.identity.profile.as_deref().map(profiles::load).transpose()?.unwrap_or_default();
+        let profile = self.profile()?;
         Ok(if self.endpoint.is_empty() { profile.endpoint } else { self.endpoint.clone() })
+    }
+
+    /// Returns the selected profile, or an empty one.
+    pub fn profile(&self) -> Result<Profile, CliError> {
+        Ok(self.identity.profile.as_deref().map(profiles::load).transpose()?.unwrap_or_default())
     }
 
     /// Creates a client for the given endpoints.
     pub fn client_of<S: AsRef<str>>(&self, endpoints: &[S], options: ClientOptions) -> Result<Client, CliError> {
         let identity = self.identity.with_profile()?;
         let timeouts = ConnectionOptions { connect_timeout: self.connect_timeout(), ..ConnectionOptions::default() };
-        let client = Client::over_with(identity.dial()?, endpoints, options, timeouts)?;
+        let client = Client::over_with(identity.dial()?, endpoints, options, timeouts)?.with_api_level(self.api_level);
         let client = if self.may_misread_prices { client } else { client.with_fine_prices() };
         let client = identity.parsed_cluster_id()?.into_iter().fold(client, Client::with_cluster_id);
         let client = identity.parsed_ledger_id()?.into_iter().fold(client, Client::with_ledger_id);

@@ -3,6 +3,7 @@
 //! ```toml
 //! [books]
 //! endpoint = ["10.0.0.1:7400", "10.0.0.2:7400"]
+//! api_level = 5
 //! ca_file = "/home/ann/books/node-ca.pem"
 //! certificate_file = "/home/ann/books/ann.pem"
 //! key_file = "/home/ann/books/ann-key.pem"
@@ -27,6 +28,7 @@ const OTHERS: u32 = 0o077;
 #[serde(deny_unknown_fields, default)]
 pub struct Profile {
     pub endpoint: Vec<String>,
+    pub api_level: Option<u32>,
     pub ca_file: Option<PathBuf>,
     pub certificate_file: Option<PathBuf>,
     pub key_file: Option<PathBuf>,

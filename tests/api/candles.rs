@@ -16,7 +16,7 @@ async fn statistics_and_candles_follow_the_trades() {
     let first =
         statistics.message().await.expect("no stream error").expect("a message").statistics.expect("statistics");
     assert_eq!((first.day, first.last_price, first.best_ask), (None, 0, None));
-    let query = pb::StreamCandlesRequest { market_id: MARKET, interval_seconds: 86_400, from_time: 1 };
+    let query = pb::StreamCandlesRequest { market_id: MARKET, interval_seconds: 86_400, from_time: 1, utc_days: false };
     let mut days = market.stream_candles(query).await.expect("a stream").into_inner();
 
     node.accept(sell(ANN, 5, 101)).await;

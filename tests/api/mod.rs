@@ -30,6 +30,7 @@ macro_rules! listed {
 }
 
 mod accounting;
+mod api_levels;
 mod archived_commands;
 mod auctions;
 mod cancel_on_disconnect;

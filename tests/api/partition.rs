@@ -90,7 +90,16 @@ async fn open_every_stream(node: &TestNode) -> [BoxFuture<'static, Code>; 7] {
         end_of(market.stream_order_book(pb::StreamOrderBookRequest { market_id }).await),
         end_of(market.stream_trades(pb::StreamTradesRequest { market_id, from_sequence: 0 }).await),
         end_of(market.stream_statistics(pb::StreamStatisticsRequest { market_id }).await),
-        end_of(market.stream_candles(pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0 }).await),
+        end_of(
+            market
+                .stream_candles(pb::StreamCandlesRequest {
+                    market_id,
+                    interval_seconds: 60,
+                    from_time: 0,
+                    utc_days: false,
+                })
+                .await,
+        ),
         end_of(node.commands().session(futures::stream::pending()).await),
     ]
 }

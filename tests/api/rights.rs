@@ -91,7 +91,7 @@ async fn every_rpc(channel: &Channel, objects: &Objects) -> BTreeMap<String, boo
     found.insert("StreamTrades".to_owned(), allowed(books.stream_trades(asked).await));
     let asked = pb::StreamStatisticsRequest { market_id };
     found.insert("StreamStatistics".to_owned(), allowed(books.stream_statistics(asked).await));
-    let asked = pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0 };
+    let asked = pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0, utc_days: false };
     found.insert("StreamCandles".to_owned(), allowed(books.stream_candles(asked).await));
     let asked =
         pb::ListLotsRequest { of: Some(pb::list_lots_request::Of::AccountId(SHELF)), ..SampleRequest::sample(objects) };

@@ -1,6 +1,7 @@
 //! End-to-end tests of the command line: arguments, replay of recorded order flow, and clusters started by `dev`.
 
 mod accounting;
+mod api_levels;
 mod arguments;
 mod audit;
 mod books;

@@ -22,6 +22,8 @@ use self::trading::{book, fee_tier, market, order, position, trade};
 use super::args::Connection;
 use super::error::CliError;
 use super::process::block_on;
+use super::terminal::warn;
+use crate::proto::api_level::{self, ApiLevel};
 
 /// Places `--output` after a subcommand's own options in the help.
 const OUTPUT_ORDER: usize = 900;
@@ -44,6 +46,10 @@ pub struct Args {
     /// `price_decimals` to the scale of its prices
     #[arg(long, global = true, display_order = OUTPUT_ORDER)]
     fine_prices: bool,
+    /// API level that your script was written for, which fixes the defaults: 5 for new scripts, or 3 for those of
+    /// version 0.2.0 [default: the meanings of version 0.3.0]
+    #[arg(long, global = true, display_order = OUTPUT_ORDER, env = api_level::VARIABLE, value_name = "LEVEL")]
+    api_level: Option<String>,
     #[command(subcommand)]
     noun: Option<Noun>,
 }
@@ -139,7 +145,9 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
     }
     block_on(async {
         let may_misread_prices = matches!(args.output, Output::Json | Output::Protojson) && !args.fine_prices;
-        let context = &mut Context::new(Connection { may_misread_prices, ..args.connection }, args.output)?;
+        let api_level = declared_level(args.api_level.as_deref(), &args.connection)?;
+        let connection = Connection { may_misread_prices, api_level, ..args.connection };
+        let context = &mut Context::new(connection, args.output)?;
         let done = match noun {
             Noun::Asset(verb) => asset::run(context, verb).await,
             Noun::Account(verb) => account::run(context, verb).await,
@@ -166,7 +174,22 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
             Noun::Archive(verb) => archive::run(context, verb).await,
             Noun::Backup(verb) => backup::run(context, verb).await,
         };
+        for warning in context.client.warnings() {
+            warn(&format!("warning: {warning}"));
+        }
         done.map_err(|error| options::named(error, program()))?;
         context.write_workbook()
     })
+}
+
+/// Returns the API level from the option or its variable, or else from the profile. An empty variable declares none.
+fn declared_level(option: Option<&str>, connection: &Connection) -> Result<Option<ApiLevel>, CliError> {
+    if let Some(text) = option.filter(|text| !text.is_empty()) {
+        return text
+            .parse::<ApiLevel>()
+            .map(Some)
+            .map_err(|invalid| CliError::usage("--api-level", invalid.to_string()));
+    }
+    let level = connection.profile()?.api_level.map(ApiLevel::new).transpose();
+    level.map_err(|invalid| CliError::usage("--profile", format!("api_level {invalid}")))
 }

@@ -317,3 +317,15 @@ async fn the_endpoint_can_be_disabled() {
     assert_eq!(Socket::try_open(&web, 0, None).await.err(), Some(StatusCode::FORBIDDEN));
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn authenticate_declares_the_api_level_of_later_calls() {
+    let (cluster, web) = HttpClient::start_with(1, |config| config.raft.level_known = 4).await;
+    set_up(cluster.only()).await;
+    let mut socket = Socket::open(&web, 0).await;
+    socket.call(1, "Authenticate", json!({ "apiLevel": 5 })).await;
+    assert_eq!(socket.call(2, MARKETS, json!({})).await["error"]["reason"], "LEVEL_TOO_LOW");
+    socket.call(3, "Authenticate", json!({ "apiLevel": 4 })).await;
+    assert_eq!(socket.call(4, MARKETS, json!({})).await["result"]["markets"][0]["symbol"], "AAPL/USD");
+    cluster.stop().await;
+}

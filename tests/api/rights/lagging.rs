@@ -147,7 +147,12 @@ impl User {
                 market.stream_statistics(self.request(pb::StreamStatisticsRequest { market_id })).await.map(drop)
             }
             Probe::StreamCandles => {
-                let request = self.request(pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0 });
+                let request = self.request(pb::StreamCandlesRequest {
+                    market_id,
+                    interval_seconds: 60,
+                    from_time: 0,
+                    utc_days: false,
+                });
                 market.stream_candles(request).await.map(drop)
             }
             Probe::Execute => {

@@ -9,11 +9,13 @@ use tonic::{Code, Request};
 use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, retry_commands, with_options};
 use crate::error::ClientError;
 use crate::id::id_to_bytes;
+use crate::levels::level_in_environment;
 use crate::metadata::RequestMetadata;
 use crate::recent_rejections::RecentRejections;
 use crate::transport::Transport;
 use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
+use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_proto::rpc::{self, ApiRequest, Payload as _, Rpc, UnaryRequest};
 use counterfoil_proto::v1 as api;
 
@@ -56,10 +58,11 @@ counterfoil_proto::access_calls!(calls);
 impl Client {
     /// Creates a client for the cluster at these endpoints. List every node: the client does not fetch the cluster's
     /// members, so it can fail over only to these endpoints and to leaders that it has been redirected to. The client
-    /// connects on first use.
+    /// connects on first use. It declares the API level in `COUNTERFOIL_API_LEVEL`, if that variable is set.
     ///
     /// # Errors
-    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
+    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none, and [`ClientError::Refused`] if
+    /// the variable is invalid.
     pub fn new<S: AsRef<str>>(endpoints: &[S], options: ClientOptions) -> Result<Self, ClientError> {
         Self::over(dial_tcp(), endpoints, options)
     }
@@ -67,7 +70,7 @@ impl Client {
     /// Creates a client that opens its connections with `dial`.
     ///
     /// # Errors
-    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
+    /// Same as [`Self::new`].
     pub fn over<S: AsRef<str>>(dial: Dial, endpoints: &[S], options: ClientOptions) -> Result<Self, ClientError> {
         Self::over_with(dial, endpoints, options, ConnectionOptions::default())
     }
@@ -75,7 +78,7 @@ impl Client {
     /// Like [`Self::over`], with the given connect and keepalive timeouts.
     ///
     /// # Errors
-    /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none.
+    /// Same as [`Self::new`].
     pub fn over_with<S: AsRef<str>>(
         dial: Dial,
         endpoints: &[S],
@@ -86,7 +89,7 @@ impl Client {
         Ok(Self {
             nodes: Arc::new(nodes),
             options,
-            metadata: RequestMetadata::default(),
+            metadata: RequestMetadata::default().with_api_level(level_in_environment()?),
             rejected: Arc::default(),
             transport: None,
         })
@@ -127,6 +130,27 @@ impl Client {
     #[must_use]
     pub fn with_fine_prices(self) -> Self {
         Self { metadata: self.metadata.with_fine_prices(), ..self }
+    }
+
+    /// Returns a client that declares the API level that the program was written for. Its requests then keep their
+    /// meanings in later versions. A cluster below that feature level refuses them with `LEVEL_TOO_LOW`. With `None`,
+    /// the client declares nothing, whatever the environment, and gets the meanings of version 0.3.0.
+    #[must_use]
+    pub fn with_api_level(self, level: impl Into<Option<ApiLevel>>) -> Self {
+        Self { metadata: self.metadata.with_api_level(level.into()), ..self }
+    }
+
+    /// Returns the API level whose meanings the client gets.
+    #[must_use]
+    pub fn api_level(&self) -> ApiLevel {
+        self.metadata.api_level.unwrap_or(ApiLevel::UNDECLARED)
+    }
+
+    /// Returns the distinct warnings that this client and its clones have received. A node warns a caller that declares
+    /// no API level if an old default has affected its request.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<String> {
+        self.metadata.warnings.all()
     }
 
     /// Like [`Self::with_cluster_id`], for the ledger id, which also differs between clusters of the same name. A node

@@ -1,11 +1,13 @@
-//! Refuses a request with a field that the cluster does not support. An older node would skip the field, and execute
-//! the rest of the request.
+//! Refuses a request with a field or an API level that the cluster does not support. An older node would ignore either,
+//! and execute the rest of the request.
 
 use std::collections::HashMap;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
+use counterfoil_machine as machine;
+use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_proto::rpc::{self, Payload as _, Rpc, UnaryRequest as _};
 use counterfoil_proto::shape::UnsupportedField;
 use tonic::transport::Channel;
@@ -27,10 +29,13 @@ impl Client {
         if request.len() >= LARGE_REQUEST_BYTES && self.cached_level() < LEVEL_NEWEST {
             self.prefetch_level();
         }
-        if check(rpc, request, self.cached_level()).is_ok() || check(rpc, request, self.fetch_level().await?).is_ok() {
+        if self.check(rpc, request, self.cached_level()).is_ok()
+            || self.check(rpc, request, self.fetch_level().await?).is_ok()
+        {
             return Ok(());
         }
-        check(rpc, request, self.settled_feature_level().await?).map_err(|status| ClientError::Refused(status.into()))
+        self.check(rpc, request, self.settled_feature_level().await?)
+            .map_err(|status| ClientError::Refused(status.into()))
     }
 
     /// Returns the feature level, once a new cluster has chosen it and the responding node has applied that choice.
@@ -38,9 +43,11 @@ impl Client {
     /// # Errors
     /// Returns an error if no leader responds before the deadline.
     pub async fn settled_feature_level(&self) -> Result<u32, ClientError> {
-        self.wait_for_leader().await?;
+        // The cluster may not support the client's API level.
+        let undeclared = self.clone().with_api_level(None);
+        undeclared.wait_for_leader().await?;
         // The status is the node's local view. A linearizable read makes the node apply a recent upgrade.
-        self.next_sequence().await?;
+        undeclared.next_sequence().await?;
         self.fetch_level().await
     }
 
@@ -54,7 +61,7 @@ impl Client {
 
     /// Checks a request against the version of the node that is about to receive it.
     pub(crate) async fn check_node(&self, node: &Channel, rpc: Rpc, request: &[u8]) -> Result<(), Status> {
-        if check(rpc, request, self.cached_level()).is_ok() {
+        if self.check(rpc, request, self.cached_level()).is_ok() {
             return Ok(());
         }
         let query = self.metadata.attach(Request::new(Bytes::new()));
@@ -62,7 +69,7 @@ impl Client {
         let status = api::GetStatusResponse::from_bytes(self.metadata.receive(response))?;
         self.nodes.level.fetch_max(status.feature_level, Ordering::Relaxed);
         // The first release reports no level.
-        check(rpc, request, status.feature_level_known.max(LEVEL_FIRST))
+        self.check(rpc, request, status.feature_level_known.max(LEVEL_FIRST))
     }
 
     /// Waits until a leader accepts commands, which it shows by refusing an empty batch. Until then, a new cluster has
@@ -91,18 +98,38 @@ impl Client {
         self.nodes.level.fetch_max(status.feature_level, Ordering::Relaxed);
         Ok(self.cached_level())
     }
+
+    /// Returns the error that a current node returns for a request above its cluster's level.
+    fn check(&self, rpc: Rpc, request: &[u8], level: u32) -> Result<(), Status> {
+        if level >= LEVEL_NEWEST {
+            return Ok(());
+        }
+        if let Some(declared) = self.metadata.api_level
+            && declared.number() > level
+            && api_level::is_enforced_for(rpc.path)
+        {
+            return Err(level_too_low(&format!("API level {declared}"), "", declared.number(), level));
+        }
+        let Some(UnsupportedField { path, since }) = rpc.request.first_unsupported(request, level) else {
+            return Ok(());
+        };
+        Err(level_too_low(&path, &path, since.expect("the client knows the fields that it encodes"), level))
+    }
 }
 
-/// Returns the error that a node returns for a command above its level, but with the field.
-fn check(rpc: Rpc, request: &[u8], level: u32) -> Result<(), Status> {
-    if level >= LEVEL_NEWEST {
-        return Ok(());
-    }
-    let Some(UnsupportedField { path, since }) = rpc.request.first_unsupported(request, level) else { return Ok(()) };
-    let needed = since.expect("the client knows the fields that it encodes");
+/// Returns the error for `subject`, which requires a higher level. `field` is its path, if it is a field.
+fn level_too_low(subject: &str, field: &str, needed: u32, level: u32) -> Status {
     let advice = "upgrade every node, and run `ctl cluster upgrade`";
-    let message = format!("{path} requires feature level {needed}, but the cluster is at level {level}: {advice}");
-    let mut details = ErrorDetails::with_bad_request_violation(path, "");
+    let message = format!("{subject} requires feature level {needed}, but the cluster is at level {level}: {advice}");
+    let mut details = ErrorDetails::with_bad_request_violation(field, "");
     details.set_error_info("LEVEL_TOO_LOW", "", HashMap::new());
-    Err(Status::with_error_details(Code::FailedPrecondition, message, details))
+    Status::with_error_details(Code::FailedPrecondition, message, details)
+}
+
+/// Returns the API level that the environment declares. An empty variable declares none.
+pub(crate) fn level_in_environment() -> Result<Option<ApiLevel>, ClientError> {
+    let variable = machine::environment().find(|(name, value)| name == api_level::VARIABLE && !value.is_empty());
+    variable.map(|(_, value)| value.parse::<ApiLevel>()).transpose().map_err(|invalid| {
+        ClientError::Refused(Status::invalid_argument(format!("{} {invalid}", api_level::VARIABLE)).into())
+    })
 }

@@ -7,7 +7,8 @@
 //! if [`Refusal::is_retryable`] returns true.
 //!
 //! Request structs have the fields of feature level 3 by default, so that struct literals keep compiling. The Cargo
-//! feature `api-4` adds those of level 4. Enable it in a program, not in a library.
+//! features `api-4` and `api-5` add those of the later levels. Enable one in a program, not in a library. Separately, a
+//! new program declares the meanings that it expects with [`Client::with_api_level`].
 //!
 //! The public modules help to build user-facing tools:
 //!
@@ -33,12 +34,12 @@
 //!
 //! ```no_run
 //! use counterfoil_client::api::{Command, NewOrder, Side, command::Body, new_order::Pricing};
-//! use counterfoil_client::{Client, ClientError, ClientOptions, id_to_bytes, random_id};
+//! use counterfoil_client::{ApiLevel, Client, ClientOptions, id_to_bytes, random_id};
 //!
 //! #[tokio::main(flavor = "current_thread")]
-//! async fn main() -> Result<(), ClientError> {
+//! async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //!     let endpoints = ["127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403"];
-//!     let client = Client::new(&endpoints, ClientOptions::default())?;
+//!     let client = Client::new(&endpoints, ClientOptions::default())?.with_api_level(ApiLevel::new(5)?);
 //!     let order = NewOrder {
 //!         account_id: 1001,
 //!         market_id: 1,
@@ -96,11 +97,13 @@ mod stream;
 pub mod tokens;
 mod transport;
 pub mod units;
+mod warnings;
 mod watch;
 
 pub use calls::Client;
 pub use combiner::Combiner;
 pub use connect::{ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS};
+pub use counterfoil_proto::api_level::{ApiLevel, InvalidApiLevel};
 pub use counterfoil_proto::rpc::{ApiRequest, PagedRequest, UnaryRequest};
 pub use counterfoil_proto::time_zones;
 pub use counterfoil_proto::v1 as api;

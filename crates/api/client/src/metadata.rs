@@ -1,5 +1,5 @@
-//! The metadata that the client attaches to every request: the cluster id, the ledger id, the bearer token, and
-//! whether the caller reads fine prices.
+//! The metadata that the client attaches to every request: the cluster id, the ledger id, the bearer token, the API
+//! level, and whether the caller reads fine prices.
 //!
 //! Clusters that were formed separately under the same name look identical, and a client may be given nodes of several
 //! by mistake. The first response therefore pins the ledger id. Later requests carry that id, and a node with a
@@ -7,10 +7,13 @@
 
 use std::sync::{Arc, OnceLock};
 
+use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_proto::fine_prices;
 use counterfoil_proto::gateway::CLIENT_ID_METADATA;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response, Status};
+
+use crate::warnings::Warnings;
 
 /// The metadata key of the id of the cluster that a request is for.
 const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
@@ -36,6 +39,8 @@ pub(crate) struct RequestMetadata {
     token: Option<MetadataValue<Ascii>>,
     client: Option<MetadataValue<Ascii>>,
     reads_fine_prices: bool,
+    pub api_level: Option<ApiLevel>,
+    pub warnings: Arc<Warnings>,
 }
 
 impl RequestMetadata {
@@ -67,6 +72,10 @@ impl RequestMetadata {
         Self { reads_fine_prices: true, ..self }
     }
 
+    pub fn with_api_level(self, api_level: Option<ApiLevel>) -> Self {
+        Self { api_level, ..self }
+    }
+
     /// Adds the ids and the token to a request.
     pub fn attach<T>(&self, mut request: Request<T>) -> Request<T> {
         let (cluster, ledger, token) = (self.cluster.clone(), self.ledger.get().cloned(), self.token.clone());
@@ -79,18 +88,22 @@ impl RequestMetadata {
         if let Some(client) = &self.client {
             request.metadata_mut().insert(CLIENT_ID_METADATA, client.clone());
         }
+        if let Some(level) = self.api_level {
+            request.metadata_mut().insert(api_level::METADATA, level.number().into());
+        }
         if self.reads_fine_prices {
             request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
         }
         request
     }
 
-    /// Pins the response's ledger id and returns its message.
+    /// Pins the response's ledger id, keeps its warnings and returns its message.
     pub fn receive<T>(&self, response: Response<T>) -> T {
         if let Some(id) = response.metadata().get(LEDGER_METADATA) {
             // Only the first id is kept.
             let _ = self.ledger.set(id.clone());
         }
+        self.warnings.add(response.metadata());
         response.into_inner()
     }
 }

@@ -4,6 +4,7 @@
 //! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
 //! depends on the core crate for its types.
 
+pub mod api_level;
 pub mod audit;
 mod codec;
 #[cfg(feature = "api-4")]

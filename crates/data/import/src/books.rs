@@ -11,6 +11,7 @@ use crate::apply::books::existing::{self, ExistingAccount};
 pub use crate::apply::books::prepared::PreparedBooks;
 use crate::apply::books::prepared::net_debits;
 use crate::apply::books::{preflight, send};
+use crate::base::question::take_notes;
 use crate::base::{
     ControlTotal, ImportError, LineRemarks, Question, Round, after_completion, list, listed, unless_open,
 };
@@ -82,6 +83,7 @@ impl PreparedBooks {
         keys::check_label(&options.label)?;
         let level = preflight::check_feature_level(client).await?;
         let mut options = options.clone();
+        options.reading.api_level = client.api_level();
         if options.transactions.is_some() {
             options.reading.recorded = earlier::recorded_reading(client, &options).await?;
         }
@@ -273,6 +275,7 @@ impl Files {
             }
         }
         questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, options)));
+        notes.extend(take_notes(&mut questions, options.reading.api_level));
         Ok(Self { chart, accounts, journal, unposted: UnpostedEntries::default(), questions, openings: Vec::new() })
     }
 

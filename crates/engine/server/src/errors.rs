@@ -12,6 +12,7 @@ use std::collections::HashMap;
 use tonic::{Code, Status, TimeoutExpired};
 use tonic_types::{ErrorDetails, StatusExt};
 
+use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::Invalid;
 use counterfoil_replication::{MembershipError, Node, NodeId, ProposeError, ReadError, TransferError};
@@ -128,6 +129,26 @@ pub enum ApiError {
         /// The cluster's current level.
         level: u32,
     },
+    /// The caller declares an API level above the cluster's feature level.
+    #[error(
+        "the request declares API level {declared}, but the cluster is at feature level {level}: upgrade every node \
+         and run `ctl cluster upgrade`, or declare a lower level"
+    )]
+    ApiLevelTooHigh {
+        /// The caller's API level.
+        declared: u32,
+        /// The cluster's current level.
+        level: u32,
+    },
+    /// The caller declares the API level of a later version.
+    #[error(
+        "the request declares API level {declared}, but this node knows only the levels up to {LEVEL_NEWEST}: upgrade \
+         the cluster, or declare a lower level"
+    )]
+    ApiLevelUnknown {
+        /// The caller's API level.
+        declared: u32,
+    },
     /// The request or its response has a price of this market, which the caller would misread.
     #[error(
         "the prices of market {0} have more decimal places than its quote asset, and the client has not declared that it \
@@ -234,6 +255,8 @@ impl ApiError {
             | Self::NotInSync(_)
             | Self::BackupRefused(_)
             | Self::LevelTooLow { .. }
+            | Self::ApiLevelTooHigh { .. }
+            | Self::ApiLevelUnknown { .. }
             | Self::FinePrices(_)
             | Self::HistoryLost(_)
             | Self::ResultsLost { .. }
@@ -267,7 +290,7 @@ impl ApiError {
             Self::RightMissing { .. } => "RIGHT_MISSING",
             Self::Suspended(_) => "SUSPENDED",
             Self::AccessUnconfirmed(_) => "ACCESS_UNCONFIRMED",
-            Self::LevelTooLow { .. } => "LEVEL_TOO_LOW",
+            Self::LevelTooLow { .. } | Self::ApiLevelTooHigh { .. } | Self::ApiLevelUnknown { .. } => "LEVEL_TOO_LOW",
             Self::FinePrices(_) => "FINE_PRICES",
             Self::NotAllowed(_) => "NOT_ALLOWED",
             Self::SlowReader { .. } => "SLOW_READER",

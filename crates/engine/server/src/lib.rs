@@ -8,7 +8,7 @@
 //! - Queries (`query`, `market`) read the live state (`reads`) and the journal and index (`history`).
 //! - Streams (`watch`, `market`) are projections of the journal (`feed`).
 //!
-//! `operations` combines queries and commands on behalf of a caller.
+//! `operations` combines queries and commands on behalf of a caller. [`compat`] serves programs for earlier releases.
 //!
 //! `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every error to a
 //! gRPC status, and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
@@ -27,6 +27,7 @@ mod cancel_on_disconnect;
 mod carry_over;
 pub mod cluster;
 mod commands;
+pub mod compat;
 pub mod connection;
 mod endings;
 pub mod errors;

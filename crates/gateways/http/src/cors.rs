@@ -6,8 +6,9 @@
 
 use http_body_util::{BodyExt as _, Empty};
 use hyper::header::{
-    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_MAX_AGE,
-    ACCESS_CONTROL_REQUEST_METHOD, HOST, HeaderMap, HeaderValue, ORIGIN, VARY,
+    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
+    ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ACCESS_CONTROL_REQUEST_METHOD, HOST, HeaderMap, HeaderValue,
+    ORIGIN, VARY,
 };
 use hyper::{Method as Verb, Request, Response, StatusCode};
 
@@ -15,6 +16,7 @@ use crate::error::HttpError;
 use crate::event_id::LAST_EVENT_ID;
 use crate::request::FORWARDED_HEADERS;
 use crate::response::Body;
+use counterfoil_proto::api_level::WARNING_METADATA;
 
 /// How long a browser may cache a preflight response, in seconds.
 const PREFLIGHT_MAX_AGE: u32 = 600;
@@ -69,6 +71,7 @@ impl Cors {
         }
         if let Some(origin) = origin {
             headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+            headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(WARNING_METADATA));
         }
     }
 }

@@ -132,7 +132,7 @@ impl Handler {
     ) -> Result<Response<Body>, HttpError> {
         let mut metadata = request::metadata(request.headers());
         ticket::pass_on(&request, self.cors.is_enabled(), &mut metadata, &mut connection_info)?;
-        crate::query::pass_on_fine_prices(request.uri().query(), &mut metadata);
+        crate::query::pass_on_declarations(request.uri().query(), &mut metadata)?;
         let last = EventId::of(&request)?;
         let id_style = IdStyle::of(&request);
         if let Some(timeline) = last.as_ref().and_then(|last| last.timeline.clone()) {
@@ -164,7 +164,7 @@ impl Handler {
             return Ok(response::events(output, stream, id_style, self.reader.budget.clone()));
         }
         let answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
-        response::message(output, answer.into_inner(), &self.reader.budget, start_read_timeout(disconnect)).await
+        response::message(output, answer, &self.reader.budget, start_read_timeout(disconnect)).await
     }
 
     /// Passes a WebSocket handshake to the gateway, with a client that has the handshake's credentials.
@@ -177,7 +177,8 @@ impl Handler {
         if self.cors.check_handshake(request.headers())? {
             connection_info.insert(CrossOrigin);
         }
-        let metadata = request::metadata(request.headers());
+        let mut metadata = request::metadata(request.headers());
+        crate::query::pass_on_declarations(request.uri().query(), &mut metadata)?;
         let accounts = AccountResolver { api: self.api.clone(), metadata, connection_info };
         upgrade(request, ApiClient { reader: self.reader.clone(), accounts })
     }

@@ -1,6 +1,6 @@
 //! Converts the query parameters of a GET to a JSON request: `accountId=7&page.size=10&consistency.stale=true`.
 
-use counterfoil_proto::fine_prices;
+use counterfoil_proto::{api_level, fine_prices};
 use hyper::header::{HeaderMap, HeaderValue};
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
@@ -10,6 +10,9 @@ use crate::error::HttpError;
 use crate::{event_id, ticket};
 
 const FINE_PRICES: &str = "finePrices";
+const API_LEVEL: &str = "apiLevel";
+/// The parameters that are not fields of the request.
+const RESERVED: [&str; 4] = [ticket::PARAMETER, event_id::PARAMETER, FINE_PRICES, API_LEVEL];
 
 /// Parses query parameters. A repeated parameter forms a list, and a dotted name addresses a nested field.
 ///
@@ -23,20 +26,27 @@ pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, HttpEr
     }
     let mut request = Map::new();
     let parameters = form_urlencoded::parse(query.as_bytes());
-    for (name, value) in
-        parameters.filter(|(name, _)| ![ticket::PARAMETER, event_id::PARAMETER, FINE_PRICES].contains(&name.as_ref()))
-    {
+    for (name, value) in parameters.filter(|(name, _)| !RESERVED.contains(&name.as_ref())) {
         put(descriptor, &mut request, &name, &value)?;
     }
     Ok(Value::Object(request))
 }
 
-/// Passes on the query parameter that stands for the header of fine prices, which an `EventSource` cannot set.
-pub fn pass_on_fine_prices(query: Option<&str>, metadata: &mut HeaderMap) {
-    let mut parameters = form_urlencoded::parse(query.unwrap_or_default().as_bytes());
-    if parameters.any(|(name, value)| name == FINE_PRICES && value == fine_prices::DECLARED) {
-        metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
+/// Passes on the query parameters that stand for headers, which an `EventSource` and a browser's WebSocket cannot set.
+///
+/// # Errors
+/// Returns a `MALFORMED` error if the API level cannot be a header. The services check its value.
+pub fn pass_on_declarations(query: Option<&str>, metadata: &mut HeaderMap) -> Result<(), HttpError> {
+    for (name, value) in form_urlencoded::parse(query.unwrap_or_default().as_bytes()) {
+        if name == FINE_PRICES && value == fine_prices::DECLARED {
+            metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
+        } else if name == API_LEVEL {
+            let level =
+                HeaderValue::from_str(&value).map_err(|_| HttpError::malformed(API_LEVEL, "must be a number"))?;
+            metadata.append(api_level::METADATA, level);
+        }
     }
+    Ok(())
 }
 
 /// Sets the field at `path` within `message` to `value`.

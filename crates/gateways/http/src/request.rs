@@ -9,6 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_proto::gateway::TICKET_METADATA;
 use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
@@ -36,12 +37,13 @@ const DRAIN_FACTOR: usize = 4;
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.
-pub const FORWARDED_HEADERS: [&str; 6] = [
+pub const FORWARDED_HEADERS: [&str; 7] = [
     "authorization",
     "grpc-timeout",
     "traceparent",
     "counterfoil-cluster-id",
     "counterfoil-ledger-id",
+    api_level::METADATA,
     counterfoil_proto::fine_prices::METADATA,
 ];
 
@@ -53,6 +55,12 @@ pub fn metadata(headers: &HeaderMap) -> HeaderMap {
     let passed =
         FORWARDED_HEADERS.iter().filter_map(|name| Some((HeaderName::from_static(name), headers.get(*name)?.clone())));
     passed.collect()
+}
+
+/// Returns the API level of a request that the services have admitted, and whose declaration is therefore valid.
+fn admitted_level(metadata: &HeaderMap) -> ApiLevel {
+    let declared = metadata.get(api_level::METADATA).and_then(|value| value.to_str().ok()?.parse().ok());
+    declared.unwrap_or(ApiLevel::UNDECLARED)
 }
 
 /// Reads requests. Cheap to clone.
@@ -106,6 +114,7 @@ impl RequestReader {
                 "the request exceeds the limit of {OBJECTS_MAX} objects (every '{{' counts, even in a string)"
             )));
         }
+        symbols.api_level = admitted_level(&accounts.metadata);
         // The first pass collects the symbols and names. If any are new, a second pass substitutes their ids.
         loop {
             let (descriptor, json) = (descriptor.clone(), json.clone());

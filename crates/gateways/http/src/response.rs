@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
+use counterfoil_proto::api_level::WARNING_METADATA;
 use counterfoil_proto::gateway::FROM_SEQUENCE_METADATA;
 use futures::{Stream, StreamExt as _};
 use http_body_util::combinators::UnsyncBoxBody;
@@ -80,13 +81,18 @@ pub fn without_body(response: Response<Body>) -> Response<Body> {
 /// Returns an error if the message is too large or the memory budget is exhausted.
 pub async fn message(
     descriptor: MessageDescriptor,
-    encoded: Bytes,
+    encoded: tonic::Response<Bytes>,
     budget: &Budget,
     written: DropGuard,
 ) -> Result<Response<Body>, HttpError> {
+    let (metadata, encoded, _) = encoded.into_parts();
     let (mut text, _) = read(descriptor, encoded, budget).await?;
     text.push(b'\n');
-    Ok(json(StatusCode::OK, budget.keep(text, Some(written))?))
+    let mut response = json(StatusCode::OK, budget.keep(text, Some(written))?);
+    for warning in metadata.into_headers().get_all(WARNING_METADATA) {
+        response.headers_mut().append(WARNING_METADATA, warning.clone());
+    }
+    Ok(response)
 }
 
 /// Returns a stream's messages as server-sent events. A message after which a client can resume has the id of its

@@ -3,7 +3,7 @@
 use std::io::Write as _;
 
 use counterfoil_http::{HttpError, shortened};
-use counterfoil_proto::fine_prices;
+use counterfoil_proto::{api_level, fine_prices};
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -59,6 +59,7 @@ struct Credentials {
     cluster_id: Option<String>,
     #[serde(default)]
     fine_prices: bool,
+    api_level: Option<u32>,
 }
 
 fn present<'de, D: serde::Deserializer<'de>, T: Deserialize<'de>>(member: D) -> Result<Option<T>, D::Error> {
@@ -86,8 +87,9 @@ pub fn parse(text: &str) -> Result<ClientMessage<'_>, HttpError> {
             // The error must not echo the input, which may contain a token.
             let error = || {
                 invalid(&format!(
-                    "the params of Authenticate may have only the strings token, ledgerId and clusterId, with no \
-                     control characters and at most {CREDENTIALS_BYTES_MAX} bytes in total"
+                    "the params of Authenticate may have only the boolean finePrices, the number apiLevel, and the \
+                     strings token, ledgerId and clusterId, with no control characters and at most \
+                     {CREDENTIALS_BYTES_MAX} bytes in total"
                 ))
             };
             ClientMessage::Authenticate { id, metadata: credentials(params.unwrap_or("{}")).ok_or_else(error)? }
@@ -105,7 +107,7 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     if params.len() > CREDENTIALS_BYTES_MAX || !params.starts_with('{') {
         return None;
     }
-    let Credentials { token, ledger_id, cluster_id, fine_prices } = serde_json::from_str(params).ok()?;
+    let Credentials { token, ledger_id, cluster_id, fine_prices, api_level } = serde_json::from_str(params).ok()?;
     let mut metadata = HeaderMap::new();
     if let Some(token) = token {
         // Null is a header without a token. The services refuse it if `server.strict_authorization` is set.
@@ -122,6 +124,9 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     }
     if fine_prices {
         metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
+    }
+    if let Some(level) = api_level {
+        metadata.insert(api_level::METADATA, level.into());
     }
     Some(metadata)
 }

@@ -166,7 +166,8 @@ impl Layout {
                 ..TlsFiles::default()
             })?),
         };
-        Ok(Client::over(dial, endpoints, options)?.with_fine_prices().with_cluster_id(self.cluster_id()?))
+        let client = Client::over(dial, endpoints, options)?.with_api_level(None);
+        Ok(client.with_fine_prices().with_cluster_id(self.cluster_id()?))
     }
 
     /// Issues any certificates that are missing.

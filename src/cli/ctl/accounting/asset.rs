@@ -8,6 +8,7 @@ use crate::cli::ctl::base::words::{self, AssetKind};
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, ListArgs};
 use crate::cli::table::Table;
 use crate::client::api;
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -45,7 +46,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Create { asset_id, code, scale, kind, key } => {
             let wants_cents = !is_typed("--scale") && kind == AssetKind::Currency;
             // Released scripts rely on the default, so only a person at a terminal is stopped.
-            if wants_cents && std::io::stdin().is_terminal() && std::io::stdout().is_terminal() {
+            let is_interactive = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
+            if wants_cents && is_interactive && context.has(Change::CurrencyScaleRequired) {
                 let reason = "is required for a currency, because it cannot be changed later: use 2 for cents, or 0";
                 return Err(CliError::usage("--scale", reason.to_owned()));
             }

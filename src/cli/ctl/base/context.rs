@@ -10,6 +10,7 @@ use crate::cli::terminal::print;
 use crate::cli::workbook;
 use crate::client::names::{Market, Names};
 use crate::client::{Client, api};
+use crate::proto::api_level::Change;
 use crate::proto::rpc::{ApiRequest, UnaryRequest};
 
 /// The state shared by all subcommands.
@@ -28,6 +29,11 @@ impl Context {
     pub fn new(connection: Connection, output: Output) -> Result<Self, CliError> {
         let client = connection.client()?;
         Ok(Self { names: Names::new(client.clone()), client, connection, output, sheet: None, workbook: None })
+    }
+
+    /// Returns whether the user's API level has a changed default.
+    pub fn has(&self, change: Change) -> bool {
+        self.client.api_level().has(change)
     }
 
     /// Makes a call, and prints the response as JSON or with `print`. CSV and XLSX are refused before the call.

@@ -41,9 +41,12 @@ pub struct Args {
     /// Market symbol or id
     market: String,
     /// Duration of each candle: a listed value, or any number of minutes or hours that divides a day evenly, such as
-    /// 2h. Days start at midnight UTC, and weeks on Monday
+    /// 2h. Days follow the market's calendar, or else start at midnight UTC. Weeks start on Monday
     #[arg(long, value_name = "DURATION", value_parser = IntervalParser, default_value = "1h")]
     interval: u32,
+    /// Start days at midnight UTC even if the market follows a calendar, as API level 3 always does
+    #[arg(long)]
+    utc_days: bool,
     /// Stream candle updates until interrupted; starts with the current candle unless --from is given
     #[arg(long, conflicts_with_all = ["to", "limit", "newest_first", "page_token"])]
     watch: bool,
@@ -62,16 +65,26 @@ pub async fn list(context: &mut Context, args: Args) -> Result<(), CliError> {
     let market = context.names.market(&args.market).await?;
     let consistency = args.list.consistency();
     let (from_time, until_time) = args.period.bounds();
-    let (market_id, interval_seconds) = (market.market.market_id, args.interval);
+    let market_id = market.market.market_id;
+    let Args { interval: interval_seconds, utc_days, .. } = args;
     if args.watch {
         let show = async |context: &mut Context, response: api::StreamCandlesResponse| {
             // An interval whose trades were all cancelled is printed again with no trades.
             let removed = response.removed_times.iter().map(|&time| api::Candle { time, ..api::Candle::default() });
             print_candles(context, &market, &removed.chain(response.candles).collect::<Vec<_>>()).await
         };
-        return context.print_feed(api::StreamCandlesRequest { market_id, interval_seconds, from_time }, show).await;
+        let request = api::StreamCandlesRequest { market_id, interval_seconds, from_time, utc_days };
+        return context.print_feed(request, show).await;
     }
-    let query = api::ListCandlesRequest { market_id, interval_seconds, from_time, until_time, page: None, consistency };
+    let query = api::ListCandlesRequest {
+        market_id,
+        interval_seconds,
+        from_time,
+        until_time,
+        page: None,
+        consistency,
+        utc_days,
+    };
     context.list(query, &args.list.page, async |context, candles| print_candles(context, &market, candles).await).await
 }
 

@@ -9,6 +9,7 @@ use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, Li
 use crate::client::{api, notation};
 use crate::core::command::{CreateAsset, PriceBands};
 use crate::core::decimal::DecimalError;
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -46,11 +47,11 @@ pub enum Verb {
         /// Market symbol or id
         market: String,
         /// Maximum deviation, such as 10%, from the last auction price or a later `market reference` price; 0% disables
-        /// the band [default: unchanged]
+        /// the band [default: unchanged; 0% at API level 3]
         #[arg(long = "static", value_name = "RATE", value_parser = band_width, group = "bands")]
         static_band: Option<u32>,
         /// Maximum deviation, such as 2%, from the last trade price before the order arrived or a later
-        /// `market reference` price; 0% disables the band [default: unchanged]
+        /// `market reference` price; 0% disables the band [default: unchanged; 0% at API level 3]
         #[arg(long = "dynamic", value_name = "RATE", value_parser = band_width, group = "bands")]
         dynamic_band: Option<u32>,
         /// When an order that can rest in the book would trade outside a band, hold an auction of this duration
@@ -158,9 +159,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Bands { market, static_band, dynamic_band, auction, none, key } => {
             let market = context.names.market(&market).await?.market;
             let old = bands_set_by(context, &key).await?.or(market.bands).filter(|_| !none).unwrap_or_default();
+            let omitted = if context.has(Change::OmittedBandKept) { old } else { api::PriceBands::default() };
             let bands = api::PriceBands {
-                static_band: static_band.unwrap_or(old.static_band),
-                dynamic_band: dynamic_band.unwrap_or(old.dynamic_band),
+                static_band: static_band.unwrap_or(omitted.static_band),
+                dynamic_band: dynamic_band.unwrap_or(omitted.dynamic_band),
                 auction_seconds: auction,
             };
             let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands) };

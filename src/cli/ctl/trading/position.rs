@@ -4,6 +4,7 @@ use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context};
 use crate::cli::table::{Table, nonzero};
 use crate::client::{api, notation};
 use crate::core::rules::POSITIONS_SINCE;
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -15,8 +16,8 @@ pub enum Verb {
         /// Show only this market's base asset (symbol or id)
         #[arg(long)]
         market: Option<String>,
-        /// Show the result of the account's trades in each market instead, without transfers. A cluster below feature
-        /// level 4 has only these
+        /// Show the result of the account's trades in each market instead, without transfers. This is the default at
+        /// API level 3, and in a cluster below feature level 4
         #[arg(long)]
         by_market: bool,
         /// Like --by-market, as of just before this time, such as 2027-01-01 or 2026-12-31T17:00:00Z; UTC unless a
@@ -30,12 +31,13 @@ pub enum Verb {
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     let Verb::List { account, market, by_market, at, fresh } = verb;
+    let by_market = by_market || at.is_some() || !context.has(Change::PositionsByAsset);
     let request = api::ListPositionsRequest {
         account_id: context.account(&account).await?,
         market_id: context.market_id(market.as_deref()).await?,
         at_time: at.unwrap_or(0),
         consistency: fresh.consistency(),
-        by_asset: !by_market && at.is_none() && context.client.has_feature_level(POSITIONS_SINCE).await?,
+        by_asset: !by_market && context.client.has_feature_level(POSITIONS_SINCE).await?,
     };
     context.show_table(request, print_positions).await
 }

@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use counterfoil_proto::api_level::ApiLevel;
 use encoding_rs::Encoding;
 
 use crate::base::{ImportError, list};
@@ -64,6 +65,8 @@ pub struct ReadSettings {
     pub encoding: Option<&'static Encoding>,
     /// Whether a node reads the files, which requires lower limits.
     pub is_upload: bool,
+    /// The API level of the client that runs the import.
+    pub(crate) api_level: ApiLevel,
     /// The days per week on which the plant does not work.
     pub(crate) days_off: u32,
     /// The reading that earlier imports of the same books recorded, if there were any.

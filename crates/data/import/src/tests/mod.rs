@@ -2,6 +2,7 @@
 
 mod ambiguities;
 mod answers;
+mod api_levels;
 mod assemblies;
 mod batches;
 mod books;

@@ -1,11 +1,11 @@
 //! Admission control: the layer that every RPC passes through.
 //!
 //! The layer looks the RPC up in [`RPCS`] (`methods`) and refuses unlisted ones. It authenticates the caller, checks
-//! the permission that the RPC requires, applies concurrency and rate limits, enforces the [`Deadline`] (`deadline`)
-//! and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`] (`stream_permit`). Permissions
-//! that depend on a request's content are checked by its handler: see [`crate::auth`]. The node catches up (applies
-//! every acknowledged change) before it denies a request, and before it starts some RPCs: see
-//! [`crate::auth::freshness`].
+//! its API level and the permission that the RPC requires, applies concurrency and rate limits, enforces the
+//! [`Deadline`] (`deadline`) and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`]
+//! (`stream_permit`). Permissions that depend on a request's content are checked by its handler: see [`crate::auth`].
+//! The node catches up (applies every acknowledged change) before it denies a request, and before it starts some RPCs:
+//! see [`crate::auth::freshness`].
 
 mod deadline;
 mod methods;
@@ -43,6 +43,7 @@ use crate::metrics::counters::CallGuard;
 use crate::slow_reader::SlowReaderWatchdog;
 use crate::trace::{OpenSpan, Tracer};
 use counterfoil_machine::Instant;
+use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_store::identity::ClusterId;
 
 /// The request metadata key for the id of the cluster that the client expects, in hexadecimal.
@@ -254,6 +255,14 @@ impl Gate {
                 (caller, verdict) = self.authorize(rpc, request.headers(), &link);
             }
         }
+        if let (Ok(caller), Ok(())) = (&caller, &verdict)
+            && let Some(declared) = unmet_api_level(rpc, caller)
+        {
+            let began = Instant::now();
+            let confirmation = Box::pin(self.freshness.confirm_api_level(caller, declared));
+            verdict = within(client_timeout, confirmation).await.and_then(|confirmed| confirmed);
+            client_timeout = client_timeout.map(|time| time.saturating_sub(began.elapsed()));
+        }
         // Any client can set this header, so it is trusted only from cluster members.
         let is_forwarded = is_member(&link) && request.headers().contains_key(FORWARDED_METADATA);
         // The forwarding node audits a call, except a cluster operation, for which it passes on the caller's address.
@@ -356,6 +365,12 @@ impl Gate {
         let theirs = String::from_utf8_lossy(theirs.as_bytes()).into_owned();
         Err(ApiError::WrongCluster { ours: self.cluster.clone(), theirs })
     }
+}
+
+/// Returns the caller's API level, if the RPC cannot be served at the feature level that this node has applied.
+fn unmet_api_level(&(path, ..): &Rpc, caller: &Caller) -> Option<ApiLevel> {
+    let declared = caller.profile().declared_level()?;
+    (declared.number() > caller.access_policy().level && api_level::is_enforced_for(path)).then_some(declared)
 }
 
 /// Returns whether the peer presented a cluster member's certificate.

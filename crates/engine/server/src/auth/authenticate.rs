@@ -14,13 +14,13 @@ use tonic::metadata::{BinaryMetadataValue, MetadataMap};
 
 use crate::auth::quota::Quota;
 use crate::auth::ticket::{self, Tickets};
+use crate::compat::Profile;
 use crate::errors::ApiError;
 use crate::forward::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
-use counterfoil_proto::fine_prices;
 use counterfoil_proto::keys::TOKEN_PREFIX;
 use counterfoil_replication::{AccessPolicy, Principals};
 
@@ -31,8 +31,6 @@ const CALLER_METADATA: &str = "counterfoil-caller-bin";
 /// The metadata key in which a forwarding node gives the id of the original caller's token, without its secret. The
 /// leader checks that the token is still valid, because the forwarding node may not have applied its revocation yet.
 const TOKEN_ID_METADATA: &str = "counterfoil-token-id-bin";
-
-static FINE_PRICES_HEADER: http::HeaderName = http::HeaderName::from_static(fine_prices::METADATA);
 
 /// What a node authenticates callers with.
 #[derive(Debug, Clone)]
@@ -64,10 +62,7 @@ pub struct Caller {
     is_node: bool,
     has_strict_command_ids: bool,
     has_strict_currencies: bool,
-    /// The request declares that its sender applies a market's `price_decimals`.
-    reads_fine_prices: bool,
-    /// The request has tonic's default user agent, which the Rust client sent up to feature level 3.
-    has_default_agent: bool,
+    profile: Profile,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -123,7 +118,7 @@ impl Caller {
     ///
     /// # Errors
     /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
-    /// its `Authorization` header is malformed while access control is enabled.
+    /// its `Authorization` header is malformed while access control is enabled. Also fails for an unknown API level.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, authenticator: &Authenticator) -> Result<Self, ApiError> {
         let Authenticator { principals, tickets, is_strict, has_strict_command_ids, has_strict_currencies } =
             authenticator;
@@ -169,10 +164,7 @@ impl Caller {
             is_node: false,
             has_strict_command_ids: *has_strict_command_ids,
             has_strict_currencies: *has_strict_currencies,
-            reads_fine_prices: headers.get(&FINE_PRICES_HEADER).is_some_and(|value| value == fine_prices::DECLARED),
-            has_default_agent: headers
-                .get(http::header::USER_AGENT)
-                .is_some_and(|it| it.as_bytes().starts_with(b"tonic/")),
+            profile: Profile::of(headers)?,
             quota: None,
             within: None,
         };
@@ -201,8 +193,7 @@ impl Caller {
             is_node: true,
             has_strict_command_ids: false,
             has_strict_currencies: false,
-            reads_fine_prices: true,
-            has_default_agent: false,
+            profile: Profile::NODE,
             quota: None,
             within: None,
         }
@@ -226,17 +217,17 @@ impl Caller {
         self.has_strict_currencies
     }
 
-    /// Returns whether the caller may be a Rust program from before feature level 4.
+    /// Returns the meanings that the caller expects.
     #[must_use]
-    pub const fn is_older_rust_client(&self) -> bool {
-        self.has_default_agent && !self.reads_fine_prices
+    pub const fn profile(&self) -> Profile {
+        self.profile
     }
 
     /// Returns whether the ledger has prices that the caller would misread.
     #[inline]
     #[must_use]
     pub fn would_misread_prices(&self) -> bool {
-        !self.reads_fine_prices && self.principals.has_fine_markets()
+        !self.profile.reads_fine_prices() && self.principals.has_fine_markets()
     }
 
     /// Returns the caller for commands whose ids the node derives from an id that it has checked.
@@ -355,12 +346,9 @@ impl Caller {
         &self.principals
     }
 
-    /// Adds the caller's identity and trace context to a request that is forwarded to the leader.
+    /// Adds the caller's identity, profile and trace context to a request that is forwarded to the leader.
     pub fn pass_on<T>(&self, request: &mut tonic::Request<T>) {
-        if self.reads_fine_prices {
-            let declared = tonic::metadata::MetadataValue::from_static(fine_prices::DECLARED);
-            request.metadata_mut().insert(fine_prices::METADATA, declared);
-        }
+        self.profile.pass_on(request.metadata_mut());
         if let Some(within) = &self.within {
             within.pass_on(request);
         }

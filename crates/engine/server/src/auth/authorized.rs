@@ -9,6 +9,7 @@ use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::{Redact, redacted};
+use crate::compat::{respond, translate_request, translate_response};
 use crate::errors::ApiError;
 use crate::stream::ResponseStream;
 
@@ -16,17 +17,18 @@ use crate::stream::ResponseStream;
 ///
 /// # Errors
 /// Same as [`Freshness::serve_read`].
-pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiError>>>(
+pub async fn authorized_read<T: Authorize + 'static, M: 'static, F: Future<Output = Result<M, ApiError>>>(
     freshness: &Freshness,
     request: Request<T>,
     read: impl FnOnce(T, Caller) -> F,
 ) -> Result<Response<M>, Status> {
-    let (caller, req) = (Caller::of(&request)?, request.into_inner());
+    let caller = Caller::of(&request)?;
+    let req = translate_request(request, caller.profile());
     let permission = req.required_permission();
     let read = read(req, caller.clone());
     let response = freshness.serve_read(&caller, permission, std::pin::pin!(read)).await?;
     fine_prices::check_subject(&caller, permission)?;
-    Ok(Response::new(response))
+    Ok(respond(response, caller.profile()))
 }
 
 /// A request that has passed authorization. Use this type only for RPCs that the admission layer starts after the node
@@ -40,14 +42,14 @@ pub struct Authorized<T> {
     permit: Option<StreamPermit>,
 }
 
-impl<T: Authorize> Authorized<T> {
+impl<T: Authorize + 'static> Authorized<T> {
     /// Checks that the caller has the permission that the request requires.
     ///
     /// # Errors
     /// Returns the error of [`Caller::check`] if the caller does not.
     pub fn of(request: Request<T>) -> Result<Self, ApiError> {
         let (caller, permit) = (Caller::of(&request)?, StreamPermit::of(&request));
-        let req = request.into_inner();
+        let req = translate_request(request, caller.profile());
         let permission = req.required_permission();
         caller.check(permission)?;
         Ok(Self { req, caller, permit: permit.map(|permit| permit.requiring(permission)) })
@@ -68,7 +70,10 @@ impl<T: Authorize> Authorized<T> {
             // tokens up to the message's last event.
             caller.check(permission)?;
             fine_prices::check_subject(&caller, permission)?;
-            Ok(response?)
+            let mut response = response?;
+            // The stream's metadata has already been sent, so a warning cannot be delivered.
+            translate_response(&mut response, caller.profile());
+            Ok(response)
         });
         ResponseStream::new(responses, permit)
     }

@@ -22,6 +22,9 @@ use crate::errors::ApiError;
 use crate::limits::UNCONFIRMED_DENIALS_MAX;
 use crate::load::Pool;
 use crate::reads::Reads;
+use counterfoil_core::rules::LEVEL_FIRST;
+use counterfoil_core::types::Sequence;
+use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_replication::{Leadership, Replica};
 
@@ -117,6 +120,26 @@ impl Freshness {
             .take(1)
             .ok_or(ApiError::Overloaded("denied requests waiting for a check against the latest permissions"))?;
         self.barrier().await.map_err(|_| unconfirmed(&denial))
+    }
+
+    /// Checks an API level that is above the feature level in this node's state. The cluster may have been upgraded in
+    /// an entry that the node has not applied.
+    ///
+    /// # Errors
+    /// Returns [`ApiError::ApiLevelTooHigh`], or a retryable error if the node cannot tell the cluster's level.
+    pub async fn confirm_api_level(&self, caller: &Caller, declared: ApiLevel) -> Result<(), ApiError> {
+        let overloaded = ApiError::Overloaded("requests waiting for a check of the cluster's feature level");
+        let _permit = self.0.denials.take(1).ok_or(overloaded)?;
+        self.barrier().await?;
+        let level = caller.access_policy().level;
+        if level >= declared.number() {
+            return Ok(());
+        }
+        if level == LEVEL_FIRST && self.0.reads.last() == Sequence(0) {
+            // The first leader of a new cluster serves reads before it has chosen the level.
+            return Err(ApiError::NotLeader { leader: None });
+        }
+        Err(ApiError::ApiLevelTooHigh { declared: declared.number(), level })
     }
 
     /// Runs `read` if the caller has `permission`, and returns its outcome if the caller still has it afterwards.

@@ -107,6 +107,7 @@ impl MarketData {
         let state_read = self.reads.inspect(consistency, inspect).await?;
         let (rank, has_dates) = state_read.value.ok_or_else(|| no_market(market))?;
         let created = Creation::Market(rank);
+        let has_dates = has_dates && !req.utc_days;
         let until = (req.until_time > 0).then_some(Timestamp(req.until_time));
         let req = CandleQuery::new(market, interval, (Timestamp(req.from_time), until), state_read.sequence);
         let req = req.with_trading_dates(has_dates);
@@ -128,6 +129,7 @@ impl MarketData {
         let inspect =
             move |ledger: &Ledger| (ledger.time(), ledger.trading_day(market), ledger.has_trading_dates(market));
         let (now, day, has_dates) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
+        let (day, has_dates) = if call.req.utc_days { (None, false) } else { (day, has_dates) };
         let start = match (call.req.from_time, day) {
             (0, Some(day)) if interval >= Interval::DAY => interval.begin_of(Day(day.date.0 - 1).end()),
             (0, _) => interval.begin_of(now),

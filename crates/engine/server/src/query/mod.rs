@@ -45,6 +45,7 @@ use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::redacted;
+use crate::compat::{respond, translate_request};
 use crate::errors::ApiError;
 use crate::history::History;
 use crate::limits::CALCULATIONS_MAX;
@@ -142,10 +143,11 @@ macro_rules! implement_service {
         impl QueryRpcs {$(
             pub(crate) async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
                 let caller = Caller::of(&request)?;
-                let req = request.into_inner();
+                let req = translate_request(request, caller.profile());
                 let permission = self.0.authorize(&req, &caller).await?;
                 let read = async { redacted(run_query!($rpc, &self.0, req, caller.clone()).await?, &caller) };
-                Ok(Response::new(self.0.freshness.serve_read(&caller, permission, pin!(read)).await?))
+                let response = self.0.freshness.serve_read(&caller, permission, pin!(read)).await?;
+                Ok(respond(response, caller.profile()))
             }
         )*}
     };

@@ -18,6 +18,7 @@ mod tests;
 use std::borrow::Cow;
 use std::fmt;
 
+use counterfoil_proto::api_level::Change;
 use counterfoil_proto::convert::request::consistency;
 use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
 use counterfoil_proto::v1 as pb;
@@ -128,7 +129,9 @@ fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: 
         let Text(text) = parse(json, "an integer")?;
         match number::from_quoted(&text) {
             Some(number) => {
-                check_quoted_id(field, &text, symbols)?;
+                if symbols.api_level.has(Change::AmbiguousIdsRefused) {
+                    check_quoted_id(field, &text, symbols)?;
+                }
                 number
             }
             None => match Notation::of(field).filter(|_| !text.is_empty()) {

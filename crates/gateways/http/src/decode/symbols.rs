@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_proto::convert::accounting::new_account_name;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::Symbol;
@@ -27,6 +28,8 @@ pub struct Symbols {
     pub(crate) has_ticket: bool,
     /// The consistency level of the current request, if it specifies a valid one.
     pub(crate) consistency: Option<Consistency>,
+    /// The caller's API level, which decides what quoted digits mean.
+    pub(crate) api_level: ApiLevel,
 }
 
 impl Symbols {

@@ -11,7 +11,6 @@
 //! partly visible, each hidden value is cleared and marked as hidden. Filters and page tokens depend only on visible
 //! data.
 
-mod older_clients;
 mod owners;
 mod records;
 mod results;
@@ -46,10 +45,7 @@ pub trait Redact: Sized + prost::Name + 'static {
 /// # Errors
 /// Same as [`Redact::redact_for`] and [`fine_prices::check`].
 pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
-    let mut response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
-    if caller.is_older_rust_client() {
-        older_clients::adapt(&mut response);
-    }
+    let response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
     fine_prices::check(caller, &response).map(|()| response)
 }
 

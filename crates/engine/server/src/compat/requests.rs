@@ -1,0 +1,26 @@
+//! Translates what a request meant at an older API level into explicit fields.
+
+use std::any::Any;
+
+use tonic::Request;
+
+use super::Profile;
+use counterfoil_proto::api_level::Change;
+use counterfoil_proto::v1 as pb;
+
+/// Returns a request's message, with the fields that give it the meaning that its caller expects.
+pub fn translate_request<T: Any>(request: Request<T>, profile: Profile) -> T {
+    let mut message = request.into_inner();
+    if !profile.has(Change::CandlesByTradingDate) {
+        use_utc_days(&mut message);
+    }
+    message
+}
+
+fn use_utc_days(request: &mut dyn Any) {
+    if let Some(pb::ListCandlesRequest { utc_days, .. }) = request.downcast_mut() {
+        *utc_days = true;
+    } else if let Some(pb::StreamCandlesRequest { utc_days, .. }) = request.downcast_mut() {
+        *utc_days = true;
+    }
+}
