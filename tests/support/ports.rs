@@ -1,9 +1,10 @@
 //! Ports for the nodes of tests.
 //!
-//! All tests run in one process, so each kind of cluster has its own range: `dev` clusters below 21,000, the released
-//! clusters from 25,101, and the others from 26,000. All are below the range that outgoing connections use.
+//! All tests run in one process, so each kind of cluster has its own range: `dev` clusters below 21,000, and the others
+//! from 26,000, except the ports of the released clusters. All are below the range that outgoing connections use.
 
 use std::net::Ipv4Addr;
+use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU16, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
@@ -16,6 +17,8 @@ const NODES: u16 = 3;
 const SERVICES: u16 = 5;
 /// The distance between the ports of a node's services.
 const SERVICE_OFFSET: u16 = 100;
+/// The ports that the stored membership of the level 4 cluster fixes. The other releases use ports below 26,000.
+const RELEASED_PORTS: RangeInclusive<u16> = 30_101..=30_403;
 
 fn is_free(port: u16) -> bool {
     net::probe((Ipv4Addr::LOCALHOST, port).into()).is_ok()
@@ -51,7 +54,7 @@ pub fn free_port() -> u16 {
     let start = (std::process::id() % 600) as u16 * 10;
     loop {
         let port = 26_000 + (start + NEXT.fetch_add(1, Ordering::Relaxed)) % 6_000;
-        if is_free(port) {
+        if !RELEASED_PORTS.contains(&port) && is_free(port) {
             return port;
         }
     }
