@@ -81,10 +81,10 @@ install_postgresql() {
   as_root rm "$setting"
 }
 
-# Tests use strace to make a disk fail or stall, libfaketime to make a clock jump, and hledger to check reports.
+# tests/external uses strace to make a disk fail or stall, libfaketime to make a clock jump, and hledger to check reports.
 install_test_tools() {
-  install_packages strace libfaketime hledger curl
-  require strace hledger curl
+  install_packages strace libfaketime hledger
+  require strace hledger
 }
 
 # llvm-profdata must match rustc's LLVM version.

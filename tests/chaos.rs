@@ -1,10 +1,9 @@
 //! Smoke tests of `counterfoil chaos` (docs/operations/chaos.md), which injects every kind of fault into real processes
-//! and runs the checker, and a test of a failing disk.
+//! and runs the checker.
 
 use std::process::{Command, Stdio};
 
-use crate::support::cluster::{Cluster, channel};
-use crate::support::traffic::{Writers, assert_results_stored, set_up};
+use crate::support::cluster::Cluster;
 use serde_json::Value;
 
 fn counterfoil(arguments: &[&str]) -> (Option<i32>, String, String) {
@@ -102,32 +101,4 @@ async fn run_whose_fault_has_no_effect_is_inconclusive() {
     let (code, _, error) =
         counterfoil(&[&["chaos", "--endpoint", &endpoints, "--scenario", "kill-follower"], &none[..]].concat());
     assert!(code == Some(1) && error.contains("too little activity") && error.contains("kill-follower"), "{error}");
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn disk_failure_stops_the_node_and_loses_no_data() {
-    crate::support::tools::require("strace");
-    let mut cluster = Cluster::start(3, "").await;
-    let channels: Vec<_> = cluster.endpoints().iter().map(|endpoint| channel(endpoint)).collect();
-    set_up(&channels).await;
-    let writers = Writers::start(&cluster.endpoints(), 8, 1);
-    writers.more(200).await;
-    let victim = cluster.leader().await;
-    let failing =
-        ["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e", "inject=fdatasync,fsync:error=EIO"];
-    let mut strace = Command::new("strace")
-        .args(failing)
-        .args(["-p", &cluster.process_id(victim).to_string()])
-        .stdin(Stdio::null())
-        .stderr(Stdio::null())
-        .spawn()
-        .expect("strace starts");
-    let log = cluster.wait_for_exit(victim).await;
-    strace.wait().expect("strace exits with the node");
-    assert!(log.contains("Input/output error") && log.contains("log"), "the log does not name the failure\n{log}");
-    writers.more(200).await;
-    cluster.start_node(victim);
-    let acked = writers.stop().await;
-    cluster.wait_for_same_digest().await;
-    assert_results_stored(&channels[victim], &acked).await;
 }

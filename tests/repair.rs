@@ -18,7 +18,7 @@ use tonic::Code;
 /// How long to check that no leader is elected. This is many times the maximum election timeout.
 const NO_ELECTION_PERIOD: Duration = Duration::from_secs(5);
 
-fn files(dir: &Path) -> Vec<PathBuf> {
+pub fn files(dir: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
     for entry in std::fs::read_dir(dir).expect("a directory") {
         let path = entry.expect("an entry").path();
@@ -72,7 +72,7 @@ impl Cluster {
     }
 
     /// Waits until a node has completed `count` repairs and none is in progress.
-    async fn repaired(&self, index: usize, count: u64) -> Repair {
+    pub async fn repaired(&self, index: usize, count: u64) -> Repair {
         let deadline = Instant::now() + TIMEOUT;
         loop {
             let repair = self.status(index).await.and_then(|status| status.repair);
@@ -146,35 +146,6 @@ async fn node_with_corrupt_files_is_repaired_from_its_peers_under_load() {
     for index in 0..3 {
         assert!(cluster.terminate(index), "the node did not shut down cleanly\n{}", cluster.logs());
         run(&["verify", &cluster.members[index].dir.display().to_string()]);
-    }
-}
-
-/// Simulates bad sectors: the files exist, but reading them fails.
-#[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow: .ci/nightly runs it"]
-async fn node_with_read_errors_is_repaired() {
-    crate::support::tools::require("strace");
-    let (mut cluster, channels) = cluster_of(3, SMALL).await;
-    let writers = Writers::start(&cluster.endpoints(), 8, 1);
-    writers.more(1_000).await;
-    // Fail enough reads to defeat the retries: each read is attempted three times. The log is read once (3 failures).
-    // The journal is read four times (12 failures): for the state, for two snapshots, and to find its corrupt blocks.
-    for (victim, (dir, ending, times)) in [("log", "log", 3), ("journal", "journal", 12)].into_iter().enumerate() {
-        cluster.wait_until_caught_up().await;
-        let data = cluster.members[victim].dir.clone();
-        cluster.kill(&[victim]);
-        let of_kind = |path: &PathBuf| path.extension().is_some_and(|found| found == ending);
-        let unreadable: Vec<PathBuf> = files(&data.join(dir)).into_iter().filter(of_kind).collect();
-        cluster.start_node_with_read_errors(victim, &unreadable, times);
-        let repair = cluster.repaired(victim, 1).await;
-        assert!(repair.damage.contains(dir) && repair.damage.contains("Input/output error"), "{repair:?}");
-        assert!(data.join(&repair.aside).join(dir).is_dir(), "the unreadable files are kept: {repair:?}");
-        writers.more(200).await;
-    }
-    let acked = writers.stop().await;
-    cluster.wait_for_same_digest().await;
-    for channel in &channels {
-        assert_results_stored(channel, &acked).await;
     }
 }
 

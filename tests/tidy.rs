@@ -52,6 +52,18 @@ const IMPURE_FILES: &[(&str, &str, &str)] = &[
 /// Files that may be longer than [`LINES_MAX`], with the reason.
 const LONG_FILES: &[(&str, &str)] = &[];
 
+/// The directory of the tests that require outside programs.
+const EXTERNAL_TESTS: &str = "tests/external/";
+
+/// The programs that other tests may run, which every Unix system has.
+const STANDARD_PROGRAMS: &[&str] = &["sh", "cp"];
+
+/// Files outside [`EXTERNAL_TESTS`] that may run other programs, with the reason.
+const PROGRAM_FILES: &[(&str, &str)] = &[
+    ("crates/tools/chaos/src/target/compose.rs", "`chaos --compose` runs Docker, and only a nightly task uses it"),
+    ("tests/support/seaweedfs.rs", "only the ignored tests of the nightly task `archive` use it"),
+];
+
 const LINES_MAX: usize = 600;
 
 struct Source {
@@ -248,6 +260,34 @@ fn the_command_line_can_send_every_command() {
         }
     }
     expect_none("Add a subcommand for each command, unless only nodes may send it:", &problems);
+}
+
+/// Returns the programs that `text` runs by name, rather than by a path that it computes.
+fn programs_run(text: &str) -> impl Iterator<Item = &str> {
+    // clap's `Command::new` takes a name too, but runs nothing.
+    let calls = text.contains("process::").then(|| text.split("Command::new(\"").skip(1));
+    calls.into_iter().flatten().filter_map(|rest| rest.split('"').next())
+}
+
+#[test]
+fn a_plain_test_run_requires_no_outside_program() {
+    let mut problems = Vec::new();
+    for Source { path, text, .. } in sources(&["crates", "src", "tests"]) {
+        if path.starts_with(EXTERNAL_TESTS) {
+            if text.matches("#[test]").count() + text.matches("#[tokio::test").count()
+                != text.matches("#[ignore").count()
+            {
+                problems.push(format!("{path}: a test is not ignored"));
+            }
+        } else if !PROGRAM_FILES.iter().any(|(file, _)| *file == path) {
+            let programs = programs_run(&text).filter(|program| !STANDARD_PROGRAMS.contains(program));
+            problems.extend(programs.map(|program| format!("{path}: runs {program}")));
+        }
+    }
+    expect_none(
+        &format!("a test that requires an outside program belongs in {EXTERNAL_TESTS}, with #[ignore]"),
+        &problems,
+    );
 }
 
 #[test]

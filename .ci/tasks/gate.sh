@@ -6,7 +6,7 @@
 ## Installs the Debian and Python packages of the other steps.
 task_tools() {
   install_test_tools
-  install_packages g++ libquickfix-dev
+  install_packages curl g++ libquickfix-dev
   install_postgresql
   install_promtool
   install_python -r tests/export/requirements.txt -r tests/fix/requirements.txt grpcio grpcio-tools
@@ -55,10 +55,15 @@ task_alerts() {
 }
 
 ## Runs `cargo test`.
-## after: tools build
-task_tests() {
+## after: build
+task_tests() { cargo test --locked; }
+
+# One test at a time, because the other steps keep the cores busy.
+## Runs the tests that require strace, libfaketime or hledger.
+## after: tools tests
+task_external-tests() {
   install_test_tools
-  cargo test --locked
+  cargo_test external:: --test system -- --ignored --skip ::nightly_ --test-threads 1
 }
 
 ## Runs QuickFIX's acceptance scripts against the FIX session layer.
@@ -126,6 +131,7 @@ task_fix-gateway() {
 ## Runs the README's tour and the HTTP guide.
 ## after: tests
 task_guides() {
+  install_packages curl
   build_debug
   .ci/tour "$binary"
   packaging/check-install "$binary" curl

@@ -36,7 +36,7 @@ task_storage() {
   COUNTERFOIL_FAULT_POSITIONS=40 cargo_test tests::faults --lib --
 }
 
-## Runs the #[ignore] tests that no other task runs.
+## Runs the #[ignore] tests, except those that require SeaweedFS or downloaded files.
 task_slow() {
   install_test_tools
   cargo_test '' --tests -- --ignored --skip seaweedfs --skip quickfix_acceptance_scripts --skip third_party

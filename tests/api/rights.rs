@@ -14,7 +14,6 @@ mod stream_equals_queries;
 mod together;
 mod venue;
 mod visibility;
-mod wrong_clock;
 
 use std::collections::{BTreeMap, BTreeSet};
 

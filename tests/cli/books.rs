@@ -1,7 +1,5 @@
 //! Imports accounts and transactions through the command line.
 
-mod hledger;
-
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::process::Stdio;
@@ -17,15 +15,15 @@ const MOVEMENTS: &str = "Date,Debit account,Credit account,Amount,Memo\n";
 const NUMBERED: &str = "Id,Date,Debit account,Credit account,Amount\n";
 
 /// A cluster of one node, and a directory for the files to import.
-struct Books {
+pub struct Books {
     dev: Dev,
-    client: Client,
-    runtime: tokio::runtime::Runtime,
+    pub client: Client,
+    pub runtime: tokio::runtime::Runtime,
     dir: tempfile::TempDir,
 }
 
 impl Books {
-    fn start() -> Self {
+    pub fn start() -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
         let dev = Dev::start_with(&dir.path().join("dev"), free_ports(), &["--nodes", "1"]);
         let runtime = tokio::runtime::Runtime::new().expect("a runtime");
@@ -35,7 +33,7 @@ impl Books {
     }
 
     /// Writes a file and returns its path.
-    fn file(&self, name: &str, contents: impl AsRef<[u8]>) -> String {
+    pub fn file(&self, name: &str, contents: impl AsRef<[u8]>) -> String {
         let path = self.dir.path().join(name);
         std::fs::write(&path, contents).expect("a writable directory");
         path.display().to_string()
@@ -48,7 +46,7 @@ impl Books {
     }
 
     /// Imports a journal. Returns the numbers of new and of earlier transactions.
-    fn import(&self, journal: impl AsRef<[u8]>, options: &[&str]) -> [u64; 2] {
+    pub fn import(&self, journal: impl AsRef<[u8]>, options: &[&str]) -> [u64; 2] {
         let (code, output, notes) = self.run(journal, options);
         assert_eq!(code, 0, "{notes}");
         let summary: Value = serde_json::from_str(&output).expect("JSON");
@@ -81,7 +79,7 @@ impl Books {
         assert_eq!(self.execute(None, Body::ClosePeriod(close)).rejection, 0);
     }
 
-    fn trial_balance(&self, request: api::GetTrialBalanceRequest) -> Vec<api::TrialBalanceRow> {
+    pub fn trial_balance(&self, request: api::GetTrialBalanceRequest) -> Vec<api::TrialBalanceRow> {
         let response = self.runtime.block_on(self.client.get_trial_balance(request)).expect("a trial balance");
         assert_eq!(response.next_page_token, "");
         response.rows

@@ -4,7 +4,7 @@ mod accounting;
 mod api_levels;
 mod arguments;
 mod audit;
-mod books;
+pub mod books;
 mod dev;
 mod every_subcommand;
 mod import_files;

@@ -208,16 +208,16 @@ fn a_currency_typed_on_a_terminal_requires_its_scale() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let dev = Dev::start_with(dir.path(), free_ports(), &["--nodes", "1", "--bare"]);
     let endpoint = dev.endpoints().next().expect("a node");
-    let on_terminal = |options: &str| {
-        let line = format!(
-            "'{}' ctl --endpoint {endpoint} asset create --code EUR --kind currency {options}",
-            env!("CARGO_BIN_EXE_counterfoil")
-        );
-        let output = Command::new("script").args(["--quiet", "--return", "--command", &line, "/dev/null"]).output();
-        output.expect("util-linux's script runs").status.code()
+    let on_terminal = |options: &[&str]| {
+        // Opening this device creates a pseudoterminal.
+        let terminal = File::options().read(true).write(true).open("/dev/ptmx").expect("a terminal");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
+        command.args(["ctl", "--endpoint", endpoint, "asset", "create", "--code", "EUR", "--kind", "currency"]);
+        command.args(options).stdin(terminal.try_clone().expect("a descriptor")).stdout(terminal);
+        command.output().expect("the binary runs").status.code()
     };
-    assert_eq!(on_terminal(""), Some(2));
-    assert_eq!(on_terminal("--scale 2"), Some(0));
+    assert_eq!(on_terminal(&[]), Some(2));
+    assert_eq!(on_terminal(&["--scale", "2"]), Some(0));
 }
 
 #[test]

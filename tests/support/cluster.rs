@@ -181,28 +181,6 @@ impl Cluster {
         self.start_by(index, Command::new(env!("CARGO_BIN_EXE_counterfoil")));
     }
 
-    /// Starts a stopped node and makes the first `times` reads of these files fail. Requires strace.
-    pub fn start_node_with_read_errors(&mut self, index: usize, unreadable: &[PathBuf], times: u32) {
-        let mut strace = Command::new("strace");
-        // With -D the node is our direct child, and the tracer exits with it.
-        strace.args([
-            "-D",
-            "-f",
-            "-qq",
-            "-o",
-            "/dev/null",
-            "-e",
-            "trace=pread64",
-            "-e",
-            &format!("inject=pread64:error=EIO:when=1..{times}"),
-        ]);
-        for file in unreadable {
-            strace.arg("-P").arg(file);
-        }
-        strace.arg(env!("CARGO_BIN_EXE_counterfoil"));
-        self.start_by(index, strace);
-    }
-
     /// Starts a stopped node with a limit on open file descriptors.
     pub fn start_node_with_fd_limit(&mut self, index: usize, files: usize) {
         let mut shell = Command::new("sh");
@@ -215,7 +193,8 @@ impl Cluster {
         self.spawn(index, Command::new(env!("CARGO_BIN_EXE_counterfoil")), log);
     }
 
-    fn start_by(&mut self, index: usize, command: Command) {
+    /// Starts a stopped node through `command`, which must accept the arguments of the binary.
+    pub fn start_by(&mut self, index: usize, command: Command) {
         let log = std::fs::OpenOptions::new().create(true).append(true).open(self.log_file(index)).expect("a log file");
         self.spawn(index, command, log.into());
     }

@@ -9,11 +9,11 @@ use pb::command::Body;
 use pb::right::Over;
 use tokio::time::sleep;
 
+use super::faketime;
 use crate::api::certificates::{TestPki, dial};
 use crate::api::http::client::HttpClient;
 use crate::api::node::{command, free_address};
 use crate::support::cluster::{Cluster, TIMEOUT};
-use crate::support::faketime;
 
 const HOUR_SECONDS: i64 = 3_600;
 
@@ -93,6 +93,7 @@ async fn status_of(web: &HttpClient, node: usize, path: &str) -> StatusCode {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "requires libfaketime"]
 async fn tokens_and_tickets_expire_by_cluster_time() {
     const QUERY: &str = "/v1/QueryService/ListAssets";
     let pki = TestPki::new();

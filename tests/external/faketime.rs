@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 fn library() -> PathBuf {
     let dirs = std::fs::read_dir("/usr/lib").unwrap().filter_map(Result::ok);
     let library = dirs.map(|dir| dir.path().join("faketime/libfaketimeMT.so.1")).find(|path| path.exists());
-    library.unwrap_or_else(|| super::tools::missing("libfaketime"))
+    library.unwrap_or_else(|| super::missing("libfaketime"))
 }
 
 /// Returns the environment variables for the node with this data directory. Its clock is initially correct.

@@ -9,8 +9,8 @@ use counterfoil::client::dates;
 use counterfoil::core::decimal;
 use counterfoil_rng::Rng;
 
-use super::Books;
-use crate::support::tools;
+use super::require;
+use crate::cli::books::Books;
 
 const SEED: u64 = 54_321;
 const TRANSACTIONS: u64 = 1_500;
@@ -137,8 +137,9 @@ fn assert_agrees(books: &Books, expected: &BTreeMap<String, Report>, grouping: G
 }
 
 #[test]
+#[ignore = "requires hledger"]
 fn hledger_agrees_at_every_month_end() {
-    tools::require("hledger");
+    require("hledger");
     let books = Books::start();
     let transactions = journal(&mut Rng::new(SEED));
     let declarations = "decimal-mark .\naccount assets  ; type: A\naccount liabilities  ; type: L\n\

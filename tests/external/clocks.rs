@@ -9,8 +9,8 @@ use counterfoil::proto::v1::{ClockState, CommandResult, GetStatusResponse, Recor
 use serde_json::Value;
 use tonic::transport::Channel;
 
+use super::faketime::{self, write_clock};
 use crate::support::cluster::{Cluster, TIMEOUT};
-use crate::support::faketime::{self, write_clock};
 use crate::support::traffic::{ASSET, HOLDER, ISSUER, command, execute, records_through, set_up, transfer};
 
 const SECOND: u64 = 1_000_000_000;
@@ -187,6 +187,7 @@ async fn record_of(node: &Channel, result: &CommandResult) -> Record {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "requires libfaketime"]
 async fn leader_whose_clock_is_a_year_ahead_does_no_harm_and_steps_down() {
     let mut scenario = Scenario::start(3, "").await;
     let leader = scenario.cluster.leader().await;
@@ -196,8 +197,8 @@ async fn leader_whose_clock_is_a_year_ahead_does_no_harm_and_steps_down() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow: .ci/nightly runs it"]
-async fn any_minority_of_wrong_clocks_does_no_harm() {
+#[ignore = "requires libfaketime"]
+async fn nightly_any_minority_of_wrong_clocks_does_no_harm() {
     for nodes in [3, 5] {
         let mut scenario = Scenario::start(nodes, "* * * * *").await;
         for error_seconds in [1, -1, HOUR_SECONDS, -HOUR_SECONDS, YEAR_SECONDS, -YEAR_SECONDS] {
@@ -218,8 +219,8 @@ async fn any_minority_of_wrong_clocks_does_no_harm() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-#[ignore = "slow: .ci/nightly runs it"]
-async fn two_remaining_nodes_that_disagree_keep_the_correct_time() {
+#[ignore = "requires libfaketime"]
+async fn nightly_two_remaining_nodes_that_disagree_keep_the_correct_time() {
     let mut scenario = Scenario::start(3, "").await;
     scenario.pay_until("all clocks agree", all_agree).await;
     let leader = scenario.cluster.leader().await;
@@ -236,6 +237,7 @@ async fn two_remaining_nodes_that_disagree_keep_the_correct_time() {
 
 /// The runbook in docs/operations/clocks.md. A single node has no protection against its own clock.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "requires libfaketime"]
 async fn ledger_in_the_future_is_rewound_by_a_restore_without_losing_commands() {
     let mut old = Scenario::start(1, "").await;
     let deadline = Instant::now() + TIMEOUT;
