@@ -173,15 +173,20 @@ task_kubernetes() {
   packaging/check-kubernetes
 }
 
-## Checks that the stripped release binary is at most 50 MB.
+stripped_bytes() { strip -o "$target/stripped" "$1" && stat --format %s "$target/stripped"; }
+
+## Checks that the stripped release binary is at most 10% larger than the last release's.
 task_binary-size() {
-  local bytes_max=50000000 bytes
+  local growth_max_percent=10 release released released_bytes bytes bytes_max
   require strip
+  release=$(.ci/last-release)
+  released=$(.ci/released-binary "$release" release)
   build_release
-  strip -o "$binary.stripped" "$binary"
-  bytes=$(stat --format %s "$binary.stripped")
-  echo "stripped binary size: $bytes bytes"
-  [ "$bytes" -le "$bytes_max" ] || fail "the limit is $bytes_max bytes"
+  released_bytes=$(stripped_bytes "$released")
+  bytes=$(stripped_bytes "$binary")
+  bytes_max=$((released_bytes * (100 + growth_max_percent) / 100))
+  echo "stripped binary size: $bytes bytes; release $release: $released_bytes bytes"
+  [ "$bytes" -le "$bytes_max" ] || fail "the limit is $bytes_max bytes, $growth_max_percent% above release $release"
 }
 
 ## Compares the instructions and allocations per command with the last release's.
