@@ -18,6 +18,7 @@ import (
 	"google.golang.org/grpc"
 	_ "google.golang.org/grpc/health" // Enables the service config's health checks.
 	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/resolver"
 	"google.golang.org/grpc/resolver/manual"
 
@@ -65,7 +66,9 @@ func main() {
 	limit := &pb.NewOrder_LimitPrice{LimitPrice: 18723}
 	order := &pb.NewOrder{AccountId: 1001, MarketId: 1, Side: pb.Side_SIDE_BUY, Quantity: 10, Pricing: limit}
 	request := &pb.ExecuteRequest{Command: &pb.Command{Id: id, Body: &pb.Command_NewOrder{NewOrder: order}}}
-	response, err := pb.NewCommandServiceClient(channel).Execute(context.Background(), request)
+	// The version of the API that this program is written for.
+	ctx := metadata.AppendToOutgoingContext(context.Background(), "counterfoil-api-level", "5")
+	response, err := pb.NewCommandServiceClient(channel).Execute(ctx, request)
 	if err != nil {
 		log.Fatalf("command %x failed, and may have been applied: %v", id, err)
 	}

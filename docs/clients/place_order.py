@@ -14,6 +14,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "proto"))
 messages, services = grpc.protos_and_services("counterfoil/v1/commands.proto")
 types = grpc.protos("counterfoil/v1/types.proto")
+# The version of the API that this program is written for.
+METADATA = (("counterfoil-api-level", "5"),)
 
 
 def connect(endpoints: list[str]) -> grpc.Channel:
@@ -39,5 +41,5 @@ if __name__ == "__main__":
     # Every attempt has the same id, so the order is placed at most once.
     request = messages.ExecuteRequest(command=messages.Command(id=uuid.uuid4().bytes, new_order=order))
     with connect(sys.argv[1:]) as channel:
-        result = services.CommandServiceStub(channel).Execute(request).result
+        result = services.CommandServiceStub(channel).Execute(request, metadata=METADATA).result
     print("rejected:" if result.rejection else "accepted:", types.Rejection.Name(result.rejection), result.order, sep="\n")
