@@ -23,6 +23,8 @@ class Stock:
         self.held: defaultdict[int, Counter[Lot]] = defaultdict(Counter)
         self.expiry: defaultdict[Lot, float] = defaultdict(lambda: NEVER)
         self.quarantined: set[Lot] = set()
+        # For each sender of the latest record: the units that it still held after each of its movements.
+        self.kept: dict[int, Counter[Lot]] = {}
 
     def is_expired(self, lot: Lot) -> bool:
         return self.expiry[lot] < self.today
@@ -33,8 +35,20 @@ class Stock:
     def lots(self, account: int, item: int) -> list[Lot]:
         return [lot for lot in +self.held[account] if lot.item == item]
 
+    def may_replace(self, move: Move, missing: Lot) -> bool:
+        """Returns whether an undo may take a unit instead of one that its original moved."""
+        if move.sender in self.issuers or self.kept[move.sender][missing]:
+            return False
+        is_alike = move.lot.item == missing.item and self.expiry[move.lot] == self.expiry[missing]
+        return is_alike and not self.is_blocked(move.lot) and not self.is_blocked(missing)
+
+    def has_interchangeable_lots(self, item: int) -> bool:
+        dated = {lot for lot, day in self.expiry.items() if day != NEVER}
+        return all(lot.item != item for lot in dated | self.quarantined)
+
     def apply(self, record: Record) -> None:
         self.today = record.day
+        self.kept = {}
         suspects = set()
         for event in record.events:
             self.define(event)
@@ -46,6 +60,8 @@ class Stock:
                     suspects.add(move.lot)
                 self.held[move.sender] -= Counter([move.lot])
                 self.held[move.receiver][move.lot] += 1
+            for sender in {move.sender for move in event.moves}:
+                self.kept[sender] = self.kept.get(sender, self.held[sender]) & self.held[sender]
             if event.kind == "lotSet":
                 self.set_lot(record, event.body["set"])
         self.findings.require(suspects <= self.quarantined, "units that may be blocked ones are quarantined", suspects)

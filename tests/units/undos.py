@@ -6,6 +6,15 @@ from dataclasses import dataclass, field
 from journal import Event, Lot, Move, Record
 from stock import Stock
 
+# The other undos specify their lot.
+UNDOS_WITH_REPLACEMENTS = (
+    "transfer reversal",
+    "transaction reversal",
+    "trade cancellation",
+    "customer return",
+    "undone by-product",
+)
+
 
 @dataclass
 class Original:
@@ -63,7 +72,7 @@ class Undos:
             case "ISSUE":
                 self.remember(event, "event", event.sequence)
             case "RECEIPT" if record.returned_delivery:
-                self.take("customer return", self.originals["event", record.returned_delivery], event.moves)
+                self.take_return(self.originals["event", record.returned_delivery], event)
             case "RECEIPT" if receipt := record.body("purchaseReceived"):
                 self.remember(event, "purchase", receipt["purchase"]["purchaseId"])
             case "RETURN":
@@ -80,10 +89,30 @@ class Undos:
         if not {moves[0].sender, moves[0].receiver} <= self.stock.issuers:
             self.take(undo, original, moves, allowed=original.units[-len(moves) :])
 
+    def take_return(self, original: Original, event: Event) -> None:
+        is_uncertain = not event.body.get("lot") and len(event.moves) != len(original.units) and len(set(original.units)) > 1
+        if is_uncertain and self.stock.has_interchangeable_lots(event.moves[0].lot.item):
+            self.undone.append(original)
+        else:
+            self.take("customer return", original, event.moves)
+
+    def replaced_units(self, moves: list[Move], allowed: list[Lot]) -> list[Lot]:
+        """Returns the moved units, with each replacement exchanged for the allowed unit that it replaces."""
+        missing = Counter(allowed) - Counter(lots_of(moves))
+        foreign = Counter(lots_of(moves)) - Counter(allowed)
+        units = []
+        for move in moves:
+            replaced = next((lot for lot in +missing if foreign[move.lot] and self.stock.may_replace(move, lot)), None)
+            if replaced:
+                missing[replaced] -= 1
+                foreign[move.lot] -= 1
+            units.append(replaced or move.lot)
+        return units
+
     def take(self, undo: str, original: Original, moves: list[Move], allowed: list[Lot] | None = None) -> None:
         """Checks an undo that may take any of the `allowed` units, which default to all that are left."""
-        taken = lots_of(moves)
         allowed = original.units if allowed is None else allowed
+        taken = self.replaced_units(moves, allowed) if undo in UNDOS_WITH_REPLACEMENTS else lots_of(moves)
         self.findings.require(Counter(taken) <= Counter(allowed), f"{undo} takes its original's units", f"{taken} of {allowed}")
         if original.undos:
             self.seen.add(f"repeated {undo}")

@@ -52,9 +52,9 @@ impl Ledger {
         if kept >= quantity {
             return Ok(());
         }
-        self.check_not_returned(trade.original)?;
         let item = self.market(market).expect("markets are never removed").base;
         let undone = (quantity.0 - kept.0).into();
+        self.check_not_returned(trade.original, buyer, item, undone)?;
         self.check_cost_of_trade(trade, undone, &Journal::new(history, effects))?;
         let checked = self.check_still_delivered(&[trade.original], None, [buyer, seller], item, undone);
         let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery(item));

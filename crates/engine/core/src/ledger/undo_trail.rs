@@ -109,17 +109,12 @@ impl Ledger {
         trail: &UndoTrail,
     ) -> Result<(), Rejection> {
         let accounts = [owner, receiver].map(|slot| self.accounts[slot].account.id);
-        trail.events.iter().try_for_each(|event| self.check_not_returned(*event))?;
+        let item = self.assets[asset].id;
+        trail.events.iter().try_for_each(|event| self.check_not_returned(*event, accounts[0], item, amount.into()))?;
         if trail.is_complete() && !trail.has_other_movement {
-            self.check_still_delivered(
-                &trail.events,
-                trail.transaction,
-                accounts,
-                self.assets[asset].id,
-                amount.into(),
-            )?;
+            self.check_still_delivered(&trail.events, trail.transaction, accounts, item, amount.into())?;
         }
-        self.check_recorded_lots(accounts[0], self.assets[asset].id, &trail.lots, false)?;
+        self.check_recorded_lots(accounts[0], item, &trail.lots, false)?;
         self.check_payment(owner, asset, amount)
     }
 

@@ -8,7 +8,7 @@
 //! | Units | Reason code |
 //! | --- | --- |
 //! | Made by a work order that holds a blocked lot, or recovered from a blocked lot | `SOURCE-BLOCKED` |
-//! | Without a number, from an account that may have received a blocked lot, or from a customer | `LOT-UNKNOWN` |
+//! | Without a number, from an account that may have received a blocked lot, or from a customer that may have a dated one | `LOT-UNKNOWN` |
 //! | Merged into a new lot because the balance has too many, at feature level 3 | `LOT-MERGED` |
 //! | In an expired lot whose date changes | `EXPIRY-CHANGED` |
 //!
@@ -38,7 +38,7 @@ pub enum Provenance {
     Clean,
     /// The units are a surplus from a count or an adjustment, in a location that has blocked stock of the item.
     Suspect,
-    /// The units come back from a customer, so a later recall of their lot would miss them under a new number.
+    /// The units may come back from a customer, so they would lose their lot's expiry date under a new number.
     Returned,
     /// The units contain or came from a blocked lot.
     Blocked,
@@ -95,14 +95,21 @@ impl Ledger {
         self.has(Rule::BlocksPropagate) && self.production.lots.terms.has_blocked(asset)
     }
 
+    /// Returns whether a command may move an asset's units without knowing their lot, because no lot has an expiry date
+    /// or a block that they could lose. Accounts outside plants pass lots on unseen, so every lot of the asset counts.
+    #[must_use]
+    pub fn has_interchangeable_lots(&self, asset: AssetId) -> bool {
+        self.has(Rule::NarrowGuards) && !self.production.lots.terms.has_terms_for(asset)
+    }
+
     /// Returns the reason to quarantine debited units that come from no stored lot, because the sender is an issuer or
     /// is overdrawn. Returns `None` if they are usable. `is_named` is whether the command specifies a lot number.
     pub(super) fn cause_for_new_lot(&self, debit: &Posting, is_issuer: bool, is_named: bool) -> Option<Cause> {
         match if is_issuer { self.production.transit.provenance } else { Provenance::Unknown } {
             Provenance::Blocked => Some(Cause::SourceBlocked),
             Provenance::Clean => None,
-            Provenance::Returned => (!is_named).then_some(Cause::LotUnknown),
-            _ if is_named => None,
+            _ if is_named || self.has_interchangeable_lots(debit.asset) => None,
+            Provenance::Returned => Some(Cause::LotUnknown),
             Provenance::Suspect => self.has_blocked_lots(debit.asset).then_some(Cause::LotUnknown),
             Provenance::Unknown => {
                 // Receipts below feature level 3 are not in `origins`. However, an issuer whose balance was positive

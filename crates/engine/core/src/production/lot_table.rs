@@ -8,6 +8,9 @@ use crate::ledger::slots::Slab;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Day, Quantity, Sequence};
 
+/// The day by which a lot without an expiry date is ranked.
+const NEVER: Day = Day(i32::MAX);
+
 /// A lot's place in the issue order: unblocked lots first, then the earliest expiry, then the oldest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct IssueRank {
@@ -21,7 +24,7 @@ impl IssueRank {
     const FIRST: Self = Self { is_blocked: false, expires: Day(i32::MIN), since: Sequence(0), number: Code::FIRST };
 
     fn of(lot: &Lot, terms: &LotTerms) -> Self {
-        let expires = terms.expires.unwrap_or(Day(i32::MAX));
+        let expires = terms.expires.unwrap_or(NEVER);
         Self { is_blocked: terms.is_blocked(), expires, since: lot.since, number: lot.number }
     }
 }
@@ -86,6 +89,13 @@ impl LotTable {
             left = left.saturating_sub(self.entries[*slot].quantity.0);
             is_needed
         })
+    }
+
+    /// Returns a balance's unblocked lots that have this expiry date, oldest first.
+    pub fn usable_through(&self, balance: Slot, expires: Option<Day>) -> impl Iterator<Item = &Lot> {
+        let first = IssueRank { expires: expires.unwrap_or(NEVER), ..IssueRank::FIRST };
+        let last = IssueRank { since: Sequence(u64::MAX), number: Code::LAST, ..first };
+        self.by_issue.range((balance, first)..=(balance, last)).map(|(_, slot)| &self.entries[*slot])
     }
 
     /// Returns the holdings of a lot, ordered by account.

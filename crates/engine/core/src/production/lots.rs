@@ -2,8 +2,9 @@
 //!
 //! Every change to a tracked balance moves lots, whether it is a receipt, a transfer, a trade or a work order. Debits
 //! are posted before credits. A debit takes units from the balance's lots and queues them in transit. An undo takes
-//! the lots that its original moved. Any other debit takes the specified lot first, then the lots that [expire](super::lot_terms) first, then the oldest. A credit takes units from
-//! the queue. After the event is emitted, a separate event reports the lot movements.
+//! the [lots that its original moved](super::recorded_lots). Any other debit takes the specified lot first, then the lots
+//! that [expire](super::lot_terms) first, then the oldest. A credit takes units from the queue. After the event is
+//! emitted, a separate event reports the lot movements.
 //!
 //! An issuer tracks no lots. Units from an issuer form a new lot, with the number specified in the command or else `L`
 //! followed by the event's sequence. Units sent to an issuer are no longer tracked. A negative balance has no lots
@@ -364,40 +365,6 @@ impl Ledger {
         }
         let balance = &self.balances.entries[balance].balance;
         self.check_lots_taken(std::iter::once((balance.account, balance.asset, Quantity(amount.unsigned_abs()))))
-    }
-
-    /// Rejects giving back lots that an account no longer holds or, unless `may_be_blocked`, that it may not use.
-    pub(crate) fn check_recorded_lots(
-        &self,
-        account: AccountId,
-        asset: AssetId,
-        lots: &[LotPortion],
-        may_be_blocked: bool,
-    ) -> Result<(), Rejection> {
-        if lots.len() > LOTS_TAKEN_MAX {
-            return Err(Rejection::LotsAboveMax);
-        }
-        if lots.is_empty() || self.account(account).is_some_and(|account| account.issuer) {
-            return Ok(());
-        }
-        let mut totals = BTreeMap::new();
-        lots.iter().for_each(|part| *totals.entry(part.number).or_insert(0) += part.quantity);
-        for (number, quantity) in totals {
-            self.check_lot(account, asset, Some(number), quantity)?;
-            if !may_be_blocked && self.is_blocked(account, asset, Some(number)) {
-                return Err(self.explain_lot(Rejection::LotBlocked, asset, Some(number)));
-            }
-        }
-        Ok(())
-    }
-
-    /// Makes the next event take lots that [`Self::check_recorded_lots`] has accepted. Units that got their number on
-    /// their way to an issuer were never stored under it, so their origin is still unknown, and they form a new lot.
-    pub(crate) fn queue_recorded_lots(&mut self, account: AccountId, asset: AssetId, lots: &[LotPortion]) {
-        let is_issuer = self.account(account).is_some_and(|account| account.issuer);
-        for part in lots.iter().filter(|part| !is_issuer || part.number != Code::numbered(part.since)) {
-            self.production.transit.queue_return(account, asset, *part);
-        }
     }
 
     /// Rejects a lot number for an asset that is not lot-tracked.

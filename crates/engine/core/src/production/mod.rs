@@ -40,6 +40,7 @@ mod purchases;
 mod query;
 mod reallocation;
 mod receipts;
+mod recorded_lots;
 pub mod records;
 mod release;
 mod replan;

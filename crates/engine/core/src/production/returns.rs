@@ -67,6 +67,10 @@ impl Delivery {
             repeats: None,
         })
     }
+
+    fn has_one_lot(&self) -> bool {
+        self.lots.as_ref().is_some_and(|lots| lots.iter().all(|part| part.number == lots[0].number))
+    }
 }
 
 impl Ledger {
@@ -215,11 +219,16 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) {
+        if !delivery.is_issue {
+            // An undo takes the last units, which may be the returned ones. That matters only if their lots differ.
+            if self.is_tracked(receipt.asset) && !delivery.has_one_lot() {
+                self.production.values.forbid_undo(delivery.event);
+            } else {
+                self.limit_undo(delivery.event);
+            }
+        }
         let values = &mut self.production.values;
         values.note_return(receipt, delivery.event);
-        if !delivery.is_issue {
-            values.forbid_undo(delivery.event);
-        }
         if let Some(payment) = delivery.repeats {
             // A payment that is archived cannot be marked, but its goods may still return.
             _ = history.read_changes(Original::Transaction(payment), effects, |record| {
@@ -234,13 +243,13 @@ impl Ledger {
     }
 
     /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must
-    /// then be one of the delivery's.
+    /// then be one of the delivery's, or if the lot is unknown and does not matter.
     fn lots_of_return(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Result<Vec<LotPortion>, Rejection> {
         let ReceiveStock { asset, quantity: Quantity(quantity), lot, .. } = *receipt;
-        let Some(delivered) = self.unreturned_lots(receipt, delivery) else {
-            // The delivery is archived, so only the user knows the lot.
-            return lot.map(|_| Vec::new()).ok_or(Rejection::LotRequired);
-        };
+        let requires_lot = lot.is_none() && !self.has_interchangeable_lots(asset);
+        let unknown = if requires_lot { Err(Rejection::LotRequired) } else { Ok(Vec::new()) };
+        // If the delivery is archived, only the user knows the lot.
+        let Some(delivered) = self.unreturned_lots(receipt, delivery) else { return unknown };
         let total: u64 = delivered.iter().map(|part| part.quantity).sum();
         match (lot, delivered.first()) {
             (Some(_), _) if total < quantity => Err(self.explain_lot(Rejection::UnknownDelivery, asset, lot)),
@@ -249,7 +258,7 @@ impl Ledger {
             (None, Some(&first)) if total > quantity && delivered.iter().all(|it| it.number == first.number) => {
                 Ok(vec![LotPortion { quantity, ..first }])
             }
-            (None, _) => Err(Rejection::LotRequired),
+            (None, _) => unknown,
         }
     }
 

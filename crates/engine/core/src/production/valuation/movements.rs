@@ -445,12 +445,12 @@ impl Ledger {
                 && reference.transfer.is_some()
                 && (part.kind == LayerKind::Unpriced || is_repriced(part))
             {
-                self.production.values.forbid_undo(reference.event);
+                self.limit_undo(reference.event);
             }
             if let Some(journal) = journal.filter(|_| is_repriced(part)) {
                 // The goods now have the price of this command.
                 let receipt = std::mem::replace(&mut reference.event, record.sequence);
-                self.production.values.detach_from_trade(part, journal);
+                self.detach_from_trade(part, journal);
                 let unassigned = self.production.values.receipts.get(&key).into_iter().flat_map(|list| &list.layers);
                 let earlier = unassigned.chain(&parts[index + 1..]).filter(|it| it.reference.event == receipt);
                 let earlier_units = earlier.map(|it| it.goods.quantity).sum();
@@ -477,10 +477,10 @@ impl Ledger {
         let parts = purchase.map(|id| purchases.update(id, |list| list.take_parts(quantity, rank))).unwrap_or_default();
         let mut goods: Valuation = parts.iter().map(|part| part.goods).sum();
         if let Some(journal) = journal {
-            let values = &mut self.production.values;
             for part in parts.iter().filter(|part| journal.is_trade(part.reference.event)) {
-                values.forbid_undo(part.reference.event);
-                values.matched.push(ReturnedUnits { event: part.reference.event, quantity: part.goods.quantity });
+                let event = part.reference.event;
+                self.limit_undo(event);
+                self.production.values.matched.push(ReturnedUnits { event, quantity: part.goods.quantity });
             }
         }
         // The other units were received before the valuation began, or their receipt is unknown.

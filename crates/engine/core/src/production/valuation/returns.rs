@@ -153,9 +153,35 @@ impl Ledger {
         self.store_values();
     }
 
-    /// Rejects undoing a delivery of which a return has brought back goods, because they would come back twice.
-    pub(crate) fn check_not_returned(&self, delivery: Sequence) -> Result<(), Rejection> {
-        if self.production.values.returned.contains_key(&delivery) { Err(Rejection::GoodsReturned) } else { Ok(()) }
+    /// Records that a return or a purchase has taken units out of a movement's cost layers, so that an undo can take only
+    /// the others. At feature level 4, it can take none.
+    pub(crate) fn limit_undo(&mut self, movement: Sequence) {
+        let forbids_undo = !self.has(Rule::NarrowGuards);
+        *self.production.values.returned.edit(movement) |= forbids_undo;
+    }
+
+    /// Rejects undoing units that a return or a purchase has taken, because they would go back twice. `receiver` is the
+    /// account that got them.
+    pub(crate) fn check_not_returned(
+        &self,
+        movement: Sequence,
+        receiver: AccountId,
+        item: AssetId,
+        quantity: i128,
+    ) -> Result<(), Rejection> {
+        let values = &self.production.values;
+        let Some(&forbids_undo) = values.returned.get(&movement) else { return Ok(()) };
+        let layers = match self.stock_key(receiver, item) {
+            Some(stock) => values.receipts.get(&stock),
+            None => values.deliveries.get(&DeliveryKey { item, account: receiver }),
+        };
+        let left = layers.map_or(0, |list| list.sum(|layer| layer.reference.event == movement).quantity);
+        if forbids_undo || left < quantity { Err(Rejection::GoodsReturned) } else { Ok(()) }
+    }
+
+    /// Returns whether an account became a location after an event.
+    pub(crate) fn became_location_after(&self, account: AccountId, event: Sequence) -> bool {
+        self.production.values.location_since.get(&account).is_some_and(|since| event < *since)
     }
 
     /// Like [`Self::check_not_returned`], where goods can come back without a mark: by any movement from an issuer, below
@@ -174,8 +200,7 @@ impl Ledger {
         let is_earlier = deliveries.iter().any(|it| *it <= self.level_4_after());
         let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
         let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (would_issue || is_earlier || is_merged_returned);
-        let since = self.production.values.location_since.get(&to);
-        let was_outside = since.is_some_and(|since| deliveries.iter().any(|it| it < since));
+        let was_outside = deliveries.iter().any(|it| self.became_location_after(to, *it));
         if !may_lack_mark || was_outside || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
             return Ok(());
         }

@@ -76,7 +76,8 @@ tagged! {
         9 => Output(WorkOrderId),
         /// The lots that have come back from the recent deliveries of an item to an account.
         10 => Returns(DeliveryKey),
-        /// A transfer or a trade that a return or a purchase keeps from being undone. The stored value is only a placeholder.
+        /// A transfer or a trade of which a return or a purchase has taken units. The stored value is whether that also keeps
+        /// the other units from being undone.
         11 => Returned(Sequence),
         /// The units of a trade whose cost no longer follows its price.
         12 => Detached(Sequence),

@@ -9,7 +9,7 @@ use super::arithmetic::share;
 use super::late_cost::{Journal, LateCost};
 use super::layers::{Layer, Layers, Reference};
 use super::movements::Movement;
-use super::state::{StockKey, Values};
+use super::state::StockKey;
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, SettledTrade, TradeTerms, Valuation};
 use crate::ledger::Ledger;
 use crate::types::{AssetId, Code, Sequence, StockCause};
@@ -21,18 +21,16 @@ fn bought(terms: &TradeTerms) -> Valuation {
     Valuation { quantity: terms.quantity.0.into(), value: terms.notional.0.into() }
 }
 
-impl Values {
+impl Ledger {
     /// Notes that goods have got another price, if they came from a trade. That trade can then no longer take them back.
     pub(super) fn detach_from_trade(&mut self, goods: &Layer, journal: &Journal<'_>) {
         let event = goods.reference.event;
         if journal.is_trade(event) {
-            *self.detached.edit(event) += goods.goods.quantity;
-            self.forbid_undo(event);
+            *self.production.values.detached.edit(event) += goods.goods.quantity;
+            self.limit_undo(event);
         }
     }
-}
 
-impl Ledger {
     pub(super) fn value_trade(
         &mut self,
         record: RecordView<'_>,

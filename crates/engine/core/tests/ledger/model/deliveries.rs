@@ -12,6 +12,9 @@ use super::lots::Movement;
 use super::planning::OpenPlan;
 use super::undo::{Original, UNDO_RULES};
 
+/// The number of a receiver's last deliveries that can always be undone.
+const DELIVERIES_KEPT: usize = 256;
+
 /// An item, the plant that delivers it, and the account that receives it.
 type Receiver = (AssetId, PlantId, AccountId);
 
@@ -95,6 +98,11 @@ fn move_last(from: &mut Units, to: &mut Units, quantity: u64) -> u64 {
 }
 
 impl Deliveries {
+    /// Returns whether the core may have merged the oldest deliveries, and may therefore reject their undo.
+    pub fn may_be_summarised(&self) -> bool {
+        self.list.len() > DELIVERIES_KEPT
+    }
+
     /// Forgets the receivers that have no units on an open line, and no delivery after one to an open shared line.
     fn forget_finished(&mut self) {
         self.list.retain(|it| !it.units.is_empty());

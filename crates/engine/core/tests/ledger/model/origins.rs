@@ -11,6 +11,7 @@ use counterfoil_core::types::{AccountId, AssetId, Code, WorkOrderId};
 
 use super::Model;
 use super::lots::Movement;
+use super::undo::NARROW_UNDO_RULES;
 use super::work_orders::OpenOrder;
 
 /// The first feature level at which blocks propagate and disassembly is bounded.
@@ -75,6 +76,13 @@ impl Model {
         self.level >= LOT_RULES && self.lot_terms.keys().any(|lot| lot.0 == asset && self.is_blocked_lot(asset, lot.1))
     }
 
+    /// Returns whether returned goods require a lot: always at feature level 4, and later only if they may have a date or a
+    /// block.
+    pub(super) fn does_lot_matter(&self, asset: AssetId) -> bool {
+        let mut lots = self.lot_terms.values().filter(|it| it.asset == asset);
+        self.level < NARROW_UNDO_RULES || lots.any(|it| it.expires.is_some() || it.quarantined)
+    }
+
     /// Returns whether blocked lots prevent an account from using its credit limit.
     pub(super) fn is_credit_suspended(&self, account: AccountId, asset: AssetId) -> bool {
         self.blocked(account, asset) > 0 || self.plant_of(account).is_some() && self.has_blocked_lots(asset)
@@ -94,7 +102,7 @@ impl Model {
         let is_return = self
             .origins
             .possible_return
-            .filter(|_| is_issuer && self.level >= 4)
+            .filter(|_| is_issuer && self.level >= 4 && self.does_lot_matter(debit.asset))
             .is_some_and(|event| debit.before > 0 || self.is_quarantined_by_core(debit.asset, format!("L{event}")));
         (is_suspect && !is_named && (is_return || self.has_blocked_lots(debit.asset))).then_some(LOT_UNKNOWN)
     }

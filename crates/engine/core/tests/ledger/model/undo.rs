@@ -8,9 +8,16 @@ use counterfoil_core::event::{EventBody, LotMove, SettledTrade};
 use counterfoil_core::types::{AccountId, AssetId, Code, CommandId, Sequence};
 
 use super::Model;
+use super::lots::Lot;
 
 /// The first feature level at which an undo replays its original.
 pub const UNDO_RULES: u32 = 4;
+
+/// The first feature level at which an undo accepts equal lots, and the units that a return has left.
+pub const NARROW_UNDO_RULES: u32 = 5;
+
+/// The event of units that replace missing ones.
+const REPLACEMENT: u64 = u64::MAX;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Original {
@@ -32,8 +39,10 @@ pub struct Received {
 #[derive(Debug, Clone, Default)]
 pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
-    /// The deliveries that a return has named.
+    /// The deliveries that a return has named, and that cannot be undone any longer.
     returned: Vec<u64>,
+    /// The returned units of the other deliveries that a return has named.
+    partly_returned: BTreeMap<u64, i128>,
     /// The accounts outside plants that received an item as issuers or at an earlier feature level, and have not passed it on.
     receivers: BTreeSet<(AccountId, AssetId)>,
     /// The holders and lots of the returns and assignments whose movements only the core knows. `None` stands for any lot.
@@ -44,6 +53,33 @@ pub struct Undo {
     undone: BTreeMap<Original, Vec<Received>>,
     /// The units that the next event gives back.
     pub next: Vec<Received>,
+}
+
+/// Moves `wanted` from its account's acceptable lots in `stock` to `taken`. Returns the units that are still missing.
+fn take_from(
+    stock: &mut [Lot],
+    mut wanted: Received,
+    accepts: impl Fn(Code) -> bool,
+    taken: &mut Vec<Received>,
+) -> Option<Received> {
+    let owner = (wanted.account, wanted.asset);
+    for lot in stock.iter_mut().filter(|lot| (lot.account, lot.asset) == owner && accepts(lot.number)) {
+        let quantity = wanted.quantity.min(lot.quantity);
+        lot.quantity -= quantity;
+        wanted.quantity -= quantity;
+        match taken.last_mut() {
+            _ if quantity == 0 => {}
+            // The replacements that follow each other in one lot move as one.
+            Some(last)
+                if [last.event, wanted.event] == [REPLACEMENT; 2]
+                    && (last.account, last.asset, last.number) == (lot.account, lot.asset, lot.number) =>
+            {
+                last.quantity += quantity
+            }
+            _ => taken.push(Received { number: lot.number, quantity, ..wanted }),
+        }
+    }
+    (wanted.quantity > 0).then_some(Received { event: REPLACEMENT, ..wanted })
 }
 
 impl Model {
@@ -115,12 +151,51 @@ impl Model {
     pub(super) fn give_back(&mut self, units: Vec<Received>) {
         let is_unknown =
             |it: &Received| self.accounts[&it.account].issuer && it.number.to_string() == format!("L{}", it.event);
-        let known: Vec<_> = units.into_iter().filter(|it| self.level >= UNDO_RULES && !is_unknown(it)).collect();
+        let units = self.replace_missing(&units).into_iter();
+        let known: Vec<_> = units.filter(|it| self.level >= UNDO_RULES && !is_unknown(it)).collect();
         self.undo.next.extend(known);
+    }
+
+    /// Exchanges the units that their account no longer holds for equal ones, or for credit. Those without either stay.
+    fn replace_missing(&self, units: &[Received]) -> Vec<Received> {
+        if self.level < NARROW_UNDO_RULES {
+            return units.to_vec();
+        }
+        let mut stock = self.lots.clone();
+        stock.sort_by_key(|lot| self.turn(lot));
+        let (mut result, mut missing) = (Vec::new(), Vec::new());
+        for unit in units {
+            if self.accounts[&unit.account].issuer {
+                result.push(*unit);
+            } else {
+                missing.extend(take_from(&mut stock, *unit, |number| number == unit.number, &mut result));
+            }
+        }
+        let terms =
+            |unit: &Received, number| (self.terms(unit.asset, number).expires, self.is_blocked_lot(unit.asset, number));
+        missing.sort_by_key(|unit| terms(unit, unit.number));
+        let mut unreplaced = Vec::new();
+        for unit in missing {
+            let own @ (_, is_blocked) = terms(&unit, unit.number);
+            unreplaced.extend(take_from(
+                &mut stock,
+                unit,
+                |number| !is_blocked && terms(&unit, number) == own,
+                &mut result,
+            ));
+        }
+        let is_on_credit = |unit: &Received| {
+            let has_stock =
+                stock.iter().any(|it| (it.account, it.asset) == (unit.account, unit.asset) && it.quantity > 0);
+            !has_stock && self.balance(unit.account, unit.asset).credit > 0 && terms(unit, unit.number) == (None, false)
+        };
+        result.extend(unreplaced.into_iter().filter(|unit| !is_on_credit(unit)));
+        result
     }
 
     /// Rejects an undo whose units are missing or, unless `may_be_blocked`, blocked.
     pub(super) fn check_received(&self, units: &[Received], may_be_blocked: bool, rejections: &mut Vec<Rejection>) {
+        let units = self.replace_missing(units);
         for unit in units.iter().filter(|it| self.level >= UNDO_RULES && !self.accounts[&it.account].issuer) {
             let Received { account, asset, number, .. } = *unit;
             let same = units.iter().filter(|it| (it.account, it.asset, it.number) == (account, asset, number));
@@ -158,7 +233,7 @@ impl Model {
             return if quantity > total { Err(Rejection::UnknownDelivery) } else { Ok(Vec::new()) };
         }
         if quantity > total || quantity < total && delivered.iter().any(|it| it.number != delivered[0].number) {
-            return Err(Rejection::LotRequired);
+            return if self.does_lot_matter(receipt.asset) { Err(Rejection::LotRequired) } else { Ok(Vec::new()) };
         }
         Ok(if quantity == total { delivered } else { vec![Received { quantity, ..delivered[0] }] })
     }
@@ -172,13 +247,25 @@ impl Model {
         rejections: &mut Vec<Rejection>,
     ) {
         let is_returned = units.iter().any(|it| self.undo.returned.contains(&it.event));
-        rejections.extend(is_returned.then_some(Rejection::GoodsReturned));
+        let quantity: i128 = units.iter().filter(|it| it.asset == asset).map(|it| it.quantity).sum();
+        let exceeds_remainder = units.iter().any(|it| self.remainder_of(it).is_some_and(|left| left < quantity));
+        rejections.extend((is_returned || exceeds_remainder).then_some(Rejection::GoodsReturned));
         // The core decides which delivery a receipt of a lot returns, and also follows goods without lots.
         let mut lots = units.iter().map(|it| Some(it.number)).chain([None]);
         let is_possible = lots.any(|lot| self.undo.received_lots.contains(&(account, asset, lot)));
         let is_copied = is_possible && self.delivery_rejections.contains(&(record, Rejection::GoodsReturned, leg));
         rejections.extend(is_copied.then_some(Rejection::GoodsReturned));
+        rejections.extend(self.copied(Rejection::DemandRefilled).filter(|_| self.deliveries.may_be_summarised()));
         self.check_received(units, false, rejections);
+    }
+
+    /// Returns the units that are neither undone nor returned of the delivery of `unit`, if a return has named it.
+    fn remainder_of(&self, unit: &Received) -> Option<i128> {
+        let (original, stack) = self.undo.stacks.iter().find(|it| it.1.iter().any(|own| own.event == unit.event))?;
+        let delivery = if let Original::Trade(trade) = original { trade.0 } else { unit.event };
+        let returned = self.undo.partly_returned.get(&delivery)?;
+        let own = stack.iter().filter(|it| matches!(original, Original::Trade(_)) || it.event == unit.event);
+        Some(own.map(|it| it.quantity).sum::<i128>() - returned)
     }
 
     /// Goods that were delivered to an issuer or at an earlier feature level can come back by any movement.
@@ -198,8 +285,16 @@ impl Model {
             return;
         }
         let mut units = self.delivered_by(delivery);
-        self.undo.returned.extend(units.iter().map(|it| it.event));
         let mut left = i128::from(receipt.quantity.0);
+        let delivered = self.undo.stacks.get(&Original::Trade(delivery)).or(self.undo.by_event.get(&delivery.0));
+        let delivered =
+            delivered.into_iter().flatten().filter(|it| (it.account, it.asset) == (receipt.from, receipt.asset));
+        let numbers: BTreeSet<_> = delivered.map(|it| it.number).collect();
+        if self.level >= NARROW_UNDO_RULES && numbers.len() == 1 {
+            *self.undo.partly_returned.entry(delivery.0).or_default() += left;
+        } else {
+            self.undo.returned.extend(units.iter().map(|it| it.event));
+        }
         let returned = (receipt.from, receipt.asset, receipt.lot);
         for it in units.iter_mut().filter(|it| (it.account, it.asset, Some(it.number)) == returned) {
             let back = left.min(it.quantity);

@@ -20,7 +20,10 @@ impl Model {
                     self.origins.previewed.insert((it.terms.asset, it.terms.number.to_string()));
                 }
                 EventBody::Rejected(it)
-                    if matches!(it.reason, Rejection::UnknownDelivery | Rejection::GoodsReturned) =>
+                    if matches!(
+                        it.reason,
+                        Rejection::UnknownDelivery | Rejection::GoodsReturned | Rejection::DemandRefilled
+                    ) =>
                 {
                     let leg = record
                         .view()
