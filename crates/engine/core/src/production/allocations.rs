@@ -48,8 +48,8 @@ record! {
 record! {
     /// The units of a delivery, or of consecutive deliveries that all went to one line.
     pub struct Allocation {
-        /// The original of the first delivery. `None` for the summary of the oldest allocations, which cannot be
-        /// undone.
+        /// The original of the first delivery. `None` for the summary of the oldest allocations, which cannot always
+        /// be undone.
         pub source: Option<DeliverySource>,
         /// The location that sent the units.
         pub sender: AccountId,

@@ -11,6 +11,7 @@ use super::deliveries::Consumed;
 use crate::event::DeliverySource;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::types::{PlanId, PlanLineId, Sequence};
 
 /// The allocations and lines as they are after one or more undos. It does not change the ledger.
@@ -48,10 +49,15 @@ impl<'a> Reallocation<'a> {
         let (key, mut missing) = (shipment.key, shipment.quantity);
         let (mut freed, mut reopened) = (Vec::new(), Vec::new());
         for index in (0..self.get(key).len()).rev() {
-            if missing > 0 && self.get(key)[index].source.is_none() {
-                return Err(Rejection::DemandRefilled);
+            if missing == 0 {
+                break;
             }
-            if missing > 0 && self.get(key)[index].includes(shipment) {
+            let allocation = &self.get(key)[index];
+            let has_units = match allocation.source {
+                Some(_) => allocation.includes(shipment),
+                None => self.takes_from_summary(shipment, missing)?,
+            };
+            if has_units {
                 let mut free = take_last(&mut self.get_mut(key)[index].shares, missing);
                 missing -= total(&free);
                 self.remove_surplus(&mut free, &mut reopened);
@@ -73,6 +79,38 @@ impl<'a> Reallocation<'a> {
         normalise(&mut reopened);
         reopened.reverse();
         Ok(Removal { freed, reopened })
+    }
+
+    /// Returns whether an undo takes `quantity` units from the summary of its receiver's oldest allocations. The summary
+    /// does not record which delivery had which line, so the undo is rejected if the reopened lines depend on that.
+    fn takes_from_summary(&self, shipment: &Shipment, quantity: u64) -> Result<bool, Rejection> {
+        let ledger = self.ledger;
+        if !ledger.has(Rule::NarrowGuards) {
+            return Err(Rejection::DemandRefilled);
+        }
+        let (summary, later) = self.get(shipment.key).split_first().expect("the summary is the first allocation");
+        if summary.shares.iter().all(|share| share.on_line().is_none()) {
+            return Ok(false);
+        }
+        // The captures of a hold may be inside or outside the summary.
+        let DeliverySource::Event(original) = shipment.source else { return Err(Rejection::DemandRefilled) };
+        if original <= ledger.level_4_after()
+            || original > summary.last
+            || ledger.became_location_after(shipment.sender, original)
+        {
+            return Ok(false);
+        }
+        // If all its units are on the receiver's own orders, and enough later units would move up to any of them, the undo
+        // reopens the last of those later units.
+        let is_on_own_order = |share: &Share| share.on_line().is_some() && !share.is_on_shared_line();
+        let last_line = summary.shares.last().and_then(|share| share.line);
+        let shares = later.iter().filter(|it| !it.is_undone).flat_map(|it| &it.shares);
+        let following: Vec<_> = shares.filter(|it| it.line.is_none() || it.line >= last_line).copied().collect();
+        if original >= summary.first && summary.shares.iter().all(is_on_own_order) && total(&following) >= quantity {
+            Ok(true)
+        } else {
+            Err(Rejection::DemandRefilled)
+        }
     }
 
     /// Turns the free units that exceed the quantity of their line into excess, because they leave no room on it.

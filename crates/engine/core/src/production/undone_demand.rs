@@ -136,8 +136,15 @@ impl Ledger {
         changes: impl IntoIterator<Item = &'a DemandChange>,
     ) -> Result<(), Rejection> {
         let mut reallocation = Reallocation::new(self);
-        let mut undos = changes.into_iter().filter(|change| !change.delivers);
-        undos.try_for_each(|change| reallocation.take_back(&change.shipment).map(drop))
+        for DemandChange { shipment, .. } in changes.into_iter().filter(|change| !change.delivers) {
+            let Removal { freed, .. } = reallocation.take_back(shipment)?;
+            // Each undo adds an allocation, which can summarise those that the next one requires.
+            if total(&freed) > 0 && self.has(Rule::NarrowGuards) {
+                let undone = Allocation::new(shipment, self.next_sequence(), freed, true);
+                self.append_allocation(reallocation.get_mut(shipment.key), undone);
+            }
+        }
+        Ok(())
     }
 
     /// Applies the changes of a reversal, each with the event that moved its units. A change that affects no line is
@@ -182,7 +189,11 @@ impl Ledger {
             return (Quantity(shipment.quantity), consumed.take_lines());
         }
         let mut reallocation = Reallocation::new(self);
-        let Removal { mut freed, reopened } = reallocation.take_back(&shipment).expect("the change was checked");
+        let Ok(Removal { mut freed, reopened }) = reallocation.take_back(&shipment) else {
+            // At feature level 4, the check misses a summary that an earlier change of the same command has made.
+            assert!(!self.has(Rule::NarrowGuards), "the change was checked");
+            return (Quantity(0), Vec::new());
+        };
         let found = total(&freed);
         if found > 0 {
             // The record of a reversal has the number of units that were found. That of a correction does not.

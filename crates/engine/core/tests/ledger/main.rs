@@ -17,5 +17,6 @@ mod mrp;
 mod positions;
 mod properties;
 mod revisions;
+mod undos;
 mod value;
 mod xetra;
