@@ -196,6 +196,24 @@ async fn concurrent_returns_take_no_more_of_a_lot_than_the_purchase_delivered() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_undo_takes_the_next_of_its_orders_lots_while_no_lot_is_blocked() {
+    let cluster = shop().await;
+    let node = cluster.only();
+    define_cart(node).await;
+    let order = Order::release(node, 4, true).await;
+    let steps = vec![
+        (complete(&order, 2, "A"), ACCEPTED),
+        (complete(&order, 1, "B"), ACCEPTED),
+        (undo(&order, ""), ACCEPTED),
+        (quarantine(CART, "B"), ACCEPTED),
+        (undo(&order, ""), Rejection::LotRequired),
+    ];
+    expect(node, steps).await;
+    assert_eq!(lots(node, YARD, CART).await, ["A=1", "B=1 blocked"]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_session_resolves_in_order_and_its_results_survive_a_failover() {
     let mut cluster = TestCluster::start(3).await;
     let leader = cluster.leader().await;

@@ -61,6 +61,9 @@ pub struct Withdrawal {
     pub from: SourceId,
     pub quantity: Quantity,
     pub lot: Option<Code>,
+    /// Whether the lot may default to the next in issue order, if that is one of the source's. Only the plain commands
+    /// have this default.
+    pub follows_issue_order: bool,
 }
 
 /// The state of a withdrawal's source.
@@ -74,6 +77,8 @@ pub(super) struct Source {
     total: Quantity,
     balance: Option<Balance>,
     in_stock: Quantities,
+    /// The lot that the issue order would take, if the withdrawal may follow it and one lot has the whole quantity.
+    next_lot: Option<Code>,
     is_untracked: bool,
     draws: DrawTotals,
 }
@@ -103,12 +108,15 @@ impl Withdrawal {
         if self.quantity == Quantity(0) || self.quantity > total {
             return None;
         }
+        let may_default = self.follows_issue_order && self.lot.is_none() && ledger.has_interchangeable_lots(item);
+        let next_lots = if may_default { ledger.next_lots(location, item, self.quantity) } else { Vec::new() };
         Some(Source {
             withdrawal: self,
             plant,
             item: *ledger.asset(item).expect("an item is an asset"),
             location,
             total,
+            next_lot: next_lots.first().filter(|next| next.quantity == self.quantity).and_then(|next| next.lot),
             is_untracked: self.is_untracked(ledger),
             draws: DrawTotals::default(),
             balance: ledger.balance(location, item).copied(),
@@ -125,7 +133,7 @@ impl Source {
         reader: &HistoryReader,
         last: Sequence,
     ) -> Result<Result<Option<Code>, Failure>, ReadFault> {
-        let Withdrawal { from, quantity, lot } = self.withdrawal;
+        let Withdrawal { from, quantity, lot, .. } = self.withdrawal;
         if let SourceId::WorkOrder(id) = from {
             self.draws = draws;
             self.total.0 = self.draws.left_in_order(id, Counter::Products, self.total.0);
@@ -157,9 +165,11 @@ impl Source {
     }
 
     fn choose(&self, own: &Quantities) -> Result<Option<Code>, Failure> {
-        let Withdrawal { from, quantity, lot } = self.withdrawal;
+        let Withdrawal { from, quantity, lot, .. } = self.withdrawal;
         // A receipt that moved no goods refers to stock that was already there, in any lot.
         let unattributed = (i128::from(self.total.0) - own.values().sum::<i128>()).max(0);
+        let is_from_source = |lot: &Code| own.get(lot).unwrap_or(&0) + unattributed >= i128::from(quantity.0);
+        let lot = lot.or(self.next_lot.filter(is_from_source));
         let mut candidates = if unattributed > 0 { self.in_stock.clone() } else { Quantities::new() };
         candidates.extend(own);
         if lot.is_none() && (candidates.len() > 1 || candidates.keys().any(|lot| !own.contains_key(lot))) {
@@ -168,7 +178,7 @@ impl Source {
         }
         // Without a candidate, the location has no stock, and the ledger rejects the command.
         let Some(lot) = lot.or_else(|| candidates.into_keys().next()) else { return Ok(None) };
-        if own.get(&lot).unwrap_or(&0) + unattributed < quantity.0.into() {
+        if !is_from_source(&lot) {
             let goods = format!("{} {}", decimal::format(quantity.0.into(), self.item.scale), self.item.code);
             let message = format!("{goods} of lot {lot} did not come from {from}; its lots: {}", self.list(own));
             return Err(Failure::rule(Rejection::LotNotFromOrder, "lot", &message));

@@ -35,11 +35,13 @@ impl LotCommand {
                 from: SourceId::WorkOrder(it.work_order),
                 quantity: it.good,
                 lot: it.lot,
+                follows_issue_order: false,
             }),
             Body::ReturnPurchase(it) => Self::Withdrawal(Withdrawal {
                 from: SourceId::Purchase(it.purchase),
                 quantity: it.quantity,
                 lot: it.lot,
+                follows_issue_order: false,
             }),
             Body::ReturnMaterials(it) => Self::MaterialReturn(it.work_order, it.material),
             _ => return None,
@@ -83,7 +85,11 @@ impl LotResolver {
     /// Returns the resolution to attach to a command. Every error is retryable, because earlier commands of the same
     /// request may have been applied.
     pub async fn resolve(&self, command: &LotCommand, by: PrincipalId) -> Result<LotResolution, ApiError> {
-        let rejection = match self.select(command.clone(), by).await {
+        let mut command = command.clone();
+        if let LotCommand::Withdrawal(withdrawal) = &mut command {
+            withdrawal.follows_issue_order = true;
+        }
+        let rejection = match self.select(command, by).await {
             Ok(selection) => return Ok(selection.resolution),
             Err(Failure::Rule(rejection, _)) => rejection,
             Err(Failure::Denied) => Rejection::NotAllowed,
