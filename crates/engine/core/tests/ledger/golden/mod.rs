@@ -8,6 +8,7 @@ mod capture;
 mod figures;
 mod gateway;
 mod inventory;
+mod logs;
 pub mod names;
 pub mod parse;
 mod parse_master_data;
@@ -45,6 +46,8 @@ struct Transcript {
     last: Vec<Command>,
     /// The principal that sends the commands of the current line.
     by: PrincipalId,
+    /// Whether a command above the ledger's feature level is an error, as it is in the server.
+    refuses_newer_commands: bool,
     out: String,
 }
 
@@ -61,6 +64,7 @@ impl Transcript {
             chain: Vec::new(),
             last: Vec::new(),
             by: PrincipalId(0),
+            refuses_newer_commands: false,
             out: String::new(),
         }
     }
@@ -149,6 +153,10 @@ impl Transcript {
                 std::mem::take(&mut self.chain)
             }
         };
+        let level = self.bench.ledger.feature_level();
+        if self.refuses_newer_commands && commands.iter().any(|command| command.since() > level) {
+            return Err(format!("feature level {level} does not have this command"));
+        }
         if !commands.is_empty() {
             self.last.clone_from(&commands);
         }
@@ -351,16 +359,21 @@ fn difference(wanted: &str, got: &str) -> String {
     format!("from line {}:\n--- expected\n{}\n--- got\n{}", same + 1, part(&wanted), part(&got))
 }
 
-#[test]
-fn transcripts_match() {
+/// Returns the paths of all transcripts.
+fn files() -> Vec<PathBuf> {
     let dir = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
     let mut files: Vec<_> = std::fs::read_dir(&dir).unwrap().map(|entry| entry.unwrap().path()).collect();
     files.retain(|path| path.extension().is_some_and(|extension| extension == "txt"));
     files.sort();
     assert!(files.len() >= 20, "too few transcripts in {}", dir.display());
+    files
+}
+
+#[test]
+fn transcripts_match() {
     let update = std::env::var_os("UPDATE_GOLDEN").is_some();
     let mut failures = String::new();
-    for file in files {
+    for file in files() {
         let wanted = std::fs::read_to_string(&file).unwrap();
         let name = file.file_stem().unwrap().to_string_lossy().into_owned();
         match std::panic::catch_unwind(|| run(&wanted)) {
