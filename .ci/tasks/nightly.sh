@@ -39,7 +39,7 @@ task_storage() {
 ## Runs the #[ignore] tests, except those that require SeaweedFS or downloaded files.
 task_slow() {
   install_test_tools
-  cargo_test '' --tests -- --ignored --skip seaweedfs --skip quickfix_acceptance_scripts --skip third_party
+  cargo_test '' --tests -- --ignored --skip seaweedfs --skip quickfix_acceptance_scripts --skip third_party --skip released_binar
 }
 
 ## Imports the third-party bills of materials in $COUNTERFOIL_BOM_DATA.
@@ -67,6 +67,19 @@ task_simulation-3() { simulate_third 3; }
 
 ## Checks that the simulation detects every injected bug.
 task_injected-bugs() { cargo sim-optimised --inject all --seeds 60 --seconds 120; }
+
+## Replays new logs in every release and in this build: the transcripts, and 1,500 seeds or $REPLAY_SEEDS.
+task_replay() {
+  local data releases=
+  export REPLAY_SEED=${REPLAY_SEED:-$((RANDOM * 10000))} REPLAY_SEEDS=${REPLAY_SEEDS:-1500}
+  echo "REPLAY_SEED=$REPLAY_SEED"
+  build_debug
+  for data in tests/released/*/data.zip; do
+    releases+=:$(.ci/released-binary "$(basename "$(dirname "$data")")" debug)
+  done
+  cargo_test golden::logs --test ledger -- --ignored
+  REPLAY_BINARY=$binary REPLAY_RELEASES=${releases#:} cargo_test released_binaries_agree --test replay -- --ignored --nocapture
+}
 
 ## Runs a rolling upgrade under load from each release.
 task_upgrades() {
