@@ -64,6 +64,8 @@ pub struct Account {
     pub state: AccountState,
     /// Whether its balances may be negative.
     pub issuer: bool,
+    /// Whether the account is an issuer, or a plant has used it like one.
+    pub keeps_no_lots: bool,
     /// Whether it may hold only explicitly allowed assets.
     pub restricted: bool,
     /// The time at which its open orders are cancelled, unless the timer is renewed.
@@ -274,6 +276,7 @@ impl Fold {
                 let account = Account {
                     state: AccountState::Active,
                     issuer: new.issuer,
+                    keeps_no_lots: new.issuer,
                     restricted: new.restricted,
                     cancel_all_at: None,
                     terms: BTreeMap::new(),
@@ -530,8 +533,12 @@ impl Fold {
             let credit = terms.terms.get(asset).map_or(0, |terms| terms.0);
             let overdraft = self.venue.overdrafts.get(key).copied().unwrap_or(0);
             let is_debit_normal = self.accounting.descriptions.get(account).is_some_and(|it| it.is_debit_normal());
-            let is_unlimited =
-                terms.may_issue.get(asset).copied().flatten().unwrap_or(terms.issuer || is_debit_normal && credit == 0);
+            let is_unlimited = terms
+                .may_issue
+                .get(asset)
+                .copied()
+                .flatten()
+                .unwrap_or(terms.keeps_no_lots || is_debit_normal && credit == 0);
             let legal = is_unlimited || held.available() >= overdraft.min(-i128::from(credit));
             assert!(legal, "account {account} asset {asset}: {held:?} is below -{credit}");
         }

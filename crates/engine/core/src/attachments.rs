@@ -3,10 +3,10 @@
 use std::convert::Infallible;
 
 use crate::command::CommandKey;
-use crate::event::{EventBody, LegChange, Record};
+use crate::event::{EventBody, LegChange, Record, RecordView};
 use crate::history::{CHANGES_MAX, Original, Topic};
 use crate::state::History;
-use crate::types::{Amount, Sequence};
+use crate::types::{Amount, CommandId, Sequence};
 
 /// The leader's index and journal, including the archive.
 #[allow(clippy::missing_errors_doc, reason = "every method fails if the history cannot be read")]
@@ -30,12 +30,24 @@ impl Original {
     /// # Errors
     /// Returns the source's first error.
     pub fn attach<S: RecordSource>(self, source: &mut S) -> Result<(), S::Error> {
+        if let Some(payment) = self.attach_history(source)? {
+            Self::Transaction(payment).attach_history(source)?;
+        }
+        Ok(())
+    }
+
+    /// Attaches the original's own records. If it is an undo, returns the payment that its reversal refunds again.
+    fn attach_history<S: RecordSource>(self, source: &mut S) -> Result<Option<CommandId>, S::Error> {
         let (entered, mut change) = self.attach_last_reversal(source)?;
+        let mut restored = None;
+        let mut has_captures = false;
         for _ in 0..CHANGES_MAX {
             let Some(event) = change else { break };
             let Some(record) = source.attach(event)? else { break };
-            let payment = record.view().reversed_transactions().next();
-            let has_more = matches!(self, Self::Transaction(_)) && follows_capture(record) && event > entered;
+            let payment = record.view().reversed_transactions().last();
+            let has_more = matches!(self, Self::Transaction(_)) && follows_capture(record.view()) && event > entered;
+            restored = record.view().restored_transaction();
+            has_captures |= has_more;
             if let Some(payment) = payment
                 && let (_, Some(last_change)) = Self::Transaction(payment).attach_last_reversal(source)?
             {
@@ -45,6 +57,31 @@ impl Original {
                 break;
             }
             change = source.last_event(self.topics()[0], entered, Sequence(event.0 - 1))?;
+        }
+        if matches!(self, Self::Transaction(_)) {
+            self.attach_earlier_reversals(entered, has_captures, source)?;
+        }
+        Ok(restored)
+    }
+
+    /// Attaches the reversals before the last one if their dates can matter: after several captures, or after an undo.
+    fn attach_earlier_reversals<S: RecordSource>(
+        self,
+        entered: Sequence,
+        has_captures: bool,
+        source: &mut S,
+    ) -> Result<(), S::Error> {
+        let mut dates_matter = has_captures;
+        let mut until = Sequence(u64::MAX);
+        for _ in 0..CHANGES_MAX {
+            let Some(event) = source.last_event(self.topics()[1], entered, until)? else { break };
+            let Some(record) = source.attach(event)? else { break };
+            let is_restored = |body: &EventBody| matches!(body, EventBody::LegReversed(it) if it.restored_on.is_some());
+            dates_matter |= record.view().bodies().any(is_restored);
+            if !dates_matter {
+                break;
+            }
+            until = Sequence(event.0 - 1);
         }
         Ok(())
     }
@@ -69,8 +106,8 @@ impl Original {
 }
 
 /// Returns whether a record changes a hold that has an earlier capture.
-fn follows_capture(record: &Record) -> bool {
-    record.view().bodies().any(|body| match body {
+pub(crate) fn follows_capture(record: RecordView<'_>) -> bool {
+    record.bodies().any(|body| match body {
         EventBody::LegChanged(leg) => match leg.change {
             LegChange::Posted | LegChange::Captured | LegChange::Settled => leg.posted > leg.amount,
             LegChange::Held | LegChange::Increased | LegChange::Voided | LegChange::Expired => leg.posted > Amount(0),

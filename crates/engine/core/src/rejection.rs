@@ -117,7 +117,7 @@ numbered! {
         /// The account must be an issuer, because it receives consumed, scrapped or adjusted goods, or because its type
         /// has a debit balance.
         NotAnIssuer = 71,
-        /// The account is an issuer, so it cannot be a stock location.
+        /// The account keeps no lots, so it cannot be a stock location.
         IssuerAsLocation = 72,
         /// The account is a location of another plant or is listed twice, or the command would remove it from this
         /// plant.
@@ -313,11 +313,12 @@ numbered! {
         GatewaySessionsAboveMax = 184,
         /// The principal has no gateway session with this name.
         UnknownGatewaySession = 185,
-        /// The capture takes a smaller share of one leg than of another, and the caller may not act for that leg's payee.
+        /// The capture takes a smaller share of one leg than of another, and the caller may act for neither that leg's
+        /// payee nor, from feature level 5, the other leg's payer.
         CaptureOutOfProportion = 186,
         /// The reversal's effective date is before that of the amounts that it reverses.
         ReversalBeforeOriginal = 187,
-        /// The account is a party to a pending transfer or transaction.
+        /// An amount is held for the account. At feature level 4, it suffices that the account is a party to a hold.
         AccountHasHolds = 188,
         /// The balance, with what open orders and holds would add to it, would exceed the account's maximum balance.
         BalanceAboveMax = 189,
@@ -325,7 +326,7 @@ numbered! {
         BalanceConditionFailed = 190,
         /// A balance does not have the version that the transaction expects. Read it again, and use a new key.
         BalanceVersionDiffers = 191,
-        /// The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
+        /// The transaction undid a reversal, and its original does not allow that reversal to be repeated.
         UndoIsFinal = 192,
         /// A capture of the same item followed the refund, or lots have a later reversal. Undo that reversal first.
         LaterReversalStands = 193,

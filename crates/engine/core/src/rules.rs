@@ -254,6 +254,9 @@ impl Ledger {
             if (from + 1..=to).contains(&Rule::ClosedChart.since()) && self.header.closed_through.is_some() {
                 self.close_chart();
             }
+            if (from + 1..=to).contains(&Rule::SeparateIssuers.since()) && self.has(Rule::NarrowGuards) {
+                self.grandfather_roles();
+            }
             if (from + 1..=to).contains(&Rule::TradingDays.since()) {
                 self.begin_trading_days();
             }

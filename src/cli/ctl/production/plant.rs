@@ -21,15 +21,15 @@ pub enum Verb {
         /// Plant name: 1 to 24 ASCII characters, no spaces
         #[arg(long)]
         name: String,
-        /// Account that receives consumed materials and supplies finished products; must be an issuer (an account that
-        /// may go below zero)
+        /// Account that receives consumed materials and supplies finished products; must be an issuer, or an asset or
+        /// expense account
         #[arg(long)]
         production: Account,
-        /// Account that receives scrap; must be an issuer (an account that may go below zero)
+        /// Account that receives scrap; must be an issuer, or an asset or expense account
         #[arg(long)]
         scrap: Account,
-        /// Account against which stock count differences and adjustments are posted; must be an issuer (an account that
-        /// may go below zero)
+        /// Account against which stock count differences and adjustments are posted; must be an issuer, or an asset or
+        /// expense account
         #[arg(long)]
         adjustment: Account,
         /// Accounts that hold the plant's stock, comma-separated; at most 32, none of which may belong to another plant

@@ -61,7 +61,7 @@ impl Fold {
     }
 
     fn lots_moved(&mut self, lots: &LotsMoved, postings: &[Posting]) {
-        let is_issuer = |account: &AccountId| self.accounts[account].issuer;
+        let is_issuer = |account: &AccountId| self.accounts[account].keeps_no_lots;
         let mut given: BTreeMap<(AccountId, AssetId), i64> = BTreeMap::new();
         let mut moves = lots.moves.iter();
         for posting in postings.iter().filter(|posting| posting.amount.0 > 0) {
@@ -125,7 +125,7 @@ impl Fold {
             *sums.entry((*account, *asset)).or_default() += quantity;
         }
         for (key @ (account, asset), held) in &self.balances {
-            let keeps = self.is_tracked(*asset) && !self.accounts[account].issuer;
+            let keeps = self.is_tracked(*asset) && !self.accounts[account].keeps_no_lots;
             let expected = if keeps { held.posted.max(0).unsigned_abs() } else { 0 };
             assert_eq!(sums.remove(key).unwrap_or(0), expected, "the lots of account {account} asset {asset}");
         }

@@ -149,10 +149,13 @@ impl Fold {
         let production = &mut self.production;
         match body {
             EventBody::PlantDefined(new) => {
-                for issuer in [new.production, new.scrap, new.adjustment] {
-                    assert!(self.accounts[&issuer].issuer);
+                for id in [new.production, new.scrap, new.adjustment] {
+                    let is_debit_normal = self.accounting.descriptions.get(&id).is_some_and(|it| it.is_debit_normal());
+                    let account = self.accounts.get_mut(&id).expect("known");
+                    assert!(account.keeps_no_lots || self.level >= 5 && is_debit_normal);
+                    account.keeps_no_lots = true;
                 }
-                assert!(new.locations.iter().all(|location| !self.accounts[location].issuer));
+                assert!(new.locations.iter().all(|location| !self.accounts[location].keeps_no_lots));
                 let mut others = production.plants.values().filter(|plant| plant.plant != new.plant);
                 assert!(others.clone().all(|plant| plant.name != new.name), "plant names must be unique");
                 assert!(!others.any(|plant| plant.locations.iter().any(|own| new.locations.contains(own))));

@@ -2,6 +2,7 @@
 //!
 //! An account that goes below zero creates money, which can then be paid to any account. An operator of a name prefix
 //! may therefore grant credit only if it is also a controller. `accounting/tenants.rs` covers the accounts that it opens.
+//! Grandfathered roles are exempt (`grandfathered.rs`).
 
 use super::PrincipalEntry;
 use crate::command::{AccountRef, Body, Receipt, SetAccountAsset, Transaction};
@@ -59,7 +60,8 @@ impl Ledger {
             _ => {
                 let operator = Right { role: Role::Operator, over: Over::Everything };
                 let is_money = stocked_asset(body).is_some_and(|asset| self.is_money_and_no_item(asset));
-                (is_money && !caller.may(operator, self)).then_some(operator)
+                (is_money && !caller.may(operator, self) && !self.is_grandfathered_planner(caller, body))
+                    .then_some(operator)
             }
         }
     }
@@ -74,7 +76,10 @@ impl Ledger {
     pub(crate) fn confining_books(&self, name: &AccountName) -> Option<Vec<AccountName>> {
         let caller = self.access.principal(self.caller).filter(|_| self.header.access_enabled)?;
         let operates_all = caller.may(Right { role: Role::Operator, over: Over::Everything }, self);
-        if operates_all || caller.may_by_name(Role::Controller, name, self) {
+        if operates_all
+            || caller.may_by_name(Role::Controller, name, self)
+            || self.is_grandfathered_operator(caller, name)
+        {
             return None;
         }
         let books = self.books_kept_by(caller);
@@ -103,8 +108,10 @@ impl Ledger {
 
     fn missing_to_grant_credit(&self, caller: &PrincipalEntry, over: Over) -> Option<Right> {
         let controller = Right { role: Role::Controller, over };
-        let is_allowed =
-            caller.may_without_prefixes(Right { role: Role::Operator, over }, self) || caller.may(controller, self);
+        let operator = Right { role: Role::Operator, over };
+        let is_allowed = caller.may_without_prefixes(operator, self)
+            || caller.may(controller, self)
+            || self.is_grandfathered(caller, operator);
         (!is_allowed).then_some(controller)
     }
 

@@ -14,6 +14,7 @@ mod accounting;
 mod capture;
 mod controls;
 mod denial;
+mod grandfathered;
 mod permissions;
 mod persist;
 mod prefixes;
@@ -63,6 +64,8 @@ pub struct PrincipalEntry {
     pub principal: Principal,
     /// The principal's roles, with the slots of their grant records.
     roles: BTreeMap<(Role, Over), Slot>,
+    /// The roles whose grants are grandfathered.
+    grandfathered: BTreeSet<(Role, Over)>,
     /// The text of the name prefixes in `roles`.
     prefixes: BTreeMap<PrefixId, AccountName>,
     /// The ids of those prefixes, by text.
@@ -81,8 +84,8 @@ impl Keyed for PrincipalEntry {
 
 impl PrincipalEntry {
     fn new(principal: Principal) -> Self {
-        let (roles, prefixes, prefix_ids, tokens) = Default::default();
-        Self { principal, roles, prefixes, prefix_ids, tokens }
+        let (roles, grandfathered, prefixes, prefix_ids, tokens) = Default::default();
+        Self { principal, roles, grandfathered, prefixes, prefix_ids, tokens }
     }
 
     /// Returns the principal's roles.

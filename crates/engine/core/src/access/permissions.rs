@@ -117,6 +117,18 @@ impl Ledger {
         Some(Right { role, over: if is_hidden { Over::Everything } else { owner } })
     }
 
+    /// Returns whether the caller has the planner roles for a command through grandfathered grants alone.
+    pub(super) fn is_grandfathered_planner(&self, caller: &PrincipalEntry, body: &Body) -> bool {
+        self.required(body).into_iter().flatten().all(|required| match required {
+            Required::Named(right) => self.is_grandfathered(caller, right),
+            Required::Planner(Some(plant)) => {
+                self.is_grandfathered(caller, Right { role: Role::Planner, over: Over::Plant(plant) })
+            }
+            Required::Controls => true,
+            _ => false,
+        })
+    }
+
     fn required(&self, body: &Body) -> RequiredPermissions {
         let one = |right| [right, None, None];
         let controlled = |right| [right, Some(Required::Controls), None];

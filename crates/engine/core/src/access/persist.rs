@@ -69,6 +69,9 @@ impl Ledger {
                 return Err(restore_error(Table::Grant, *slot, "unknown name prefix"));
             }
             self.access.principals[grant.principal.0 - 1].roles.insert((grant.role, grant.over), *slot);
+            if grant.is_grandfathered {
+                self.access.principals[grant.principal.0 - 1].grandfathered.insert((grant.role, grant.over));
+            }
             self.access.update_prefixes(grant.principal.0 - 1, grant.over);
             self.access.update_administrators(grant.principal.0 - 1);
         }

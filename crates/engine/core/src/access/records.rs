@@ -29,6 +29,8 @@ record! {
         pub role: Role,
         /// The resource that the role applies to.
         pub over: Over,
+        /// Whether the grant keeps its permissions of feature level 3. See `grandfathered.rs`.
+        pub is_grandfathered: bool,
     }
 }
 

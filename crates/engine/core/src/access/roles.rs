@@ -61,9 +61,10 @@ impl Ledger {
         }
         let slot = existing.unwrap_or_else(|| self.add_principal(name));
         let principal = self.access.principals[slot].principal.id;
-        self.put_role(slot, Grant { principal, role, over }, granted);
+        let grant = Grant { principal, role, over, is_grandfathered: false };
+        self.put_role(slot, grant, granted);
         if !granted && !self.is_lockout_free() {
-            self.put_role(slot, Grant { principal, role, over }, true);
+            self.put_role(slot, grant, true);
             return Err(Rejection::NobodyAdministers);
         }
         let prefix = if let Over::Prefix(id) = over { self.access.prefix(id).cloned() } else { None };
@@ -106,6 +107,7 @@ impl Ledger {
             }
             (Some(at), false) => {
                 self.access.principals[slot].roles.remove(&key);
+                self.access.principals[slot].grandfathered.remove(&key);
                 self.access.grants.remove(at);
                 at
             }

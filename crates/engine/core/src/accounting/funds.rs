@@ -8,7 +8,8 @@
 //! | Belongs to an asset or expense account, with the exceptions of `type_allows_debit` | No limit | Zero |
 //! | Any other | Zero | Zero |
 //!
-//! An issuer's credit limit that was set below feature level 4 has no effect.
+//! `goods.rs` has the exceptions for asset and expense accounts that supply a plant. An issuer's credit limit that was set
+//! below feature level 4 has no effect.
 
 use crate::capture::BalanceKey;
 use crate::codec::record;
@@ -70,8 +71,8 @@ impl Ledger {
         })
     }
 
-    /// Returns whether an account's type lets it have a debit balance. Stock items enter the ledger only through issuers,
-    /// and securities also through asset accounts, which represent their custody.
+    /// Returns whether an account's type lets it have a debit balance. Stock items enter the ledger through issuers and
+    /// suppliers, and securities also through asset accounts, which represent their custody.
     pub(super) fn type_allows_debit(&self, owner: Slot, asset: Slot) -> bool {
         let entry = &self.accounts[owner];
         let is_item = || self.item(self.assets[asset].id).is_some();
@@ -107,11 +108,17 @@ impl Ledger {
         available.saturating_sub_unsigned(self.blocked_stock(account, asset))
     }
 
-    /// Like [`Self::check_spend`], for a transfer or a transaction.
+    /// Like [`Self::check_spend`], for a transfer or a transaction. A reversal has no `payee`, because it supplies nothing.
     #[inline]
-    pub(crate) fn check_payment(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+    pub(crate) fn check_payment(
+        &self,
+        owner: Slot,
+        payee: Option<Slot>,
+        asset: Slot,
+        amount: i64,
+    ) -> Result<(), Rejection> {
         if self.accounts[owner].is_debit_normal && self.has(Rule::SeparateIssuers) {
-            self.check_debit_entry(owner, asset, amount)
+            self.check_debit_entry(owner, payee, asset, amount)
         } else {
             self.check_spend(owner, asset, amount)
         }
@@ -119,7 +126,7 @@ impl Ledger {
 
     /// Checks a debit of an asset or expense account. A debit balance is how such an account holds an asset, so a
     /// restriction applies to it. The accounts of earlier feature levels, which are issuers, keep those that they have.
-    fn check_debit_entry(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+    fn check_debit_entry(&self, owner: Slot, payee: Option<Slot>, asset: Slot, amount: i64) -> Result<(), Rejection> {
         let entry = &self.accounts[owner];
         let id = self.assets[asset].id;
         if entry.account.restricted {
@@ -136,7 +143,9 @@ impl Ledger {
         {
             self.balances.check_range(slot, asset, amount)
         } else {
-            self.check_spend(owner, asset, amount)
+            let enters_plant = payee.is_some_and(|payee| self.plant_at(self.accounts[payee].account.id).is_some());
+            let is_supplier = enters_plant && self.is_supplier(entry.account.id, id);
+            self.check_spend_as(owner, asset, amount, entry.account.issuer || is_supplier)
         }
     }
 

@@ -103,12 +103,21 @@ impl Ledger {
         if !self.header.access_enabled || !self.has(Rule::WholeTransactions) {
             return None;
         }
-        let shares: Vec<[Share; 2]> =
-            legs.iter().zip(amounts).map(|((_, leg), amount)| Share::after(leg, *amount)).collect();
+        let captures = || legs.iter().map(|(_, leg)| leg).zip(amounts.iter().copied());
+        let binding: Vec<[Share; 2]> = captures()
+            .filter(|(leg, amount)| self.binds_other_legs(leg, *amount))
+            .map(|(leg, amount)| Share::after(leg, amount))
+            .collect();
         let is_behind =
-            |own: &[Share; 2]| shares.iter().any(|other| own[0].is_behind(&other[0]) || own[1].is_behind(&other[1]));
-        let mut behind = legs.iter().zip(&shares).filter(|(_, own)| is_behind(own));
-        behind.find(|((_, leg), _)| !self.caller_may_trade(leg.credit)).map(|((_, leg), _)| leg.leg)
+            |own: [Share; 2]| binding.iter().any(|other| own[0].is_behind(&other[0]) || own[1].is_behind(&other[1]));
+        let mut behind = captures().filter(|(leg, amount)| is_behind(Share::after(leg, *amount)));
+        behind.find(|(leg, _)| !self.caller_may_trade(leg.credit)).map(|(leg, _)| leg.leg)
+    }
+
+    /// Returns whether the other legs must keep up with the capture of this one. They need not if the caller is its payer,
+    /// who could also void the hold and make this payment alone.
+    fn binds_other_legs(&self, leg: &Pending, amount: Amount) -> bool {
+        !self.has(Rule::NarrowGuards) || amount > Amount(0) && !self.caller_may_trade(leg.debit)
     }
 
     pub(crate) fn increase_transaction(

@@ -7,9 +7,11 @@
 mod conditions;
 mod early_refunds;
 mod funds;
+mod goods;
 mod holds;
 mod names;
 mod periods;
+mod refund_dates;
 mod reversals;
 mod tenants;
 mod totals;

@@ -10,8 +10,14 @@ use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
+use crate::state::Table;
 use crate::table::Slot;
-use crate::types::Day;
+use crate::types::{Amount, Day};
+
+/// Returns a day as an account's `earliest_day`. A day before 1970 gives zero, which sets no bound.
+fn short_day(day: Day) -> u16 {
+    u16::try_from(day.0.max(0)).unwrap_or(u16::MAX)
+}
 
 impl Ledger {
     pub(crate) fn close_period(&mut self, close: &ClosePeriod, effects: &mut Effects) -> Result<(), Rejection> {
@@ -50,7 +56,40 @@ impl Ledger {
     pub(super) fn check_chart_is_open(&self, account: Slot) -> Result<(), Rejection> {
         let is_older = self.names.accounts_at_close.is_none_or(|count| account < count);
         let is_closed = self.header.closed_through.is_some() && is_older && self.has(Rule::ClosedChart);
-        if is_closed { Err(self.period_closed()) } else { Ok(()) }
+        if is_closed && self.may_have_closed_entry(account) { Err(self.period_closed()) } else { Ok(()) }
+    }
+
+    /// Returns whether an account from before the last closing can have an entry in a closed period.
+    fn may_have_closed_entry(&self, owner: Slot) -> bool {
+        let account = &self.accounts[owner].account;
+        let is_early_enough =
+            account.earliest_day == 0 || Some(Day(account.earliest_day.into())) <= self.header.closed_through;
+        !self.has(Rule::NarrowGuards) || is_early_enough && self.balances(account.id).any(|it| it.postings > 0)
+    }
+
+    /// Returns the `earliest_day` of an account that is opened now.
+    pub(crate) fn opening_day(&self) -> u16 {
+        if self.has(Rule::NarrowGuards) { short_day(Day::of(self.header.time)) } else { 0 }
+    }
+
+    /// Notes the accounts of the current record, if its command is backdated.
+    #[cold]
+    pub(crate) fn note_effective_date(&mut self, date: Day, effects: &Effects) {
+        if date >= Day::of(self.header.time) || !self.has(Rule::NarrowGuards) {
+            return;
+        }
+        let record = effects.last_record().expect("the command has a record");
+        for posting in record.postings().iter().filter(|it| it.amount != Amount(0)) {
+            self.lower_earliest_day(self.known_account(posting.account).expect("a balance has an owner"), date);
+        }
+    }
+
+    /// Notes that an account can have entries on this day.
+    pub(crate) fn lower_earliest_day(&mut self, owner: Slot, day: Day) {
+        if short_day(day) < self.accounts[owner].account.earliest_day {
+            self.touch(Table::Account, owner);
+            self.accounts[owner].account.earliest_day = short_day(day);
+        }
     }
 
     #[cold]

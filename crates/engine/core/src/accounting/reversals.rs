@@ -37,10 +37,9 @@ impl Ledger {
         }
         let (trails, latest) = self.trails_of_legs(reverse, &legs, history, effects)?;
         let date = date.unwrap_or(Day::of(self.time()));
-        let restored_on = legs.iter().filter(|leg| reverse.of(leg) > Amount(0)).filter_map(|leg| leg.restored_on).max();
-        if self.has(Rule::WholeTransactions) && latest.max(restored_on) > Some(date) {
-            return Err(Rejection::ReversalBeforeOriginal);
-        }
+        let taken = legs.iter().filter(|leg| reverse.of(leg) > Amount(0));
+        let taken: Vec<_> = taken.map(|leg| leg.after_reversal(reverse.of(leg).min(leg.reversible()))).collect();
+        self.check_reversal_date(&taken, date, latest, history, effects)?;
         let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
         let demand: Vec<_> =
             legs.iter().zip(&trails).map(|(leg, trail)| self.demand_of_leg(reverse, leg, trail)).collect();
@@ -83,7 +82,7 @@ impl Ledger {
         });
         reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
         overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
-        let raised = legs.iter().map(|leg| LegTotals { reversed: Amount(leg.reversed.0 + reverse.of(leg).0), ..**leg });
+        let raised = legs.iter().map(|leg| leg.after_reversal(reverse.of(leg)));
         // Released programs take the reversed transaction from the last event. No capture follows an undone refund, so
         // its payment's earlier totals do not matter.
         self.emit_reversed(&restored, &restored, effects);
@@ -118,8 +117,8 @@ impl Ledger {
         }
     }
 
-    /// If a command undoes a refund, returns the lowered totals of the refunded payment, last leg first. `legs` are the
-    /// refund's, in the payment's order.
+    /// If a command undoes a refund or repeats one, returns the new totals of the refunded payment, last leg first. `legs` are
+    /// those that it reverses. A refund's are in the payment's order.
     fn restored_legs(
         &self,
         id: CommandId,
@@ -139,6 +138,9 @@ impl Ledger {
         if now.legs().first().is_some_and(|leg| leg.latest.transaction == id) {
             return Ok(Vec::new());
         }
+        if now.has_direction_of(&legs[0].latest) {
+            return self.repeated_refund(undo, legs, &now, undone_on, history, effects);
+        }
         let entered = history.entered(Original::Transaction(undo.original), effects).expect("the refund has legs");
         let mut restored = Vec::new();
         for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
@@ -149,7 +151,8 @@ impl Ledger {
             let is_renumbered = now.reversed.0 - amount.0 < self.refunded_at_last_capture(&now.latest).0
                 || amount > Amount(0) && self.has_capture_after_old_refund(&now.latest, entered, history, effects)?;
             if amount > Amount(0) && (is_renumbered || !is_last && self.moves_lots(refund)) {
-                return Err(Rejection::LaterReversalStands);
+                // The payment's total cannot name the restored units, so the refund goes on counting, as a transfer's does.
+                return if self.has(Rule::NarrowGuards) { Ok(Vec::new()) } else { Err(Rejection::LaterReversalStands) };
             }
             assert!(amount <= now.reversed, "a payment's total includes each refund that stands");
             // Undoing the last refund on its own date leaves no trace in any report.
@@ -160,8 +163,34 @@ impl Ledger {
         Ok(restored)
     }
 
-    /// Returns the totals of the payment that an immediate transaction refunded: now, and directly after that refund.
-    /// They are empty or `None` if it is not a refund, or if the payment has left the key window.
+    /// Returns the raised totals of a payment, if a command reverses the undo of its refund. Both these and the undo's `legs`
+    /// are last leg first.
+    fn repeated_refund(
+        &self,
+        reverse: &ReverseTransaction,
+        legs: &[&LegTotals],
+        payment: &TransactionTotals,
+        date: Day,
+        history: &HistoryView<'_, impl History>,
+        effects: &Effects,
+    ) -> Result<Vec<LegTotals>, Rejection> {
+        let mut raised = Vec::new();
+        let mut taken = Vec::new();
+        for (paid, undo) in payment.legs().iter().rev().zip(legs) {
+            let amount = reverse.of(undo).min(undo.reversible());
+            // The payment's total numbers the units of an item, so only its own reversal can take them.
+            if amount > paid.reversible() || amount > Amount(0) && self.is_item(paid.latest.asset) {
+                return Err(Rejection::UndoIsFinal);
+            }
+            raised.push(paid.after_reversal(amount));
+            taken.extend((amount > Amount(0)).then_some(paid.after_reversal(amount)));
+        }
+        self.check_reversal_date(&taken, date, None, history, effects)?;
+        Ok(raised)
+    }
+
+    /// Returns the totals of the payment whose refund an immediate transaction made or undid: now, and directly after that.
+    /// They are empty or `None` if it is not a reversal, or if the payment has left the key window.
     fn refunded_payment(
         &self,
         refund: CommandId,
@@ -170,10 +199,9 @@ impl Ledger {
     ) -> Result<Option<[TransactionTotals; 2]>, Rejection> {
         let entered = history.entered(Original::Transaction(refund), effects).expect("the transaction has legs");
         history.read_indexed(entered, effects, |record| {
-            let mut reversed = record.reversed_transactions();
-            let Some(payment) = reversed.next() else { return Ok(None) };
-            // Otherwise one command could change the totals of any number of transactions.
-            if reversed.next().is_some() {
+            // Each reversal in a chain names the payment too, so a command changes the totals of at most two transactions.
+            let Some(payment) = record.reversed_transactions().last() else { return Ok(None) };
+            if record.reversed_transactions().count() > 1 && !self.has(Rule::NarrowGuards) {
                 return Err(Rejection::UndoIsFinal);
             }
             let is_id_reused = history.entered(Original::Transaction(payment), effects) >= Some(entered);

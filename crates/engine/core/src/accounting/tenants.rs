@@ -126,7 +126,7 @@ impl Ledger {
             return Ok(());
         }
         // An issuer keeps no lots, so it would give any goods of the books a new one.
-        if account.issuer
+        if self.accounts[payer].issues_goods()
             && self.balances.tracks_lots(asset)
             && self.asset_terms(account.id, id).may_issue != Some(true)
         {

@@ -20,6 +20,11 @@ impl LegTotals {
     pub const fn reversible(&self) -> Amount {
         Amount(self.latest.posted.0 - self.reversed.0)
     }
+
+    /// Returns the totals after a reversal of at most the reversible amount.
+    pub(super) const fn after_reversal(&self, amount: Amount) -> Self {
+        Self { reversed: Amount(self.reversed.0 + amount.0), ..*self }
+    }
 }
 
 /// The state of a transaction's legs. Events carry running totals, so the whole history is not needed: applying the
@@ -59,6 +64,11 @@ impl TransactionTotals {
             }
             _ => {}
         }
+    }
+
+    /// Returns whether a reversal's leg moves its amount in the same direction as this transaction's leg of that number.
+    pub(super) fn has_direction_of(&self, other: &LegChanged) -> bool {
+        self.legs.iter().any(|leg| (leg.latest.leg, leg.latest.debit) == (other.leg, other.debit))
     }
 
     /// Sets the reversed totals of the legs, in order.

@@ -157,7 +157,7 @@ impl Ledger {
             ..0 => Err(Rejection::Overflow),
             0 => Ok(()),
             _ => {
-                self.check_payment(route.debtor, route.asset, amount)?;
+                self.check_payment(route.debtor, Some(route.creditor), route.asset, amount)?;
                 self.check_outflow(route.debtor, Some(route.creditor), route.asset, amount)
             }
         }

@@ -136,4 +136,16 @@ impl<'a> RecordView<'a> {
             _ => None,
         })
     }
+
+    /// Returns the payment whose refund this record undoes. The reversal of an undo names that payment too, but refunds it.
+    #[must_use]
+    pub fn restored_transaction(self) -> Option<CommandId> {
+        let payment = self.reversed_transactions().nth(1)?;
+        let mut first_legs = self.bodies().filter_map(|body| match body {
+            EventBody::LegChanged(it) if it.leg == 1 => Some(it.debit),
+            EventBody::LegReversed(it) if it.leg == 1 && it.original == payment => Some(it.debit),
+            _ => None,
+        });
+        (first_legs.next() == first_legs.next()).then_some(payment)
+    }
 }

@@ -32,6 +32,8 @@ pub struct AccountEntry {
     pub profile: Option<Box<ProfileEntry>>,
     /// Whether the type is asset or expense. It is a copy, so that a payment does not load the profile.
     pub is_debit_normal: bool,
+    /// Whether a plant has used the account although it is not an issuer. See `accounting/goods.rs`.
+    pub is_offset_account: bool,
 }
 
 impl AccountEntry {
@@ -44,6 +46,7 @@ impl AccountEntry {
             pendings: List::default(),
             profile: None,
             is_debit_normal: false,
+            is_offset_account: false,
         }
     }
 
@@ -51,6 +54,11 @@ impl AccountEntry {
     #[inline]
     pub fn profile(&self) -> Option<&Profile> {
         self.profile.as_ref().map(|entry| &entry.profile)
+    }
+
+    /// Returns whether the account keeps no lots, and has no limit in stock commands.
+    pub const fn issues_goods(&self) -> bool {
+        self.account.issuer || self.is_offset_account
     }
 
     /// Returns whether a balance with these terms may be any amount below zero. See `accounting/funds.rs`.
@@ -114,6 +122,7 @@ impl Ledger {
             restricted: new.restricted,
             user_data: new.user_data,
             cancel_all_at: None,
+            earliest_day: self.opening_day(),
         }));
         self.touch_new(Table::Account, slot);
         self.emit(EventBody::AccountCreated(CreateAccount { account: id, description: None, ..*new }), effects);
@@ -182,7 +191,12 @@ impl Ledger {
                 if !balances.all(empty) {
                     return Err(Rejection::AccountNotEmpty);
                 }
-                if self.has(Rule::WholeTransactions) && self.pendings.involves(set.account) {
+                let has_holds = if self.has(Rule::NarrowGuards) {
+                    self.pendings.has_incoming(set.account)
+                } else {
+                    self.has(Rule::WholeTransactions) && self.pendings.involves(set.account)
+                };
+                if has_holds {
                     return Err(Rejection::AccountHasHolds);
                 }
             }
@@ -285,11 +299,23 @@ impl Ledger {
     }
 
     /// Checks that an account may spend or reserve `amount`. See [`super::balances`].
+    #[inline]
     pub(crate) fn check_spend(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
+        self.check_spend_as(owner, asset, amount, self.accounts[owner].account.issuer)
+    }
+
+    /// Like [`Self::check_spend`]. `is_issuer` lifts the limit, unless the balance's terms withhold the right to issue.
+    pub(crate) fn check_spend_as(
+        &self,
+        owner: Slot,
+        asset: Slot,
+        amount: i64,
+        is_issuer: bool,
+    ) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
         let balance = self.find_balance_slot((account.id, self.assets[asset].id));
         let explain = |reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, false);
-        self.balances.check_spend(balance, asset, amount, account.issuer).map_err(explain)?;
+        self.balances.check_spend(balance, asset, amount, is_issuer).map_err(explain)?;
         match balance {
             Some(slot) if self.balances.entries[slot].tracks_lots => self.check_usable(slot, amount).map_err(explain),
             _ => Ok(()),

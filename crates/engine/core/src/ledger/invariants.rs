@@ -204,7 +204,7 @@ impl Ledger {
             ensure!(i128::from(reserved.0) == held, Balance, slot, "{reserved} is reserved, but holds total {held}");
             let is_unlimited = || {
                 self.accounts.find(balance.account).is_some_and(|owner| {
-                    owner.account.issuer || owner.is_unlimited(entry.may_issue, balance.credit_limit)
+                    owner.issues_goods() || owner.is_unlimited(entry.may_issue, balance.credit_limit)
                 })
             };
             let available = i128::from(balance.posted.0) - i128::from(reserved.0);

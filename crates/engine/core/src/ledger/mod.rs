@@ -379,6 +379,9 @@ impl Ledger {
         if let Some(annotations) = &command.annotations
             && let Some(recorded) = annotations.recorded()
         {
+            if let Some(date) = annotations.effective_date {
+                self.note_effective_date(date, effects);
+            }
             self.emit(EventBody::Annotated(recorded), effects);
         }
     }

@@ -83,6 +83,11 @@ impl Pendings {
         self.by_account.range((account, false, Sequence(0))..=(account, true, Sequence(u64::MAX))).next().is_some()
     }
 
+    /// Returns whether any amount is held for an account.
+    pub fn has_incoming(&self, account: AccountId) -> bool {
+        self.incoming.range((account, AssetId(0))..=(account, AssetId(u32::MAX))).next().is_some()
+    }
+
     /// Returns the slots of the entries that credit an account, or of those that debit it, oldest first.
     pub fn involving(
         &self,

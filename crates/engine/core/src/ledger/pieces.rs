@@ -100,6 +100,8 @@ tagged! {
         34 => LastTypeChange(u8),
         /// The demand lines of a receiver's deliveries. See `production/allocations.rs`.
         35 => Allocations(ReceiverKey),
+        /// Marks an offset account. See `accounting/goods.rs`.
+        40 => OffsetAccount(AccountId),
     }
 }
 
@@ -301,6 +303,7 @@ impl Ledger {
             PieceKey::AccountsAtClose(_) => self.names.accounts_at_close = Some(read(bytes)?),
             PieceKey::LastTypeChange(_) => self.names.last_type_change = Some(read(bytes)?),
             PieceKey::LocalAccount(id) => self.local_accounts.insert(id, &read(bytes)?),
+            PieceKey::OffsetAccount(id) => self.restore_offset_account(id)?,
             PieceKey::AssetTerms(key) => self.restore_asset_terms(key, read(bytes)?)?,
             PieceKey::EarlyRefund(id) => _ = self.early_refunds.by_hold.insert(id, read(bytes)?),
             PieceKey::EarlyRefundsSince(_) => self.early_refunds.kept_since = read(bytes)?,

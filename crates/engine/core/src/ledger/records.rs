@@ -74,6 +74,9 @@ record! {
         pub user_data: u128,
         /// The time at which the account's open orders are cancelled, unless the timer is renewed.
         pub cancel_all_at: Option<Timestamp>,
+        /// The day, counted from 1970, before which the account has no entry: that of its opening or of its earliest backdated
+        /// entry. Zero sets no bound, as for an account from below feature level 5. The record has no room for a `Day`.
+        pub earliest_day: u16,
     }
 }
 

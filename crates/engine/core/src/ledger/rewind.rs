@@ -42,6 +42,7 @@ impl Ledger {
         for market in 0..self.markets.len() {
             self.rewind_calendar(market, from);
         }
+        (0..self.accounts.len()).for_each(|owner| self.lower_earliest_day(owner, Day::of(to)));
         self.unexpire_lots();
     }
 }

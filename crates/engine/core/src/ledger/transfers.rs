@@ -53,7 +53,7 @@ impl Ledger {
         }
         match undone {
             Some(trail) => self.check_undo([debtor, creditor], asset, amount, trail)?,
-            None => self.check_payment(debtor, asset, amount)?,
+            None => self.check_payment(debtor, Some(creditor), asset, amount)?,
         }
         self.check_outflow(debtor, Some(creditor), asset, amount)?;
         let is_new = transfer.mode == TransferMode::Immediate && undone.is_none();

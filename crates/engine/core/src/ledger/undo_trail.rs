@@ -115,7 +115,7 @@ impl Ledger {
             self.check_still_delivered(&trail.events, trail.transaction, accounts, item, amount.into())?;
         }
         self.check_recorded_lots(accounts[0], item, &trail.lots, false)?;
-        self.check_payment(owner, asset, amount)
+        self.check_payment(owner, None, asset, amount)
     }
 
     /// Posts a reversal that [`Self::check_undo`] has accepted: its quantity, its lots and its cost in positions.

@@ -222,7 +222,7 @@ impl Ledger {
         self.check_tracked(order.product, complete.lot)?;
         self.production.values.check_room_for_output(order.id)?;
         let made = complete.good.0 + complete.scrap.0;
-        self.check_spend(production, self.known_asset(order.product)?, made as i64)?;
+        self.check_supply(production, self.known_asset(order.product)?, made as i64)?;
         self.check_position(order.output, order.product, complete.good.0.into())?;
         Ok(made)
     }
@@ -253,7 +253,7 @@ impl Ledger {
             let amount = by_product.quantity.0.checked_add(consumed).and_then(|sum| sum.checked_add(made));
             let amount = amount.and_then(|sum| i64::try_from(sum).ok());
             let asset = self.known_asset(by_product.asset)?;
-            self.check_spend(production, asset, amount.ok_or(Rejection::Overflow)?)?;
+            self.check_supply(production, asset, amount.ok_or(Rejection::Overflow)?)?;
             let good = if by_product.asset == order.product { good.0 } else { 0 };
             self.check_position(order.output, by_product.asset, i128::from(by_product.quantity.0) + i128::from(good))?;
         }

@@ -196,7 +196,7 @@ impl Ledger {
         for (slot, entry) in (0..).zip(self.production.plants.iter()) {
             let plant = &entry.plant;
             let accounts = [plant.production, plant.scrap, plant.adjustment];
-            let issuers = accounts.iter().all(|id| self.account(*id).is_some_and(|account| account.issuer));
+            let issuers = accounts.iter().all(|id| self.issues_goods(*id));
             ensure!(issuers, Plant, slot, "one of its accounts is not an issuer");
             self.check_locations(plant, Some(slot)).map_err(|reason| broken(Table::Plant, slot, reason.code()))?;
             let own = |location| self.production.locations.get(location) == Some(&slot);
@@ -218,7 +218,7 @@ impl Ledger {
             if !tracked {
                 continue;
             }
-            let is_issuer = self.account(balance.account).is_some_and(|account| account.issuer);
+            let is_issuer = self.issues_goods(balance.account);
             let mut sum = 0_i128;
             for index in lots.of_balance(slot) {
                 let lot = &lots.entries()[index];

@@ -6,11 +6,12 @@
 //! that [expire](super::lot_terms) first, then the oldest. A credit takes units from the queue. After the event is
 //! emitted, a separate event reports the lot movements.
 //!
-//! An issuer tracks no lots. Units from an issuer form a new lot, with the number specified in the command or else `L`
-//! followed by the event's sequence. Units sent to an issuer are no longer tracked. A negative balance has no lots
-//! either: units taken from it form a new lot, and incoming units are stored in lots only after the deficit is covered.
-//! The lots of a balance therefore add up to the balance if it is positive, and to zero otherwise. A new lot is
-//! quarantined if its units [may come from a blocked lot](super::blocking).
+//! An issuer tracks no lots, and neither does an offset account (`accounting/goods.rs`), which counts as one here.
+//! Units from an issuer form a new lot, with the number specified in the command or else `L` followed by the event's
+//! sequence. Units sent to an issuer are no longer tracked. A negative balance has no lots either: units taken from it
+//! form a new lot, and incoming units are stored in lots only after the deficit is covered. The lots of a balance
+//! therefore add up to the balance if it is positive, and to zero otherwise. A new lot is quarantined if its units [may
+//! come from a blocked lot](super::blocking).
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -143,7 +144,7 @@ impl Ledger {
     #[cold]
     pub(crate) fn move_lots(&mut self, balance: Slot, posting: &Posting) {
         let owner = self.accounts.find(posting.account).expect("a balance has an owner");
-        let is_issuer = owner.account.issuer;
+        let is_issuer = owner.issues_goods();
         match posting.amount {
             Amount(given) if given < 0 => self.debit_lots(balance, posting, given.unsigned_abs(), is_issuer),
             Amount(received) => self.receive_lots(balance, posting, received.unsigned_abs(), is_issuer),
@@ -168,7 +169,9 @@ impl Ledger {
             left -= part;
         }
         if left > 0 {
-            let cause = self.cause_for_new_lot(posting, is_issuer, named.is_some());
+            let is_bought = self.production.transit.provenance == Provenance::Clean
+                && self.is_supplier(posting.account, posting.asset);
+            let cause = self.cause_for_new_lot(posting, is_issuer || is_bought, named.is_some());
             self.send(posting, None, left, cause);
         }
     }

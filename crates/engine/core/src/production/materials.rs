@@ -167,7 +167,7 @@ impl Ledger {
         self.check_allowed(receiver, component)?;
         let asset = self.known_asset(component)?;
         let amount = quantity.0 as i64;
-        self.check_spend(production, asset, amount)?;
+        self.check_supply(production, asset, amount)?;
         let lot = self.resolved_lot(lot, effects)?;
         let lots = self.lots_to_return(slot, component, lot, quantity)?;
 

@@ -50,11 +50,9 @@ impl Ledger {
     /// remove a location. Names must be unique, because users refer to plants by name.
     pub(crate) fn define_plant(&mut self, new: &DefinePlant, effects: &mut Effects) -> Result<(), Rejection> {
         let new = DefinePlant { plant: self.production.plants.id_or_unused(new.plant.0, PlantId), ..new.clone() };
-        for account in [new.production, new.scrap, new.adjustment] {
-            let slot = self.active_account(account)?;
-            if !self.accounts[slot].account.issuer {
-                return Err(Rejection::NotAnIssuer);
-            }
+        let offset_accounts = [new.production, new.scrap, new.adjustment];
+        for account in offset_accounts {
+            self.check_offset_account(self.active_account(account)?)?;
         }
         // Existing locations stay, even if they are closed.
         let existing = self.production.plants.slot(new.plant);
@@ -79,6 +77,7 @@ impl Ledger {
         }
 
         let added: Vec<AccountId> = new.locations.iter().copied().filter(|location| !kept.contains(location)).collect();
+        offset_accounts.into_iter().for_each(|account| self.add_offset_account(account));
         let slot = match existing {
             Some(slot) => {
                 self.put_plant(slot, plant);
@@ -97,14 +96,15 @@ impl Ledger {
         Ok(())
     }
 
-    /// Rejects locations that are issuers, are listed twice or belong to another plant.
+    /// Rejects locations that keep no lots, are listed twice or belong to another plant.
     pub(super) fn check_locations(&self, plant: &Plant, slot: Option<Slot>) -> Result<(), Rejection> {
         if plant.locations.len() > DefinePlant::LOCATIONS_MAX {
             return Err(Rejection::Overflow);
         }
         for (index, location) in plant.locations.iter().enumerate() {
             let owner = self.known_account(*location)?;
-            if self.accounts[owner].account.issuer {
+            let is_own = [plant.production, plant.scrap, plant.adjustment].contains(location);
+            if is_own || self.accounts[owner].issues_goods() {
                 return Err(Rejection::IssuerAsLocation);
             }
             let others = self.production.locations.get(location).is_some_and(|&of| Some(of) != slot);

@@ -27,7 +27,7 @@ impl Ledger {
         if lots.len() > LOTS_TAKEN_MAX {
             return Err(Rejection::LotsAboveMax);
         }
-        if lots.is_empty() || self.account(account).is_some_and(|account| account.issuer) {
+        if lots.is_empty() || self.issues_goods(account) {
             return Ok(());
         }
         let mut totals = BTreeMap::new();
@@ -46,7 +46,7 @@ impl Ledger {
     pub(crate) fn queue_recorded_lots(&mut self, account: AccountId, asset: AssetId, lots: &[LotPortion]) {
         let replaced = self.with_replacements(account, asset, lots);
         let lots = replaced.as_deref().unwrap_or(lots);
-        let is_issuer = self.account(account).is_some_and(|account| account.issuer);
+        let is_issuer = self.issues_goods(account);
         for part in lots.iter().filter(|part| !is_issuer || part.number != Code::numbered(part.since)) {
             self.production.transit.queue_return(account, asset, *part);
         }
@@ -60,7 +60,7 @@ impl Ledger {
         asset: AssetId,
         recorded: &[LotPortion],
     ) -> Option<Vec<LotPortion>> {
-        if recorded.is_empty() || !self.has(Rule::NarrowGuards) || self.account(account)?.issuer {
+        if recorded.is_empty() || !self.has(Rule::NarrowGuards) || self.issues_goods(account) {
             return None;
         }
         let table = &self.production.lots;

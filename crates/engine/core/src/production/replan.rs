@@ -175,7 +175,7 @@ impl Ledger {
         self.check_taken(order.output, order.product, undo.good.0, undo.lot)?;
         if undo.scrap > Quantity(0) {
             let scrap = self.active_account(self.scrap_of(order))?;
-            self.check_spend(scrap, self.known_asset(order.product)?, undo.scrap.0 as i64)?;
+            self.check_supply(scrap, self.known_asset(order.product)?, undo.scrap.0 as i64)?;
         }
         for (by_product, lots) in by_products.iter().zip(yielded) {
             self.check_allowed(production, by_product.asset)?;

@@ -83,7 +83,7 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Result<(), Rejection> {
-        let is_issuer = || self.account(account).is_some_and(|it| it.issuer);
+        let is_issuer = || self.issues_goods(account);
         let mut reads = 0..EARLIER_MOVES_MAX;
         for part in lots.iter().filter(|part| part.since <= self.level_4_after() && is_issuer()) {
             let mut held = 0;
@@ -146,7 +146,7 @@ impl Ledger {
         let event = self.next_sequence();
         self.with_provenance(provenance, |ledger| ledger.receive_stock(receipt, effects))?;
         let moves = effects.last_record().expect("the command has a record").lot_moves(event);
-        let keeps_lots = self.account(receipt.from).is_some_and(|it| !it.issuer);
+        let keeps_lots = !self.issues_goods(receipt.from);
         let has_lots = (keeps_lots || receipt.lot.is_some()) && (1..=MATCHED_LOTS_MAX).contains(&moves.len());
         let by_lot = moves.iter().map(|it| ReceiveStock { lot: Some(it.lot), quantity: it.quantity, ..*receipt });
         let parts = if has_lots { by_lot.collect() } else { vec![receipt.clone()] };

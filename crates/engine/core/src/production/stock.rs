@@ -149,7 +149,7 @@ impl Ledger {
             let checked = self.balances.check_spend(balance, of, amount, false);
             return checked.map_err(|reason| self.explain_spend(reason, from, asset, amount, true));
         }
-        self.check_spend(owner, of, amount)
+        self.check_supply(owner, of, amount)
     }
 
     pub(super) fn move_goods(&mut self, moved: StockMoved, effects: &mut Effects) -> Result<(), Rejection> {
@@ -185,8 +185,12 @@ impl Ledger {
         if let Some(balance) = self.balances.entries.slot((from, id)).filter(|_| lot.is_none()) {
             self.check_lot_span(balance, amount)?;
         }
+        let is_supplier = kind == StockMoveKind::Receipt && self.is_supplier(from, id);
         let held = if kind.is_write_off() {
             self.reserved_to_write_off(sender, asset, amount, is_blocked)?
+        } else if is_supplier {
+            self.check_spend_as(sender, asset, amount, true)?;
+            0
         } else {
             self.check_withdrawal(from, id, amount, is_blocked)?;
             0
@@ -194,7 +198,8 @@ impl Ledger {
         if !kind.is_write_off() && !is_blocked {
             self.check_outflow(sender, Some(receiver), asset, amount)?;
         }
-        if self.accounts[sender].account.issuer {
+        // A supplier's stored lots leave first, so it can name a new lot only if it has none.
+        if self.accounts[sender].issues_goods() || is_supplier && self.on_hand(from, id, None) <= 0 {
             self.check_tracked(id, lot)?;
         } else {
             self.check_lot(from, id, lot, quantity.0)?;

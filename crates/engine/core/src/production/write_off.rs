@@ -40,14 +40,15 @@ impl Ledger {
         blocked: bool,
     ) -> Result<i64, Rejection> {
         let account = &self.accounts[owner].account;
+        let is_issuer = self.accounts[owner].issues_goods();
         let balance = self.balance(account.id, self.assets[asset].id);
-        let Some(balance) = balance.filter(|_| !account.issuer && self.has(Rule::WriteOffReserved)) else {
+        let Some(balance) = balance.filter(|_| !is_issuer && self.has(Rule::WriteOffReserved)) else {
             let spent = if blocked {
                 let slot = self.balances.entries.slot((account.id, self.assets[asset].id));
-                let checked = self.balances.check_spend(slot, asset, amount, account.issuer);
+                let checked = self.balances.check_spend(slot, asset, amount, is_issuer);
                 checked.map_err(|reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, true))
             } else {
-                self.check_spend(owner, asset, amount)
+                self.check_supply(owner, asset, amount)
             };
             return spent.map(|()| 0);
         };

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::Command;
+use counterfoil_core::command::{AccountDescription, Body, Command};
 use counterfoil_core::event::{EventBody, Outcome, Record};
 use counterfoil_core::rules::{CALLERS_SINCE, LEVEL_NEWEST};
-use counterfoil_core::types::Timestamp;
+use counterfoil_core::types::{AccountId, AccountType, Timestamp};
 
 use crate::model::{Expected, Model};
 use counterfoil_rng::Rng;
@@ -18,7 +18,7 @@ use counterfoil_testkit::coverage::{
 use counterfoil_testkit::fold::Fold;
 use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::session::{level_3_or_later, upgrade_target};
-use counterfoil_testkit::swarm::Swarm;
+use counterfoil_testkit::swarm::{BANK, FIRST_TRADER, Swarm};
 
 /// The number of sequences, and of proposals in each. A failure names a seed and a step.
 const SEQUENCES: u64 = 4_000;
@@ -44,6 +44,8 @@ struct Features {
     accounting: bool,
     venue: bool,
     deliveries: bool,
+    /// Whether the plant's accounts and one trader are expense accounts.
+    expense_accounts: bool,
 }
 
 /// The number of proposals after which the leader changes.
@@ -105,6 +107,9 @@ impl Pair {
         self.counters.record(&record);
         let from = std::mem::replace(&mut self.model.level, to);
         self.counters.see(&format!("upgrade from {from} to {to}"));
+        if from < 4 && to >= 5 {
+            self.model.access.grandfather();
+        }
         if from < 4 {
             self.model.opened_since_close = Some(Default::default());
             self.model.note_auctions_in_progress();
@@ -165,9 +170,19 @@ fn bodies(record: &Record) -> Vec<EventBody> {
     record.events.iter().map(|event| event.body.clone()).collect()
 }
 
+/// Changes a command that opens a plant's account or the last trader, so that it opens an expense account.
+fn open_as_expense(command: &mut Command, last_trader: AccountId) {
+    if let Body::CreateAccount(new) = &mut command.body
+        && (new.issuer && new.account != BANK || new.account == last_trader)
+    {
+        new.issuer = false;
+        new.description = Some(Box::new(AccountDescription { kind: Some(AccountType::Expense), ..Default::default() }));
+    }
+}
+
 fn run(
     seed: u64,
-    Features { access_control: has_access_control, accounting, venue, deliveries }: Features,
+    Features { access_control: has_access_control, accounting, venue, deliveries, expense_accounts }: Features,
 ) -> Coverage {
     let swarm = match (deliveries, venue) {
         (true, _) => Swarm::deliveries,
@@ -190,7 +205,12 @@ fn run(
         let is_level_2 = !requires_level_3 && seed.is_multiple_of(2);
         pair = Pair::at_level(if is_level_2 { CALLERS_SINCE } else { level_3_or_later(seed) });
     }
-    let preamble = generator.preamble();
+    let mut preamble = generator.preamble();
+    if expense_accounts {
+        pair = Pair::at_level(LEVEL_NEWEST);
+        let last_trader = AccountId(FIRST_TRADER + generator.swarm.traders - 1);
+        preamble.iter_mut().for_each(|command| open_as_expense(command, last_trader));
+    }
     pair.propose(generator.now, preamble);
     let mut rng = Rng::new(!seed);
     let upgraded_at = rng.below(if venue { STEPS } else { 2 * STEPS } as u64) as usize;
@@ -274,6 +294,13 @@ fn rare_undos_and_quarantines_match_reference_model() {
     for seed in [2995, 4697, 5464, 7239] {
         run(seed, Features { deliveries: true, accounting: true, ..Features::default() });
     }
+}
+
+#[test]
+fn expense_accounts_in_production_match_reference_model() {
+    let features = Features { accounting: true, expense_accounts: true, ..Features::default() };
+    let Some(total) = run_all(2 * ACCOUNTING_SEQUENCES, features) else { return };
+    total.demand(100, ["LotsMoved", "MaterialsIssued", "MaterialsReturned"]);
 }
 
 #[test]

@@ -111,7 +111,7 @@ impl Reversals {
             self.returned.retain(|(id, _), _| *id != key.id);
         }
         let own = record.origin.map(|origin| origin.key.id).unwrap_or_default();
-        let restored = record.view().reversed_transactions().nth(1);
+        let restored = record.view().restored_transaction();
         let mut total = |original, leg, posted: &BTreeMap<_, i64>| {
             let returned = self.returned.entry((original, leg)).or_default();
             *returned += if restored == Some(original) { -1 } else { 1 } * posted[&(own, leg)];

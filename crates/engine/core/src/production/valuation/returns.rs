@@ -196,7 +196,7 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let key = DeliveryKey { item, account: from };
         let lacks_goods = self.balance(from, item).is_none_or(|it| i128::from(it.posted.0) < quantity);
-        let would_issue = lacks_goods && self.account(from).is_some_and(|it| it.issuer);
+        let would_issue = lacks_goods && self.issues_goods(from);
         let is_earlier = deliveries.iter().any(|it| *it <= self.level_4_after());
         let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
         let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (would_issue || is_earlier || is_merged_returned);

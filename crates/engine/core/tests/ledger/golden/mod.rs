@@ -127,6 +127,11 @@ impl Transcript {
             self.upgrade(level.parse().map_err(|_| format!("expected a feature level: {level}"))?);
             return Ok(());
         }
+        if line == "restart" {
+            self.bench.check_every_change_was_marked();
+            self.bench = Bench::restored_from(&self.bench);
+            return Ok(());
+        }
         if line == "elect" {
             self.bench.elections += 1;
             return Ok(());

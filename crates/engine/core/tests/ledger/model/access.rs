@@ -26,6 +26,8 @@ pub struct Access {
     /// The principals' names, in the order of their ids.
     names: Vec<PrincipalName>,
     grants: Vec<(PrincipalId, Role, Over)>,
+    /// The grants that have stood since an upgrade from below feature level 4 to level 5.
+    old_grants: Vec<(PrincipalId, Role, Over)>,
     /// The prefixes that were ever granted, in the order of their ids.
     prefixes: Vec<AccountName>,
     pub account_names: BTreeMap<AccountId, AccountName>,
@@ -38,6 +40,11 @@ pub struct Access {
 impl Access {
     pub(super) fn id(&self, name: PrincipalName) -> Option<PrincipalId> {
         self.names.iter().position(|other| *other == name).map(|index| PrincipalId(index as u32 + 1))
+    }
+
+    /// Lets the current grants keep their permissions.
+    pub fn grandfather(&mut self) {
+        self.old_grants.clone_from(&self.grants);
     }
 
     fn is_own_session(&self, caller: PrincipalId, body: &Body) -> bool {
@@ -109,6 +116,7 @@ impl Access {
                 let grant = (self.id(set.principal).unwrap(), set.role, self.scope_of(set));
                 self.grants.retain(|other| *other != grant);
                 self.grants.extend(set.granted.then_some(grant));
+                self.old_grants.retain(|other| set.granted || *other != grant);
             }
             Body::SuspendPrincipal(suspend) => {
                 let principal = self.id(suspend.principal);
@@ -137,7 +145,8 @@ impl Model {
             return None;
         }
         let missing = |(index, command): (usize, &Command)| {
-            Some((index, self.missing_permission(&command.body).or_else(|| self.missing_control(&command.body))?))
+            let control = || self.missing_control(&command.body).filter(|_| !self.is_grandfathered(&command.body));
+            Some((index, self.missing_permission(&command.body).or_else(control)?))
         };
         let (denied, right) = commands.iter().enumerate().find_map(missing)?;
         let deny = |(index, command)| self.deny_one(command, (index == denied).then_some(right));
@@ -355,6 +364,18 @@ impl Model {
             .filter(|_| !scopes.contains(&Over::Everything) && !scopes.contains(&Over::Account(credited)))
     }
 
+    /// Returns whether the old grants alone permit a command. Level 3 had no forced postings or conditions.
+    fn is_grandfathered(&self, body: &Body) -> bool {
+        let mut old = self.clone();
+        old.access.grants.clone_from(&self.access.old_grants);
+        match body {
+            Body::Transaction(_) | Body::ReverseTransaction(_) => false,
+            // A new name requires its own permission, which may be a newer one.
+            Body::DescribeAccount(it) => old.missing_right(Role::Operator, Over::Account(it.account)).is_none(),
+            _ => !old.access.grants.is_empty() && old.missing_permission(body).is_none(),
+        }
+    }
+
     fn missing_to_stock(&self, asset: AssetId) -> Option<Right> {
         let kind = self.assets.iter().find(|it| it.asset == asset)?.kind;
         let is_stock =
@@ -366,6 +387,10 @@ impl Model {
     pub(super) fn confining_books(&self, name: &AccountName) -> Option<Vec<AccountName>> {
         self.missing_right(Role::Operator, Over::Everything).filter(|_| self.access.enabled && self.level >= 4)?;
         self.missing_for_name(Role::Controller, name)?;
+        let old = Access { grants: self.access.old_grants.clone(), ..self.access.clone() };
+        if old.may_by_name(self.caller, Role::Operator, name) {
+            return None;
+        }
         let mut kept = self.access.prefixes.clone();
         kept.retain(|it| {
             [Role::Operator, Role::Trader].iter().all(|role| self.access.may_by_name(self.caller, *role, it))

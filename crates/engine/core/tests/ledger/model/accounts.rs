@@ -51,7 +51,10 @@ impl Model {
             let is_named = changes.name.is_some() && !self.access.account_names.contains_key(&id);
             let is_regrouped = is_named || changes.kind.is_some_and(|kind| Some(kind) != account.kind);
             let is_newer = self.opened_since_close.as_ref().is_some_and(|opened| opened.contains(&id));
-            rejections.extend((is_regrouped && !is_newer).then_some(Rejection::PeriodClosed));
+            let mut days = account.opened_on.into_iter().chain(account.first_entry);
+            let is_early = account.opened_on.is_none() || days.any(|day| day <= Day(0) || self.is_closed(day));
+            let is_reported = self.level < 5 || account.is_used && is_early;
+            rejections.extend((is_regrouped && !is_newer && is_reported).then_some(Rejection::PeriodClosed));
         }
         if account.is_debit_normal() && ![None, Some(AccountType::Asset), account.kind].contains(&changes.kind) {
             let is_affected =
@@ -71,7 +74,8 @@ impl Model {
         let name =
             new.description.as_ref().and_then(|it| it.name.as_ref()).filter(|_| new.issuer || new.is_debit_normal());
         let local_to = name.and_then(|name| self.confining_books(name));
-        self.accounts.insert(account, Account { local_to, ..Account::new(new) });
+        let opened_on = (self.level >= 5).then_some(Day::of(self.time));
+        self.accounts.insert(account, Account { local_to, opened_on, ..Account::new(new) });
         self.opened_since_close.iter_mut().for_each(|opened| _ = opened.insert(account));
         let mut events = vec![EventBody::AccountCreated(CreateAccount { account, description: None, ..*new })];
         events.extend(new.description.as_ref().map(|description| self.describe_account(account, description)));
@@ -119,6 +123,10 @@ impl Account {
         Self {
             state: AccountState::Active,
             issuer: *issuer,
+            keeps_no_lots: *issuer,
+            first_entry: None,
+            opened_on: None,
+            is_used: false,
             restricted: *restricted,
             local_to: None,
             kind: None,

@@ -45,7 +45,11 @@ impl Model {
         }
         let legs = self.holds().flat_map(|(_, hold)| &hold.legs).map(|leg| [leg.debit, leg.credit]);
         let mut parties = self.pending.iter().map(|it| [it.transfer.debit, it.transfer.credit]).chain(legs).flatten();
-        if set.state == AccountState::Closed && self.level >= 4 && parties.any(|party| party == set.account) {
+        let mut legs = self.holds().flat_map(|(_, hold)| &hold.legs);
+        let is_owed = self.pending.iter().any(|it| it.transfer.credit == set.account)
+            || legs.any(|leg| leg.credit == set.account && leg.held > 0);
+        let is_bound = self.level == 4 && parties.any(|party| party == set.account) || self.level >= 5 && is_owed;
+        if set.state == AccountState::Closed && is_bound {
             rejections.push(Rejection::AccountHasHolds);
         }
     }

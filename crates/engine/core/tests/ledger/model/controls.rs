@@ -38,12 +38,23 @@ impl Model {
         }
     }
 
+    /// Returns whether an asset or expense account may send a plant goods that it does not have.
+    pub(super) fn supplies(&self, [from, to]: [AccountId; 2], asset: AssetId) -> bool {
+        let Some(account) = self.accounts.get(&from).filter(|_| self.level >= 5) else { return false };
+        let terms = self.balance(from, asset);
+        let is_goods = self.is_of_kind(asset, AssetKind::Material) || self.is_of_kind(asset, AssetKind::Product);
+        let enters_plant = self.plant_of(from).is_none() && self.plant_of(to).is_some();
+        let is_unbound = (terms.credit, terms.may_issue) == (0, None) && (terms.allowed || !account.restricted);
+        account.is_debit_normal() && account.local_to.is_none() && is_goods && enters_plant && is_unbound
+    }
+
     /// Checks the funds for a transfer or a leg.
     pub(super) fn check_debit(
         &self,
         [debit, credit]: [AccountId; 2],
         asset: AssetId,
         amount: i128,
+        is_reversal: bool,
         rejections: &mut Vec<Rejection>,
     ) {
         let bookkeeping = self.accounts.get(&debit).filter(|account| account.is_debit_normal() && self.level >= 4);
@@ -56,9 +67,12 @@ impl Model {
         if self.is_forced && !is_item {
             return;
         }
-        if !bookkeeping.is_some_and(|account| {
-            self.type_allows_debit(account, asset) && account.is_unlimited(self.balance(debit, asset))
-        }) {
+        let is_supply = !is_reversal && self.supplies([debit, credit], asset);
+        if !is_supply
+            && !bookkeeping.is_some_and(|account| {
+                self.type_allows_debit(account, asset) && account.is_unlimited(self.balance(debit, asset))
+            })
+        {
             self.check_spend(debit, asset, amount, rejections);
         }
         self.check_outflow(debit, Some(credit), asset, amount, rejections);
@@ -108,7 +122,7 @@ impl Model {
         amount: i128,
         rejections: &mut Vec<Rejection>,
     ) {
-        let is_local_issuer = self.accounts.get(&payer).is_some_and(|it| it.issuer && it.local_to.is_some());
+        let is_local_issuer = self.accounts.get(&payer).is_some_and(|it| it.keeps_no_lots && it.local_to.is_some());
         let relabels = is_local_issuer && self.is_tracked(asset) && self.balance(payer, asset).may_issue != Some(true);
         rejections.extend((relabels && amount > 0).then_some(Rejection::PrefixNotFunded));
         for books in self.accounts.values().filter_map(|account| account.local_to.as_ref()) {

@@ -66,7 +66,11 @@ impl Model {
         rejections.extend(taken.then_some(Rejection::PlantNameTaken));
         for account in [new.production, new.scrap, new.adjustment] {
             self.check_active(account, rejections);
-            let is_issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
+            let holds_lots =
+                self.balances.iter().any(|(key, it)| key.0 == account && it.posted > 0 && self.is_tracked(key.1));
+            let is_free = self.level >= 5 && !holds_lots && self.plant_of(account).is_none();
+            let is_issuer =
+                self.accounts.get(&account).is_some_and(|it| it.keeps_no_lots || it.is_debit_normal() && is_free);
             rejections.extend((!is_issuer).then_some(Rejection::NotAnIssuer));
         }
         let kept = self.plant(new.plant).map_or(&[][..], |plant| &plant.locations);
@@ -74,7 +78,8 @@ impl Model {
             if !kept.contains(location) {
                 self.check_active(*location, rejections);
             }
-            let is_issuer = self.accounts.get(location).is_some_and(|account| account.issuer);
+            let is_issuer = self.accounts.get(location).is_some_and(|account| account.keeps_no_lots)
+                || [new.production, new.scrap, new.adjustment].contains(location);
             rejections.extend(is_issuer.then_some(Rejection::IssuerAsLocation));
             let others = self.plant_of(*location).is_some_and(|plant| plant.plant != new.plant);
             let twice = new.locations[..index].contains(location);
@@ -134,6 +139,9 @@ impl Model {
                 super::admin::assign_id(&mut new.plant.0, self.plants.len());
                 self.plants.retain(|plant| plant.plant != new.plant);
                 self.plants.push(new.clone());
+                for account in [new.production, new.scrap, new.adjustment] {
+                    self.accounts.get_mut(&account).expect("checked").keeps_no_lots = true;
+                }
                 EventBody::PlantDefined(new)
             }
             Body::SetCalendar(set) => {
@@ -258,7 +266,11 @@ impl Model {
         rejections: &mut Vec<Rejection>,
     ) {
         if !is_blocked_lot {
-            return self.check_spend(from, asset, quantity, rejections);
+            let is_plant_account = self.accounts.get(&from).is_some_and(|it| it.keeps_no_lots);
+            if !is_plant_account || self.balance(from, asset).may_issue == Some(false) {
+                self.check_spend(from, asset, quantity, rejections);
+            }
+            return;
         }
         let balance = self.balance(from, asset);
         let there = balance.posted - balance.reserved + balance.credit;
@@ -283,13 +295,17 @@ impl Model {
         rejections.extend((is_blocked_lot && is_use).then_some(Rejection::LotBlocked));
         if self.is_write_off(moved) {
             self.check_on_hand(moved, rejections);
-        } else {
+        } else if kind != StockMoveKind::Receipt || !self.supplies([from, to], asset) {
             self.check_given(from, asset, quantity.0.into(), is_blocked_lot, rejections);
         }
         if !is_blocked_lot && ![StockMoveKind::Adjustment, StockMoveKind::Count, StockMoveKind::Scrap].contains(&kind) {
             self.check_outflow(from, Some(to), asset, quantity.0.into(), rejections);
         }
-        self.check_lot(from, asset, lot, quantity.0.into(), rejections);
+        if self.supplies([from, to], asset) && self.balance(from, asset).posted <= 0 {
+            self.check_tracked(asset, lot, rejections);
+        } else {
+            self.check_lot(from, asset, lot, quantity.0.into(), rejections);
+        }
         if is_use || [StockMoveKind::Move, StockMoveKind::Disassembly].contains(&kind) {
             self.check_position(to, asset, quantity.0.into(), rejections);
         }

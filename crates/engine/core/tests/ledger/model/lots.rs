@@ -149,7 +149,7 @@ impl Model {
         rejections: &mut Vec<Rejection>,
     ) {
         self.check_tracked(asset, number, rejections);
-        let is_issuer = self.accounts.get(&account).is_some_and(|account| account.issuer);
+        let is_issuer = self.accounts.get(&account).is_some_and(|account| account.keeps_no_lots);
         if let Some(number) = number.filter(|_| !is_issuer) {
             rejections.extend((self.lot_quantity(account, asset, number) < quantity).then_some(Rejection::LotTooSmall));
         }
@@ -192,7 +192,7 @@ impl Model {
         self.remember_issued(&body, sequence, &moves);
         let moves: Vec<LotMove> = moves.into_iter().map(|(lot, _)| lot).collect();
         if self.origins.is_clean_return && self.level >= 4 {
-            let to_issuers = moves.iter().filter(|it| self.accounts[&it.to].issuer);
+            let to_issuers = moves.iter().filter(|it| self.accounts[&it.to].keeps_no_lots);
             self.origins.sent_back.extend(to_issuers.map(|it| (it.asset, it.lot, it.to)));
         }
         self.remember_received(&body, sequence, &moves);
@@ -211,7 +211,7 @@ impl Model {
         let Movement { account, asset, amount, .. } = *movement;
         let named = self.named.iter().find(|(of, _)| *of == asset).map(|(_, number)| *number);
         let mut left = -amount;
-        for (of, number, since, quantity) in self.coming_back.iter().filter(|_| self.accounts[&account].issuer) {
+        for (of, number, since, quantity) in self.coming_back.iter().filter(|_| self.accounts[&account].keeps_no_lots) {
             if *of == asset {
                 left -= quantity;
                 let lot = Some((*number, *since));
@@ -268,7 +268,7 @@ impl Model {
         let Movement { account, asset, amount, before } = *movement;
         let named = self.named.iter().find(|(of, _)| *of == asset).map(|(_, number)| *number);
         let new = named.unwrap_or_else(|| Code::new(&format!("L{sequence}")).expect("a code"));
-        let is_issuer = self.accounts[&account].issuer;
+        let is_issuer = self.accounts[&account].keeps_no_lots;
         let (mut deficit, mut left) = ((-before).max(0), amount);
         if self.level >= LOT_RULES && (is_issuer || deficit > 0) && !self.origins.is_clean_return {
             self.origins.receivers.insert((account, asset));

@@ -86,6 +86,14 @@ pub struct Balance {
 pub struct Account {
     pub state: AccountState,
     pub issuer: bool,
+    /// Whether the account is an issuer, or a plant has used it like one.
+    pub keeps_no_lots: bool,
+    /// The earliest effective date of its entries.
+    pub first_entry: Option<Day>,
+    /// The day of its opening, from feature level 5.
+    pub opened_on: Option<Day>,
+    /// Whether any of its amounts has ever changed.
+    pub is_used: bool,
     pub restricted: bool,
     /// The prefix outside which the account cannot create money.
     pub local_to: Option<Vec<AccountName>>,
@@ -246,6 +254,7 @@ impl Model {
     /// Advances the clock to `time`. Returns the events of each record that deadlines produce.
     pub fn pass_time(&mut self, time: Timestamp) -> Vec<Vec<EventBody>> {
         self.time = self.time.max(time);
+        self.date = Day::of(self.time);
         let mut records = Vec::new();
         while let Some(extended) = self.extend_next_lease() {
             self.sequence += 1;
@@ -437,6 +446,10 @@ impl Model {
 
     fn change(&mut self, account: AccountId, asset: AssetId, posted: i128, reserved: i128) {
         self.note_possible_return(account, asset, posted);
+        if let Some(owner) = self.accounts.get_mut(&account) {
+            owner.is_used |= (posted, reserved) != (0, 0);
+            owner.first_entry = owner.first_entry.into_iter().chain((posted != 0).then_some(self.date)).min();
+        }
         let balance = self.balances.entry((account, asset)).or_default();
         if posted != 0 {
             self.movements.push(Movement { account, asset, amount: posted, before: balance.posted });

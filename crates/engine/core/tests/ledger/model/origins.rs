@@ -90,7 +90,12 @@ impl Model {
 
     /// Returns the reason, if any, to quarantine the new lot that is created when a debit exceeds the account's lots.
     pub(super) fn reason_for_new_lot(&self, debit: &Movement, is_named: bool) -> Option<&'static str> {
-        let is_issuer = self.accounts[&debit.account].issuer;
+        let is_issuer = self.accounts[&debit.account].keeps_no_lots;
+        let mut locations = self.plants.iter().flat_map(|plant| &plant.locations);
+        let is_supplier = locations.any(|to| self.supplies([debit.account, *to], debit.asset));
+        if is_supplier && matches!(self.origins.next, Some(Provenance::Clean)) {
+            return None;
+        }
         let is_suspect = match self.origins.next.filter(|_| is_issuer) {
             Some(Provenance::Blocked) => return Some(SOURCE_BLOCKED),
             Some(Provenance::Clean) => false,

@@ -23,8 +23,12 @@ pub struct Transaction {
     postings: Vec<(u16, i64, i64, Day)>,
     /// For a refund: the payment, and its legs directly after the refund.
     refunded: Option<(CommandId, Vec<Leg>)>,
-    /// Whether the transaction undid a refund at feature level 4.
-    is_undo: bool,
+    /// For a transaction that undid a refund from feature level 4: the payment, which it made reversible again.
+    restored: Option<CommandId>,
+    /// Each change of a leg's unreversed amount: the leg's number, the effective date and the difference.
+    entries: Vec<(u16, Day, i64)>,
+    /// Whether it was reversed below feature level 4.
+    has_old_refund: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -138,7 +142,7 @@ impl Model {
             let available = self.unheld(debit, given.asset).max(0) as i64;
             let amount = if given.up_to { given.amount.0.min(available) } else { given.amount.0 };
             let leg = Leg::new(number, debit, credit, given.asset);
-            self.check_leg(&leg, amount)?;
+            self.check_leg(&leg, amount, false)?;
             self.check_leg_receiver(&leg, if new.pending || new.force { 0 } else { amount })?;
             self.transactions.get_mut(&id).expect("added").legs.push(leg);
             let change = if new.pending { LegChange::Held } else { LegChange::Posted };
@@ -154,7 +158,9 @@ impl Model {
         for leg in legs.iter().filter(|leg| self.level >= UNDO_RULES && !self.may_trade(leg.credit)) {
             let keeps_up = |leg: Leg, other: Leg| leg.due_beside(&other, post) <= leg.captured_after(post);
             let rest = |leg: &Leg| Leg { posted: 0, ..*leg };
-            let is_fair = legs.iter().all(|other| keeps_up(*leg, *other) && keeps_up(rest(leg), rest(other)));
+            let takes_from_others = |it: &&Leg| it.listed(&post.amounts) != Some(0) && !self.may_trade(it.debit);
+            let mut others = legs.iter().filter(|other| self.level < 5 || takes_from_others(other));
+            let is_fair = others.all(|other| keeps_up(*leg, *other) && keeps_up(rest(leg), rest(other)));
             require(is_fair, Rejection::CaptureOutOfProportion, Some(leg.number))?;
         }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
@@ -165,7 +171,7 @@ impl Model {
             require(amount <= leg.held, Rejection::AmountExceedsPending, Some(leg.number))?;
             if amount > 0 {
                 // The amount is already reserved, so it needs no further funds.
-                self.check_leg(&leg, 0)?;
+                self.check_leg(&leg, 0, false)?;
                 check(Vec::from_iter(self.capture_exceeds(leg.credit, leg.asset, amount.into())), Some(leg.number))?;
             }
             self.change_leg(post.transaction, leg.number, change, amount, &mut events)?;
@@ -183,7 +189,7 @@ impl Model {
         for leg in legs {
             let amount = leg.listed(&increase.amounts).unwrap_or(0);
             if amount > 0 {
-                self.check_leg(&leg, amount)?;
+                self.check_leg(&leg, amount, false)?;
             }
             self.change_leg(increase.transaction, leg.number, LegChange::Increased, amount, &mut events)?;
         }
@@ -216,17 +222,24 @@ impl Model {
             self.level >= UNDO_RULES && original.postings.iter().filter(is_undone).any(|it| it.3 > self.date);
         let precedes_undo = legs.iter().any(|leg| leg.refund(reverse) > 0 && leg.restored_on > Some(self.date));
         let counted_until = original.postings.iter().all(|it| it.3 < self.date).then_some(self.date);
-        require(!is_early && !precedes_undo, Rejection::ReversalBeforeOriginal, None)?;
-        require(!original.is_undo, Rejection::UndoIsFinal, None)?;
-        let refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES);
-        if let Some((payment, then)) = &refunded {
+        let taken: Vec<_> =
+            legs.iter().map(|it| (it.number, it.refund(reverse).min(it.posted - it.reversed))).collect();
+        let is_too_early = self.is_too_early(original, &taken).unwrap_or(is_early || precedes_undo);
+        require(!is_too_early, Rejection::ReversalBeforeOriginal, None)?;
+        let repeated = original.restored;
+        repeated.map_or(Ok(()), |payment| self.check_repeated_refund(&self.transactions[&payment], &taken))?;
+        let mut refunded = original.refunded.clone().filter(|_| self.level >= UNDO_RULES && repeated.is_none());
+        if let Some((payment, then)) = &refunded.clone() {
             for ((now, then), leg) in self.transactions[payment].legs.iter().zip(then).zip(&legs) {
                 let undone = leg.refund(reverse).min(leg.posted - leg.reversed);
                 let is_in_order = now.reversed + leg.reversed == then.reversed || !self.is_tracked(leg.asset);
                 let is_old = then.refunded[0] != then.reversed;
                 let is_renumbered = now.reversed - undone < now.refunded[1]
                     || is_old && self.is_item(leg.asset) && now.posted > then.posted;
-                require(undone <= 0 || is_in_order && !is_renumbered, Rejection::LaterReversalStands, None)?;
+                if undone > 0 && (!is_in_order || is_renumbered) {
+                    require(self.level >= 5, Rejection::LaterReversalStands, None)?;
+                    refunded = None;
+                }
             }
         }
         let record = self.sequence + 1;
@@ -239,7 +252,7 @@ impl Model {
             require(leg.reversed + amount <= leg.posted, Rejection::ReversalAboveTransfer, Some(leg.number))?;
             if amount > 0 {
                 let original = Original::Leg(reverse.original, leg.number);
-                let mut rejections = self.check_leg(&back, amount).err().map(|it| it.0).unwrap_or_default();
+                let mut rejections = self.check_leg(&back, amount, true).err().map(|it| it.0).unwrap_or_default();
                 self.check_undone(
                     (leg.credit, leg.asset),
                     (record, Some(leg.number)),
@@ -262,20 +275,50 @@ impl Model {
                 events.push(self.add_reversed(payment, leg.number, -leg.refund(reverse), counted_until));
             }
         }
+        if let Some(payment) = repeated {
+            events.extend(taken.iter().map(|(number, amount)| self.add_reversed(payment, *number, *amount, None)));
+        }
         events
             .extend(legs.iter().map(|leg| self.add_reversed(reverse.original, leg.number, leg.refund(reverse), None)));
         events.extend(undone.into_iter().filter_map(|(leg, units, event)| self.undo_delivery(leg, units, event)));
-        let after = self.transactions[&reverse.original].legs.clone();
+        let payment = repeated.unwrap_or(reverse.original);
+        let after = self.transactions[&payment].legs.clone();
         let own = self.transactions.get_mut(&id).expect("added");
-        own.refunded = Some((reverse.original, after));
-        own.is_undo = refunded.is_some();
+        own.refunded = Some((payment, after));
+        own.restored = refunded.map(|(payment, _)| payment);
         Ok(events)
+    }
+
+    /// Returns whether taking amounts from the numbered legs today overdraws one of them on some day. Returns `None` if the
+    /// rule of feature level 4 decides.
+    fn is_too_early(&self, original: &Transaction, taken: &[(u16, i64)]) -> Option<bool> {
+        let is_overdrawn = |&(number, amount): &(u16, i64)| {
+            let own = || original.entries.iter().filter(|it| it.0 == number);
+            let standing = |day: Day| own().filter(|it| it.1 <= day).map(|it| i128::from(it.2)).sum::<i128>();
+            amount > 0
+                && own().any(|it| standing(it.1.max(self.date)) < amount.into() || standing(self.date) < amount.into())
+        };
+        (self.level >= 5 && !original.has_old_refund).then(|| taken.iter().any(is_overdrawn))
+    }
+
+    /// Checks the reversal of an undo, which refunds the payment again.
+    fn check_repeated_refund(&self, payment: &Transaction, taken: &[(u16, i64)]) -> Result<(), Failure> {
+        require(self.level >= 5, Rejection::UndoIsFinal, None)?;
+        let mut precedes_undo = false;
+        for &(number, amount) in taken.iter().filter(|it| it.1 > 0) {
+            let leg = payment.legs.iter().find(|leg| leg.number == number).expect("known");
+            require(leg.reversed + amount <= leg.posted && !self.is_item(leg.asset), Rejection::UndoIsFinal, None)?;
+            precedes_undo |= leg.restored_on > Some(self.date);
+        }
+        require(!self.is_too_early(payment, taken).unwrap_or(precedes_undo), Rejection::ReversalBeforeOriginal, None)
     }
 
     fn add_reversed(&mut self, original: CommandId, number: u16, amount: i64, undone_on: Option<Day>) -> EventBody {
         let is_early = self.level >= UNDO_RULES && self.transactions[&original].is_pending;
         let is_kept = self.level >= UNDO_RULES;
-        let legs = &mut self.transactions.get_mut(&original).expect("known").legs;
+        let Transaction { legs, entries, has_old_refund, .. } = self.transactions.get_mut(&original).expect("known");
+        entries.push((number, self.date, -amount));
+        *has_old_refund |= !is_kept;
         let leg = legs.iter_mut().find(|leg| leg.number == number).expect("known");
         leg.reversed += amount;
         leg.restored_on = leg.restored_on.max(undone_on.filter(|_| amount < 0));
@@ -305,7 +348,9 @@ impl Model {
                 since: self.sequence + 1,
                 postings: Vec::new(),
                 refunded: None,
-                is_undo: false,
+                restored: None,
+                entries: Vec::new(),
+                has_old_refund: false,
             },
         );
     }
@@ -328,14 +373,14 @@ impl Model {
     }
 
     /// Checks a leg's accounts and asset, and that the debit account can spend `amount`.
-    fn check_leg(&self, leg: &Leg, amount: i64) -> Result<(), Failure> {
+    fn check_leg(&self, leg: &Leg, amount: i64, is_reversal: bool) -> Result<(), Failure> {
         let mut rejections = Vec::new();
         rejections.extend((leg.debit == leg.credit).then_some(Rejection::SameAccount));
         rejections.extend(self.assets.iter().all(|it| it.asset != leg.asset).then_some(Rejection::UnknownAsset));
         self.check_sides(leg.debit, leg.credit, &mut rejections);
         self.check_allowed(leg.credit, leg.asset, &mut rejections);
         if amount > 0 {
-            self.check_debit([leg.debit, leg.credit], leg.asset, amount.into(), &mut rejections);
+            self.check_debit([leg.debit, leg.credit], leg.asset, amount.into(), is_reversal, &mut rejections);
             rejections.extend(self.exceeds_max(leg.credit, leg.asset, amount.into()).filter(|_| !self.is_forced));
         }
         check(rejections, Some(leg.number))
@@ -386,6 +431,7 @@ impl Model {
                 earlier.2 = earlier.2.min(before.posted - reversed);
             }
         }
+        transaction.entries.push((number, self.date, posted - before.posted));
         transaction.postings.push((number, before.posted - reversed, posted - reversed, self.date));
         self.change(debit, asset, (before.posted - posted).into(), (held - before.held).into());
         self.change(credit, asset, (posted - before.posted).into(), 0);

@@ -9,14 +9,14 @@ use super::{CommandId, Model, Pending};
 
 impl Model {
     pub(super) fn check_transfer(&self, transfer: &Transfer, rejections: &mut Vec<Rejection>) {
-        self.check_payment(transfer, rejections);
+        self.check_payment(transfer, false, rejections);
         if transfer.mode == TransferMode::Immediate {
             self.check_position(transfer.credit, transfer.asset, transfer.amount.0.into(), rejections);
         }
     }
 
     /// Makes the checks that a transfer shares with a reversal.
-    fn check_payment(&self, transfer: &Transfer, rejections: &mut Vec<Rejection>) {
+    fn check_payment(&self, transfer: &Transfer, is_reversal: bool, rejections: &mut Vec<Rejection>) {
         if transfer.debit == transfer.credit {
             rejections.push(Rejection::SameAccount);
         }
@@ -25,7 +25,13 @@ impl Model {
         }
         self.check_sides(transfer.debit, transfer.credit, rejections);
         self.check_allowed(transfer.credit, transfer.asset, rejections);
-        self.check_debit([transfer.debit, transfer.credit], transfer.asset, transfer.amount.0.into(), rejections);
+        self.check_debit(
+            [transfer.debit, transfer.credit],
+            transfer.asset,
+            transfer.amount.0.into(),
+            is_reversal,
+            rejections,
+        );
         rejections.extend(self.exceeds_max(transfer.credit, transfer.asset, transfer.amount.0.into()));
         if let TransferMode::Pending { expires_at: Some(at) } = transfer.mode {
             rejections.extend((at <= self.time).then_some(Rejection::AlreadyExpired));
@@ -96,7 +102,7 @@ impl Model {
         match self.settled.get(&reverse.original) {
             Some(it) if it.debit == back.credit && it.credit == back.debit && it.asset == back.asset => {
                 rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
-                self.check_payment(back, rejections);
+                self.check_payment(back, true, rejections);
                 let units = self.last_received(Original::Transfer(reverse.original), back.amount.0.into());
                 self.check_undone((back.debit, back.asset), (self.sequence + 1, None), &units, rejections);
             }

@@ -149,8 +149,9 @@ impl Model {
     }
 
     pub(super) fn give_back(&mut self, units: Vec<Received>) {
-        let is_unknown =
-            |it: &Received| self.accounts[&it.account].issuer && it.number.to_string() == format!("L{}", it.event);
+        let is_unknown = |it: &Received| {
+            self.accounts[&it.account].keeps_no_lots && it.number.to_string() == format!("L{}", it.event)
+        };
         let units = self.replace_missing(&units).into_iter();
         let known: Vec<_> = units.filter(|it| self.level >= UNDO_RULES && !is_unknown(it)).collect();
         self.undo.next.extend(known);
@@ -165,7 +166,7 @@ impl Model {
         stock.sort_by_key(|lot| self.turn(lot));
         let (mut result, mut missing) = (Vec::new(), Vec::new());
         for unit in units {
-            if self.accounts[&unit.account].issuer {
+            if self.accounts[&unit.account].keeps_no_lots {
                 result.push(*unit);
             } else {
                 missing.extend(take_from(&mut stock, *unit, |number| number == unit.number, &mut result));
@@ -196,7 +197,7 @@ impl Model {
     /// Rejects an undo whose units are missing or, unless `may_be_blocked`, blocked.
     pub(super) fn check_received(&self, units: &[Received], may_be_blocked: bool, rejections: &mut Vec<Rejection>) {
         let units = self.replace_missing(units);
-        for unit in units.iter().filter(|it| self.level >= UNDO_RULES && !self.accounts[&it.account].issuer) {
+        for unit in units.iter().filter(|it| self.level >= UNDO_RULES && !self.accounts[&it.account].keeps_no_lots) {
             let Received { account, asset, number, .. } = *unit;
             let same = units.iter().filter(|it| (it.account, it.asset, it.number) == (account, asset, number));
             let is_gone = self.lot_quantity(account, asset, number) < same.map(|it| it.quantity).sum();
@@ -270,7 +271,7 @@ impl Model {
 
     /// Goods that were delivered to an issuer or at an earlier feature level can come back by any movement.
     pub(super) fn note_possible_return(&mut self, account: AccountId, asset: AssetId, posted: i128) {
-        let lacks_marks = self.level < UNDO_RULES || self.accounts[&account].issuer;
+        let lacks_marks = self.level < UNDO_RULES || self.accounts[&account].keeps_no_lots;
         if posted > 0 && lacks_marks && self.is_item(asset) && self.plant_of(account).is_none() {
             self.undo.receivers.insert((account, asset));
         } else if posted < 0 && self.undo.receivers.remove(&(account, asset)) {

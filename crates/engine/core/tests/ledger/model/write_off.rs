@@ -17,7 +17,7 @@ impl Model {
     /// Returns whether a movement is a write-off from a non-issuer account.
     pub(super) fn is_write_off(&self, moved: &StockMoved) -> bool {
         let is_loss = [StockMoveKind::Adjustment, StockMoveKind::Count, StockMoveKind::Scrap].contains(&moved.kind);
-        self.level >= 2 && is_loss && !self.accounts.get(&moved.from).is_some_and(|account| account.issuer)
+        self.level >= 2 && is_loss && !self.accounts.get(&moved.from).is_some_and(|account| account.keeps_no_lots)
     }
 
     fn write_off_credit(&self, location: AccountId, asset: AssetId) -> i128 {

@@ -214,7 +214,7 @@ fn change(
 ) -> Option<pb::TransactionChange> {
     let view = record.view();
     let body = view.event(sequence)?.0;
-    let reversal_undone = view.reversed_transactions().nth(1).is_some_and(|id| body.transaction() == Some(id));
+    let reversal_undone = view.restored_transaction().is_some_and(|id| body.transaction() == Some(id));
     // The amounts of a reversal are in the legs of the reversing transaction.
     let (transaction, kind, sequence) = match body {
         EventBody::LegChanged(leg) => (leg.transaction, Some(leg.change), sequence),
