@@ -29,16 +29,33 @@ impl GetCallerResponse {
     /// empty name if the account has none, and the number 0 if only the name is known.
     #[must_use]
     pub fn may_account(&self, role: Role, account_id: u64, name: &str) -> bool {
-        let is_within = |prefix: &NamePrefix| {
-            let rest = name.strip_prefix(prefix.name_prefix.as_str());
-            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(AccountName::SEPARATOR))
-        };
-        let covering: Vec<u32> = self.prefixes.iter().filter(|it| is_within(it)).map(|it| it.prefix_id).collect();
+        let covering = self.prefixes_of(name);
         self.has_role_where(role, |over| match over {
             Over::AccountId(id) => id == account_id,
             Over::PrefixId(id) => covering.contains(&id),
             _ => false,
         })
+    }
+
+    /// Returns whether the caller may create money under a name, as a controller or as a grandfathered operator of one of
+    /// its prefixes. The arguments are those of [`Self::may_account`].
+    #[must_use]
+    pub fn controls_account(&self, account_id: u64, name: &str) -> bool {
+        let covering = self.prefixes_of(name);
+        let is_covering = |right: &Right| {
+            right.role() == Role::Operator && matches!(right.over, Some(Over::PrefixId(id)) if covering.contains(&id))
+        };
+        self.may_account(Role::Controller, account_id, name)
+            || (!self.suspended && self.grandfathered_rights.iter().any(is_covering))
+    }
+
+    /// Returns the ids of the caller's prefixes that cover a name.
+    fn prefixes_of(&self, name: &str) -> Vec<u32> {
+        let is_within = |prefix: &NamePrefix| {
+            let rest = name.strip_prefix(prefix.name_prefix.as_str());
+            rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(AccountName::SEPARATOR))
+        };
+        self.prefixes.iter().filter(|it| is_within(it)).map(|it| it.prefix_id).collect()
     }
 
     /// Returns whether the caller may read `scope`.

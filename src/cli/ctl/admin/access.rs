@@ -217,17 +217,28 @@ async fn print_caller(context: &mut Context, caller: &api::GetCallerResponse) ->
     print(&list([("principal", name), ("permissions", permissions)]))
 }
 
+/// A principal with its formatted roles.
+struct PrincipalRow<'a> {
+    principal: &'a api::Principal,
+    roles: String,
+    grandfathered: String,
+}
+
 async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Result<(), CliError> {
     let mut rows = Vec::new();
     for it in principals {
-        rows.push((it, context.format_rights(&it.rights, &it.prefixes).await));
+        let roles = context.format_rights(&it.rights, &it.prefixes).await;
+        let grandfathered = context.format_rights(&it.grandfathered_rights, &it.prefixes).await;
+        rows.push(PrincipalRow { principal: it, roles, grandfathered });
     }
     let table = Table::of(&rows)
-        .number("id", |(principal, _)| principal.principal_id)
-        .text("name", |(principal, _)| escape_hidden(&principal.name))
-        .text("suspended", |(principal, _)| principal.suspended)
-        .text("roles", |(_, roles)| roles)
-        .text("tokens", |(principal, _)| principal.tokens.iter().map(format_token).collect::<Vec<_>>().join("\n"));
+        .number("id", |row| row.principal.principal_id)
+        .text("name", |row| escape_hidden(&row.principal.name))
+        .text("suspended", |row| row.principal.suspended)
+        .text("roles", |row| &row.roles)
+        .text("tokens", |row| row.principal.tokens.iter().map(format_token).collect::<Vec<_>>().join("\n"))
+        .text("grandfathered", |row| &row.grandfathered)
+        .only_if(principals.iter().any(|it| !it.grandfathered_rights.is_empty()));
     context.print(table).await
 }
 

@@ -41,6 +41,7 @@ one_way! {
     Principal as PrincipalEntry { principal_id: principal.id, name: principal.name, suspended: principal.suspended }
     outgoing {
         rights: it.roles().map(|right| right.to_wire()).collect(),
+        grandfathered_rights: it.grandfathered_roles().map(|right| right.to_wire()).collect(),
         tokens: it.tokens().map(ToWire::to_wire).collect(),
         prefixes: to_prefixes(it).collect(),
     };

@@ -92,6 +92,18 @@ fn inherited_rights(entry: &PrincipalEntry, principals: &Principals) -> (Vec<pb:
     (inherited, prefixes.into_values().collect())
 }
 
+/// Returns a principal's grandfathered roles, and those of the groups in which its membership is grandfathered.
+fn grandfathered_rights(entry: &PrincipalEntry, principals: &Principals) -> Vec<pb::Right> {
+    let mut rights: Vec<_> = entry.grandfathered_roles().collect();
+    for membership in entry.grandfathered_roles() {
+        let Over::SameAs(group) = membership.over else { continue };
+        let Some(group) = principals.get(group) else { continue };
+        let inherited = group.grandfathered_roles();
+        rights.extend(inherited.filter(|it| it.role == membership.role && !matches!(it.over, Over::SameAs(_))));
+    }
+    rights.into_iter().map(|it| -> pb::Right { it.to_wire() }).collect()
+}
+
 /// The RPCs of `AccessService`.
 impl Access {
     pub(crate) async fn get_caller(
@@ -108,6 +120,7 @@ impl Access {
             enabled: caller.access_policy().enforced,
             rights: entry.iter().flat_map(|entry| entry.roles()).map(|it| it.to_wire()).collect(),
             inherited_rights,
+            grandfathered_rights: entry.iter().flat_map(|it| grandfathered_rights(it, caller.principals())).collect(),
             prefixes,
             suspended: entry.is_some_and(|entry| entry.principal.suspended),
             strict_command_ids: caller.has_strict_command_ids(),

@@ -230,9 +230,9 @@ impl PreparedBooks {
     /// must name it.
     fn may_get_credit(&self, key: BalanceKey) -> bool {
         let name = self.chart.name(key.0);
-        let has_role = |role| self.has_role(role, key.0);
+        let number = self.existing[key.0].as_ref().map_or(0, |existing| existing.number);
         let is_allowed = self.caller.may(Role::Operator, Over::Everything(true))
-            || has_role(Role::Operator) && has_role(Role::Controller);
+            || self.has_role(Role::Operator, key.0) && self.caller.controls_account(number, name);
         let (_, kind) = self.terms(key.0);
         let has_type = matches!(kind, AccountType::Equity | AccountType::Revenue | AccountType::Liability);
         let is_wanted = self.existing[key.0].is_none() || self.credit_accounts.iter().any(|it| it == name);
@@ -262,7 +262,7 @@ impl PreparedBooks {
     pub(crate) async fn check_outflows(&self, client: &Client, notes: &mut Vec<String>) -> Result<(), ImportError> {
         let may = |role, name: &str| self.caller.may_account(role, 0, name);
         let is_inside =
-            |name: &str| may(Role::Operator, name) && may(Role::Trader, name) && !may(Role::Controller, name);
+            |name: &str| may(Role::Operator, name) && may(Role::Trader, name) && !self.caller.controls_account(0, name);
         let is_local = |is_issuer, kind| is_issuer || matches!(kind, AccountType::Asset | AccountType::Expense);
         let inside: Vec<bool> = self.chart.accounts.iter().map(|it| is_inside(it.name.as_str())).collect();
         let pays_out = self.ordered_legs().any(|(_, leg)| inside[leg.debit] && !inside[leg.credit]);
