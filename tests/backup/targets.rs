@@ -5,7 +5,7 @@ use counterfoil::store::backup::testing::Harm;
 use hyper::StatusCode;
 
 use super::*;
-use crate::support::s3::BUCKET;
+use crate::support::s3::{BUCKET, LOCKED};
 
 const UNSCHEDULED: &str =
     "[backup]\nfull = \"\"\ndifferential = \"\"\nincremental = \"\"\ntrial = \"\"\nscrub_seconds = 1\n";
@@ -58,6 +58,15 @@ async fn an_error_inside_a_successful_response_fails_a_listing_or_a_removal() {
         let error = tokio::task::spawn_blocking(move || vault.discard("manifests")).await.unwrap().unwrap_err();
         assert!(error.to_string().contains("InjectedFault"), "{error}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_bucket_with_object_lock_requires_no_option() {
+    let store = S3::start().await;
+    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/{LOCKED}\"\noptions = {:?}\n", store.options());
+    let (cluster, _) = cluster_of(1, &settings).await;
+    let (full, _) = pay_and_back_up(&cluster, 100, "full").await;
+    assert!(store.find(&format!("manifests/{full}")).0.starts_with(LOCKED));
 }
 
 #[tokio::test(flavor = "multi_thread")]

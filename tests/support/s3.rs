@@ -22,6 +22,12 @@ use tokio::net::TcpListener;
 /// The name of the only bucket.
 pub const BUCKET: &str = "books";
 
+/// The prefix under which an upload requires a checksum, as in a bucket with Object Lock. Elsewhere it must have none.
+pub const LOCKED: &str = "locked";
+
+const CHECKSUM_REQUIRED: &str = "<Error><Code>InvalidRequest</Code><Message>Content-MD5 OR x-amz-checksum- HTTP \
+    header is required for Put Object requests with Object Lock parameters</Message></Error>";
+
 /// The access key id that may use the bucket.
 const ACCESS_KEY: &str = "counterfoil";
 
@@ -134,6 +140,13 @@ async fn handle_request(
     let Some(key) = path.strip_prefix(BUCKET).map(|key| key.trim_start_matches('/').to_owned()) else {
         return Ok(plain(StatusCode::NOT_FOUND, "<Error><Code>NoSuchBucket</Code></Error>"));
     };
+    let has_checksum = request.headers().contains_key("x-amz-checksum-sha256");
+    if request.method() == Method::PUT && key.starts_with(LOCKED) && !has_checksum {
+        return Ok(plain(StatusCode::BAD_REQUEST, CHECKSUM_REQUIRED));
+    }
+    if request.method() == Method::PUT && !key.starts_with(LOCKED) && has_checksum {
+        return Ok(plain(StatusCode::NOT_IMPLEMENTED, "<Error><Code>NotImplemented</Code></Error>"));
+    }
     let query = request.uri().query().unwrap_or_default().to_owned();
     let method = request.method().clone();
     let body = match request.into_body().collect().await {

@@ -51,6 +51,7 @@ pub mod restore;
 pub mod retention;
 mod rewind;
 mod s3;
+mod s3_checksum;
 mod s3_response;
 mod salvage;
 #[cfg(any(test, feature = "testing"))]

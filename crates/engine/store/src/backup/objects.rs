@@ -19,6 +19,7 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 use url::Url;
 
+use super::s3_checksum::Uploader;
 use super::vault::{Listed, Vault};
 use super::{BackupError, s3};
 use crate::Disk;
@@ -60,6 +61,8 @@ impl Timeouts {
 /// A vault backed by a directory or an object store.
 pub struct Objects {
     store: Box<dyn ObjectStore>,
+    /// `None` for a directory.
+    uploader: Option<Uploader>,
     /// The prefix of every object name.
     root: Path,
     /// `None` only during drop.
@@ -96,11 +99,13 @@ impl Objects {
         timeouts: Timeouts,
     ) -> Result<Self, BackupError> {
         let wrong = |error: &dyn std::fmt::Display| failed("open", target, error);
-        let mut files = None;
+        let (mut files, mut uploader) = (None, None);
         let (store, root): (Box<dyn ObjectStore>, Path) = match store_url(target, options)? {
             Some(url) => {
                 // This fails harmlessly if a provider is already installed.
                 let _ = rustls::crypto::ring::default_provider().install_default();
+                let environment: Vec<_> = environment.into_iter().collect();
+                uploader = Some(Uploader::new(url.clone(), options, environment.clone(), timeouts));
                 s3::open(&url, options, environment, timeouts).map_err(|error| wrong(&error))?
             }
             None => {
@@ -112,7 +117,7 @@ impl Objects {
             }
         };
         let runtime = Builder::new_current_thread().enable_all().build().map_err(|error| wrong(&error))?;
-        Ok(Self { store, root, runtime: Some(runtime), url: target.to_owned(), directory: files })
+        Ok(Self { store, uploader, root, runtime: Some(runtime), url: target.to_owned(), directory: files })
     }
 
     /// Evicts a file from the page cache so that a check reads from the disk. Errors are ignored.
@@ -274,7 +279,11 @@ impl Vault for Objects {
 
     fn put_many(&self, objects: Vec<(String, Bytes)>) -> Result<(), BackupError> {
         let put = async |(name, bytes): (String, Bytes)| {
-            let written = self.convert("write", &name, self.store.put(&self.path(&name), bytes.into()).await)?;
+            let response = match &self.uploader {
+                Some(uploader) => uploader.put(self.store.as_ref(), &self.path(&name), bytes.into()).await,
+                None => self.store.put(&self.path(&name), bytes.into()).await,
+            };
+            let written = self.convert("write", &name, response)?;
             written.ok_or_else(|| failed("write", &name, &format!("the location {} does not exist", self.url)))?;
             self.evict(&name);
             Ok(())
