@@ -10,8 +10,14 @@ use crate::node;
 pub enum Args {
     /// Check that a new node could start with the configuration and the files that it refers to
     Check(ConfigSource),
-    /// Print every key with its effective value
-    Show(ConfigSource),
+    /// Print every key with its effective value. Secrets in target options and URLs are hidden
+    Show {
+        #[command(flatten)]
+        source: ConfigSource,
+        /// Print the secrets too, so that the output can be used as a configuration file
+        #[arg(long)]
+        show_secrets: bool,
+    },
 }
 
 pub fn run(args: &Args) -> Result<(), CliError> {
@@ -26,6 +32,13 @@ pub fn run(args: &Args) -> Result<(), CliError> {
             }
             print("the configuration is valid")
         }
-        Args::Show(source) => print_raw(source.load()?.to_toml().as_bytes()),
+        Args::Show { source, show_secrets } => {
+            let config = source.load()?;
+            let printed = if *show_secrets { config.to_toml() } else { config.without_secrets().to_toml() };
+            if printed != config.to_toml() {
+                warn(&"secrets are hidden; --show-secrets prints them");
+            }
+            print_raw(printed.as_bytes())
+        }
     }
 }

@@ -9,6 +9,7 @@ mod archive;
 mod backup;
 mod console;
 mod host;
+mod secrets;
 mod server;
 mod targets;
 mod telemetry;
