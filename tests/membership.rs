@@ -4,11 +4,14 @@ mod region_loss;
 
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
 
+use counterfoil::proto::v1::GetStatusResponse;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use tokio::time::{Instant, sleep};
 
-use crate::support::cluster::Cluster;
+use crate::support::cluster::{Cluster, TIMEOUT};
 use crate::support::traffic::{SMALL, Writers, assert_balance, assert_results_stored, cluster_of};
 
 fn copy_dir(from: &Path, to: &Path) {
@@ -225,6 +228,30 @@ async fn a_node_moves_to_another_address() {
     let acked = writers.stop().await;
     cluster.wait_for_same_digest().await;
     assert_results_stored(&cluster.channel(moves), &acked).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn all_nodes_move_at_once_to_the_addresses_in_their_configuration() {
+    let (mut cluster, _) = cluster_of(3, "").await;
+    let writers = Writers::start(&cluster.endpoints(), 1, 1);
+    writers.more(20).await;
+    let acked = writers.stop().await;
+    let sequence = cluster.wait_for_same_digest().await.sequence;
+    cluster.kill(&[0, 1, 2]);
+    cluster.exchange_addresses([0, 1]);
+    cluster.move_node(2);
+    (0..3).for_each(|index| cluster.start_node(index));
+
+    let deadline = Instant::now() + TIMEOUT;
+    let recorded = |status: GetStatusResponse| status.members.into_iter().map(|it| it.client_endpoint).collect();
+    for index in 0..3 {
+        while cluster.status(index).await.map(recorded) != Some(cluster.endpoints()) {
+            assert!(Instant::now() < deadline, "the new addresses were not recorded\n{}", cluster.logs());
+            sleep(Duration::from_millis(100)).await;
+        }
+    }
+    assert_eq!(cluster.wait_for_same_digest().await.sequence, sequence);
+    assert_results_stored(&cluster.channel(2), &acked).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

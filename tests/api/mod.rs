@@ -68,6 +68,7 @@ mod regions;
 mod reports;
 mod rights;
 mod sessions;
+mod slow_link;
 mod stock_value;
 mod stops;
 mod streams;

@@ -146,6 +146,13 @@ impl Cluster {
         member.raft_endpoint = format!("127.0.0.1:{}", free_port());
     }
 
+    /// Exchanges the ports of two stopped nodes.
+    pub fn exchange_addresses(&mut self, indexes: [usize; 2]) {
+        let [one, other] = self.members.get_disjoint_mut(indexes).expect("two members");
+        std::mem::swap(&mut one.client_endpoint, &mut other.client_endpoint);
+        std::mem::swap(&mut one.raft_endpoint, &mut other.raft_endpoint);
+    }
+
     /// Returns the path of a node's configuration file.
     pub fn config(&self, index: usize) -> PathBuf {
         self.root.path().join(format!("node-{}.toml", self.members[index].id))

@@ -68,7 +68,7 @@ pub struct ReplicationConfig {
     pub connect_timeout: Duration,
     /// Timeout of a unary call. Votes and heartbeats have their own timeouts.
     pub call_timeout: Duration,
-    /// How long a follower may leave sent entries unacknowledged before the stream is reopened.
+    /// How long a follower may neither receive nor acknowledge sent entries before the stream is reopened.
     pub append_timeout: Duration,
     /// How long an append stream may be idle before the follower closes it. The leader then reopens it.
     pub append_idle: Duration,

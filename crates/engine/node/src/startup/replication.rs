@@ -28,12 +28,19 @@ pub fn spawn_replication<L: Listener>(
     open_files: usize,
     listener: L,
 ) {
-    // A node that is waiting to be added never bootstraps a cluster.
-    let founders = if config.cluster.join || config.is_successor() { &[][..] } else { &config.cluster.members };
-    let members: BTreeMap<u64, replication::Node> = founders
+    let listed: BTreeMap<u64, replication::Node> = config
+        .cluster
+        .members
         .iter()
         .map(|member| (member.id, replication::Node::at(&member.raft_endpoint, &member.client_endpoint)))
         .collect();
+    // A node that is waiting to be added never bootstraps a cluster.
+    let members = if config.cluster.join || config.is_successor() { BTreeMap::new() } else { listed.clone() };
+    let searching = replica.clone();
+    parts.startup_task("search for moved members", async move {
+        searching.follow_moved_members(&listed).await;
+        Ok::<(), NodeError>(())
+    });
     let (watching, configured) = (replica.clone(), members.clone());
     parts.task("member presence monitor", async move { watching.watch_presence(&configured).await });
     // Once a connection has called the Raft service, it belongs to a peer and is never evicted to make room for another

@@ -5,8 +5,15 @@
 //! out, and the cluster has no working leader for as long as that lasts. So the leader stops sending for long enough
 //! that the others can hold an election. It then resumes its heartbeats, in case they could not elect a leader either.
 //!
+//! That takes over a second, so it is only the fallback. A leader reports missing responses in its heartbeats much
+//! earlier, and the followers replace it if they cannot reach it either (see [`super::liveness`]).
+//!
 //! openraft's `quorum_loss_probe_interval` is not used, because its pause starts as soon as the lease expires. Every
 //! stall of the leader for longer than one lease would then cause an election.
+
+use openraft::Instant as _;
+use openraft::ServerState;
+use openraft::async_runtime::watch::WatchReceiver as _;
 
 use crate::fault::Fault;
 use crate::health::status::Leadership;
@@ -44,6 +51,19 @@ impl Replica {
             // supervisor then aborts this task.
             let _ = tokio::time::timeout(config.quorum_loss, leadership.changed()).await;
         }
+    }
+
+    /// Makes the next heartbeats report whether a quorum has been silent for the minimum election timeout. Call it
+    /// once per heartbeat interval.
+    pub(crate) fn note_missing_responses(&self) {
+        let config = self.shared.peers.config();
+        // The silence is measured at whole intervals, so a limit between two of them does not depend on jitter.
+        let silence_max = config.election_min - config.heartbeat / 2;
+        let metrics = self.shared.raft.metrics();
+        let metrics = metrics.borrow_watched();
+        let is_alone = metrics.membership_config.voter_ids().eq([metrics.id]);
+        let is_silent = metrics.last_quorum_acked.is_some_and(|acked| acked.elapsed() >= silence_max);
+        self.shared.peers.set_unanswered(metrics.state == ServerState::Leader && !is_alone && is_silent);
     }
 
     async fn pause_heartbeats(&self) {

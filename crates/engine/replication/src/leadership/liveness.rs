@@ -1,12 +1,14 @@
 //! Detects a dead or hung leader without waiting for the leader lease and an election timeout to expire.
 //!
-//! A follower suspects the leader in two cases:
+//! A follower suspects the leader in three cases:
 //!
 //! - **The process has died.** Every node keeps a liveness stream open to the leader, on which nothing is ever sent.
 //!   The stream ends, and the leader's port refuses connections.
 //! - **The leader is paused or partitioned.** Its heartbeats stop for unusually long, and a probe gets no response.
+//! - **The leader can send but not receive.** Its heartbeats report that no quorum responds, and a probe gets no
+//!   response.
 //!
-//! Neither case proves that the leader is dead, but safety does not require proof. This node only drops the leader
+//! No case proves that the leader is dead, but safety does not require proof. This node only drops the leader
 //! lease (its promise not to vote for another node) and starts a PreVote (Raft thesis section 9.6). Another voter
 //! grants the PreVote only if it also suspects the leader, or if its own lease has expired. No read or acknowledgement
 //! relies on a lease, so dropping a lease too early can cause an election but never a wrong result.
@@ -16,6 +18,7 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use openraft::raft::TransferLeaderRequest;
+use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout};
 use tonic::Status;
 
@@ -62,6 +65,18 @@ impl DroppedLease {
         let (silence, config) = (peers.cluster_metrics().leader_silence(), peers.config());
         // Ignore a heartbeat that was already in flight when the lease was dropped.
         silence + config.heartbeat < dropped_at.elapsed() && silence < config.election_max
+    }
+}
+
+/// The leader whose latest heartbeat has reported that no quorum responds to it, if any.
+#[derive(Debug, Default)]
+pub(crate) struct UnansweredLeader(watch::Sender<Option<NodeId>>);
+
+impl UnansweredLeader {
+    /// Records a heartbeat of the current leader.
+    pub(crate) fn record(&self, leader: NodeId, has_majority: bool) {
+        let now = (!has_majority).then_some(leader);
+        self.0.send_if_modified(|before| std::mem::replace(before, now) != now);
     }
 }
 
@@ -122,6 +137,7 @@ impl Replica {
                 },
                 has_died = has_died => has_died.then_some("the leader's process has died"),
                 () = self.wait_until_hung(id, &node) => Some("the leader does not respond"),
+                () = self.wait_until_unreachable(id, &node) => Some("the leader receives no messages"),
             };
             // A node under repair must neither campaign nor drop a leader's lease.
             if let Some(reason) = suspicion.filter(|_| !self.shared.repair.is_in_progress()) {
@@ -168,6 +184,19 @@ impl Replica {
             if is_suspected() && self.probe(id, node).await != ProbeResult::Alive && is_suspected() {
                 return;
             }
+        }
+    }
+
+    /// Waits until the leader reports that no quorum responds to it, and fails a probe. The probe prevents a false
+    /// suspicion if it is the other followers that are slow or lost.
+    async fn wait_until_unreachable(&self, id: NodeId, node: &Node) {
+        let mut reports = self.shared.peers.unanswered_leader().0.subscribe();
+        loop {
+            reports.wait_for(|leader| *leader == Some(id)).await.map(drop).expect("the peers own the sender");
+            if self.probe(id, node).await != ProbeResult::Alive && *reports.borrow() == Some(id) {
+                return;
+            }
+            sleep(self.shared.peers.config().heartbeat).await;
         }
     }
 

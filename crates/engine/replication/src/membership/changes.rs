@@ -361,7 +361,7 @@ impl Replica {
         }
     }
 
-    async fn change(&self, view: &View, change: Change) -> ChangeResult {
+    pub(super) async fn change(&self, view: &View, change: Change) -> ChangeResult {
         tracing::info!(%change, "changing the membership");
         self.propose_change(view.set_by, change).await
     }

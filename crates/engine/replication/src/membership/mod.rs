@@ -4,6 +4,7 @@ pub(crate) mod absence;
 pub(crate) mod bootstrap;
 pub(crate) mod changes;
 pub(crate) mod fencing;
+pub(crate) mod moves;
 pub(crate) mod presence;
 pub mod recover;
 pub(crate) mod roster;

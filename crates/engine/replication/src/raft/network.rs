@@ -135,7 +135,7 @@ impl Peer {
                 let acknowledged = self.peers.roster().acknowledged(self.target, term);
                 let goal = self.peers.roster().repair_goal(self.target, term);
                 let goal = goal.map(|(repair, index)| pb::RepairGoal { repair, index });
-                let without_majority = self.peers.has_lost_quorum();
+                let without_majority = self.peers.is_without_majority();
                 let append = wire::append(&self.route(), request, acknowledged, goal);
                 let append = pb::AppendRequest { without_majority, ..append };
                 let request = pb::HeartbeatRequest { append: Some(append) };

@@ -8,9 +8,11 @@ use futures::{Stream, StreamExt};
 use openraft::errors::RPCError;
 use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use tokio::time::{Instant, timeout};
-use tonic::Streaming;
+use tonic::metadata::MetadataValue;
+use tonic::{Request, Streaming};
 
 use crate::membership::roster::Roster;
+use crate::transport::arrival::REPORTS_METADATA;
 use crate::transport::commit_piggyback;
 use crate::transport::peers::{Client, Peers, unreachable};
 use crate::transport::wire;
@@ -42,6 +44,13 @@ impl Progress {
         in_flight.since = (in_flight.count > 0).then_some(now);
     }
 
+    /// Restarts the wait, because the follower is still receiving a request.
+    fn advanced(&self, now: Instant) {
+        if let Some(since) = &mut self.0.lock().unwrap_or_else(PoisonError::into_inner).since {
+            *since = now;
+        }
+    }
+
     /// Returns how much of `limit` remains for the next response, or `None` if the response is overdue.
     fn left(&self, limit: Duration, now: Instant) -> Option<Duration> {
         let since = self.0.lock().unwrap_or_else(PoisonError::into_inner).since;
@@ -53,7 +62,7 @@ impl Progress {
 }
 
 /// Opens a stream that sends `input` without waiting for responses, which arrive in order. The stream fails if the
-/// follower takes too long to respond, so that a paused follower does not keep the leader from purging its log.
+/// follower makes no progress for too long, so that a paused follower does not keep the leader from purging its log.
 pub(crate) async fn open<'s, S>(
     mut client: Client,
     peers: Peers,
@@ -76,6 +85,8 @@ where
         sent.sent(Instant::now());
         wire::append(&route, request, acknowledged.take(), None)
     });
+    let mut requests = Request::new(requests);
+    requests.metadata_mut().insert(REPORTS_METADATA, MetadataValue::from_static("1"));
     let config = peers.config();
     let replies = match timeout(config.connect_timeout + config.call_timeout, client.append(requests)).await {
         Ok(Ok(response)) => response.into_inner(),
@@ -136,6 +147,7 @@ async fn next_response(state: Option<ResponseStream>) -> Option<(AppendOutcome, 
     let limit = state.peers.config().append_timeout;
     loop {
         let Some(left) = state.progress.left(limit, Instant::now()) else {
+            tracing::warn!(node = state.target, "replication made no progress for {limit:?}; reopening the stream");
             return Some((Err(unreachable(&"the follower does not respond")), None));
         };
         match timeout(left, state.replies.message()).await {
@@ -143,6 +155,7 @@ async fn next_response(state: Option<ResponseStream>) -> Option<(AppendOutcome, 
             // again.
             Err(_) => {}
             Ok(Ok(None)) => return None,
+            Ok(Ok(Some(pb::AppendResponse { result: None, .. }))) => state.progress.advanced(Instant::now()),
             Ok(Ok(Some(response))) => {
                 state.progress.responded(Instant::now());
                 let reply =

@@ -20,8 +20,9 @@ use crate::clock::Clock;
 use crate::config::{CONNECTION_WINDOW_BYTES, ConfigError, MESSAGE_BYTES_MAX, ReplicationConfig, STREAM_WINDOW_BYTES};
 use crate::fault::{Fault, FaultCell};
 use crate::health::metrics::ClusterMetrics;
-use crate::leadership::liveness::DroppedLease;
+use crate::leadership::liveness::{DroppedLease, UnansweredLeader};
 use crate::membership::fencing::SUPERSEDED_METADATA;
+use crate::membership::moves::Moves;
 use crate::membership::roster::Roster;
 use crate::transport::wire::Route;
 use crate::types::{Node, NodeId, TypeConfig};
@@ -76,9 +77,13 @@ struct PeersInner {
     paused: AtomicBool,
     /// Whether this node is nominally the leader but has lost its quorum.
     quorum_lost: AtomicBool,
+    /// Whether this node is the leader, and its last heartbeats have had no response from a quorum.
+    unanswered: AtomicBool,
     /// Flushes delayed commit notifications. See `transport::commit_piggyback`.
     commit_flush: Arc<Notify>,
     dropped_lease: DroppedLease,
+    unanswered_leader: UnansweredLeader,
+    moves: Moves,
 }
 
 impl std::fmt::Debug for Peers {
@@ -120,8 +125,11 @@ impl Peers {
             channels,
             paused: AtomicBool::new(false),
             quorum_lost: AtomicBool::new(false),
+            unanswered: AtomicBool::new(false),
             commit_flush: Arc::default(),
             dropped_lease: DroppedLease::default(),
+            unanswered_leader: UnansweredLeader::default(),
+            moves: Moves::default(),
         };
         Ok(Self { shared: Arc::new(shared) })
     }
@@ -179,9 +187,14 @@ impl Peers {
         self.shared.quorum_lost.store(quorum_lost, Ordering::Relaxed);
     }
 
-    /// Returns whether this leader has lost its quorum.
-    pub(crate) fn has_lost_quorum(&self) -> bool {
-        self.shared.quorum_lost.load(Ordering::Relaxed)
+    /// Sets whether this leader's last heartbeats have had no response from a quorum, which the next ones report.
+    pub(crate) fn set_unanswered(&self, unanswered: bool) {
+        self.shared.unanswered.store(unanswered, Ordering::Relaxed);
+    }
+
+    /// Returns whether this leader is out of contact with a quorum, briefly or for long.
+    pub(crate) fn is_without_majority(&self) -> bool {
+        self.shared.quorum_lost.load(Ordering::Relaxed) || self.shared.unanswered.load(Ordering::Relaxed)
     }
 
     /// Fails while CheckQuorum has paused this leader.
@@ -198,6 +211,14 @@ impl Peers {
 
     pub(crate) fn dropped_lease(&self) -> &DroppedLease {
         &self.shared.dropped_lease
+    }
+
+    pub(crate) fn unanswered_leader(&self) -> &UnansweredLeader {
+        &self.shared.unanswered_leader
+    }
+
+    pub(crate) fn moves(&self) -> &Moves {
+        &self.shared.moves
     }
 
     pub(crate) fn faults(&self) -> &FaultCell {
@@ -261,31 +282,47 @@ impl Peers {
 
     /// Returns the connection to a peer, recreating it if the peer's address has changed.
     fn channel(&self, target: NodeId, node: &Node, connection_kind: ConnectionKind) -> Result<Channel, Status> {
+        let moved = self.shared.moves.new_address(target, node);
+        let address = moved.as_ref().unwrap_or(&node.raft);
         let mut channels = self.shared.channels.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some((address, channel)) = channels.get(&(target, connection_kind))
-            && *address == node.raft
+        if let Some((connected, channel)) = channels.get(&(target, connection_kind))
+            && connected == address
         {
             return Ok(channel.clone());
         }
-        let endpoint = Endpoint::from_shared(format!("http://{}", node.raft))
-            .map_err(|error| {
-                Status::invalid_argument(format!("invalid address of node {target}, {}: {error}", node.raft))
-            })?
-            .connect_timeout(self.shared.config.connect_timeout)
+        let channel = self.connect(target, address, connection_kind)?;
+        channels.insert((target, connection_kind), (address.clone(), channel.clone()));
+        Ok(channel)
+    }
+
+    /// Returns a new connection to an address.
+    pub(crate) fn connect(
+        &self,
+        target: NodeId,
+        address: &str,
+        connection_kind: ConnectionKind,
+    ) -> Result<Channel, Status> {
+        let config = &self.shared.config;
+        // A ping waits behind the data that is already queued, and a snapshot's receiver sends nothing until its end.
+        let ping_timeout = match connection_kind {
+            ConnectionKind::Control | ConnectionKind::Entries => config.append_timeout,
+            ConnectionKind::Snapshots => config.snapshot_timeout,
+        };
+        let endpoint = Endpoint::from_shared(format!("http://{address}"))
+            .map_err(|error| Status::invalid_argument(format!("invalid address of node {target}, {address}: {error}")))?
+            .connect_timeout(config.connect_timeout)
             // Disable the limit on HTTP/2 stream resets. Resets are counted over the connection's lifetime, so any
             // limit would eventually close a healthy connection.
             .http2_max_local_error_reset_streams(None)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
-            .http2_keep_alive_interval(self.shared.config.append_timeout)
-            .keep_alive_timeout(self.shared.config.append_timeout)
+            .http2_keep_alive_interval(config.append_timeout)
+            .keep_alive_timeout(ping_timeout)
             .keep_alive_while_idle(true);
         // A connection's tasks run on the runtime that is current when it is created. Enter Raft's runtime, because a
         // client request may create a connection that heartbeats also use.
         let _context = self.shared.runtime.get().map(Handle::enter);
-        let channel = (self.shared.dial)(endpoint);
-        channels.insert((target, connection_kind), (node.raft.clone(), channel.clone()));
-        Ok(channel)
+        Ok((self.shared.dial)(endpoint))
     }
 
     /// Makes a unary call to a peer on the control connection, with the timeout `limit`.

@@ -32,6 +32,7 @@ use crate::raft::state_machine::{Raft, SnapshotData};
 use crate::repair::journal_repair;
 use crate::repair::log_repair::{self, Heartbeat, Repair};
 use crate::snapshot::receive::Receiver;
+use crate::transport::arrival::{Arrival, CountsArrival};
 use crate::transport::peers::{IDENTITY_ERROR_METADATA, Peers};
 use crate::transport::timeline::check_timeline;
 use crate::transport::wire::{self, Route, check_header};
@@ -84,12 +85,12 @@ impl Service {
             .http2_max_pending_accept_reset_streams(Some(RESET_STREAMS_MAX))
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES)
-            .add_service(InterceptedService::new(
+            .add_service(CountsArrival(InterceptedService::new(
                 RaftServiceServer::new(self.clone())
                     .max_decoding_message_size(MESSAGE_BYTES_MAX)
                     .max_encoding_message_size(MESSAGE_BYTES_MAX),
                 interceptor,
-            ))
+            )))
     }
 
     /// Refuses a request that is addressed to another node, or whose sender fails the identity check. Stops this node
@@ -203,6 +204,9 @@ impl StreamError {
     }
 }
 
+/// How often a follower reports an arriving request within the leader's timeout, so that a report may be late.
+const ARRIVAL_REPORTS_PER_TIMEOUT: u32 = 4;
+
 /// Interval between checks for room in the log's write queue.
 const BACKPRESSURE_POLL: Duration = Duration::from_millis(5);
 
@@ -210,19 +214,24 @@ const BACKPRESSURE_POLL: Duration = Duration::from_millis(5);
 fn requests(
     service: Service,
     messages: Streaming<pb::AppendRequest>,
-    idle: Duration,
+    arrival: Arrival,
     refusal: StreamError,
 ) -> impl Stream<Item = AppendEntriesRequest<TypeConfig>> + Send + 'static {
-    unfold((service, messages, refusal), move |(service, mut messages, refusal)| async move {
-        let message = match timeout(idle, messages.message()).await {
-            Ok(Ok(Some(message))) => message,
-            // Closed by the leader, or idle. The leader opens a new stream when it has more to send.
-            Ok(Ok(None)) | Err(_) => return None,
-            Ok(Err(status)) => {
-                refusal.set(status);
-                return None;
+    unfold((service, messages, arrival, refusal), move |(service, mut messages, arrival, refusal)| async move {
+        let mut frames_seen = 0;
+        let message = loop {
+            match timeout(service.config.append_idle, messages.message()).await {
+                Ok(Ok(Some(message))) => break message,
+                Err(_) if arrival.has_advanced(&mut frames_seen) => {}
+                // Closed by the leader, or idle. The leader opens a new stream when it has more to send.
+                Ok(Ok(None)) | Err(_) => return None,
+                Ok(Err(status)) => {
+                    refusal.set(status);
+                    return None;
+                }
             }
         };
+        arrival.complete();
         match service.parse_append(message) {
             Ok(request) => {
                 // Wait here until the log's write queue has room. If openraft had to wait for the log instead, it could
@@ -230,7 +239,7 @@ fn requests(
                 while !request.entries.is_empty() && service.log.is_full() {
                     sleep(BACKPRESSURE_POLL).await;
                 }
-                Some((request, (service, messages, refusal)))
+                Some((request, (service, messages, arrival, refusal)))
             }
             Err(status) => {
                 refusal.set(status);
@@ -256,7 +265,9 @@ impl RaftService for Service {
         request: Request<Streaming<pb::AppendRequest>>,
     ) -> Result<Response<Self::AppendStream>, Status> {
         let refusal = StreamError::default();
-        let requests = requests(self.clone(), request.into_inner(), self.config.append_idle, refusal.clone());
+        // The count stays at zero for a leader that has not requested reports.
+        let arrival = request.extensions().get::<Arrival>().cloned().unwrap_or_default();
+        let requests = requests(self.clone(), request.into_inner(), arrival.clone(), refusal.clone());
         let mut serves_peers = self.serves_peers.clone();
         let requests =
             requests.take_until(async move { serves_peers.wait_for(|is_serving| !is_serving).await.is_ok() });
@@ -279,7 +290,11 @@ impl RaftService for Service {
             Err(fatal) => Err(stopped(fatal)),
         });
         let end = futures::stream::once(async move { refusal.take().map(Err) }).filter_map(std::future::ready);
-        Ok(Response::new(Box::pin(responses.chain(end))))
+        // `None` marks the end of the responses, which also ends the reports.
+        let responses = responses.chain(end).map(Some).chain(futures::stream::iter([None]));
+        let reports = arrival.reports(self.config.append_timeout / ARRIVAL_REPORTS_PER_TIMEOUT).map(Ok).map(Some);
+        let merged = futures::stream::select(responses, reports).scan((), |(), next| std::future::ready(next));
+        Ok(Response::new(Box::pin(merged)))
     }
 
     async fn heartbeat(
@@ -300,8 +315,11 @@ impl RaftService for Service {
         self.with_timeout(async {
             let answer = self.raft.append_entries(append).await.map_err(stopped)?;
             self.peers.cluster_metrics().record_contact(source, SignalKind::Heartbeat);
-            if leads && !matches!(answer, Err(AppendError::HigherVote(_))) {
-                self.peers.cluster_metrics().led_by(source, term, self.peers.clock().best_effort_ms());
+            if !matches!(answer, Err(AppendError::HigherVote(_))) {
+                self.peers.unanswered_leader().record(source, leads);
+                if leads {
+                    self.peers.cluster_metrics().led_by(source, term, self.peers.clock().best_effort_ms());
+                }
             }
             if let (Ok(Some(matched)), true) = (&answer, self.repair.is_in_progress()) {
                 let heartbeat = Heartbeat { leader: source, matched: matched.index, goal };
