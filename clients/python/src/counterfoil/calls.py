@@ -739,6 +739,7 @@ class AsyncCalls:
         from_time: Time = 0,
         until_time: Time = 0,
         consistency: m.Consistency | None = None,
+        utc_days: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Candle]:
@@ -753,6 +754,7 @@ class AsyncCalls:
             from_time=from_time,
             until_time=until_time,
             consistency=consistency,
+            utc_days=utc_days,
         )
 
     def list_tickers(
@@ -2411,6 +2413,7 @@ class Calls:
         from_time: Time = 0,
         until_time: Time = 0,
         consistency: m.Consistency | None = None,
+        utc_days: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Candle]:
@@ -2425,6 +2428,7 @@ class Calls:
             from_time=from_time,
             until_time=until_time,
             consistency=consistency,
+            utc_days=utc_days,
         )
 
     def list_tickers(

@@ -368,10 +368,10 @@ class Rejection(OpenEnum):
     ABOVE_TRADING_LIMIT = 63
     # The plant does not exist.
     UNKNOWN_PLANT = 70
-    # The account must be an issuer. This applies to a plant's production, scrap and adjustment accounts and, below
-    # feature level 4, to accounts of the types asset and expense.
+    # A plant's production, scrap or adjustment account must be an issuer or, from feature level 5, an asset or expense
+    # account that holds no lots and is not a location. Below level 4, every asset or expense account must be an issuer.
     NOT_AN_ISSUER = 71
-    # The account is an issuer and therefore cannot be a stock location.
+    # The account keeps no lots, as an issuer or as the account of a plant, so it cannot be a stock location.
     ISSUER_AS_LOCATION = 72
     # A location belongs to another plant, is listed twice, or would be removed from this plant.
     LOCATION_IN_USE = 73
@@ -537,7 +537,7 @@ class Rejection(OpenEnum):
     NO_CALENDAR = 171
     # The closing auction fills the last period, the opening auction overlaps another session, clocks skip an opening or
     # closing time within a year, the market would never open, or there would be over 512 holidays or early closes. A
-    # calendar with a fixed schedule also cannot end before the last date of a running calendar.
+    # calendar with a fixed schedule also cannot replace a running one that has one-off sessions or no last date.
     INVALID_CALENDAR = 172
     # An early close must be on a trading date and within the usual hours, and must leave time for the closing auction.
     INVALID_EARLY_CLOSE = 173
@@ -568,11 +568,12 @@ class Rejection(OpenEnum):
     # The principal has no gateway session with this name.
     UNKNOWN_GATEWAY_SESSION = 185
     # The capture takes a smaller share of one leg than of another. That requires the trader role on the credit account
-    # of the leg that gets less.
+    # of the leg that gets less or, from feature level 5, on the debit account of the leg that gets more.
     CAPTURE_OUT_OF_PROPORTION = 186
     # The reversal's effective date, by default today, is before that of the amounts that it reverses.
     REVERSAL_BEFORE_ORIGINAL = 187
-    # The account cannot be closed, because it is a party to a pending transfer or transaction.
+    # The account cannot be closed, because a pending transfer or transaction holds an amount for it. At feature level
+    # 4, no party to one can be closed.
     ACCOUNT_HAS_HOLDS = 188
     # The balance, with what open orders and holds would add to it, would exceed the account's maximum balance.
     BALANCE_ABOVE_MAX = 189
@@ -580,15 +581,17 @@ class Rejection(OpenEnum):
     BALANCE_CONDITION_FAILED = 190
     # A balance does not have the version that the transaction expects. Read it again, and use a new key.
     BALANCE_VERSION_DIFFERS = 191
-    # The transaction undid a reversal, and cannot be reversed. Reverse the original transaction again.
+    # The transaction undid a reversal, and moved stock items or its original has been reversed again. At feature level
+    # 4, no undo can be reversed. Reverse what is left of the original transaction.
     UNDO_IS_FINAL = 192
-    # A capture of the same item followed the refund, or lots have a later reversal. Undo that reversal first.
+    # A capture of the same item followed the refund, or lots have a later reversal. Undo that reversal first. Only
+    # feature level 4 rejects this.
     LATER_REVERSAL_STANDS = 193
     # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
     # prefix has opened cannot create money outside it.
     PREFIX_NOT_FUNDED = 194
-    # Goods of this movement were returned or assigned to a purchase, so it cannot be reversed or cancelled. Return the
-    # other units instead.
+    # The reversal or cancellation could take goods that were returned or assigned to a purchase. Undo or return only
+    # the other units.
     GOODS_RETURNED = 195
     # Other orders have just searched too much of the books without trading. Retry with a new id.
     SEARCH_LIMIT = 196
@@ -1715,11 +1718,11 @@ class DefinePlant:
     plant_id: int = 0
     # A unique name of 1 to 24 printable ASCII characters without spaces.
     name: str = ""
-    # The issuer account that receives consumed materials and supplies finished products.
+    # The issuer, or asset or expense account, that receives consumed materials and supplies finished products.
     production_account_id: Reference = Reference()
-    # The issuer account that receives scrap.
+    # The issuer, or asset or expense account, that receives scrap.
     scrap_account_id: Reference = Reference()
-    # The issuer account against which count and adjustment differences are posted.
+    # The issuer, or asset or expense account, against which count and adjustment differences are posted.
     adjustment_account_id: Reference = Reference()
     # Up to 32 accounts that hold the plant's stock. A location belongs to only one plant and cannot be removed.
     location_ids: ReferenceList = ReferenceList()
@@ -1852,7 +1855,8 @@ class ReceiveStock:
     location_id: Reference = Reference()
     asset_id: Reference = Reference()
     quantity: Exact = Exact()
-    # The source of the goods: an issuer such as a supplier, or any account that holds them.
+    # The source of the goods: a supplier that is an issuer or an asset or expense account, or any account that holds
+    # them.
     from_account_id: Reference = Reference()
     # The lot number. If empty, lot-tracked goods from an issuer are assigned "L" followed by the event's sequence.
     lot: str = ""
@@ -2633,7 +2637,8 @@ class ReturnPurchase:
     # The quantity to return, up to the quantity received.
     quantity: Exact = Exact()
     # The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
-    # lot. Below feature level 4, any lot is accepted, and the default is the normal issue order.
+    # lot. From feature level 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in
+    # issue order. Below feature level 4, any lot is accepted, and the default is the normal issue order.
     lot: str = ""
     # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
@@ -2693,8 +2698,9 @@ class UndoCompletion:
     scrap: Exact = Exact()
     # The lost units to reverse. Units scrapped at an operation cannot be reversed.
     loss: Exact = Exact()
-    # The lot of the good units. The order must have made it. If empty, it is the order's only lot. Below feature level
-    # 4, any lot is accepted, and the default is the normal issue order.
+    # The lot of the good units. The order must have made it. If empty, it is the order's only lot. From feature level
+    # 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. Below
+    # feature level 4, any lot is accepted, and the default is the normal issue order.
     lot: str = ""
 
 
@@ -4835,6 +4841,8 @@ class GetCallerResponse:
     prefixes: Sequence[NamePrefix] = ()
     # Whether `server.strict_command_ids` restricts the ids of principals that have no role over everything.
     strict_command_ids: bool = False
+    # Those of `rights` and `inherited_rights` that keep their permissions of feature level 3.
+    grandfathered_rights: Sequence[Right] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4848,6 +4856,8 @@ class Principal:
     tokens: Sequence[Token] = ()
     # The name prefixes that `rights` refers to.
     prefixes: Sequence[NamePrefix] = ()
+    # Those of `rights` that keep their permissions of feature level 3, until they are revoked.
+    grandfathered_rights: Sequence[Right] = ()
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -1539,11 +1539,11 @@ export interface DefinePlant {
   plantId: number;
   /** A unique name of 1 to 24 printable ASCII characters without spaces. */
   name: string;
-  /** The issuer account that receives consumed materials and supplies finished products. */
+  /** The issuer, or asset or expense account, that receives consumed materials and supplies finished products. */
   productionAccountId: bigint;
-  /** The issuer account that receives scrap. */
+  /** The issuer, or asset or expense account, that receives scrap. */
   scrapAccountId: bigint;
-  /** The issuer account against which count and adjustment differences are posted. */
+  /** The issuer, or asset or expense account, against which count and adjustment differences are posted. */
   adjustmentAccountId: bigint;
   /** Up to 32 accounts that hold the plant's stock. A location belongs to only one plant and cannot be removed. */
   locationIds: bigint[];
@@ -1555,11 +1555,11 @@ export interface DefinePlantInput {
   plantId?: number;
   /** A unique name of 1 to 24 printable ASCII characters without spaces. */
   name?: string;
-  /** The issuer account that receives consumed materials and supplies finished products. */
+  /** The issuer, or asset or expense account, that receives consumed materials and supplies finished products. */
   productionAccountId?: bigint | string;
-  /** The issuer account that receives scrap. */
+  /** The issuer, or asset or expense account, that receives scrap. */
   scrapAccountId?: bigint | string;
-  /** The issuer account against which count and adjustment differences are posted. */
+  /** The issuer, or asset or expense account, against which count and adjustment differences are posted. */
   adjustmentAccountId?: bigint | string;
   /** Up to 32 accounts that hold the plant's stock. A location belongs to only one plant and cannot be removed. */
   locationIds?: ReadonlyArray<bigint | string>;
@@ -1772,7 +1772,8 @@ export interface ReceiveStock {
   locationId: bigint;
   assetId: number;
   quantity: bigint;
-  /** The source of the goods: an issuer such as a supplier, or any account that holds them. */
+  /** The source of the goods: a supplier that is an issuer or an asset or expense account, or any account that holds
+   * them. */
   fromAccountId: bigint;
   /** The lot number. If empty, lot-tracked goods from an issuer are assigned "L" followed by the event's sequence. */
   lot: string;
@@ -1783,7 +1784,8 @@ export interface ReceiveStockInput {
   locationId?: bigint | string;
   assetId?: number | string;
   quantity?: bigint;
-  /** The source of the goods: an issuer such as a supplier, or any account that holds them. */
+  /** The source of the goods: a supplier that is an issuer or an asset or expense account, or any account that holds
+   * them. */
   fromAccountId?: bigint | string;
   /** The lot number. If empty, lot-tracked goods from an issuer are assigned "L" followed by the event's sequence. */
   lot?: string;
@@ -2700,7 +2702,8 @@ export interface ReturnPurchase {
   /** The quantity to return, up to the quantity received. */
   quantity: bigint;
   /** The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
-   * lot. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
+   * lot. From feature level 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in
+   * issue order. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
   lot: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason: string;
@@ -2714,7 +2717,8 @@ export interface ReturnPurchaseInput {
   /** The quantity to return, up to the quantity received. */
   quantity?: bigint;
   /** The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
-   * lot. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
+   * lot. From feature level 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in
+   * issue order. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
   lot?: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
@@ -2771,8 +2775,9 @@ export interface UndoCompletion {
   scrap: bigint;
   /** The lost units to reverse. Units scrapped at an operation cannot be reversed. */
   loss: bigint;
-  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. Below feature level
-   * 4, any lot is accepted, and the default is the normal issue order. */
+  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. From feature level
+   * 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. Below
+   * feature level 4, any lot is accepted, and the default is the normal issue order. */
   lot: string;
 }
 
@@ -2786,8 +2791,9 @@ export interface UndoCompletionInput {
   scrap?: bigint;
   /** The lost units to reverse. Units scrapped at an operation cannot be reversed. */
   loss?: bigint;
-  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. Below feature level
-   * 4, any lot is accepted, and the default is the normal issue order. */
+  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. From feature level
+   * 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. Below
+   * feature level 4, any lot is accepted, and the default is the normal issue order. */
   lot?: string;
 }
 
@@ -5854,6 +5860,8 @@ export interface GetCallerResponse {
   prefixes: NamePrefix[];
   /** Whether `server.strict_command_ids` restricts the ids of principals that have no role over everything. */
   strictCommandIds: boolean;
+  /** Those of `rights` and `inherited_rights` that keep their permissions of feature level 3. */
+  grandfatheredRights: Right[];
 }
 
 export interface ListPrincipalsRequestInput {
@@ -5875,6 +5883,8 @@ export interface Principal {
   tokens: Token[];
   /** The name prefixes that `rights` refers to. */
   prefixes: NamePrefix[];
+  /** Those of `rights` that keep their permissions of feature level 3, until they are revoked. */
+  grandfatheredRights: Right[];
 }
 
 /** An access token, without its secret. */
@@ -7233,6 +7243,8 @@ export interface ListCandlesRequestInput {
   untilTime?: bigint | Date | string;
   page?: PageInput;
   consistency?: ConsistencyInput;
+  /** Makes days and weeks cover UTC days, even if the market follows a calendar. API level 3 implies it. */
+  utcDays?: boolean;
 }
 
 export interface ListCandlesResponse {
@@ -7249,6 +7261,8 @@ export interface StreamCandlesRequestInput {
   intervalSeconds?: number;
   /** Streams intervals that start at or after this time, in nanoseconds since the Unix epoch. 0 starts now. */
   fromTime?: bigint | Date | string;
+  /** As in ListCandlesRequest. */
+  utcDays?: boolean;
 }
 
 export interface StreamCandlesResponse {

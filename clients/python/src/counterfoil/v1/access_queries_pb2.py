@@ -19,7 +19,7 @@ from counterfoil.v1 import queries_pb2 as counterfoil_dot_v1_dot_queries__pb2
 from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#counterfoil/v1/access_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1b\x63ounterfoil/v1/access.proto\x1a\x1b\x63ounterfoil/v1/events.proto\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\x18\n\x10GetCallerRequest:\x04\xc8\xf3\x18\x02\"\xa0\x02\n\x11GetCallerResponse\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x1a\n\x0cprincipal_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\r\x12\x0f\n\x07\x65nabled\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12\x11\n\tsuspended\x18\x05 \x01(\x08\x12\x35\n\x10inherited_rights\x18\x06 \x03(\x0b\x32\x15.counterfoil.v1.RightB\x04\xf0\xf3\x18\x03\x12\x32\n\x08prefixes\x18\x07 \x03(\x0b\x32\x1a.counterfoil.v1.NamePrefixB\x04\xf0\xf3\x18\x03\x12 \n\x12strict_command_ids\x18\x08 \x01(\x08\x42\x04\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x02\"A\n\x15ListPrincipalsRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page:\x04\xc8\xf3\x18\x02\"\x92\x01\n\x16ListPrincipalsResponse\x12-\n\nprincipals\x18\x01 \x03(\x0b\x32\x19.counterfoil.v1.Principal\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x02\"\xd0\x01\n\tPrincipal\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tsuspended\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12%\n\x06tokens\x18\x05 \x03(\x0b\x32\x15.counterfoil.v1.Token\x12\x32\n\x08prefixes\x18\x06 \x03(\x0b\x32\x1a.counterfoil.v1.NamePrefixB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"b\n\x05Token\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e\x12\x18\n\nexpires_at\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12!\n\x0fparent_token_id\x18\x03 \x01(\x0c\x42\x08\xe0\xf3\x18\x0e\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x02\"\xc4\x01\n\x15ListAuditTrailRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x17\n\tprincipal\x18\x02 \x01(\tB\x04\xf0\xf3\x18\x03\x12\x1b\n\tfrom_time\x18\x03 \x01(\x04\x42\x08\xc8\xf3\x18\x05\xf0\xf3\x18\x03\x12\x1c\n\nuntil_time\x18\x04 \x01(\x04\x42\x08\xc8\xf3\x18\x05\xf0\xf3\x18\x03\x12-\n\x04kind\x18\x05 \x01(\x0e\x32\x19.counterfoil.v1.AuditKindB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"\xe7\x01\n\x16ListAuditTrailResponse\x12\'\n\x07records\x18\x01 \x03(\x0b\x32\x16.counterfoil.v1.Record\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\x12\x38\n\nprincipals\x18\x04 \x03(\x0b\x32\x1e.counterfoil.v1.PrincipalLabelB\x04\xf0\xf3\x18\x03\x12\x1f\n\x11\x66ilters_supported\x18\x05 \x01(\x08\x42\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"@\n\x0ePrincipalLabel\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x0c\n\x04name\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x03*\xdd\x01\n\tAuditKind\x12\x1a\n\x16\x41UDIT_KIND_UNSPECIFIED\x10\x00\x12\x1c\n\x18\x41UDIT_KIND_ACCESS_CHANGE\x10\x01\x12\x1d\n\x19\x41UDIT_KIND_REFERENCE_DATA\x10\x02\x12\x15\n\x11\x41UDIT_KIND_DENIAL\x10\x03\x12 \n\x1c\x41UDIT_KIND_CLUSTER_OPERATION\x10\x04\x12\x19\n\x15\x41UDIT_KIND_TRAIL_READ\x10\x05\x12#\n\x19\x41UDIT_KIND_FORCED_POSTING\x10\x06\x1a\x04\xc8\xf3\x18\x04\x32\xce\x02\n\rAccessService\x12V\n\tGetCaller\x12 .counterfoil.v1.GetCallerRequest\x1a!.counterfoil.v1.GetCallerResponse\"\x04\xc8\xf3\x18\x01\x12s\n\x0eListPrincipals\x12%.counterfoil.v1.ListPrincipalsRequest\x1a&.counterfoil.v1.ListPrincipalsResponse\"\x12\xc8\xf3\x18\x01\xd2\xf3\x18\nprincipals\x12p\n\x0eListAuditTrail\x12%.counterfoil.v1.ListAuditTrailRequest\x1a&.counterfoil.v1.ListAuditTrailResponse\"\x0f\xc8\xf3\x18\x01\xd2\xf3\x18\x07recordsB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n#counterfoil/v1/access_queries.proto\x12\x0e\x63ounterfoil.v1\x1a\x1b\x63ounterfoil/v1/access.proto\x1a\x1b\x63ounterfoil/v1/events.proto\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1c\x63ounterfoil/v1/queries.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\x18\n\x10GetCallerRequest:\x04\xc8\xf3\x18\x02\"\xdb\x02\n\x11GetCallerResponse\x12\x11\n\tprincipal\x18\x01 \x01(\t\x12\x1a\n\x0cprincipal_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\r\x12\x0f\n\x07\x65nabled\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12\x11\n\tsuspended\x18\x05 \x01(\x08\x12\x35\n\x10inherited_rights\x18\x06 \x03(\x0b\x32\x15.counterfoil.v1.RightB\x04\xf0\xf3\x18\x03\x12\x32\n\x08prefixes\x18\x07 \x03(\x0b\x32\x1a.counterfoil.v1.NamePrefixB\x04\xf0\xf3\x18\x03\x12 \n\x12strict_command_ids\x18\x08 \x01(\x08\x42\x04\xf0\xf3\x18\x04\x12\x39\n\x14grandfathered_rights\x18\t \x03(\x0b\x32\x15.counterfoil.v1.RightB\x04\xf0\xf3\x18\x05:\x04\xc8\xf3\x18\x02\"A\n\x15ListPrincipalsRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page:\x04\xc8\xf3\x18\x02\"\x92\x01\n\x16ListPrincipalsResponse\x12-\n\nprincipals\x18\x01 \x03(\x0b\x32\x19.counterfoil.v1.Principal\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position:\x04\xc8\xf3\x18\x02\"\x8b\x02\n\tPrincipal\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x11\n\tsuspended\x18\x03 \x01(\x08\x12%\n\x06rights\x18\x04 \x03(\x0b\x32\x15.counterfoil.v1.Right\x12%\n\x06tokens\x18\x05 \x03(\x0b\x32\x15.counterfoil.v1.Token\x12\x32\n\x08prefixes\x18\x06 \x03(\x0b\x32\x1a.counterfoil.v1.NamePrefixB\x04\xf0\xf3\x18\x03\x12\x39\n\x14grandfathered_rights\x18\x07 \x03(\x0b\x32\x15.counterfoil.v1.RightB\x04\xf0\xf3\x18\x05:\x04\xc8\xf3\x18\x02\"b\n\x05Token\x12\x16\n\x08token_id\x18\x01 \x01(\x0c\x42\x04\xe0\xf3\x18\x0e\x12\x18\n\nexpires_at\x18\x02 \x01(\x04\x42\x04\xc8\xf3\x18\x05\x12!\n\x0fparent_token_id\x18\x03 \x01(\x0c\x42\x08\xe0\xf3\x18\x0e\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x02\"\xc4\x01\n\x15ListAuditTrailRequest\x12\"\n\x04page\x18\x01 \x01(\x0b\x32\x14.counterfoil.v1.Page\x12\x17\n\tprincipal\x18\x02 \x01(\tB\x04\xf0\xf3\x18\x03\x12\x1b\n\tfrom_time\x18\x03 \x01(\x04\x42\x08\xc8\xf3\x18\x05\xf0\xf3\x18\x03\x12\x1c\n\nuntil_time\x18\x04 \x01(\x04\x42\x08\xc8\xf3\x18\x05\xf0\xf3\x18\x03\x12-\n\x04kind\x18\x05 \x01(\x0e\x32\x19.counterfoil.v1.AuditKindB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"\xe7\x01\n\x16ListAuditTrailResponse\x12\'\n\x07records\x18\x01 \x03(\x0b\x32\x16.counterfoil.v1.Record\x12\x17\n\x0fnext_page_token\x18\x02 \x01(\t\x12*\n\x08position\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.Position\x12\x38\n\nprincipals\x18\x04 \x03(\x0b\x32\x1e.counterfoil.v1.PrincipalLabelB\x04\xf0\xf3\x18\x03\x12\x1f\n\x11\x66ilters_supported\x18\x05 \x01(\x08\x42\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"@\n\x0ePrincipalLabel\x12\x1a\n\x0cprincipal_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\r\x12\x0c\n\x04name\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x03*\xdd\x01\n\tAuditKind\x12\x1a\n\x16\x41UDIT_KIND_UNSPECIFIED\x10\x00\x12\x1c\n\x18\x41UDIT_KIND_ACCESS_CHANGE\x10\x01\x12\x1d\n\x19\x41UDIT_KIND_REFERENCE_DATA\x10\x02\x12\x15\n\x11\x41UDIT_KIND_DENIAL\x10\x03\x12 \n\x1c\x41UDIT_KIND_CLUSTER_OPERATION\x10\x04\x12\x19\n\x15\x41UDIT_KIND_TRAIL_READ\x10\x05\x12#\n\x19\x41UDIT_KIND_FORCED_POSTING\x10\x06\x1a\x04\xc8\xf3\x18\x04\x32\xce\x02\n\rAccessService\x12V\n\tGetCaller\x12 .counterfoil.v1.GetCallerRequest\x1a!.counterfoil.v1.GetCallerResponse\"\x04\xc8\xf3\x18\x01\x12s\n\x0eListPrincipals\x12%.counterfoil.v1.ListPrincipalsRequest\x1a&.counterfoil.v1.ListPrincipalsResponse\"\x12\xc8\xf3\x18\x01\xd2\xf3\x18\nprincipals\x12p\n\x0eListAuditTrail\x12%.counterfoil.v1.ListAuditTrailRequest\x1a&.counterfoil.v1.ListAuditTrailResponse\"\x0f\xc8\xf3\x18\x01\xd2\xf3\x18\x07recordsB \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -39,6 +39,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_GETCALLERRESPONSE'].fields_by_name['prefixes']._serialized_options = b'\360\363\030\003'
   _globals['_GETCALLERRESPONSE'].fields_by_name['strict_command_ids']._options = None
   _globals['_GETCALLERRESPONSE'].fields_by_name['strict_command_ids']._serialized_options = b'\360\363\030\004'
+  _globals['_GETCALLERRESPONSE'].fields_by_name['grandfathered_rights']._options = None
+  _globals['_GETCALLERRESPONSE'].fields_by_name['grandfathered_rights']._serialized_options = b'\360\363\030\005'
   _globals['_GETCALLERRESPONSE']._options = None
   _globals['_GETCALLERRESPONSE']._serialized_options = b'\310\363\030\002'
   _globals['_LISTPRINCIPALSREQUEST']._options = None
@@ -49,6 +51,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_PRINCIPAL'].fields_by_name['principal_id']._serialized_options = b'\340\363\030\r'
   _globals['_PRINCIPAL'].fields_by_name['prefixes']._options = None
   _globals['_PRINCIPAL'].fields_by_name['prefixes']._serialized_options = b'\360\363\030\003'
+  _globals['_PRINCIPAL'].fields_by_name['grandfathered_rights']._options = None
+  _globals['_PRINCIPAL'].fields_by_name['grandfathered_rights']._serialized_options = b'\360\363\030\005'
   _globals['_PRINCIPAL']._options = None
   _globals['_PRINCIPAL']._serialized_options = b'\310\363\030\002'
   _globals['_TOKEN'].fields_by_name['token_id']._options = None
@@ -85,26 +89,26 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_ACCESSSERVICE'].methods_by_name['ListPrincipals']._serialized_options = b'\310\363\030\001\322\363\030\nprincipals'
   _globals['_ACCESSSERVICE'].methods_by_name['ListAuditTrail']._options = None
   _globals['_ACCESSSERVICE'].methods_by_name['ListAuditTrail']._serialized_options = b'\310\363\030\001\322\363\030\007records'
-  _globals['_AUDITKIND']._serialized_start=1545
-  _globals['_AUDITKIND']._serialized_end=1766
+  _globals['_AUDITKIND']._serialized_start=1663
+  _globals['_AUDITKIND']._serialized_end=1884
   _globals['_GETCALLERREQUEST']._serialized_start=201
   _globals['_GETCALLERREQUEST']._serialized_end=225
   _globals['_GETCALLERRESPONSE']._serialized_start=228
-  _globals['_GETCALLERRESPONSE']._serialized_end=516
-  _globals['_LISTPRINCIPALSREQUEST']._serialized_start=518
-  _globals['_LISTPRINCIPALSREQUEST']._serialized_end=583
-  _globals['_LISTPRINCIPALSRESPONSE']._serialized_start=586
-  _globals['_LISTPRINCIPALSRESPONSE']._serialized_end=732
-  _globals['_PRINCIPAL']._serialized_start=735
-  _globals['_PRINCIPAL']._serialized_end=943
-  _globals['_TOKEN']._serialized_start=945
-  _globals['_TOKEN']._serialized_end=1043
-  _globals['_LISTAUDITTRAILREQUEST']._serialized_start=1046
-  _globals['_LISTAUDITTRAILREQUEST']._serialized_end=1242
-  _globals['_LISTAUDITTRAILRESPONSE']._serialized_start=1245
-  _globals['_LISTAUDITTRAILRESPONSE']._serialized_end=1476
-  _globals['_PRINCIPALLABEL']._serialized_start=1478
-  _globals['_PRINCIPALLABEL']._serialized_end=1542
-  _globals['_ACCESSSERVICE']._serialized_start=1769
-  _globals['_ACCESSSERVICE']._serialized_end=2103
+  _globals['_GETCALLERRESPONSE']._serialized_end=575
+  _globals['_LISTPRINCIPALSREQUEST']._serialized_start=577
+  _globals['_LISTPRINCIPALSREQUEST']._serialized_end=642
+  _globals['_LISTPRINCIPALSRESPONSE']._serialized_start=645
+  _globals['_LISTPRINCIPALSRESPONSE']._serialized_end=791
+  _globals['_PRINCIPAL']._serialized_start=794
+  _globals['_PRINCIPAL']._serialized_end=1061
+  _globals['_TOKEN']._serialized_start=1063
+  _globals['_TOKEN']._serialized_end=1161
+  _globals['_LISTAUDITTRAILREQUEST']._serialized_start=1164
+  _globals['_LISTAUDITTRAILREQUEST']._serialized_end=1360
+  _globals['_LISTAUDITTRAILRESPONSE']._serialized_start=1363
+  _globals['_LISTAUDITTRAILRESPONSE']._serialized_end=1594
+  _globals['_PRINCIPALLABEL']._serialized_start=1596
+  _globals['_PRINCIPALLABEL']._serialized_end=1660
+  _globals['_ACCESSSERVICE']._serialized_start=1887
+  _globals['_ACCESSSERVICE']._serialized_end=2221
 # @@protoc_insertion_point(module_scope)

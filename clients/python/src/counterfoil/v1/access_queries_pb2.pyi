@@ -33,7 +33,7 @@ class GetCallerRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetCallerResponse(_message.Message):
-    __slots__ = ("principal", "principal_id", "enabled", "rights", "suspended", "inherited_rights", "prefixes", "strict_command_ids")
+    __slots__ = ("principal", "principal_id", "enabled", "rights", "suspended", "inherited_rights", "prefixes", "strict_command_ids", "grandfathered_rights")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     ENABLED_FIELD_NUMBER: _ClassVar[int]
@@ -42,6 +42,7 @@ class GetCallerResponse(_message.Message):
     INHERITED_RIGHTS_FIELD_NUMBER: _ClassVar[int]
     PREFIXES_FIELD_NUMBER: _ClassVar[int]
     STRICT_COMMAND_IDS_FIELD_NUMBER: _ClassVar[int]
+    GRANDFATHERED_RIGHTS_FIELD_NUMBER: _ClassVar[int]
     principal: str
     principal_id: int
     enabled: bool
@@ -50,7 +51,8 @@ class GetCallerResponse(_message.Message):
     inherited_rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
     prefixes: _containers.RepeatedCompositeFieldContainer[_access_pb2.NamePrefix]
     strict_command_ids: bool
-    def __init__(self, principal: _Optional[str] = ..., principal_id: _Optional[int] = ..., enabled: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., suspended: bool = ..., inherited_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ..., strict_command_ids: bool = ...) -> None: ...
+    grandfathered_rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
+    def __init__(self, principal: _Optional[str] = ..., principal_id: _Optional[int] = ..., enabled: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., suspended: bool = ..., inherited_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ..., strict_command_ids: bool = ..., grandfathered_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ...) -> None: ...
 
 class ListPrincipalsRequest(_message.Message):
     __slots__ = ("page",)
@@ -69,20 +71,22 @@ class ListPrincipalsResponse(_message.Message):
     def __init__(self, principals: _Optional[_Iterable[_Union[Principal, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class Principal(_message.Message):
-    __slots__ = ("principal_id", "name", "suspended", "rights", "tokens", "prefixes")
+    __slots__ = ("principal_id", "name", "suspended", "rights", "tokens", "prefixes", "grandfathered_rights")
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     SUSPENDED_FIELD_NUMBER: _ClassVar[int]
     RIGHTS_FIELD_NUMBER: _ClassVar[int]
     TOKENS_FIELD_NUMBER: _ClassVar[int]
     PREFIXES_FIELD_NUMBER: _ClassVar[int]
+    GRANDFATHERED_RIGHTS_FIELD_NUMBER: _ClassVar[int]
     principal_id: int
     name: str
     suspended: bool
     rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
     tokens: _containers.RepeatedCompositeFieldContainer[Token]
     prefixes: _containers.RepeatedCompositeFieldContainer[_access_pb2.NamePrefix]
-    def __init__(self, principal_id: _Optional[int] = ..., name: _Optional[str] = ..., suspended: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., tokens: _Optional[_Iterable[_Union[Token, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ...) -> None: ...
+    grandfathered_rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
+    def __init__(self, principal_id: _Optional[int] = ..., name: _Optional[str] = ..., suspended: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., tokens: _Optional[_Iterable[_Union[Token, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ..., grandfathered_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ...) -> None: ...
 
 class Token(_message.Message):
     __slots__ = ("token_id", "expires_at", "parent_token_id")

@@ -262,20 +262,22 @@ class Candle(_message.Message):
     def __init__(self, time: _Optional[int] = ..., open: _Optional[int] = ..., high: _Optional[int] = ..., low: _Optional[int] = ..., close: _Optional[int] = ..., quantity: _Optional[int] = ..., notional: _Optional[int] = ..., trades: _Optional[int] = ..., last_trade_id: _Optional[int] = ..., average_price: _Optional[int] = ...) -> None: ...
 
 class ListCandlesRequest(_message.Message):
-    __slots__ = ("market_id", "interval_seconds", "from_time", "until_time", "page", "consistency")
+    __slots__ = ("market_id", "interval_seconds", "from_time", "until_time", "page", "consistency", "utc_days")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     INTERVAL_SECONDS_FIELD_NUMBER: _ClassVar[int]
     FROM_TIME_FIELD_NUMBER: _ClassVar[int]
     UNTIL_TIME_FIELD_NUMBER: _ClassVar[int]
     PAGE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    UTC_DAYS_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     interval_seconds: int
     from_time: int
     until_time: int
     page: _queries_pb2.Page
     consistency: _types_pb2.Consistency
-    def __init__(self, market_id: _Optional[int] = ..., interval_seconds: _Optional[int] = ..., from_time: _Optional[int] = ..., until_time: _Optional[int] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+    utc_days: bool
+    def __init__(self, market_id: _Optional[int] = ..., interval_seconds: _Optional[int] = ..., from_time: _Optional[int] = ..., until_time: _Optional[int] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., utc_days: bool = ...) -> None: ...
 
 class ListCandlesResponse(_message.Message):
     __slots__ = ("candles", "next_page_token", "position")
@@ -288,14 +290,16 @@ class ListCandlesResponse(_message.Message):
     def __init__(self, candles: _Optional[_Iterable[_Union[Candle, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class StreamCandlesRequest(_message.Message):
-    __slots__ = ("market_id", "interval_seconds", "from_time")
+    __slots__ = ("market_id", "interval_seconds", "from_time", "utc_days")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     INTERVAL_SECONDS_FIELD_NUMBER: _ClassVar[int]
     FROM_TIME_FIELD_NUMBER: _ClassVar[int]
+    UTC_DAYS_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     interval_seconds: int
     from_time: int
-    def __init__(self, market_id: _Optional[int] = ..., interval_seconds: _Optional[int] = ..., from_time: _Optional[int] = ...) -> None: ...
+    utc_days: bool
+    def __init__(self, market_id: _Optional[int] = ..., interval_seconds: _Optional[int] = ..., from_time: _Optional[int] = ..., utc_days: bool = ...) -> None: ...
 
 class StreamCandlesResponse(_message.Message):
     __slots__ = ("candles", "through_sequence", "removed_times")
