@@ -14,6 +14,7 @@ import grpc.aio
 from . import fork
 from .errors import Refusal
 from .options import Options, Tls
+from .tunnel import Tunnel
 
 # The client endpoints of `counterfoil dev`.
 DEFAULT_ENDPOINTS = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
@@ -107,6 +108,7 @@ class Nodes:
         texts = endpoints.split(",") if isinstance(endpoints, str) else list(endpoints)
         self._credentials = tls.credentials() if tls else None
         self._options, self._connect_delay = _channel_options(options, tls), options.connect_delay
+        self._tunnel = Tunnel.if_required(tls, dict(self._options)) if tls else None
         self._nodes = [Node(endpoint, self._open) for endpoint in dict.fromkeys(map(endpoint_of, texts))]
         if not self._nodes:
             raise ValueError("a client needs at least one endpoint")
@@ -118,9 +120,15 @@ class Nodes:
 
     def _open(self, endpoint: str) -> grpc.aio.Channel:
         fork.claim()
+        if self._tunnel is not None:
+            return self._tunnel.open_channel(endpoint)
         if self._credentials is None:
             return grpc.aio.insecure_channel(endpoint, options=self._options)
         return grpc.aio.secure_channel(endpoint, self._credentials, options=self._options)
+
+    def explain(self, last_error: str) -> str:
+        """Returns a call's last error, with any connection errors that gRPC cannot see, such as a revoked certificate."""
+        return last_error if self._tunnel is None else self._tunnel.explain(last_error)
 
     def configured(self) -> list[Node]:
         """Returns the nodes whose endpoints the client was given."""

@@ -13,7 +13,7 @@ import grpc
 class Tls:
     """The PEM files for TLS."""
 
-    # The CA certificate that signed the nodes' certificates.
+    # The CA certificate that signed the nodes' certificates. The client refuses the nodes that a revocation list in it names.
     ca: str | PathLike[str]
     # The client's certificate and private key. A client with a token needs neither.
     certificate: str | PathLike[str] | None = None
@@ -22,6 +22,7 @@ class Tls:
     server_name: str = ""
 
     def credentials(self) -> grpc.ChannelCredentials:
+        """Returns the credentials for a plain gRPC channel, which ignores revocation lists."""
         if (self.certificate is None) != (self.key is None):
             raise ValueError("Tls requires both a certificate and its key, or neither")
         own = [Path(path).read_bytes() for path in (self.key, self.certificate) if path is not None]

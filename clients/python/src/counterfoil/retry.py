@@ -66,7 +66,7 @@ async def call_with_retries(
         while True:
             left = started + deadline - time.monotonic()
             if left <= 0:
-                raise NoAnswer.within(deadline, last.text)
+                raise NoAnswer.within(deadline, nodes.explain(last.text))
             node = await nodes.choose(left, in_flight)
             left = max(started + deadline - time.monotonic(), 0)
             if node is not None:

@@ -204,7 +204,7 @@ class Session:
                     self._fail(RequestRefused(refusal))
                     return
                 if waited > self._core.options.session_deadline:
-                    self._fail(NoAnswer.within(waited, f"{node.endpoint}: {refusal}"))
+                    self._fail(NoAnswer.within(waited, self._core.nodes.explain(f"{node.endpoint}: {refusal}")))
                     return
                 self._reopened += 1
                 if self._reopened == 1:

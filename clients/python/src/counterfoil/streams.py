@@ -114,7 +114,7 @@ async def responses(
         if is_overdue or not refusal.is_archive_unavailable:
             core.nodes.fail_over(node)
         if is_overdue:
-            raise NoAnswer.within(core.options.deadline, f"{node.endpoint}: {refusal}")
+            raise NoAnswer.within(core.options.deadline, core.nodes.explain(f"{node.endpoint}: {refusal}"))
         await backoff.sleep(refusal)
 
 
