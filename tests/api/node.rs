@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use counterfoil::config::{Config, MemberConfig};
+use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::net::{Dial, dial_tcp};
 use counterfoil::node::Node;
 use counterfoil::proto::v1 as pb;
@@ -22,7 +23,7 @@ use tonic_health::ServingStatus;
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 
-use crate::support::ports::free_port;
+use crate::support::ports::{free_port, wait_until_released};
 
 /// The timeout for every wait in these tests.
 pub const TIMEOUT: Duration = Duration::from_secs(30);
@@ -54,6 +55,8 @@ pub struct TestNode {
 /// A cluster of in-process nodes and their temporary data directory.
 pub struct TestCluster {
     pub nodes: Vec<TestNode>,
+    /// The configuration with which each node started.
+    configs: Vec<Config>,
     _dir: tempfile::TempDir,
 }
 
@@ -86,7 +89,7 @@ impl TestCluster {
         let endpoint = || format!("127.0.0.1:{}", free_port());
         let member = |id| MemberConfig { id, client_endpoint: endpoint(), raft_endpoint: endpoint() };
         let members: Vec<MemberConfig> = (1..=count).map(member).collect();
-        let mut nodes = Vec::new();
+        let (mut nodes, mut configs) = (Vec::new(), Vec::new());
         for member in &members {
             let mut config = Config::default();
             config.node.id = member.id;
@@ -97,12 +100,13 @@ impl TestCluster {
             config.cluster.members = members.clone();
             config.store.log_segment_mib = 4;
             change(&mut config);
+            configs.push(config.clone());
             let node = Node::start_with_disk(config, disk.clone()).await.expect("the node starts");
             let uri = format!("http://{}", member.client_endpoint);
             let channel = dial(Endpoint::from_shared(uri).expect("an address"));
             nodes.push(TestNode { node: Some(node), endpoint: member.client_endpoint.clone(), channel });
         }
-        Self { nodes, _dir: dir }
+        Self { nodes, configs, _dir: dir }
     }
 
     /// Starts one node with assets, accounts, funds and a market.
@@ -134,6 +138,23 @@ impl TestCluster {
     /// Returns the node of a single-node cluster.
     pub fn only(&self) -> &TestNode {
         &self.nodes[0]
+    }
+
+    /// Restarts each node with support for the newest feature level, and raises the level.
+    pub async fn upgrade(&mut self) {
+        for (node, config) in self.nodes.iter_mut().zip(&mut self.configs) {
+            node.node.take().expect("a running node").shutdown().await;
+            wait_until_released(config).await;
+            config.raft.level_known = LEVEL_NEWEST;
+            node.node = Some(Node::start(config.clone()).await.expect("the node restarts"));
+        }
+        let deadline = Instant::now() + TIMEOUT;
+        let mut operator = ClusterServiceClient::new(self.nodes[0].channel.clone());
+        let request = pb::UpgradeClusterRequest {};
+        while !operator.upgrade_cluster(request).await.is_ok_and(|it| it.get_ref().feature_level == LEVEL_NEWEST) {
+            assert!(Instant::now() < deadline, "the cluster was not upgraded");
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        }
     }
 
     /// Shuts down every node.

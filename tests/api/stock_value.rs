@@ -1,17 +1,13 @@
 //! The value of stock after cancelled and corrected trades, and across the upgrade to feature level 3.
 
-use std::cell::RefCell;
 use std::time::{Duration, Instant};
 
-use counterfoil::node::Node;
 use counterfoil::proto::v1 as pb;
-use pb::cluster_service_client::ClusterServiceClient;
 use pb::command::Body;
 use tonic::Code;
 
 use super::node::{ANN, FEES, FUNDS, ISSUER, TIMEOUT, TestCluster, TestNode, USD, command, set_up, transfer};
 use super::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, YARD, act, client, create, shop, stock};
-use crate::support::ports::wait_until_released;
 
 /// Returns the quantity and value that trades have added to the stock of an item, at moving average cost.
 async fn traded(node: &TestNode, item_id: u32) -> (i64, i64) {
@@ -104,28 +100,14 @@ async fn buy_and_issue_wheels(node: &TestNode) -> u64 {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_average_is_carried_over_an_upgrade() {
     use pb::StockCause::{Consumed, Issued, Supplied};
-    let configs = RefCell::new(Vec::new());
-    let mut cluster = TestCluster::start_with(3, |config| {
-        configs.borrow_mut().push(config.clone());
-        config.raft.level_known = 2;
-    })
-    .await;
+    let mut cluster = TestCluster::start_with(3, |config| config.raft.level_known = 2).await;
     let work_order_id = buy_and_issue_wheels(&cluster.nodes[cluster.leader().await]).await;
     let before = (0, vec![(Supplied, 80, 16_000), (Consumed, -8, -1_600)], 14_400);
     assert_eq!(wheels(&average(&cluster.nodes[0], 0).await), before);
 
-    for (node, config) in cluster.nodes.iter_mut().zip(configs.into_inner()) {
-        node.node.take().expect("a running node").shutdown().await;
-        wait_until_released(&config).await;
-        node.node = Some(Node::start(config).await.expect("the node restarts"));
-    }
+    cluster.upgrade().await;
     let deadline = Instant::now() + TIMEOUT;
     let node = &cluster.nodes[cluster.leader().await];
-    let mut operator = ClusterServiceClient::new(node.channel.clone());
-    while !operator.upgrade_cluster(pb::UpgradeClusterRequest {}).await.is_ok_and(|it| it.get_ref().feature_level > 2) {
-        assert!(Instant::now() < deadline, "the cluster was not upgraded");
-        tokio::time::sleep(Duration::from_millis(50)).await;
-    }
     while average(node, 0).await.values.iter().any(|value| value.provisional) {
         assert!(Instant::now() < deadline, "the values were not carried over");
         tokio::time::sleep(Duration::from_millis(50)).await;

@@ -299,3 +299,40 @@ async fn a_lagging_follower_serves_a_new_account_to_the_reader_of_its_prefix() {
     assert_eq!(account_names(&ann, accounts_with("", "")).await, ["t:new"]);
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_operator_from_level_3_opens_issuers_until_its_role_is_granted_again() {
+    let pki = TestPki::new();
+    let mut cluster = pki.with_access_control_and(1, |config| config.raft.level_known = 3).await;
+    grant_all_roles(cluster.only()).await;
+    grant_prefix(cluster.only(), "desk", Operator, "t").await;
+    let desk = whoami(&channel(&pki, "desk", cluster.only())).await;
+    grant(cluster.only(), "ann", Operator, Over::SameAsPrincipalId(desk.principal_id)).await;
+    assert_eq!(desk.grandfathered_rights, []);
+
+    cluster.upgrade().await;
+    let node = cluster.only();
+    grant(node, "bob", Operator, Over::SameAsPrincipalId(desk.principal_id)).await;
+    let issuer = |name: &str| {
+        let opening = pb::OpenAccount { name: format!("t:{name}"), issuer: true, ..Default::default() };
+        command(Body::OpenAccount(opening))
+    };
+    for (name, is_grandfathered) in [("desk", true), ("ann", true), ("bob", false)] {
+        let channel = channel(&pki, name, node);
+        assert_eq!(whoami(&channel).await.grandfathered_rights.contains(&desk.rights[0]), is_grandfathered, "{name}");
+        assert_eq!(is_allowed(&channel, issuer(name)).await, is_grandfathered, "{name}");
+    }
+    let mut access = AccessServiceClient::new(node.channel.clone());
+    let principals =
+        access.list_principals(pb::ListPrincipalsRequest::default()).await.unwrap().into_inner().principals;
+    assert_eq!(principals.iter().find(|it| it.name == "desk").unwrap().grandfathered_rights, desk.rights);
+
+    let (principal, name_prefix) = ("desk".to_owned(), "t".to_owned());
+    let revocation = pb::SetPrefixRole { principal, role: Operator.into(), name_prefix, granted: false };
+    node.accept(command(Body::SetPrefixRole(revocation))).await;
+    grant_prefix(node, "desk", Operator, "t").await;
+    let channel = channel(&pki, "desk", node);
+    assert_eq!(whoami(&channel).await.grandfathered_rights, []);
+    assert!(!is_allowed(&channel, issuer("second")).await);
+    cluster.stop().await;
+}
