@@ -129,7 +129,7 @@ impl Transcript {
         }
         if line == "restart" {
             self.bench.check_every_change_was_marked();
-            self.bench = Bench::restored_from(&self.bench);
+            self.bench.ledger = Bench::restored_from(&self.bench).ledger;
             return Ok(());
         }
         if line == "elect" {
