@@ -6,6 +6,7 @@ mod archived_history;
 mod concurrent;
 mod damage;
 mod faults;
+mod identity;
 mod targets;
 mod timelines;
 
@@ -274,17 +275,23 @@ async fn clusters_that_share_a_target_are_listed_and_selected_by_name_or_id() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_rebuilt_under_its_old_name_does_not_continue_the_old_backups() {
     let dir = tempfile::tempdir().unwrap();
-    let start = async || {
+    let start = async |target: &Path| {
         let mut cluster = Cluster::prepare("rebuilt", 1, &settings(dir.path()));
+        cluster.members[0].environment = vec![("COUNTERFOIL_BACKUP_TARGET", target.to_owned())];
         cluster.start_node(0);
         set_up(&[cluster.channel(0)]).await;
         cluster
     };
-    let old = start().await;
+    let old = start(dir.path()).await;
     old.back_up("full");
     drop(old);
+    // Earlier releases wrote no record, and formed such a cluster. It keeps starting after an upgrade.
+    identity::remove_records(dir.path());
+    let mut new = start(Path::new("")).await;
+    new.kill(&[0]);
+    new.members[0].environment.clear();
+    new.start_node(0);
     // The new ledger is longer than the old one, so its log has the entry at which the old backup ends.
-    let new = start().await;
     for number in 100..120 {
         execute(&[new.channel(0)], transfer(number)).await;
     }

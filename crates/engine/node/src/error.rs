@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use crate::config::ConfigError;
+use crate::identity::Conflict;
 use counterfoil_net::tls::TlsError;
 use counterfoil_replication::{self as replication, Fault};
 use counterfoil_server::ServeError;
@@ -53,6 +54,9 @@ pub enum NodeError {
     /// A node configured by `node.host` started under an id that the cluster associates with a different disk.
     #[error("node id {0} is registered with a different disk; this node will pick a new id at its next start")]
     IdUsed(u64),
+    /// The node's data conflicts with its backup target or with a running cluster.
+    #[error(transparent)]
+    Conflict(#[from] Conflict),
     /// The runtime that serves clients has not run a task for this long.
     #[error("the threads that serve clients have been blocked for {0:?}")]
     Hung(Duration),

@@ -9,6 +9,7 @@
 //! | --- | --- |
 //! | [`config`], `check` | the configuration and its validation |
 //! | `cluster_id`, `own_id` | the ids of the cluster and of this node |
+//! | `identity` | checking that the node has the right ledger |
 //! | `opening` | opening the data directory, and starting its repair if it is corrupt |
 //! | `restore` | creating a new cluster offline, from a backup or a surviving node |
 //! | `links` | TLS credentials and their reloading |
@@ -23,6 +24,7 @@ mod check;
 mod cluster_id;
 pub mod config;
 mod error;
+mod identity;
 mod links;
 mod log_queue;
 mod opening;
@@ -48,6 +50,8 @@ use tokio::sync::{Notify, mpsc};
 pub use self::check::{check, warnings};
 pub use self::cluster_id::{cluster_id, cluster_id_of};
 pub use self::error::NodeError;
+pub use self::identity::Conflict;
+use self::identity::LedgerIdentity;
 pub use self::links::Links;
 use self::opening::Store;
 pub use self::own_id::adopt_stored_id;
@@ -68,7 +72,7 @@ use counterfoil_server::load::DiskSpace;
 use counterfoil_server::metrics::Sources;
 use counterfoil_server::trace::Tracer;
 use counterfoil_server::{self as server, Parts, Service};
-use counterfoil_store::identity::{self, DataDir, Identity};
+use counterfoil_store::identity::{DataDir, Identity};
 use counterfoil_store::{Disk, fencing};
 
 /// How long shutdown waits for the last responses to reach clients and peers.
@@ -94,6 +98,7 @@ const RAFT: &str = "raft";
 pub struct Node {
     client_endpoint: SocketAddr,
     replica: Replica,
+    ledger: LedgerIdentity,
     faults: FaultCell,
     parts: Tasks,
     backup_manager: Option<BackupManager>,
@@ -137,7 +142,7 @@ impl Node {
     /// # Errors
     /// Returns the errors of [`Self::start`].
     pub async fn start_on<L: Bind>(mut config: Config, disk: Disk, links: Links) -> Result<Self, NodeError> {
-        if identity::read(&disk, &config.node.data_dir)?.is_none() {
+        if counterfoil_store::identity::read(&disk, &config.node.data_dir)?.is_none() {
             config.check_new()?;
         }
         adopt_stored_id(&mut config, &disk)?;
@@ -195,6 +200,7 @@ impl Node {
         if config.node.is_identified_by_host() {
             parts.task("node id monitor", own_id::watch(others, replica.clone(), own_id::others(&config)));
         }
+        let ledger = LedgerIdentity::new(&config, &links, replica.clone(), readers.clone());
         let backup_manager = open_backup_manager(&config, &links, cluster, &replica, &readers).await?;
         let archiver =
             spawn_archiver(&parts, &config, (cluster, &disk), &replica, &readers, pruner, backup_manager.clone());
@@ -263,8 +269,10 @@ impl Node {
         let watchdog = watchdog::watch_runtime(tokio::runtime::Handle::current());
         raft_runtime.enter(|| {
             parts.task("runtime watchdog", watchdog);
-            spawn_replication(&parts, &replica, &config, open_files, TlsListener::new(peers, links.nodes));
+            spawn_replication(&parts, &replica, &ledger, &config, open_files, TlsListener::new(peers, links.nodes));
         });
+        let recording = ledger.clone();
+        parts.task("ledger recorder", async move { recording.run().await });
         if let Some(backup_manager) = &backup_manager {
             spawn_backup_manager(&parts, backup_manager);
         }
@@ -272,6 +280,7 @@ impl Node {
         Ok(Self {
             client_endpoint,
             replica,
+            ledger,
             faults,
             parts,
             backup_manager,
@@ -341,8 +350,12 @@ impl Node {
         if let Some(archiver) = &self.archiver {
             archiver.stop();
         }
+        let was_leader = self.replica.leadership().borrow().serving;
         self.replica.shutdown().await;
         self.parts.stop_clients.cancel();
+        if was_leader {
+            self.ledger.record_shutdown().await;
+        }
         self.parts.wait_threads().await;
         self.parts.stop_peers.cancel();
         self.parts.wait_tasks(&[CLIENTS, WEB, PEERS], FINISH_MAX).await;

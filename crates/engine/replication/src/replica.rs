@@ -108,9 +108,9 @@ pub(crate) struct ReplicaInner {
     serves_peers: watch::Sender<bool>,
     /// Whether the cluster's initial feature level is set. Commands and linearizable reads are not accepted before that.
     pub level_settled: Arc<AtomicBool>,
-    /// Whether this node has asked the other members if a recovery has superseded the cluster. Commands are not
+    /// Whether this node has checked that its cluster is not superseded, and has the right ledger. Commands are not
     /// accepted before that.
-    pub members_polled: AtomicBool,
+    pub start_checked: AtomicBool,
     read_index: ReadIndex,
     receiver: Receiver,
     pub log: Log,
@@ -133,7 +133,7 @@ impl Replica {
     /// Starts Raft from the data on disk. The log, persister and apply threads must be running, because entries known
     /// to be committed are applied before this returns. The node must then run [`Self::supervise`],
     /// [`Self::exchange_digests`] and the service's [`Service::router`]. Proposals are refused until
-    /// [`Self::check_not_superseded`] and, in a new cluster, [`Self::settle`] have finished.
+    /// [`Self::accept_commands`] is called and, in a new cluster, [`Self::settle`] has finished.
     ///
     /// Raft and its connections run on the runtime that polls the returned future.
     ///
@@ -171,7 +171,7 @@ impl Replica {
             stopping: AtomicBool::new(false),
             serves_peers: watch::Sender::new(true),
             level_settled,
-            members_polled: AtomicBool::new(false),
+            start_checked: AtomicBool::new(false),
             read_index,
             receiver,
             in_flight: Arc::new(Semaphore::new(UNITS_MAX as usize)),

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::config::Config;
+use crate::identity::LedgerIdentity;
 use crate::tasks::Tasks;
 use crate::{NodeError, PEERS, cluster_id_of};
 use counterfoil_core::command::{Body, Command, SetAccess, SetRole};
@@ -24,6 +25,7 @@ const FIRST_REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 pub fn spawn_replication<L: Listener>(
     parts: &Tasks,
     replica: &Replica,
+    ledger: &LedgerIdentity,
     config: &Config,
     open_files: usize,
     listener: L,
@@ -66,7 +68,13 @@ pub fn spawn_replication<L: Listener>(
     }
     let fencing = replica.clone();
     let configured = members.clone();
-    parts.startup_task("fencing check", async move { fencing.check_not_superseded(&configured).await });
+    let starting = ledger.clone();
+    parts.startup_task("startup checks", async move {
+        fencing.check_not_superseded(&configured).await?;
+        starting.check_start().await?;
+        fencing.accept_commands();
+        Ok::<(), NodeError>(())
+    });
     let watching_disk = replica.clone();
     parts.task("disk stall monitor", async move { watching_disk.watch_disk().await });
     let liveness_replica = replica.clone();
@@ -77,8 +85,9 @@ pub fn spawn_replication<L: Listener>(
     parts.infallible_task("clock monitor", async move { clock_replica.monitor_clocks().await });
     let comparing = replica.clone();
     parts.task("digest comparison task", async move { comparing.exchange_digests().await });
+    let ledger = ledger.clone();
     parts.startup_task("cluster bootstrap", async move {
-        replica.bootstrap(&members).await?;
+        replica.bootstrap(&members, ledger.check_bootstrap()).await?;
         replica.settle(&first).await;
         if is_by_certificate && !replica.principals().access_policy().enforced {
             tracing::warn!(

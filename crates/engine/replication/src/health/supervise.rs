@@ -55,7 +55,7 @@ impl Replica {
             shared.repair.release(&shared.raft);
             let mut now = status::leadership(&shared.raft, config.quorum_loss);
             now.serving &= shared.level_settled.load(Ordering::Relaxed);
-            now.serving &= shared.members_polled.load(Ordering::Relaxed);
+            now.serving &= shared.start_checked.load(Ordering::Relaxed);
             let (cluster_metrics, members) = (shared.peers.cluster_metrics(), shared.peers.roster().len());
             if now.serving {
                 cluster_metrics.led_by(shared.peers.me(), now.term, self.clock().best_effort_ms());

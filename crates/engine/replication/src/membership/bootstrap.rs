@@ -32,11 +32,17 @@ fn pristine_needed(members: usize) -> usize {
 
 impl Replica {
     /// Waits until this node belongs to a cluster, and initializes the cluster if this node has the lowest id.
-    /// `members` are the configured members, including this node.
+    /// `members` are the configured members, including this node. `check` runs only if this node is about to form the
+    /// cluster.
     ///
     /// # Errors
-    /// Returns [`Fault::Raft`] if Raft has stopped.
-    pub async fn bootstrap(&self, members: &BTreeMap<NodeId, Node>) -> Result<(), Fault> {
+    /// Returns the error of `check`, or [`Fault::Raft`] if Raft has stopped.
+    pub async fn bootstrap<E: From<Fault>>(
+        &self,
+        members: &BTreeMap<NodeId, Node>,
+        check: impl Future<Output = Result<(), E>>,
+    ) -> Result<(), E> {
+        let mut check = Some(check);
         let me = self.shared.peers.me();
         let first = members.keys().next() == Some(&me);
         loop {
@@ -45,6 +51,9 @@ impl Replica {
                 return Ok(());
             }
             if first && let Some(members) = self.initial_members_if_ready(members).await {
+                if let Some(check) = check.take() {
+                    check.await?;
+                }
                 let count = members.len();
                 match self.initialize(members).await {
                     Ok(()) if count == 1 => tracing::warn!(
@@ -57,7 +66,7 @@ impl Replica {
                     Err(MembershipError::Refused(reason)) => {
                         tracing::info!(reason, "this node did not initialize the cluster")
                     }
-                    Err(error) => return Err(Fault::Raft(error.to_string())),
+                    Err(error) => return Err(Fault::Raft(error.to_string()).into()),
                 }
             }
             sleep(PAUSE).await;

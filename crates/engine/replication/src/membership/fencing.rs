@@ -74,9 +74,12 @@ impl Replica {
         if membership.nodes().map(|(id, _)| *id).eq([shared.peers.me()]) {
             self.check_no_rival(configured).await?;
         }
-        shared.peers.faults().get().map_or(Ok(()), Err)?;
-        shared.members_polled.store(true, Ordering::Relaxed);
-        Ok(())
+        shared.peers.faults().get().map_or(Ok(()), Err)
+    }
+
+    /// Lets this node accept commands as leader. Call it once the checks of a starting node have passed.
+    pub fn accept_commands(&self) {
+        self.shared.start_checked.store(true, Ordering::Relaxed);
     }
 
     /// Checks that the other configured nodes of a sole member are empty. Running `restore` or `recover` on each of

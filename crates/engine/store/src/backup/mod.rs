@@ -15,7 +15,7 @@
 //! | Writing and removing | [`write`](mod@write), [`pending`], [`retention`] |
 //! | Choosing backups | [`plan`], [`ranges`], [`point`], [`fallback`] |
 //! | Restoring | [`preflight`](mod@preflight), [`mod@restore`] |
-//! | Checking | [`check`], [`expected`], [`trial`](mod@trial), [`verify`] |
+//! | Checking | [`check`], [`expected`], [`trial`](mod@trial), [`verify`], [`ledger_record`] |
 //!
 //! All calls block, and a failed backup does not by itself stop the node.
 
@@ -35,6 +35,7 @@ mod image;
 pub mod inspect;
 pub(crate) mod journal;
 mod keys;
+pub mod ledger_record;
 mod lineage;
 pub mod manifest;
 pub mod mirror;

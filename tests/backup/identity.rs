@@ -1,0 +1,180 @@
+//! Nodes refuse the wrong ledger: empty volumes, old copies, and a restore onto a member of a live cluster.
+
+use super::targets::wait_until;
+use super::*;
+
+/// Makes the target look like one that an earlier release wrote.
+pub(super) fn remove_records(target: &Path) {
+    if target.join("ledgers").exists() {
+        std::fs::remove_dir_all(target.join("ledgers")).unwrap();
+    }
+}
+
+fn records(target: &Path) -> String {
+    let clusters = std::fs::read_dir(target.join("ledgers")).into_iter().flatten();
+    let files = clusters.flat_map(|cluster| std::fs::read_dir(cluster.unwrap().path()).unwrap());
+    files.filter_map(|file| std::fs::read_to_string(file.unwrap().path()).ok()).collect()
+}
+
+fn copy(from: &Path, to: &Path) {
+    assert!(Command::new("cp").arg("-a").args([from, to]).status().unwrap().success());
+}
+
+async fn pay(cluster: &Cluster, id: u128) -> u64 {
+    let channels: Vec<_> = cluster.endpoints().iter().map(|endpoint| channel(endpoint)).collect();
+    execute(&channels, transfer(id)).await.position.unwrap().sequence
+}
+
+async fn ledger_id(cluster: &Cluster, index: usize) -> String {
+    loop {
+        cluster.wait_until_started(index).await;
+        if let Some(status) = cluster.status(index).await.filter(|status| !status.ledger_id.is_empty()) {
+            return status.ledger_id;
+        }
+    }
+}
+
+/// Starts a node that must exit, and returns the last line of its log.
+async fn refusal(cluster: &mut Cluster, index: usize) -> String {
+    cluster.start_node(index);
+    cluster.wait_for_exit(index).await.lines().last().unwrap().to_owned()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn nodes_that_lost_their_volumes_form_no_ledger_under_the_old_name() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;
+    let ledger = ledger_id(&cluster, 0).await;
+    cluster.back_up("full");
+    wait_until(&cluster, || !records(dir.path()).is_empty()).await;
+    cluster.kill(&[0, 1, 2]);
+    cluster.members.iter().for_each(|member| std::fs::remove_dir_all(&member.dir).unwrap());
+    cluster.start_node(1);
+    cluster.start_node(2);
+    for _ in ["with the record", "with only the backups"] {
+        let error = refusal(&mut cluster, 0).await;
+        assert!(error.contains(&ledger) && error.contains("counterfoil restore --from"), "{error}");
+        assert_eq!(cluster.status(1).await.unwrap().sequence, 0);
+        remove_records(dir.path());
+    }
+
+    cluster.kill(&[1, 2]);
+    cluster.name = "afresh".to_owned();
+    for index in 0..3 {
+        std::fs::remove_dir_all(&cluster.members[index].dir).unwrap();
+        cluster.start_node(index);
+    }
+    set_up(&[cluster.channel(0)]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_old_copy_of_the_data_is_refused_until_it_is_recovered() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &settings(dir.path())).await;
+    let (data, old) = (cluster.members[0].dir.clone(), cluster.root().join("old"));
+    let ledger = ledger_id(&cluster, 0).await;
+    let copied = pay(&cluster, 100).await;
+    assert!(cluster.terminate(0));
+    copy(&data, &old);
+
+    // No backup has these payments. A running leader records the first, and a stopping one the second.
+    cluster.start_node(0);
+    let running = pay(&cluster, 101).await;
+    wait_until(&cluster, || records(dir.path()).contains(&format!("\"sequence\":{running},"))).await;
+    let last = pay(&cluster, 102).await;
+    assert!(cluster.terminate(0));
+    std::fs::remove_dir_all(&data).unwrap();
+    copy(&old, &data);
+    let error = refusal(&mut cluster, 0).await;
+    for part in [ledger, format!("event {last} "), format!("event {copied} "), "counterfoil recover".to_owned()] {
+        assert!(error.contains(&part), "{error}");
+    }
+
+    cluster.name = "recovered".to_owned();
+    let config = cluster.list_as_member(0);
+    assert!(run(&["recover", "--config", config.to_str().unwrap(), "--i-accept-data-loss"]).0);
+    cluster.start_node(0);
+    assert_eq!(pay(&cluster, 103).await, running);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_starts_while_its_target_fails_and_an_old_copy_stops_once_it_returns() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &settings(dir.path())).await;
+    let (data, old) = (cluster.members[0].dir.clone(), cluster.root().join("old"));
+    assert!(cluster.terminate(0));
+    copy(&data, &old);
+    cluster.start_node(0);
+    let recorded = pay(&cluster, 100).await;
+    assert!(cluster.terminate(0));
+    std::fs::remove_dir_all(&data).unwrap();
+    copy(&old, &data);
+
+    // A symbolic link to itself fails every access.
+    let (ledgers, hidden) = (dir.path().join("ledgers"), cluster.root().join("hidden"));
+    std::fs::rename(&ledgers, &hidden).unwrap();
+    std::os::unix::fs::symlink(&ledgers, &ledgers).unwrap();
+    cluster.start_node(0);
+    assert_eq!(pay(&cluster, 101).await, recorded);
+    pay(&cluster, 102).await;
+    std::fs::remove_file(&ledgers).unwrap();
+    std::fs::rename(&hidden, &ledgers).unwrap();
+    let log = cluster.wait_for_exit(0).await;
+    assert!(log.contains("is an old copy"), "{log}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_that_lags_behind_the_record_catches_up_and_can_lead() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;
+    cluster.kill(&[2]);
+    let end = pay(&cluster, 100).await;
+    wait_until(&cluster, || records(dir.path()).contains(&format!("\"sequence\":{end},"))).await;
+    cluster.kill(&[0, 1]);
+    cluster.start_node(2);
+    cluster.wait_until_started(2).await;
+    cluster.start_node(0);
+    cluster.wait_until_caught_up().await;
+    cluster.ctl_json(&["cluster", "transfer", "3"]);
+    assert_eq!(execute(&[cluster.channel(2)], transfer(101)).await.position.unwrap().sequence, end + 1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_backup_restored_onto_a_member_starts_only_after_its_cluster_has_stopped() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;
+    let ledger = ledger_id(&cluster, 1).await;
+    pay(&cluster, 100).await;
+    cluster.back_up("full");
+    wait_until(&cluster, || !records(dir.path()).is_empty()).await;
+
+    // A drill at other addresses is harmless, even if it lists the live members.
+    let mut drill = Cluster::prepare("drill", 3, &settings(dir.path()));
+    for index in [1, 2] {
+        drill.members[index].client_endpoint.clone_from(&cluster.members[index].client_endpoint);
+        drill.members[index].raft_endpoint.clone_from(&cluster.members[index].raft_endpoint);
+    }
+    restore(dir.path(), &drill, &["--of-cluster", "test"]);
+    drill.start_node(0);
+    execute(&[drill.channel(0)], transfer(101)).await;
+    drop(drill);
+
+    // The configuration lists the other members, or else the record does.
+    cluster.kill(&[0]);
+    for (listed, settings) in [(3, SMALL.to_owned()), (1, settings(dir.path()))] {
+        let mut second = Cluster::prepare("second", listed, &settings);
+        for (member, old) in second.members.iter_mut().zip(&cluster.members) {
+            member.client_endpoint.clone_from(&old.client_endpoint);
+            member.raft_endpoint.clone_from(&old.raft_endpoint);
+        }
+        second.list_as_member(0);
+        restore(dir.path(), &second, &["--of-cluster", "test"]);
+        let error = refusal(&mut second, 0).await;
+        assert!(error.contains(&ledger) && error.contains("ctl cluster replace 1 NEW-ID"), "{error}");
+        if listed == 1 {
+            cluster.kill(&[1, 2]);
+            second.start_node(0);
+            pay(&second, 102).await;
+        }
+    }
+}
