@@ -1,4 +1,7 @@
-//! Nodes refuse the wrong ledger: empty volumes, old copies, and a restore onto a member of a live cluster.
+//! Nodes and clients refuse the wrong ledger: empty volumes, old copies, and a restore onto a member of a live cluster.
+
+use counterfoil::client::{Client, ClientError, ClientOptions, SessionOptions};
+use counterfoil::proto::v1::ListAssetsRequest;
 
 use super::targets::wait_until;
 use super::*;
@@ -177,4 +180,36 @@ async fn a_backup_restored_onto_a_member_starts_only_after_its_cluster_has_stopp
             pay(&second, 102).await;
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_client_writes_nothing_while_its_endpoints_serve_different_ledgers() {
+    let (one, _) = cluster_of(1, SMALL).await;
+    let (mut other, _) = cluster_of(1, SMALL).await;
+    let ledgers = [ledger_id(&one, 0).await, ledger_id(&other, 0).await];
+    let before = [pay(&one, 100).await, pay(&other, 100).await];
+    let endpoints = [one.endpoints(), other.endpoints()].concat();
+    let new_client = || Client::new(&endpoints, ClientOptions::default()).unwrap();
+    let client = new_client();
+    client.list_assets(ListAssetsRequest::default()).await.expect("reads are allowed");
+    let mut session = new_client().session(SessionOptions::default());
+    session.sender.send(vec![transfer(101)]).await.ok();
+    for error in [client.execute(transfer(101)).await.unwrap_err(), session.receiver.next().await.unwrap_err()] {
+        let ClientError::Refused(refusal) = error else { panic!("{error}") };
+        assert_eq!(refusal.reason, "MIXED_LEDGERS");
+        assert!(ledgers.iter().all(|id| refusal.message.contains(id)), "{refusal}");
+    }
+    assert_eq!([one.status(0).await.unwrap().sequence, other.status(0).await.unwrap().sequence], before);
+
+    let pinned = new_client().with_ledger_id(u128::from_str_radix(&ledgers[1], 16).unwrap());
+    pinned.execute(transfer(102)).await.expect("the caller has chosen");
+    assert_balance(&other, &other.channel(0), 2).await;
+
+    // An endpoint that accepts connections but never responds does not use up the deadline.
+    other.kill(&[0]);
+    let _silent = std::net::TcpListener::bind(&endpoints[1]).unwrap();
+    client.execute(transfer(103)).await.expect("the remaining endpoint agrees with itself");
+    let patient = ClientOptions { deadline: TIMEOUT, attempt: 2 * TIMEOUT };
+    Client::new(&endpoints, patient).unwrap().execute(transfer(104)).await.expect("the command is executed");
+    assert_balance(&one, &one.channel(0), 3).await;
 }

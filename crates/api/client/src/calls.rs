@@ -9,6 +9,7 @@ use tonic::{Code, Request};
 use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, retry_commands, with_options};
 use crate::error::ClientError;
 use crate::id::id_to_bytes;
+use crate::ledgers::check_ledgers;
 use crate::levels::level_in_environment;
 use crate::metadata::RequestMetadata;
 use crate::recent_rejections::RecentRejections;
@@ -251,7 +252,11 @@ impl Client {
             };
             let response = if method.has_commands {
                 self.check_level(method, message).await?;
-                retry_commands(&self.nodes, &options, send).await?
+                let check_and_send = move |channel, timeout| async move {
+                    check_ledgers(&self.nodes, &self.metadata, self.options.attempt).await?;
+                    send(channel, timeout).await
+                };
+                retry_commands(&self.nodes, &options, check_and_send).await?
             } else {
                 let check_and_send = move |channel, timeout| async move {
                     self.check_node(&channel, method, message).await?;

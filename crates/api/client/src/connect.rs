@@ -134,6 +134,11 @@ impl Nodes {
         self.inner.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Returns the nodes that the client was created with.
+    pub(crate) fn given(&self) -> Vec<(String, Channel)> {
+        self.lock().nodes[..self.given].to_vec()
+    }
+
     /// Returns the node to try next.
     pub(crate) fn current(&self) -> (String, Channel) {
         let inner = self.lock();

@@ -155,6 +155,6 @@ async fn wait_until_hung(node: Option<&Channel>, limit: Duration) {
     }
 }
 
-fn overdue_after(latency: Duration) -> Duration {
+pub(crate) fn overdue_after(latency: Duration) -> Duration {
     OVERDUE_MIN.max(latency * OVERDUE_FACTOR)
 }

@@ -79,6 +79,7 @@ pub mod health;
 mod id;
 pub mod items;
 mod last_failure;
+mod ledgers;
 mod levels;
 pub mod load;
 pub mod membership;

@@ -5,6 +5,7 @@
 //! by mistake. The first response therefore pins the ledger id. Later requests carry that id, and a node with a
 //! different ledger returns an error.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
 use counterfoil_proto::api_level::{self, ApiLevel};
@@ -19,7 +20,7 @@ use crate::warnings::Warnings;
 const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 
 /// The metadata key of the ledger id, in requests and responses.
-const LEDGER_METADATA: &str = "counterfoil-ledger-id";
+pub(crate) const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
 /// The metadata key of the node whose status is requested.
 const NODE_METADATA: &str = "counterfoil-node-id";
@@ -35,6 +36,8 @@ const TOKEN_METADATA: &str = "authorization";
 pub(crate) struct RequestMetadata {
     cluster: Option<MetadataValue<Ascii>>,
     ledger: Arc<OnceLock<MetadataValue<Ascii>>>,
+    /// Whether the caller has chosen the ledger, or the endpoints have agreed on it.
+    is_ledger_settled: Arc<AtomicBool>,
     node: Option<MetadataValue<Ascii>>,
     token: Option<MetadataValue<Ascii>>,
     client: Option<MetadataValue<Ascii>>,
@@ -57,7 +60,19 @@ impl RequestMetadata {
 
     /// Pins the ledger id now, instead of at the first response.
     pub fn with_ledger_id(self, id: u128) -> Self {
-        Self { ledger: Arc::new(hexadecimal(id).into()), ..self }
+        Self { ledger: Arc::new(hexadecimal(id).into()), is_ledger_settled: Arc::new(true.into()), ..self }
+    }
+
+    pub fn is_ledger_settled(&self) -> bool {
+        self.is_ledger_settled.load(Ordering::Acquire)
+    }
+
+    /// Records that the endpoints agree, and pins their ledger id unless one is pinned already.
+    pub fn settle_ledger(&self, id: Option<MetadataValue<Ascii>>) {
+        if let Some(id) = id {
+            self.ledger.get_or_init(|| id);
+        }
+        self.is_ledger_settled.store(true, Ordering::Release);
     }
 
     pub fn with_client_id(self, id: u128) -> Self {
@@ -93,6 +108,15 @@ impl RequestMetadata {
         }
         if self.reads_fine_prices {
             request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
+        }
+        request
+    }
+
+    /// Returns a request with only the cluster id, to which any node of that cluster responds with its ledger id.
+    pub fn attach_cluster<T>(&self, message: T) -> Request<T> {
+        let mut request = Request::new(message);
+        if let Some(cluster) = &self.cluster {
+            request.metadata_mut().insert(CLUSTER_METADATA, cluster.clone());
         }
         request
     }

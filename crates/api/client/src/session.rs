@@ -26,6 +26,7 @@ use crate::connect::{Backoff, ClientOptions, MESSAGE_BYTES_MAX};
 use crate::error::{ClientError, Refusal};
 use crate::failover::{Concern, NewLeader, OVERDUE_MIN};
 use crate::id::{id_to_bytes, random_id};
+use crate::ledgers::check_ledgers;
 use counterfoil_machine::{Instant, random};
 use counterfoil_proto::PassThroughCodec;
 use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
@@ -217,7 +218,10 @@ impl Driver {
                 .max_decoding_message_size(MESSAGE_BYTES_MAX)
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
             self.restore_cancel_on_disconnect();
-            let end = self.stream(&endpoint, node).await;
+            let end = match check_ledgers(&self.client.nodes, &self.client.metadata, self.options.stall).await {
+                Ok(()) => self.stream(&endpoint, node).await,
+                Err(status) => status.into(),
+            };
             // Idle time does not count toward the deadline.
             if self.pending.is_empty() {
                 self.progress = Instant::now();

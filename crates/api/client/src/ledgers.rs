@@ -1,0 +1,99 @@
+//! Refuses to write while the endpoints serve different ledgers, because the order of the endpoints would decide which
+//! ledger gets a command.
+//!
+//! Before its first write, a client sends a health check to every endpoint; each response has the node's ledger id. If the
+//! ids agree, the client pins that id, so a node that did not respond refuses its requests unless it has the same ledger.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use futures::StreamExt as _;
+use futures::stream::FuturesUnordered;
+use tokio::time::Instant;
+use tonic::metadata::{Ascii, MetadataValue};
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+use tonic_health::pb::HealthCheckRequest;
+use tonic_health::pb::health_client::HealthClient;
+use tonic_types::{ErrorDetails, StatusExt as _};
+
+use crate::connect::Nodes;
+use crate::error::Refusal;
+use crate::failover::overdue_after;
+use crate::metadata::{LEDGER_METADATA, RequestMetadata};
+
+/// A node's ledger id.
+struct NodeLedger {
+    endpoint: String,
+    id: MetadataValue<Ascii>,
+}
+
+/// Checks that the endpoints serve one ledger. Once they have agreed, the call sends no request. `timeout` limits the wait
+/// for the first response.
+pub(crate) async fn check_ledgers(nodes: &Nodes, metadata: &RequestMetadata, timeout: Duration) -> Result<(), Status> {
+    if metadata.is_ledger_settled() {
+        return Ok(());
+    }
+    // The future is boxed so that it does not enlarge that of every call.
+    Box::pin(compare(nodes.given(), metadata, timeout)).await
+}
+
+async fn compare(nodes: Vec<(String, Channel)>, metadata: &RequestMetadata, timeout: Duration) -> Result<(), Status> {
+    if nodes.len() < 2 {
+        metadata.settle_ledger(None);
+        return Ok(());
+    }
+    // Without any response, the write itself reports the cause, and its retry compares again.
+    let Some(ledgers) = survey(nodes, metadata, timeout).await else { return Ok(()) };
+    if let Some(first) = ledgers.first()
+        && let Some(other) = ledgers.iter().find(|other| other.id != first.id)
+    {
+        return Err(mixed_ledgers(first, other));
+    }
+    metadata.settle_ledger(ledgers.into_iter().next().map(|ledger| ledger.id));
+    Ok(())
+}
+
+/// Returns the ledgers of the nodes that respond about as fast as the first, or `None` if none responds.
+async fn survey(
+    nodes: Vec<(String, Channel)>,
+    metadata: &RequestMetadata,
+    timeout: Duration,
+) -> Option<Vec<NodeLedger>> {
+    let started = Instant::now();
+    let mut limit = timeout;
+    let mut probes: FuturesUnordered<_> =
+        nodes.into_iter().map(|(endpoint, channel)| probe(endpoint, channel, metadata)).collect();
+    let mut ledgers: Option<Vec<NodeLedger>> = None;
+    while let Ok(Some(response)) = tokio::time::timeout(limit.saturating_sub(started.elapsed()), probes.next()).await {
+        let Ok(ledger) = response else { continue };
+        let latency = started.elapsed();
+        limit = limit.min(latency + overdue_after(latency));
+        ledgers.get_or_insert_default().extend(ledger);
+    }
+    ledgers
+}
+
+/// Returns a node's ledger, which is `None` while it is empty. Fails if the node is down, or not in the pinned cluster.
+async fn probe(endpoint: String, channel: Channel, metadata: &RequestMetadata) -> Result<Option<NodeLedger>, Status> {
+    let id = match HealthClient::new(channel).check(metadata.attach_cluster(HealthCheckRequest::default())).await {
+        Ok(response) => response.metadata().get(LEDGER_METADATA).cloned(),
+        Err(status) if Refusal::from(status.clone()).is_retryable() => return Err(status),
+        Err(status) => status.metadata().get(LEDGER_METADATA).cloned(),
+    };
+    Ok(id.map(|id| NodeLedger { endpoint, id }))
+}
+
+fn mixed_ledgers(one: &NodeLedger, other: &NodeLedger) -> Status {
+    let describe = |node: &NodeLedger| {
+        format!("{} serves ledger {}", node.endpoint, String::from_utf8_lossy(node.id.as_encoded_bytes()))
+    };
+    let message = format!(
+        "the command was not sent, because the endpoints serve different ledgers: {}, but {}. Remove the wrong endpoint, \
+         or pin the right ledger id (`--ledger-id`)",
+        describe(one),
+        describe(other)
+    );
+    let details = ErrorDetails::with_error_info("MIXED_LEDGERS", "", HashMap::new());
+    Status::with_error_details(Code::FailedPrecondition, message, details)
+}
