@@ -45,6 +45,10 @@ pub struct Args {
     /// retry of a command whose id is missing is executed again
     #[arg(long)]
     allow_missing_ids: bool,
+    /// Do not repeat the revocations of tokens and roles, and the suspensions, that the backups hold after the restore
+    /// point. A token that was stolen and revoked then works again
+    #[arg(long)]
+    skip_revocations: bool,
     /// Only print which backups would be read and which point would be reached
     #[arg(long)]
     dry_run: bool,
@@ -120,13 +124,20 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         (true, false) => Tolerance::MissingEvents,
         (false, false) => Tolerance::Nothing,
     };
-    let restore = restore.rewinding_time(args.rewind_time).tolerating(tolerance);
+    let restore =
+        restore.rewinding_time(args.rewind_time).tolerating(tolerance).skipping_revocations(args.skip_revocations);
     let report = if args.dry_run { restore.dry_run()? } else { restore_with_progress(&restore)? };
     for events in &report.gaps.events {
         warn(&format!("warning: the ledger is missing history within {events}"));
     }
     for events in &report.gaps.ids {
         warn(&format!("warning: the command ids of {events} are missing: a retry of such a command is executed again"));
+    }
+    for events in &report.revocations.unread {
+        warn(&format!("warning: no backup has {events} intact, so any revocations among them are not repeated"));
+    }
+    if report.revocations.enables_access_control {
+        warn(&"warning: access control was enabled after the restore point: run `counterfoil ctl access enable`");
     }
     print_report(args.output, report, &config)
 }
@@ -158,8 +169,18 @@ fn range_json(events: &EventRange) -> serde_json::Value {
 }
 
 fn print_report(output: Output, report: RestoreReport, config: &Config) -> Result<(), CliError> {
-    let RestoreReport { image, image_sequence, archived_sequence, journal, log, point: reached, restored, gaps } =
-        report;
+    let RestoreReport {
+        image,
+        image_sequence,
+        archived_sequence,
+        journal,
+        log,
+        point: reached,
+        restored,
+        gaps,
+        revocations,
+    } = report;
+    let revocations: Vec<String> = revocations.revoked.iter().map(ToString::to_string).collect();
     let restored = restored.as_ref();
     if output == Output::Json {
         let restored = restored.map(|restored| {
@@ -184,6 +205,7 @@ fn print_report(output: Output, report: RestoreReport, config: &Config) -> Resul
             "point": { "sequence": reached.sequence.0, "time": reached.time.0 },
             "restored": restored,
             "missing_events": gaps.events.iter().map(range_json).collect::<Vec<_>>(),
+            "revocations": revocations,
             "missing_ids": gaps.ids.iter().map(range_json).collect::<Vec<_>>(),
         });
         return print_json(&all);
@@ -197,6 +219,10 @@ fn print_report(output: Output, report: RestoreReport, config: &Config) -> Resul
     facts.add_if(archived_sequence > 0, "in the archive", format!("events 1 to {archived_sequence}"));
     facts.add("state digest", restored.map(|restored| restored.digest.to_string()));
     facts.print()?;
+    if !revocations.is_empty() {
+        let lines = revocations.join("\n  ");
+        print(&format!("\nThe new cluster starts by repeating these later revocations:\n  {lines}"))?;
+    }
     if restored.is_some() {
         let (node, name) = (config.node.id, &config.cluster.name);
         print(&format!(

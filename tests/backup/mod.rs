@@ -7,6 +7,7 @@ mod concurrent;
 mod damage;
 mod faults;
 mod identity;
+mod revocations;
 mod targets;
 mod timelines;
 

@@ -16,6 +16,7 @@ use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
 use counterfoil_store::backup::point::{self, Point};
 use counterfoil_store::backup::preflight::preflight;
 use counterfoil_store::backup::restore::{Gaps, RestoreOptions, Restored, Tolerance};
+use counterfoil_store::backup::revocations::Revocations;
 use counterfoil_store::backup::vault::Vault;
 use counterfoil_store::backup::{BackupError, Control, Inventory, Lineage, Manifest, mark_text};
 use counterfoil_store::identity::{ClusterId, NodeId};
@@ -80,6 +81,7 @@ pub struct Restore<'a> {
     goal: Goal,
     node: Node,
     rewinds_time: bool,
+    skips_revocations: bool,
     tolerance: Tolerance,
 }
 
@@ -102,6 +104,8 @@ pub struct RestoreReport {
     pub restored: Option<Restored>,
     /// What the ledger lacks. A dry run finds only missing events.
     pub gaps: Gaps,
+    /// The later revocations that the new cluster repeats. A dry run also lists those of access granted after the point.
+    pub revocations: Revocations,
 }
 
 impl RestoreReport {
@@ -117,6 +121,7 @@ impl RestoreReport {
             point,
             restored,
             gaps,
+            revocations: Revocations::default(),
         }
     }
 }
@@ -214,6 +219,7 @@ impl<'a> Restore<'a> {
             goal,
             node,
             rewinds_time: false,
+            skips_revocations: false,
             tolerance: Tolerance::Nothing,
         })
     }
@@ -231,13 +237,27 @@ impl<'a> Restore<'a> {
         Self { rewinds_time, ..self }
     }
 
+    /// Sets whether the restored ledger keeps the access that was revoked after the restore point.
+    #[must_use]
+    pub fn skipping_revocations(self, skips_revocations: bool) -> Self {
+        Self { skips_revocations, ..self }
+    }
+
     /// Reports what [`Self::run`] would read and reach, without writing anything.
     ///
     /// # Errors
     /// Returns an error if the backups cannot be read or do not cover the goal, or if they refer to an archive that is
     /// unavailable.
     pub fn dry_run(&self) -> Result<RestoreReport, RestoreError> {
-        Ok(with_least_loss(&self.catalogue, self.tolerance, &|all, tolerance| self.preview(all, tolerance))?)
+        let report = with_least_loss(&self.catalogue, self.tolerance, &|all, tolerance| self.preview(all, tolerance))?;
+        Ok(RestoreReport { revocations: self.revocations_after(report.point, &Control::default())?, ..report })
+    }
+
+    fn revocations_after(&self, point: Point, control: &Control) -> Result<Revocations, BackupError> {
+        if self.skips_revocations {
+            return Ok(Revocations::default());
+        }
+        Revocations::read(self.vault, &self.catalogue, point.sequence, point.time, control)
     }
 
     fn preview(&self, all: &Catalogue, tolerance: Tolerance) -> Result<RestoreReport, BackupError> {
@@ -272,19 +292,19 @@ impl<'a> Restore<'a> {
             },
         );
         let result = restore_with_fallback(self.vault, &self.catalogue, &self.goal, (dir, &options, control), skipped);
-        let (used, restored) = result.map_err(|error| self.with_newest(error))?;
+        let (used, mut restored) = result.map_err(|error| self.with_newest(error))?;
         let plan = used.plan_among(&self.catalogue, &self.goal)?;
         let node = (NodeId(config.node.id), self.node.clone());
         // The point may be before a fork that the backups have, and then belongs to an earlier cluster.
         let parent = used.newest().and_then(|manifest| manifest.cluster_after_forks(restored.forks));
         let parent = parent.expect("a restore has a backup, whose cluster ids were validated");
-        create_cluster(dir, &restored, (cluster, parent), node, config.store.log_segment_mib << 20)?;
-        Ok(RestoreReport::new(
-            &plan,
-            Point { sequence: restored.sequence, time: restored.time },
-            restored.gaps.clone(),
-            Some(restored),
-        ))
+        let point = Point { sequence: restored.sequence, time: restored.time };
+        let mut revocations = self.revocations_after(point, control)?;
+        let commands = revocations.commands_for(&restored.privileges)?;
+        restored.administrator = commands.administrator;
+        let segment_bytes = config.store.log_segment_mib << 20;
+        create_cluster(dir, &restored, (cluster, parent), node, &commands.proposals, segment_bytes)?;
+        Ok(RestoreReport { revocations, ..RestoreReport::new(&plan, point, restored.gaps.clone(), Some(restored)) })
     }
 
     /// Adds the newest restorable point to an error that reports corruption.

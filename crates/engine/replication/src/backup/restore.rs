@@ -24,7 +24,8 @@ use counterfoil_store::log::{Done, Log, LogEntry, LogOptions, LogWriter};
 use counterfoil_store::{Disk, Position, StoreError};
 
 /// Makes the restored directory the data directory of `node`, the only voter of a new cluster whose history forks from
-/// that of the cluster `parent`. Safe to repeat after an interruption.
+/// that of the cluster `parent`. The node applies the proposals in `first` before it serves. Safe to repeat after an
+/// interruption.
 ///
 /// # Errors
 /// Returns a fault if the disk fails or the directory belongs to another node.
@@ -33,6 +34,7 @@ pub fn create_cluster(
     restored: &Restored,
     (cluster, parent): (ClusterId, ClusterId),
     node: (NodeId, Node),
+    first: &[Proposal],
     segment_bytes: u64,
 ) -> Result<(), Fault> {
     let disk = Disk::real();
@@ -40,19 +42,17 @@ pub fn create_cluster(
     let mut locked_dir = DataDir::open(&disk, dir)?;
     locked_dir.check(cluster, id)?;
     let log_dir = dir.join("log");
-    if locked_dir.identity.is_none() && disk.exists(&log_dir)? {
-        // This log is left over from an interrupted attempt. The directory has no identity yet, so no node can have
-        // used the log.
+    if disk.exists(&log_dir)? {
+        // This log is left over from an interrupted attempt, which may have had other proposals. The restore is still
+        // marked as unfinished, so no node can have used the log.
         disk.remove_dir_all(&log_dir)?;
     }
-    if locked_dir.identity.is_none() {
-        let disk_id = DiskId::random();
-        let options = LogOptions { segment_bytes, disk: disk.clone(), ..LogOptions::default() };
-        let (log, writer) = Log::open(&log_dir, options)?;
-        let me = (id.0, Node { disk: Some(disk_id), ..node });
-        begin_log(&log, writer, restored, me, parent)?;
-        locked_dir.claim(cluster, id, disk_id)?;
-    }
+    let disk_id = locked_dir.identity.map_or_else(DiskId::random, |identity| identity.disk);
+    let options = LogOptions { segment_bytes, disk: disk.clone(), ..LogOptions::default() };
+    let (log, writer) = Log::open(&log_dir, options)?;
+    let me = (id.0, Node { disk: Some(disk_id), ..node });
+    begin_log(&log, writer, restored, me, parent, first)?;
+    locked_dir.claim(cluster, id, disk_id)?;
     Ok(finish(&disk, dir)?)
 }
 
@@ -63,12 +63,14 @@ fn begin_log(
     restored: &Restored,
     me: (u64, Node),
     parent: ClusterId,
+    first: &[Proposal],
 ) -> Result<(), Fault> {
     let position = restored.position;
     let term = position.map_or(0, |position| position.term.0) + 1;
     let next = LogIndex(position.map_or(0, |position| position.index.0 + 1));
     let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, me.0), committed: true });
-    let entries = founding_entries(Position { term: Term(term), index: next }, me, parent, restored.first_retimed)?;
+    let start = Position { term: Term(term), index: next };
+    let entries = founding_entries(start, me, parent, restored.first_retimed, first)?;
     write_log(log, writer, |log| {
         if let Some(position) = position {
             wait(|done| log.purge_to(position, done))?;
@@ -78,20 +80,24 @@ fn begin_log(
     Ok(())
 }
 
-/// Returns the first entries of a cluster that continues the history of the cluster `parent`: its membership, and the
-/// start of its timeline.
+/// Returns the first entries of a cluster that continues the history of the cluster `parent`: its membership, the
+/// start of its timeline, and `proposals`.
 pub(crate) fn founding_entries(
     first: Position,
     me: (u64, Node),
     parent: ClusterId,
     first_retimed: Option<Sequence>,
+    proposals: &[Proposal],
 ) -> Result<Vec<LogEntry>, Fault> {
     let membership = Membership::new(vec![BTreeSet::from([me.0])], BTreeMap::from([me]));
     let membership = membership.map_err(|error| Fault::Raft(error.to_string()))?;
     let timeline = Timeline { id: random_u128(), parent_cluster: parent.0, first_retimed };
     // The ledger's time never decreases, so this proposal leaves it unchanged.
     let fork = Proposal { archive: Some(ArchiveStep::Fork(timeline)), ..Proposal::new(Timestamp(0), Vec::new()) };
-    let payloads = [EntryPayload::Membership(membership), EntryPayload::Normal(ProposalBytes::new(&fork.to_bytes()))];
+    let mut payloads = vec![EntryPayload::Membership(membership)];
+    for proposal in std::iter::once(&fork).chain(proposals) {
+        payloads.push(EntryPayload::Normal(ProposalBytes::new(&proposal.to_bytes())));
+    }
     let positions = (first.index.0..).map(|index| Position { index: LogIndex(index), ..first });
     let entry = |(position, payload)| LogEntry { position, bytes: codec::encode_payload(payload) };
     Ok(positions.zip(&payloads).map(entry).collect())

@@ -147,7 +147,7 @@ impl Survivor {
         let voted = voted.into_iter().flatten().filter_map(|bytes| codec::decode_vote(&bytes).ok());
         let term = voted.map(|vote| vote.leader_id.term).max().unwrap_or(0).max(last.term.0) + 1;
         let position = Position { term: Term(term), index: LogIndex(last.index.0 + 1) };
-        let entries = founding_entries(position, (me, Node { disk: Some(identity.disk), ..node }), parent, None)?;
+        let entries = founding_entries(position, (me, Node { disk: Some(identity.disk), ..node }), parent, None, &[])?;
         let vote = codec::encode_vote(&Vote { leader_id: RaftLeaderId::new(term, me), committed: true });
         write_log(&log, writer, |log| commit_founding(log, vote, entries))?;
         // Abandon any repair in progress. A repair needs another node as leader, and this node, now the only voter,

@@ -176,6 +176,16 @@ pub enum BackupError {
         /// The option of `restore` that selects that state.
         point: String,
     },
+    /// The revocations after the restore point would leave the restored ledger without an administrator.
+    #[error(
+        "the restore is unfinished, because the revocations after its point would leave no administrator: {}. Run it \
+         again with --skip-revocations. Before you admit clients, appoint an administrator and repeat these revocations",
+        .revocations.join("; ")
+    )]
+    NoAdministrator {
+        /// A description of each revocation.
+        revocations: Vec<String>,
+    },
     /// The operation was cancelled.
     #[error("stopped")]
     Stopped,

@@ -14,7 +14,7 @@
 //! | Storage, shared with the archive | [`vault`], [`objects`], [`encryption`], [`mirror`], [`inspect`] |
 //! | Writing and removing | [`write`](mod@write), [`pending`], [`retention`] |
 //! | Choosing backups | [`plan`], [`ranges`], [`point`], [`fallback`] |
-//! | Restoring | [`preflight`](mod@preflight), [`mod@restore`] |
+//! | Restoring | [`preflight`](mod@preflight), [`mod@restore`], [`revocations`] |
 //! | Checking | [`check`], [`expected`], [`trial`](mod@trial), [`verify`], [`ledger_record`] |
 //!
 //! All calls block, and a failed backup does not by itself stop the node.
@@ -50,6 +50,7 @@ pub mod ranges;
 mod replay;
 pub mod restore;
 pub mod retention;
+pub mod revocations;
 mod rewind;
 mod s3;
 mod s3_checksum;

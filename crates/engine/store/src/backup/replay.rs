@@ -4,6 +4,7 @@ use super::control::Control;
 use super::part::{BackupRecord, Entries, Entry, Records};
 use super::plan::{Plan, Until};
 use super::restore::{Gaps, RestoreOptions, Restored};
+use super::revocations::Privileges;
 use super::vault::Vault;
 use super::{BackupError, READ_BYTES, rewind, salvage};
 use crate::engine::{Engine, Payload};
@@ -66,6 +67,7 @@ impl Replay<'_> {
             digest,
             records,
             administrator: administrator(self.engine.ledger()),
+            privileges: Privileges::of(self.engine.ledger()),
             forks,
             first_retimed: self.plan.image.and_then(|manifest| manifest.first_retimed_after_forks(forks)),
             gaps,

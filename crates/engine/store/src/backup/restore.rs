@@ -23,6 +23,7 @@ use super::part::{Entries, Records, blame, fetch_file};
 use super::plan::Plan;
 use super::preflight::preflight;
 use super::replay::Replay;
+use super::revocations::Privileges;
 use super::rewind::cap_timestamps;
 use super::vault::Vault;
 use super::{BackupError, keys, salvage};
@@ -103,6 +104,8 @@ pub struct Restored {
     pub records: u64,
     /// The first administrator, if access control is enabled. A ledger with access control always has an administrator.
     pub administrator: Option<PrincipalName>,
+    /// The access that the ledger grants.
+    pub privileges: Privileges,
     /// The number of forks in the restored history.
     pub forks: usize,
     /// The first event whose time was set back, if any.

@@ -1,0 +1,171 @@
+//! A restore repeats the revocations and suspensions that the backups hold after its point.
+
+use super::*;
+
+/// A backup target, and the certificates of the nodes and of `ann`, `bob` and `eve`.
+struct Site {
+    dir: tempfile::TempDir,
+}
+
+impl Site {
+    fn new() -> Self {
+        let site = Self { dir: tempfile::tempdir().unwrap() };
+        for arguments in ["node node --host 127.0.0.1", "client ann", "client bob", "client eve"] {
+            let pki = site.path("pki");
+            let arguments: Vec<&str> = ["certs", "--dir", &pki].into_iter().chain(arguments.split(' ')).collect();
+            assert!(run(&arguments).0);
+        }
+        site
+    }
+
+    fn path(&self, name: &str) -> String {
+        self.dir.path().join(name).display().to_string()
+    }
+
+    fn prepare(&self, name: &str) -> Cluster {
+        let files = [("certificate", "node"), ("key", "node-key"), ("node_ca", "node-ca"), ("client_ca", "client-ca")];
+        let keys = files.map(|(key, file)| format!("{key}_file = {:?}\n", self.path(&format!("pki/{file}.pem"))));
+        Cluster::prepare(name, 1, &format!("{}[tls]\n{}", settings(Path::new(&self.path("backups"))), keys.concat()))
+    }
+
+    /// Runs `ctl` with the certificate of `who`. Returns whether it succeeded, and its output.
+    fn try_ctl(&self, cluster: &Cluster, who: &str, line: &str) -> (bool, String) {
+        let [ca, certificate, key] =
+            ["node-ca", who, &format!("{who}-key")].map(|file| self.path(&format!("pki/{file}.pem")));
+        let endpoint = &cluster.members[0].client_endpoint;
+        let mut arguments = vec!["ctl", "--endpoint", endpoint, "--timeout", "30", "--output", "json"];
+        arguments.extend(["--ca-file", &ca, "--certificate-file", &certificate, "--key-file", &key]);
+        arguments.extend(line.split(' '));
+        let (succeeded, out, error) = run(&arguments);
+        (succeeded, out + error.as_str())
+    }
+
+    fn ctl(&self, cluster: &Cluster, who: &str, line: &str) -> String {
+        let (succeeded, output) = self.try_ctl(cluster, who, line);
+        assert!(succeeded, "{line}: {output}");
+        output
+    }
+
+    /// Starts a cluster that `ann` administers, in which `bob` and `eve` may create assets.
+    fn start(&self) -> Cluster {
+        let mut cluster = self.prepare("books");
+        cluster.start_node(0);
+        self.ctl(&cluster, "ann", "access grant ann administrator --everything");
+        self.ctl(&cluster, "ann", "access enable");
+        for who in ["ann", "bob", "eve"] {
+            self.ctl(&cluster, "ann", &format!("access grant {who} operator --everything"));
+        }
+        cluster
+    }
+
+    /// Returns the id of a new backup.
+    fn back_up(&self, cluster: &Cluster, who: &str, kind: &str) -> String {
+        let made: Value =
+            serde_json::from_str(&self.ctl(cluster, who, &format!("backup run {kind} --wait 60"))).unwrap();
+        made["backup_id"].as_str().unwrap().to_owned()
+    }
+
+    fn restore(&self, cluster: &Cluster, point: &str, more: &[&str]) -> (bool, String) {
+        let (from, config) = (self.path("backups"), cluster.config(0).display().to_string());
+        let arguments = ["restore", "--from", &from, "--config", &config, "--of-cluster", "books", "--backup", point];
+        let (succeeded, out, error) = run(&[&arguments, more].concat());
+        (succeeded, out + error.as_str())
+    }
+
+    /// Starts a restored cluster, and returns it with the output of `restore`.
+    fn restored(&self, name: &str, point: &str, more: &[&str]) -> (Cluster, String) {
+        let mut cluster = self.prepare(name);
+        let (succeeded, output) = self.restore(&cluster, point, more);
+        assert!(succeeded, "{output}");
+        cluster.start_node(0);
+        (cluster, output)
+    }
+
+    fn may_operate(&self, cluster: &Cluster, who: &str, options: &str) -> bool {
+        let (succeeded, output) = self.try_ctl(cluster, who, &format!("account create{options}"));
+        assert!(!output.contains("no response"), "{output}");
+        succeeded
+    }
+
+    /// Returns the id of a new token of `bob`, and the option that uses it.
+    fn token(&self, cluster: &Cluster) -> (String, String) {
+        let output = self.ctl(cluster, "ann", "access token bob");
+        let token =
+            output.split(|c: char| !c.is_alphanumeric() && c != '_').find(|word| word.starts_with("cf_")).unwrap();
+        (token.split('_').nth(1).unwrap().to_owned(), format!(" --token {token}"))
+    }
+}
+
+#[test]
+fn later_revocations_of_every_timeline_are_repeated_unless_declined() {
+    let site = Site::new();
+    let books = site.start();
+    let (stolen_id, stolen) = site.token(&books);
+    let (other_id, other) = site.token(&books);
+    site.ctl(&books, "ann", "access grant eve reader --prefix customers");
+    site.ctl(&books, "ann", "access grant dan reader --everything");
+    let point = site.back_up(&books, "ann", "full");
+    let (later_id, _) = site.token(&books);
+    for line in [
+        &format!("revoke-token {stolen_id}"),
+        &format!("revoke-token {later_id}"),
+        "revoke eve operator --everything",
+        "revoke eve reader --prefix customers",
+        "suspend dan",
+        "suspend bob",
+        "resume bob",
+    ] {
+        site.ctl(&books, "ann", &format!("access {line}"));
+    }
+    site.back_up(&books, "ann", "incremental");
+    drop(books);
+
+    let (second, output) = site.restored("second", &point, &[]);
+    for expected in
+        [&stolen_id, "eve: operator over everything", "eve: reader over the name prefix customers", "suspend dan"]
+    {
+        assert!(output.contains(expected), "{output}");
+    }
+    assert!(!output.contains(&later_id) && !output.contains("suspend bob"), "{output}");
+    assert!(site.may_operate(&second, "bob", &other));
+    assert!(!site.may_operate(&second, "bob", &stolen) && !site.may_operate(&second, "eve", ""));
+    let principals = site.ctl(&second, "ann", "access list");
+    assert!(!principals.contains("customers") && principals.contains("\"suspended\": true"), "{principals}");
+
+    // Only the second timeline has this revocation.
+    site.ctl(&second, "ann", &format!("access revoke-token {other_id}"));
+    site.back_up(&second, "ann", "full");
+    drop(second);
+    let (third, _) = site.restored("third", &point, &[]);
+    assert!(site.may_operate(&third, "bob", "") && !site.may_operate(&third, "bob", &other));
+    drop(third);
+
+    let (declined, _) = site.restored("declined", &point, &["--skip-revocations"]);
+    assert!(site.may_operate(&declined, "bob", &stolen) && site.may_operate(&declined, "eve", ""));
+}
+
+#[tokio::test]
+async fn a_restore_that_cannot_repeat_the_revocations_leaves_no_node_that_starts() {
+    let site = Site::new();
+    let books = site.start();
+    let point = site.back_up(&books, "ann", "full");
+    site.ctl(&books, "ann", "access grant bob administrator --everything");
+    site.ctl(&books, "bob", "access suspend ann");
+    let later = site.back_up(&books, "bob", "incremental");
+    drop(books);
+
+    let mut second = site.prepare("second");
+    let (succeeded, output) = site.restore(&second, &point, &[]);
+    assert!(!succeeded && output.contains("no administrator: suspend ann"), "{output}");
+    second.start_node(0);
+    assert!(second.wait_for_exit(0).await.contains("unfinished restore"));
+    assert!(site.restore(&second, &point, &["--skip-revocations"]).0);
+    second.start_node(0);
+    assert!(site.may_operate(&second, "ann", ""));
+    drop(second);
+
+    // Damage after the point must not prevent a restore, because it is a reason to choose an earlier point.
+    std::fs::remove_dir_all(site.path(&format!("backups/parts/{later}"))).unwrap();
+    let (_, output) = site.restored("third", &point, &[]);
+    assert!(output.contains("any revocations among them are not repeated"), "{output}");
+}
