@@ -68,6 +68,8 @@ class FakeNode(
         # The statuses for the open `Health/Watch` calls to send, one queue per call. None ends a call.
         self.health_watches: list[queue.SimpleQueue[int | None]] = []
         self.health_checks = 0
+        # The ledger id in the response to a health check, if any.
+        self.health_ledger = ""
         self.port = free_port()
         self.endpoint = f"127.0.0.1:{self.port}"
         # Set on shutdown, to release handlers that block to simulate an unresponsive node.
@@ -94,6 +96,8 @@ class FakeNode(
 
     def _check_health(self, request: bytes, context: grpc.ServicerContext) -> bytes:
         self.health_checks += 1
+        if self.health_ledger:
+            context.send_initial_metadata((("counterfoil-ledger-id", self.health_ledger),))
         return Int32Value(value=NOT_SERVING).SerializeToString()
 
     def _watch_health(self, request: bytes, context: grpc.ServicerContext) -> Iterator[bytes]:

@@ -15,6 +15,7 @@ from .errors import CommandRejected, CounterfoilError, NoAnswer, ProtocolBroken,
 from .facts import Facts, MissingFact
 from .failover import FailoverDetector
 from .ledger import Ledger
+from .ledger_check import LedgerCheck
 from .levels import Levels
 from .lookup import look_up, look_up_accounts
 from .messages import CommandResult
@@ -57,6 +58,7 @@ class Core:
         self.nodes, self.options = nodes, options
         self.ledger, self.facts = ledger, Facts()
         self.detector = FailoverDetector(nodes, self.ledger)
+        self.ledger_check = LedgerCheck(nodes, ledger, options.attempt)
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
         self.levels = Levels(self.stubs, self.ledger)
@@ -65,6 +67,7 @@ class Core:
         """Sends a protobuf request, with retries and failover, and returns the response."""
 
         async def one(node: Node, timeout: float) -> Any:
+            await self.ledger_check.check(method)
             await self.levels.check_api_level(node, method, timeout)
             await self.levels.check(node, request, timeout)
             call = method.start(node.channel, request, self.ledger.metadata(), timeout)

@@ -36,7 +36,7 @@ _ROUND_TRIP_SAMPLES = 3
 _WATCH_PAUSE = 0.5
 
 
-def _overdue_after(latency: float) -> float:
+def overdue_after(latency: float) -> float:
     """Returns the time after which a response is overdue, given the usual latency."""
     return max(_OVERDUE_MIN, _OVERDUE_FACTOR * latency)
 
@@ -97,7 +97,7 @@ class FailoverDetector:
 
     async def monitor_call(self, node: Node) -> None:
         """Returns if `node` is hung and another node leads. Monitoring starts only when a call sent now would be overdue."""
-        await asyncio.sleep(_overdue_after(self.latency))
+        await asyncio.sleep(overdue_after(self.latency))
         with self.monitor(node) as hung:
             await hung
 
@@ -155,7 +155,7 @@ class FailoverDetector:
         is_in_flight = node in self._probes and not self._probes[node].done()
         if self._leader is not None and self._leader is not node and not is_in_flight:
             round_trip = max(self._round_trips[self._leader], self._round_trips.get(node, 0))
-            self._probes[node] = self._spawn(self._probe(node, _overdue_after(round_trip)))
+            self._probes[node] = self._spawn(self._probe(node, overdue_after(round_trip)))
 
     async def _probe(self, node: Node, timeout: float) -> None:
         try:

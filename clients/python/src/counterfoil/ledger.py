@@ -22,6 +22,11 @@ _CLUSTER_ID = re.compile(r"[0-9A-Fa-f]{32}")
 _TOKEN = re.compile(r"cf_[A-Za-z0-9._~+/-]+=*")
 
 
+def ledger_id_in(metadata: Any) -> str:
+    """Returns the ledger id in a response's metadata, or an empty string."""
+    return next((value for key, value in metadata or () if key == _METADATA), "")
+
+
 class Ledger:
     """The ledger id, which is empty until a node has reported it, the cluster id, the token and the API level."""
 
@@ -35,8 +40,8 @@ class Ledger:
         self._declaration = () if api_level is None else ((_API_LEVEL_METADATA, str(api_level)),)
         self._warnings: set[str] = set()
         authorization = () if token is None else (("authorization", f"Bearer {token}"),)
-        cluster = () if cluster_id is None else ((_CLUSTER_METADATA, cluster_id),)
-        self._fixed = (*authorization, *cluster, _FINE_PRICES)
+        self.cluster = () if cluster_id is None else ((_CLUSTER_METADATA, cluster_id),)
+        self._fixed = (*authorization, *self.cluster, _FINE_PRICES)
 
     def metadata(self) -> tuple[tuple[str, str], ...]:
         """Returns the request metadata that identifies the caller and the ledger, and declares the API level."""

@@ -267,6 +267,7 @@ class Session:
     async def _stream(self, node: Node) -> Refusal:
         """Runs one stream until it ends, and returns the error that ended it."""
         try:
+            await self._core.ledger_check.check(self._core.stubs.command.Session)
             await self._core.levels.check_api_level(node, self._core.stubs.command.Session, self._core.options.attempt)
         except grpc.RpcError as error:
             return Refusal.of_call(error)
