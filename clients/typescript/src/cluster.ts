@@ -21,9 +21,11 @@ export class Cluster {
   isClosed = false;
   /** The pinned id, or the first that a WebSocket received. Nodes of another ledger refuse requests that carry it. */
   ledgerId: string | undefined;
+  /** Whether the caller has chosen the ledger, or the endpoints have agreed on it. */
+  isLedgerSettled: boolean;
   /** The node that receives new requests. */
   endpoint: string;
-  readonly #endpoints: string[];
+  readonly endpoints: string[];
   readonly #monitors = new Map<string, NodeMonitor>();
   /** The warnings that were logged, each between two separators. */
   readonly #warnings: string[] = [];
@@ -38,10 +40,11 @@ export class Cluster {
     this.options = options;
     this.apiLevel = declaredApiLevel(options.apiLevel);
     this.failoverMs = Math.min(checkDuration("failoverMs", options.failoverMs ?? FAILOVER_MS), DELAY_MAX_MS);
-    this.#endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];
-    this.endpoint = this.#endpoints[0] as string;
-    for (const endpoint of this.#endpoints) {
-      const others = this.#endpoints.filter((other) => other !== endpoint);
+    this.endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, options.token !== undefined)))];
+    this.endpoint = this.endpoints[0] as string;
+    this.isLedgerSettled = this.ledgerId !== undefined || this.endpoints.length < 2;
+    for (const endpoint of this.endpoints) {
+      const others = this.endpoints.filter((other) => other !== endpoint);
       this.#monitors.set(endpoint, new NodeMonitor(this, endpoint, others));
     }
   }
@@ -72,7 +75,7 @@ export class Cluster {
   /** Moves on from a failed node, unless another call already has. */
   failOver(failed: string): void {
     if (failed !== this.endpoint) return;
-    this.endpoint = this.#endpoints[(this.#endpoints.indexOf(failed) + 1) % this.#endpoints.length] as string;
+    this.endpoint = this.endpoints[(this.endpoints.indexOf(failed) + 1) % this.endpoints.length] as string;
   }
 }
 

@@ -6,6 +6,7 @@ import { RequestError } from "./errors.js";
 import type { Waiter } from "./failover.js";
 import type { Calls } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
+import { checkLedgers, requiresLedgerCheck } from "./ledgers.js";
 import { checkApiLevel, requiresLevelCheck } from "./levels.js";
 import type { CallOptions } from "./options.js";
 import { post } from "./post.js";
@@ -21,14 +22,24 @@ export async function call(
   const { path, input, output, isIdempotent } = METHODS[name];
   const body = encode(input, request);
   return withRetries(cluster, isIdempotent, options, async (attempt, signal) => {
-    if (requiresLevelCheck(cluster, path)) await checkApiLevel(cluster, attempt, signal);
+    if (requiresChecks(cluster, path)) await runChecks(cluster, path, attempt, signal);
     return decode(output, await post(cluster, attempt, path, body, signal));
   });
 }
 
-/** Checks the API level before a WebSocket is opened. */
-export function confirmApiLevel(cluster: Cluster, options: CallOptions): Promise<void> {
-  return withRetries(cluster, true, options, (attempt, signal) => checkApiLevel(cluster, attempt, signal));
+/** Returns whether the ledger ids or the API level must be checked before a request for `path`. */
+export function requiresChecks(cluster: Cluster, path: string): boolean {
+  return requiresLedgerCheck(cluster, path) || requiresLevelCheck(cluster, path);
+}
+
+/** Runs those checks before a WebSocket is opened. */
+export function confirm(cluster: Cluster, path: string, options: CallOptions): Promise<void> {
+  return withRetries(cluster, true, options, (attempt, signal) => runChecks(cluster, path, attempt, signal));
+}
+
+async function runChecks(cluster: Cluster, path: string, attempt: Attempt, signal: AbortSignal): Promise<void> {
+  if (requiresLedgerCheck(cluster, path)) await checkLedgers(cluster, attempt, signal);
+  if (requiresLevelCheck(cluster, path)) await checkApiLevel(cluster, attempt, signal);
 }
 
 async function withRetries<T>(

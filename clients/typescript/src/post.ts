@@ -14,7 +14,7 @@ export async function post(
 ): Promise<unknown> {
   const headers: Record<string, string> = { "content-type": "application/json" };
   if (attempt.token) headers.authorization = `Bearer ${attempt.token}`;
-  if (cluster.ledgerId) headers["counterfoil-ledger-id"] = cluster.ledgerId;
+  if (cluster.ledgerId && !attempt.isUnpinned) headers["counterfoil-ledger-id"] = cluster.ledgerId;
   if (cluster.options.clusterId) headers["counterfoil-cluster-id"] = cluster.options.clusterId;
   if (cluster.options.finePrices) headers["counterfoil-fine-prices"] = "1";
   if (cluster.apiLevel && !attempt.isUndeclared) headers["counterfoil-api-level"] = String(cluster.apiLevel);

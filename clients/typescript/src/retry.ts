@@ -18,6 +18,8 @@ export interface Attempt {
   token: string | undefined;
   /** Omits the API level. */
   isUndeclared?: boolean;
+  /** Omits the ledger id. */
+  isUnpinned?: boolean;
 }
 
 export class Retry {

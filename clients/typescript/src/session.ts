@@ -16,8 +16,7 @@ import {
 } from "./errors.js";
 import type { CancelSessionAfterInput, CommandInput, CommandResult, SessionResponse } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
-import { confirmApiLevel } from "./http.js";
-import { requiresLevelCheck } from "./levels.js";
+import { confirm, requiresChecks } from "./http.js";
 import type { CallOptions } from "./options.js";
 import { type Attempt, Retry } from "./retry.js";
 import { checkSize, Socket, type SocketCall } from "./socket.js";
@@ -88,8 +87,7 @@ export class Session {
       }
       this.#pending.push({ ...this.#request(commands), caller: { resolve, reject } });
       if (this.#call || this.#isConnecting) this.#flush();
-      else if (requiresLevelCheck(this.#cluster, METHODS.Session.path)) this.#connectAfterLevelCheck();
-      else this.#connect();
+      else this.#connectAfterChecks();
     });
   }
 
@@ -115,9 +113,14 @@ export class Session {
     return timers.map((timer) => this.#request([timer]));
   }
 
-  #connectAfterLevelCheck(): void {
+  #connectAfterChecks(): void {
+    const { path } = METHODS.Session;
+    if (!requiresChecks(this.#cluster, path)) {
+      this.#connect();
+      return;
+    }
     this.#isConnecting = true;
-    confirmApiLevel(this.#cluster, { ...this.#options, signal: this.#retry.signal }).then(
+    confirm(this.#cluster, path, { ...this.#options, signal: this.#retry.signal }).then(
       () => this.#connect(),
       (failure: unknown) => this.#end(failure),
     );
@@ -150,7 +153,7 @@ export class Session {
     this.#call = undefined;
     this.#isConnecting = true;
     this.#retry.failed(error, attempt).then(
-      () => this.#connect(),
+      () => this.#connectAfterChecks(),
       (failure: unknown) => this.#end(failure),
     );
   }

@@ -7,7 +7,6 @@ import { RequestError } from "./errors.js";
 import type { Streams } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
 import * as http from "./http.js";
-import { requiresLevelCheck } from "./levels.js";
 import type { CallOptions, StreamOptions } from "./options.js";
 import { type Attempt, Retry } from "./retry.js";
 import { checkSize, type ServerMessage, Socket } from "./socket.js";
@@ -36,8 +35,8 @@ export class Subscriber {
     const cursor = this.#cursor(name, request, { ...options, signal: retry.signal });
     let timeline = options.timeline;
     try {
-      if (requiresLevelCheck(this.#cluster, path)) {
-        await http.confirmApiLevel(this.#cluster, { ...options, signal: retry.signal });
+      if (http.requiresChecks(this.#cluster, path)) {
+        await http.confirm(this.#cluster, path, { ...options, signal: retry.signal });
       }
       for (;;) {
         const attempt = retry.begin();

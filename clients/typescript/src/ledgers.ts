@@ -1,0 +1,68 @@
+/** Refuses to write while the endpoints serve different ledgers, because their order would decide which gets a command. */
+
+import type { Cluster } from "./cluster.js";
+import { RequestError } from "./errors.js";
+import { METHODS } from "./generated/schema.js";
+import { post } from "./post.js";
+import type { Attempt } from "./retry.js";
+
+const WRITING_SERVICES = ["CommandService/", "OperationService/"];
+/** After the first response, the other nodes get this multiple of its latency, but at least the minimum. */
+const WAIT_FACTOR = 4;
+const WAIT_MIN_MS = 100;
+/** From this API level, calls pin the ledger id, as streams and sessions always do. */
+const PINS_SINCE = 5;
+
+/** Returns whether a request for `path` must wait for `checkLedgers`. */
+export function requiresLedgerCheck(cluster: Cluster, path: string): boolean {
+  return !cluster.isLedgerSettled && WRITING_SERVICES.some((prefix) => path.startsWith(prefix));
+}
+
+/** Throws a `RequestError` if two endpoints report different ledger ids. */
+export async function checkLedgers(cluster: Cluster, attempt: Attempt, signal: AbortSignal): Promise<void> {
+  const ids = await survey(cluster, attempt, signal);
+  const endpoints = new Map([...ids].filter(([, id]) => id).map(([endpoint, id]) => [id, endpoint]));
+  if (endpoints.size > 1) {
+    const found = [...endpoints].map(([id, endpoint]) => `${endpoint} serves ledger ${id}`).join(", but ");
+    const problem = `the command was not sent, because the endpoints serve different ledgers: ${found}`;
+    const message = `${problem}. Remove the wrong endpoint, or set the option ledgerId`;
+    throw new RequestError({ code: "FAILED_PRECONDITION", reason: "MIXED_LEDGERS", message });
+  }
+  if ((cluster.apiLevel ?? 0) >= PINS_SINCE) cluster.ledgerId ??= [...endpoints.keys()][0];
+  // Without any response, the write itself reports the cause, and its retry compares again.
+  if (ids.size > 0) cluster.isLedgerSettled = true;
+}
+
+/** Returns the ledger ids of the nodes that respond about as fast as the first, by endpoint. */
+async function survey(cluster: Cluster, attempt: Attempt, signal: AbortSignal): Promise<Map<string, string>> {
+  const ids = new Map<string, string>();
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  const aborted = new Promise((resolve) => controller.signal.addEventListener("abort", resolve));
+  const startedAt = performance.now();
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  const probes = cluster.endpoints.map(async (endpoint) => {
+    const id = await fetchLedgerId(cluster, { ...attempt, endpoint }, controller.signal);
+    if (id === undefined || controller.signal.aborted) return;
+    ids.set(endpoint, id);
+    timer ??= setTimeout(abort, Math.max(WAIT_MIN_MS, WAIT_FACTOR * (performance.now() - startedAt)));
+  });
+  signal.addEventListener("abort", abort);
+  await Promise.race([Promise.all(probes), aborted]);
+  signal.removeEventListener("abort", abort);
+  clearTimeout(timer);
+  signal.throwIfAborted();
+  return ids;
+}
+
+/** Returns a node's ledger id, which may be empty, or `undefined` if the node is down or not in the pinned cluster. */
+async function fetchLedgerId(cluster: Cluster, attempt: Attempt, signal: AbortSignal): Promise<string | undefined> {
+  const probe = { ...attempt, isUndeclared: true, isUnpinned: true };
+  try {
+    return ((await post(cluster, probe, METHODS.GetStatus.path, "{}", signal)) as { ledgerId?: string }).ledgerId ?? "";
+  } catch (error) {
+    // A caller that may not read the status has no role, and may not write either.
+    const isDenied = error instanceof RequestError && ["PERMISSION_DENIED", "UNAUTHENTICATED"].includes(error.code);
+    return error instanceof RequestError && !error.isRetryable && !isDenied ? "" : undefined;
+  }
+}
