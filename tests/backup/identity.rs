@@ -164,7 +164,7 @@ async fn a_backup_restored_onto_a_member_starts_only_after_its_cluster_has_stopp
 
     // The configuration lists the other members, or else the record does.
     cluster.kill(&[0]);
-    for (listed, settings) in [(3, SMALL.to_owned()), (1, settings(dir.path()))] {
+    for (listed, settings) in [(4, SMALL.to_owned()), (1, settings(dir.path()))] {
         let mut second = Cluster::prepare("second", listed, &settings);
         for (member, old) in second.members.iter_mut().zip(&cluster.members) {
             member.client_endpoint.clone_from(&old.client_endpoint);
@@ -172,7 +172,14 @@ async fn a_backup_restored_onto_a_member_starts_only_after_its_cluster_has_stopp
         }
         second.list_as_member(0);
         restore(dir.path(), &second, &["--of-cluster", "test"]);
-        let error = refusal(&mut second, 0).await;
+        // A listed node that never responds prolongs the check. No read may succeed meanwhile.
+        let _silent = second.members.get(3).map(|member| std::net::TcpListener::bind(&member.client_endpoint).unwrap());
+        let options = ClientOptions { deadline: TIMEOUT, ..ClientOptions::default() };
+        let reader = Client::new(&second.endpoints()[..1], options).unwrap();
+        let error = tokio::select! {
+            error = refusal(&mut second, 0) => error,
+            read = reader.list_assets(ListAssetsRequest::default()) => panic!("{read:?}"),
+        };
         assert!(error.contains(&ledger) && error.contains("ctl cluster replace 1 NEW-ID"), "{error}");
         if listed == 1 {
             cluster.kill(&[1, 2]);

@@ -108,8 +108,8 @@ pub(crate) struct ReplicaInner {
     serves_peers: watch::Sender<bool>,
     /// Whether the cluster's initial feature level is set. Commands and linearizable reads are not accepted before that.
     pub level_settled: Arc<AtomicBool>,
-    /// Whether this node has checked that its cluster is not superseded, and has the right ledger. Commands are not
-    /// accepted before that.
+    /// Whether this node has checked that its cluster is not superseded, and has the right ledger. Commands and
+    /// linearizable reads are not accepted before that.
     pub start_checked: AtomicBool,
     read_index: ReadIndex,
     receiver: Receiver,
@@ -133,7 +133,7 @@ impl Replica {
     /// Starts Raft from the data on disk. The log, persister and apply threads must be running, because entries known
     /// to be committed are applied before this returns. The node must then run [`Self::supervise`],
     /// [`Self::exchange_digests`] and the service's [`Service::router`]. Proposals are refused until
-    /// [`Self::accept_commands`] is called and, in a new cluster, [`Self::settle`] has finished.
+    /// [`Self::start_serving`] is called and, in a new cluster, [`Self::settle`] has finished.
     ///
     /// Raft and its connections run on the runtime that polls the returned future.
     ///
@@ -327,6 +327,15 @@ impl Replica {
     /// See [`ReadError`].
     pub async fn barrier(&self) -> Result<(), ReadError> {
         self.barrier_at(|| self.shared.read_index.confirm()).await
+    }
+
+    /// Like [`Self::barrier`], for a client's read. Until the checks at startup have passed, the data may be of the wrong
+    /// ledger.
+    ///
+    /// # Errors
+    /// See [`ReadError`].
+    pub async fn client_barrier(&self) -> Result<(), ReadError> {
+        if self.shared.start_checked.load(Ordering::Relaxed) { self.barrier().await } else { Err(ReadError::NoLeader) }
     }
 
     /// Waits until this node has applied the read index that `confirm` obtains.

@@ -67,7 +67,7 @@ impl Reads {
         let mut leadership = self.leadership.clone();
         loop {
             leadership.mark_unchanged();
-            match self.replica.barrier().await {
+            match self.replica.client_barrier().await {
                 Err(ReadError::NoLeader) if Instant::now() < until => {}
                 confirmed => return Ok(confirmed?),
             }

@@ -4,8 +4,8 @@
 //! | Mistake | Checked | Against |
 //! | --- | --- | --- |
 //! | Every data directory is empty | Before the bootstrap | The backup target |
-//! | The data directories are old copies | Before the first command | The backup target |
-//! | A backup was restored onto a member of a live cluster | Before the first command | The other members |
+//! | The data directories are old copies | Before it serves | The backup target |
+//! | A backup was restored onto a member of a live cluster | Before it serves | The other members |
 //!
 //! An unavailable target delays a start by a few seconds at most. The check then continues in the background, and the
 //! node writes no record until the check has passed.
@@ -95,7 +95,7 @@ impl LedgerIdentity {
         Ok(conflict::check_new(&self.name, self.cluster, &evidence)?)
     }
 
-    /// Returns once the node may accept commands. [`Self::run`] must be running, and Raft must have published
+    /// Returns once the node may serve. [`Self::run`] must be running, and Raft must have published
     /// its membership.
     pub async fn check_start(&self) -> Result<(), NodeError> {
         try_join(self.wait_for_comparison(), self.check_address()).await.map(drop)

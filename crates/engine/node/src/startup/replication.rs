@@ -72,7 +72,7 @@ pub fn spawn_replication<L: Listener>(
     parts.startup_task("startup checks", async move {
         fencing.check_not_superseded(&configured).await?;
         starting.check_start().await?;
-        fencing.accept_commands();
+        fencing.start_serving();
         Ok::<(), NodeError>(())
     });
     let watching_disk = replica.clone();

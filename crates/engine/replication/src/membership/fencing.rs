@@ -77,8 +77,8 @@ impl Replica {
         shared.peers.faults().get().map_or(Ok(()), Err)
     }
 
-    /// Lets this node accept commands as leader. Call it once the checks of a starting node have passed.
-    pub fn accept_commands(&self) {
+    /// Lets this node accept commands and linearizable reads. Call it once the checks at startup have passed.
+    pub fn start_serving(&self) {
         self.shared.start_checked.store(true, Ordering::Relaxed);
     }
 
