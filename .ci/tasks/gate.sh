@@ -88,9 +88,12 @@ task_released-rust() {
   done
 }
 
-## Runs a short simulation, which must apply every kind of command.
+## Runs a short simulation, which must apply every kind of command, and one that replaces data directories.
 ## after: tests
-task_sim() { nice cargo sim --seeds 8 --seconds 60 --cover commands; }
+task_sim() {
+  nice cargo sim --seeds 8 --seconds 60 --cover commands
+  nice cargo sim --first 1000001 --seeds 4 --seconds 60 --cover nothing
+}
 
 ## Checks the Python client, with the newest grpcio.
 ## after: tests

@@ -65,6 +65,20 @@ pub struct HostDisk {
     copy: PathBuf,
 }
 
+/// The files of a data directory, by their paths below it. sled's are left out, because a node rebuilds them.
+#[derive(Debug, Clone, Default)]
+pub struct DataCopy(Vec<(PathBuf, Vec<u8>)>);
+
+impl DataCopy {
+    /// Copies a real directory.
+    pub fn read(data: &Path) -> io::Result<Self> {
+        let mut found = Vec::new();
+        files(data, &mut found)?;
+        let below = found.iter().filter_map(|path| path.strip_prefix(data).ok()).filter(|it| !it.starts_with("state"));
+        below.map(|path| Ok((path.to_owned(), std::fs::read(data.join(path))?))).collect::<Result<_, _>>().map(Self)
+    }
+}
+
 /// The disk as seen by one incarnation of the node. All I/O fails once that incarnation has ended.
 #[derive(Debug)]
 struct DiskHandle {
@@ -95,8 +109,7 @@ impl HostDisk {
 
     /// Lists a subdirectory of the data directory.
     pub fn names(&self, dir: &str) -> Vec<String> {
-        let data = self.split.state.parent().unwrap_or(Path::new("/"));
-        let mut names = self.split.list(&data.join(dir)).unwrap_or_default();
+        let mut names = self.split.list(&self.data().join(dir)).unwrap_or_default();
         names.sort_unstable();
         names
     }
@@ -172,6 +185,26 @@ impl HostDisk {
         self.memory.wipe();
         remove(&self.split.state)?;
         remove(&self.copy)
+    }
+
+    /// Copies the data directory. No node may be running on this disk.
+    pub fn copy_data(&self) -> DataCopy {
+        let file = |path: PathBuf| Some((path.strip_prefix(self.data()).ok()?.to_owned(), self.memory.content(&path)?));
+        DataCopy(self.memory.files(self.data()).into_iter().filter_map(file).collect())
+    }
+
+    /// Replaces the data directory with a copy. No node may be running on this disk.
+    ///
+    /// # Errors
+    /// Same as [`Self::lose`].
+    pub fn replace_data(&self, copy: &DataCopy) -> io::Result<()> {
+        self.lose()?;
+        copy.0.iter().for_each(|(path, bytes)| self.memory.put(&self.data().join(path), bytes));
+        Ok(())
+    }
+
+    fn data(&self) -> &Path {
+        self.split.state.parent().expect("sled's directory is in the data directory")
     }
 
     /// Saves a copy of sled's directory for a later power cut to revert to. No node may be running on this disk.

@@ -287,7 +287,8 @@ impl Host {
     }
 }
 
-fn member(id: u64) -> MemberConfig {
+/// Returns the addresses of a node.
+pub fn member(id: u64) -> MemberConfig {
     MemberConfig {
         id,
         client_endpoint: format!("{}:{CLIENT_PORT}", name(id)),

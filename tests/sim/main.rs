@@ -29,6 +29,7 @@ mod network;
 mod network_faults;
 mod object_store;
 mod operator;
+mod replaced_data;
 mod suite;
 mod trace;
 mod upgrade;
@@ -163,7 +164,8 @@ fn one(arguments: &Arguments, seed: u64) -> ExitCode {
     let simulate = || {
         interpose::seed_thread(seed);
         exit_on_panic();
-        interpose::with_simulated_clock(|| world::run(options, &lockstep, dir.path()))
+        let run = if seed >= replaced_data::SEED_FIRST { replaced_data::run } else { world::run };
+        interpose::with_simulated_clock(|| run(options, &lockstep, dir.path()))
     };
     let thread = std::thread::Builder::new().name("simulation".to_owned()).stack_size(STACK_BYTES);
     let outcome = std::thread::scope(|scope| {

@@ -8,12 +8,13 @@ use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
 use counterfoil_checker::Verdict;
-use counterfoil_core::injected_bugs;
+use counterfoil_core::injected_bugs::{self, Bug};
 use serde_json::{Value, json};
 
 use crate::Arguments;
 use crate::coverage::Coverage;
 use crate::damage::DamageSettings;
+use crate::replaced_data;
 use crate::watchdog::Watchdog;
 use crate::world::{ACCESS_CONTROL_EVERY, Outcome, describe};
 
@@ -301,14 +302,16 @@ type Controls = BTreeMap<u64, OnceLock<bool>>;
 /// Prints a table of the first seed that detects each injected bug. Fails if a bug is not detected, or if a seed fails
 /// without a bug.
 fn table(arguments: &Arguments, bugs: &[&str]) -> ExitCode {
-    let controls: Controls =
-        (arguments.first..arguments.first + arguments.seeds).map(|seed| (seed, OnceLock::new())).collect();
+    let controls_from = |first: u64| (first..first + arguments.seeds).map(|seed| (seed, OnceLock::new())).collect();
+    let controls: [Controls; 2] = [arguments.first, arguments.first.max(replaced_data::SEED_FIRST)].map(controls_from);
+    let [ordinary, with_replaced_data] = &controls;
     println!("| bug | seed | detected by |\n| --- | --- | --- |");
     // Bugs run in parallel, but each bug's seeds run in order, so that the reported seed is the first to detect it.
     let (next, all_found) = (AtomicUsize::new(0), AtomicBool::new(true));
     let search = |core| {
         while let Some(name) = bugs.get(next.fetch_add(1, Ordering::Relaxed)) {
-            let found = first_detecting_seed(arguments.seconds, name, core, &controls);
+            let controls = if *name == Bug::OldCopyServed.name() { with_replaced_data } else { ordinary };
+            let found = first_detecting_seed(arguments.seconds, name, core, controls);
             all_found.fetch_and(found.is_some(), Ordering::Relaxed);
             match found {
                 Some(done) => {
@@ -324,7 +327,7 @@ fn table(arguments: &Arguments, bugs: &[&str]) -> ExitCode {
             scope.spawn(move || search(core));
         }
     });
-    let controls_pass = controls.values().all(|control| control.get() != Some(&false));
+    let controls_pass = controls.iter().flat_map(Controls::values).all(|control| control.get() != Some(&false));
     if all_found.into_inner() && controls_pass { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 

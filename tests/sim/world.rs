@@ -51,7 +51,7 @@ const POSTPONED_MS: u64 = 200;
 /// The interval for polling the leadership, in milliseconds.
 const LEADER_POLL_MS: u64 = 10;
 /// The maximum number of messages in flight on one connection.
-const TCP_CAPACITY: usize = 4_096;
+pub const TCP_CAPACITY: usize = 4_096;
 /// The number of spare nodes in runs that change the membership.
 const SPARES: u64 = 3;
 /// The probability, per message, that a randomly broken link recovers.

@@ -94,6 +94,8 @@ bugs! {
     OrderOutlivesLease = "order-outlives-lease",
     /// The end of a lease cancels the orders of the account's other leases too.
     LeaseCancelsOthers = "lease-cancels-others",
+    /// A node serves its data although the backup target records a later event.
+    OldCopyServed = "old-copy-served",
 }
 
 /// Returns the names of all bugs.

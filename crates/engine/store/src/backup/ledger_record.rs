@@ -16,6 +16,7 @@ use super::vault::{MANIFESTS, Vault, read_intact};
 use super::{BackupError, Kind, Lineage, id_suffix, ids_in, is_foreign, time_text};
 use crate::identity::ClusterId;
 use crate::{Readers, StoreError};
+use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::{Sequence, Timestamp};
 
 /// The directory of the records, with one subdirectory per cluster.
@@ -145,6 +146,9 @@ impl End {
     /// has pruned or cannot read counts as the same.
     #[must_use]
     pub fn is_in(self, readers: &Readers, last: Sequence) -> bool {
+        if injected_bugs::is_active(Bug::OldCopyServed) {
+            return true;
+        }
         let record = || readers.journal.local_only().record_at(Sequence(self.sequence)).ok().flatten();
         self.sequence <= last.0 && record().is_none_or(|record| record.stamp.time.0 == self.time)
     }
