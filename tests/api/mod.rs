@@ -64,6 +64,7 @@ mod pods;
 mod positions;
 mod production;
 mod queries;
+mod readiness;
 mod regions;
 mod reports;
 mod rights;

@@ -21,7 +21,7 @@ use super::http::client::HttpClient;
 use super::node::{ANN, BOB, TIMEOUT, TestCluster, USD, buy, command, free_address, sell, set_up, transfer};
 
 /// Sends an HTTP request and returns the status code and body.
-async fn http_request(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
+pub async fn http_request(address: SocketAddr, method: &str, path: &str) -> (u16, String) {
     let mut stream = TcpStream::connect(address).await.expect("the node is listening");
     let request = format!("{method} {path} HTTP/1.1\r\nhost: {address}\r\nconnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await.expect("the request is sent");
@@ -32,7 +32,7 @@ async fn http_request(address: SocketAddr, method: &str, path: &str) -> (u16, St
 }
 
 /// Waits until the readiness probe returns the expected status and text.
-async fn expect_ready(address: SocketAddr, expected: (u16, &str)) {
+pub async fn expect_ready(address: SocketAddr, expected: (u16, &str)) {
     let deadline = Instant::now() + TIMEOUT;
     loop {
         let (status, text) = http_request(address, "GET", "/readyz").await;

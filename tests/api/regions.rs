@@ -46,7 +46,7 @@ async fn delay(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
 }
 
 /// Listens at `at` and proxies each connection to `node` with a delay.
-async fn run_proxy(node: SocketAddr, at: SocketAddr, one_way: Duration) {
+pub async fn run_proxy(node: SocketAddr, at: SocketAddr, one_way: Duration) {
     let listener = TcpListener::bind(at).await.expect("a free port");
     while let Ok((near, _)) = listener.accept().await {
         tokio::spawn(async move {

@@ -43,6 +43,9 @@ pub const STREAM_WINDOW_BYTES: u32 = 8 << 20;
 /// Flow-control window of one connection between nodes, in bytes.
 pub const CONNECTION_WINDOW_BYTES: u32 = 16 << 20;
 
+/// The lag up to which a replica is in sync, unless slow Raft timing requires more.
+const IN_SYNC_LAG: Duration = Duration::from_secs(2);
+
 /// An invalid setting.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("replication.{key}: {reason}")]
@@ -208,6 +211,12 @@ impl ReplicationConfig {
     #[must_use]
     pub fn round_trip_max(&self) -> Duration {
         self.heartbeat * 3 / 4
+    }
+
+    /// Returns the longest lag at which a replica is in sync. It is also the timeout of a heartbeat to a learner.
+    #[must_use]
+    pub fn in_sync_lag_max(&self) -> Duration {
+        IN_SYNC_LAG.max(self.quorum_loss)
     }
 
     /// Converts the settings to an openraft configuration.

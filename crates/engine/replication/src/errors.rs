@@ -57,7 +57,10 @@ pub enum MembershipError {
     #[error("{0}")]
     Refused(String),
     /// The learner lags too far to become a voter, or has not responded recently.
-    #[error("node {node} is {behind} log entries behind; it can become a voter once it is reachable and has caught up")]
+    #[error(
+        "node {node} is {behind} log entries behind; it can become a voter once it is reachable and has caught up, \
+         if its round trip suits raft.heartbeat_ms"
+    )]
     NotInSync {
         /// The learner.
         node: NodeId,

@@ -9,19 +9,17 @@ use tokio::time::Instant;
 
 use crate::clock::ClockStatus;
 use crate::health::failure_detector::{Detector, SignalKind};
+use crate::health::lag::Lag;
 use crate::leadership::history::{TermLeader, Terms};
 use crate::types::NodeId;
 use counterfoil_core::types::Term;
 use counterfoil_store::log::SyncTimes;
 
-/// Maximum lag behind the leader's log, in entries, at which a replica counts as in sync.
-pub const IN_SYNC_LAG_MAX: u64 = 100;
-
 /// The time window in which recent leaderless periods are counted, and the limit of that count.
 const LEADERLESS_WINDOW: Duration = Duration::from_secs(60 * 60);
 const LEADERLESS_RECENT_MAX: usize = 1_000;
 
-/// How long a new leader waits for a follower's first response before it counts the follower as down.
+/// How long a new leader waits for a follower to be in sync before it counts the follower as down or catching up.
 const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The count and durations of a recurring condition.
@@ -83,16 +81,25 @@ pub struct ReplicaMetrics {
 /// The leader's view of a follower at one moment.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Sample {
-    /// Whether the follower responded within the `quorum_loss` timeout.
+    /// Whether the follower has responded recently.
     pub reachable: bool,
-    /// The follower's lag, in entries.
-    pub behind: u64,
+    /// The last index at which the follower's log is known to match.
+    pub matched: u64,
+    /// The last index of the leader's log.
+    pub last: u64,
+}
+
+/// The leader's record of a follower.
+#[derive(Debug, Clone, Copy)]
+struct FollowerProgress {
+    lag: Lag,
+    state: CatchUpState,
 }
 
 /// The catch-up state of a follower.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum CatchUpState {
-    /// No response yet since this node became leader or the follower was added.
+    /// Not in sync yet since this node became leader or the follower was added.
     New(Instant),
     InSync,
     Down,
@@ -101,12 +108,9 @@ enum CatchUpState {
 
 impl CatchUpState {
     /// Returns the next state, and the catch-up time if this transition completes a catch-up.
-    fn next(self, sample: Sample, now: Instant) -> (Self, Option<Duration>) {
-        let near = sample.reachable && sample.behind <= IN_SYNC_LAG_MAX;
+    fn next(self, sample: Sample, near: bool, now: Instant) -> (Self, Option<Duration>) {
         match self {
-            Self::New(since) if !sample.reachable && now.saturating_duration_since(since) < FIRST_RESPONSE_TIMEOUT => {
-                (self, None)
-            }
+            Self::New(since) if !near && now.saturating_duration_since(since) < FIRST_RESPONSE_TIMEOUT => (self, None),
             // A follower that is in sync at first contact was not down.
             Self::New(_) if near => (Self::InSync, None),
             _ if !sample.reachable => (Self::Down, None),
@@ -129,7 +133,13 @@ struct ClusterMetricsState {
     /// When the latest leaderless periods ended, oldest first.
     leaderless_ends: VecDeque<Instant>,
     terms: Terms,
-    catch_up: BTreeMap<NodeId, CatchUpState>,
+    catch_up: BTreeMap<NodeId, FollowerProgress>,
+    /// The lag of this node's state behind the leader's commit index.
+    own_lag: Lag,
+    /// Whether that lag was tolerable at the last contact with a leader.
+    is_caught_up: bool,
+    /// When each learner last responded to a heartbeat within the timeout for voters.
+    timely_learners: BTreeMap<NodeId, Instant>,
     resyncs: DurationStats,
     copies_in_sync: Option<usize>,
     copies_wanted: usize,
@@ -148,11 +158,13 @@ pub(crate) struct ClusterMetrics {
     lease: Duration,
     /// How long heartbeats may be missing before a failure detector falls back to digest responses.
     fallback_after: Duration,
+    /// The longest lag at which a replica is in sync.
+    lag_max: Duration,
     inner: Mutex<ClusterMetricsState>,
 }
 
 impl ClusterMetrics {
-    pub fn new(lease: Duration, fallback_after: Duration) -> Self {
+    pub fn new(lease: Duration, fallback_after: Duration, lag_max: Duration) -> Self {
         let inner = ClusterMetricsState {
             peers: BTreeMap::new(),
             leader: None,
@@ -161,12 +173,15 @@ impl ClusterMetrics {
             leaderless_ends: VecDeque::new(),
             terms: Terms::default(),
             catch_up: BTreeMap::new(),
+            own_lag: Lag::default(),
+            is_caught_up: false,
+            timely_learners: BTreeMap::new(),
             resyncs: DurationStats::default(),
             copies_in_sync: None,
             copies_wanted: 0,
             round_trips: BTreeMap::new(),
         };
-        Self { lease, fallback_after, inner: Mutex::new(inner) }
+        Self { lease, fallback_after, lag_max, inner: Mutex::new(inner) }
     }
 
     fn lock(&self) -> MutexGuard<'_, ClusterMetricsState> {
@@ -235,6 +250,28 @@ impl ClusterMetrics {
         self.lock().led.elapsed()
     }
 
+    /// Records this node's applied index, and the commit index in a heartbeat from the leader.
+    pub fn record_progress(&self, applied: u64, committed: u64) {
+        let mut inner = self.lock();
+        let lag = inner.own_lag.observe(applied, committed, Instant::now());
+        inner.is_caught_up = lag.is_some_and(|lag| lag <= self.lag_max);
+    }
+
+    /// Returns whether this node's state was in sync at its last contact with a leader. An election does not change it.
+    pub fn is_caught_up(&self) -> bool {
+        self.lock().is_caught_up
+    }
+
+    /// Records that a learner has responded to a heartbeat as quickly as a voter must.
+    pub fn record_timely_learner(&self, learner: NodeId) {
+        self.lock().timely_learners.insert(learner, Instant::now());
+    }
+
+    /// Returns whether a learner has done so within the last `time`.
+    pub fn was_timely_within(&self, learner: NodeId, time: Duration) -> bool {
+        self.lock().timely_learners.get(&learner).is_some_and(|at| at.elapsed() < time)
+    }
+
     /// Records the leader's view of its followers. `followers` is `None` if this node is not the leader.
     pub fn sample(&self, followers: Option<&BTreeMap<NodeId, Sample>>, members: usize) {
         self.sample_at(followers, members, Instant::now());
@@ -252,10 +289,13 @@ impl ClusterMetrics {
         catch_up.retain(|id, _| followers.contains_key(id));
         let mut in_sync = 1;
         for (id, sample) in followers {
-            in_sync += usize::from(sample.reachable && sample.behind <= IN_SYNC_LAG_MAX);
-            let state = catch_up.entry(*id).or_insert(CatchUpState::New(now));
-            let (next, took) = state.next(*sample, now);
-            *state = next;
+            let new = FollowerProgress { lag: Lag::default(), state: CatchUpState::New(now) };
+            let follower = catch_up.entry(*id).or_insert(new);
+            let lag = follower.lag.observe(sample.matched, sample.last, now);
+            let near = sample.reachable && lag.is_some_and(|lag| lag <= self.lag_max);
+            in_sync += usize::from(near);
+            let (next, took) = follower.state.next(*sample, near, now);
+            follower.state = next;
             took.into_iter().for_each(|took| resyncs.add(took));
         }
         inner.copies_in_sync = Some(in_sync);
@@ -294,6 +334,7 @@ impl ClusterMetrics {
         let mut inner = self.lock();
         inner.peers.retain(|id, _| is_member(*id));
         inner.round_trips.retain(|id, _| is_member(*id));
+        inner.timely_learners.retain(|id, _| is_member(*id));
     }
 }
 
@@ -302,7 +343,7 @@ mod tests {
     use super::*;
 
     fn cluster_metrics() -> ClusterMetrics {
-        ClusterMetrics::new(Duration::from_millis(300), Duration::from_secs(3))
+        ClusterMetrics::new(Duration::from_millis(300), Duration::from_secs(3), Duration::from_secs(2))
     }
 
     #[test]
@@ -344,20 +385,21 @@ mod tests {
     fn catch_up_is_timed_until_the_replica_is_in_sync() {
         let cluster_metrics = cluster_metrics();
         let start = Instant::now();
-        let observe = |millis, reachable, behind| {
-            let followers =
-                BTreeMap::from([(2, Sample { reachable, behind }), (3, Sample { reachable: true, behind: 5 })]);
+        let observe = |millis, reachable, matched, last| {
+            let current = Sample { reachable: true, matched: last, last };
+            let followers = BTreeMap::from([(2, Sample { reachable, matched, last }), (3, current)]);
             cluster_metrics.sample_at(Some(&followers), 3, start + Duration::from_millis(millis));
             let measured = cluster_metrics.measured();
             (measured.copies_in_sync, measured.resyncs.count)
         };
-        assert_eq!(observe(0, false, 9), (Some(2), 0), "no response yet");
-        assert_eq!(observe(20, true, 0), (Some(3), 0), "being in sync from the start is not a catch-up");
-        assert_eq!(observe(50, true, 5_000), (Some(2), 0), "lag alone is not a catch-up");
-        assert_eq!(observe(100, true, 0), (Some(3), 0));
-        assert_eq!(observe(1_000, false, 0), (Some(2), 0));
-        assert_eq!(observe(2_000, true, 5_000), (Some(2), 0));
-        assert_eq!(observe(2_400, true, 90), (Some(3), 1));
+        assert_eq!(observe(0, false, 0, 9), (Some(2), 0), "no response yet");
+        assert_eq!(observe(20, true, 9, 9), (Some(3), 0), "being in sync from the start is not a catch-up");
+        assert_eq!(observe(50, true, 9, 5_000), (Some(3), 0), "the missing entries are new");
+        assert_eq!(observe(3_000, true, 4_999, 5_000), (Some(2), 0), "lag alone is not a catch-up");
+        assert_eq!(observe(3_100, true, 5_000, 5_000), (Some(3), 0));
+        assert_eq!(observe(4_000, false, 5_000, 6_000), (Some(2), 0));
+        assert_eq!(observe(9_000, true, 6_000, 9_000), (Some(2), 0));
+        assert_eq!(observe(9_400, true, 9_000, 9_900), (Some(3), 1));
         assert_eq!(cluster_metrics.measured().resyncs.last, Duration::from_millis(400));
         cluster_metrics.sample_at(None, 3, start);
         assert_eq!((cluster_metrics.measured().copies_in_sync, cluster_metrics.measured().copies_wanted), (None, 3));

@@ -2,6 +2,7 @@
 
 pub(crate) mod digests;
 pub(crate) mod failure_detector;
+pub(crate) mod lag;
 pub(crate) mod longest_step;
 pub(crate) mod metrics;
 pub(crate) mod readiness;

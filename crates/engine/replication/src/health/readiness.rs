@@ -17,6 +17,8 @@ pub enum NotReadyReason {
     NoLeader,
     /// The node was added as a learner, and may still be missing most of the log.
     Learner,
+    /// The node's state lags behind the leader's commit index.
+    CatchingUp,
 }
 
 impl fmt::Display for NotReadyReason {
@@ -26,18 +28,20 @@ impl fmt::Display for NotReadyReason {
             Self::UnderRepair => "this node is under repair: it is catching up from the other nodes",
             Self::NoLeader => "this node knows no leader that can reach a majority",
             Self::Learner => "this node is a learner: it replicates the log but does not vote",
+            Self::CatchingUp => "this node is catching up with the leader",
         })
     }
 }
 
 /// Returns the reason why a node cannot serve, or `None` if it can. `is_led` means that the node is, or follows, a
 /// leader with a quorum.
-fn unready(role: Role, is_under_repair: bool, is_led: bool) -> Option<NotReadyReason> {
+fn unready(role: Role, is_under_repair: bool, is_led: bool, is_caught_up: bool) -> Option<NotReadyReason> {
     match role {
         Role::Stopped => Some(NotReadyReason::Stopping),
         _ if is_under_repair => Some(NotReadyReason::UnderRepair),
         _ if !is_led => Some(NotReadyReason::NoLeader),
         Role::Learner => Some(NotReadyReason::Learner),
+        _ if !is_caught_up => Some(NotReadyReason::CatchingUp),
         // A normal election does not make a node unready.
         Role::Leader | Role::Follower | Role::Candidate => None,
     }
@@ -51,7 +55,8 @@ impl Replica {
             return Some(NotReadyReason::Stopping);
         }
         let status = self.status();
-        unready(status.role, status.repair.now.is_some(), self.can_serve())
+        let is_caught_up = self.shared.peers.cluster_metrics().is_caught_up();
+        unready(status.role, status.repair.now.is_some(), self.can_serve(), is_caught_up)
     }
 }
 
@@ -71,7 +76,9 @@ mod tests {
             (Role::Follower, true, false, Some(NotReadyReason::UnderRepair)),
             (Role::Stopped, true, false, Some(NotReadyReason::Stopping)),
         ] {
-            assert_eq!(unready(role, is_under_repair, is_led), why, "{role:?}");
+            assert_eq!(unready(role, is_under_repair, is_led, true), why, "{role:?}");
+            let when_behind = why.or(Some(NotReadyReason::CatchingUp));
+            assert_eq!(unready(role, is_under_repair, is_led, false), when_behind, "{role:?}");
         }
     }
 }

@@ -7,6 +7,7 @@ use openraft::async_runtime::watch::WatchReceiver;
 use openraft::metrics::RaftMetrics;
 use openraft::{Instant as _, ServerState};
 
+use crate::config::ReplicationConfig;
 use crate::health::metrics::{ReplicaMetrics, Sample};
 use crate::membership::absence::MissingNode;
 use crate::raft::state_machine::Raft;
@@ -166,7 +167,7 @@ pub(crate) fn status(
 }
 
 /// Returns the leader's view of its followers, or `None` if this node is not the leader.
-pub(crate) fn followers(raft: &Raft, contact_window: Duration) -> Option<BTreeMap<NodeId, Sample>> {
+pub(crate) fn followers(raft: &Raft, config: &ReplicationConfig) -> Option<BTreeMap<NodeId, Sample>> {
     let metrics = raft.metrics();
     let metrics = metrics.borrow_watched();
     if metrics.state != ServerState::Leader {
@@ -176,9 +177,12 @@ pub(crate) fn followers(raft: &Raft, contact_window: Duration) -> Option<BTreeMa
     let sample = |id: &NodeId| {
         let acked = metrics.heartbeat.as_ref().and_then(|peers| *peers.get(id)?);
         let matched = metrics.replication.as_ref().and_then(|peers| *peers.get(id)?);
+        let is_voter = metrics.membership_config.voter_ids().any(|voter| voter == *id);
+        let contact_window = if is_voter { config.quorum_loss } else { config.in_sync_lag_max() };
         Sample {
             reachable: acked.is_some_and(|acked| acked.elapsed() < contact_window),
-            behind: last.saturating_sub(matched.map_or(0, |matched| matched.index)),
+            matched: matched.map_or(0, |matched| matched.index),
+            last,
         }
     };
     let others = metrics.membership_config.nodes().map(|(id, _)| *id).filter(|id| *id != metrics.id);

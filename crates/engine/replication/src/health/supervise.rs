@@ -59,9 +59,12 @@ impl Replica {
             let (cluster_metrics, members) = (shared.peers.cluster_metrics(), shared.peers.roster().len());
             if now.serving {
                 cluster_metrics.led_by(shared.peers.me(), now.term, self.clock().best_effort_ms());
+                // A leader has every committed entry.
+                let applied = shared.apply.position().index.0;
+                cluster_metrics.record_progress(applied, applied);
             }
             cluster_metrics.keep(|id| shared.peers.roster().node(id).is_some());
-            cluster_metrics.sample(status::followers(&shared.raft, config.quorum_loss).as_ref(), members);
+            cluster_metrics.sample(status::followers(&shared.raft, config).as_ref(), members);
             // A new leader starts serving once a quorum has responded to its heartbeats. Until then, also wake this
             // loop when those responses arrive.
             let unconfirmed = !now.serving && now.leader.as_ref().is_some_and(|(id, _)| *id == shared.peers.me());

@@ -338,6 +338,11 @@ impl Replica {
             .filter(|(_, at)| at.is_some_and(|at| at.elapsed() < contact_window))
             .map(|(id, _)| *id)
             .collect();
+        // As a voter, a distant learner would miss the timeout of every heartbeat.
+        let measured = self.shared.peers.cluster_metrics();
+        for learner in membership.non_write_voter_ids().filter(|id| !measured.was_timely_within(*id, contact_window)) {
+            reachable.remove(&learner);
+        }
         reachable.insert(metrics.id);
         let last = metrics.last_log_index.unwrap_or(0);
         let mut matched: BTreeMap<NodeId, u64> = metrics

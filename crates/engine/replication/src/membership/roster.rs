@@ -44,6 +44,7 @@ pub(crate) struct Roster {
 #[derive(Debug, Default)]
 struct RosterState {
     members: BTreeMap<NodeId, Node>,
+    learners: BTreeSet<NodeId>,
     /// Observed disk ids that the membership does not record yet.
     observed_disks: BTreeMap<NodeId, DiskId>,
     /// The last entry that each follower acknowledged to this node as leader, and the term in which it did so.
@@ -84,7 +85,8 @@ impl Roster {
         if !membership.nodes().eq(&inner.members) {
             inner.members = membership.nodes().map(|(id, node)| (*id, node.clone())).collect();
         }
-        let RosterState { members, observed_disks, acknowledged, under_repair } = &mut *inner;
+        let RosterState { members, learners, observed_disks, acknowledged, under_repair } = &mut *inner;
+        *learners = membership.non_write_voter_ids().collect();
         observed_disks.retain(|id, _| members.contains_key(id));
         acknowledged.retain(|id, _| members.contains_key(id));
         under_repair.retain(|id, _| members.contains_key(id));
@@ -93,6 +95,11 @@ impl Roster {
     /// Returns the number of members.
     pub fn len(&self) -> usize {
         self.lock().members.len()
+    }
+
+    /// Returns whether a node is a member that does not vote.
+    pub fn is_learner(&self, id: NodeId) -> bool {
+        self.lock().learners.contains(&id)
     }
 
     /// Returns a member's current addresses.

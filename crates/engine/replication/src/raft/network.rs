@@ -118,6 +118,24 @@ impl Peer {
         wire::parse_vote_response(answer).map_err(|error| unreachable(&error))
     }
 
+    /// Sends one heartbeat. A learner may be far away, and no election depends on it, so it gets a longer timeout.
+    async fn send_heartbeat(
+        &self,
+        option: &RPCOption,
+        request: &pb::HeartbeatRequest,
+    ) -> Result<pb::HeartbeatResponse, RPCError<TypeConfig>> {
+        if !self.peers.roster().is_learner(self.target) {
+            return self.call(RPCTypes::AppendEntries, option, request).await;
+        }
+        let limit = self.peers.config().in_sync_lag_max();
+        let sent = Instant::now();
+        let response = self.peers.call(self.target, &self.node, limit, request).await;
+        if response.is_ok() && sent.elapsed() <= option.soft_ttl() {
+            self.peers.cluster_metrics().record_timely_learner(self.target);
+        }
+        response.map_err(|status| self.error(RPCTypes::AppendEntries, limit, &status))
+    }
+
     /// Sends each request as a unary call, in order.
     fn heartbeats<'s, S>(
         &'s self,
@@ -140,7 +158,7 @@ impl Peer {
                 let append = pb::AppendRequest { without_majority, ..append };
                 let request = pb::HeartbeatRequest { append: Some(append) };
                 let sent = Instant::now();
-                let response = self.call(RPCTypes::AppendEntries, &option, &request).await?;
+                let response = self.send_heartbeat(&option, &request).await?;
                 self.peers.clock().record(self.target, sent, response.clock_ns);
                 self.peers.cluster_metrics().record_contact(self.target, SignalKind::Heartbeat);
                 let answer = response.append.unwrap_or_default();

@@ -107,7 +107,8 @@ impl Peers {
     ) -> Result<Self, ConfigError> {
         config.validate()?;
         let (roster, log, channels) = (Roster::default(), OnceLock::new(), Mutex::default());
-        let cluster_metrics = ClusterMetrics::new(config.election_max, config.digest_interval * 3);
+        let cluster_metrics =
+            ClusterMetrics::new(config.election_max, config.digest_interval * 3, config.in_sync_lag_max());
         let clock = Clock::new(me, &config);
         let shared = PeersInner {
             cluster,
