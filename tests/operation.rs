@@ -124,6 +124,8 @@ async fn top_prints_one_snapshot_without_a_terminal() {
     cluster.kill(&[killed]);
     let shown = cluster.top(leader);
     assert!(shown.contains(&format!("node {} is not responding", killed + 1)), "{shown}");
+    let load = cluster.status(leader).await.and_then(|status| status.load).expect("the node is running");
+    assert_eq!(load.failed_calls, 0, "the polls for the dead node are not failures of the node that relayed them");
 }
 
 /// One node's configuration omits a member, so the cluster forms without that member. Both the omitted member and a

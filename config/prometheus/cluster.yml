@@ -176,9 +176,9 @@ groups:
   - name: counterfoil-service
     rules:
       - alert: CallsFail
-        # Counts server-side failures only, not client errors.
+        # Counts server-side failures only, not client errors. A relayed status poll fails if another node is down.
         expr: |
-          sum by (job) (rate(counterfoil_calls_total{code=~"Unavailable|ResourceExhausted|DeadlineExceeded|Internal|Unknown|DataLoss"}[5m]))
+          sum by (job) (rate(counterfoil_calls_total{code=~"Unavailable|ResourceExhausted|DeadlineExceeded|Internal|Unknown|DataLoss", method!~".*/Get(Backup)?Status"}[5m]))
             / sum by (job) (rate(counterfoil_calls_total[5m])) > 0.01
         for: 5m
         labels:

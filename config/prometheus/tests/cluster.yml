@@ -433,3 +433,9 @@ tests:
               description: "After its schedule ends, a market keeps its last phase. Set its hours again with `counterfoil ctl market hours`."
               summary: "The schedule of market A/B on counterfoil ends within 14 days, or has ended"
       - {eval_time: 22m, alertname: MarketScheduleEnds, exp_alerts: []}
+  - name: "A node relays status polls to a node that is down."
+    interval: 1m
+    input_series:
+      - {series: 'counterfoil_calls_total{job="counterfoil", instance="node1:7600", method="ClusterService/GetStatus", code="Unavailable"}', values: "0+60x15"}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: CallsFail, exp_alerts: []}

@@ -217,9 +217,9 @@ fn load(load: &Load, archive: &ArchiveStatus) -> pb::Load {
         commands += count;
         rejections += if matches!(outcome, CommandOutcome::Rejected(_)) { count } else { 0 };
     }
-    for (_, code, count) in request_counters.codes() {
+    for (path, code, count) in request_counters.codes() {
         calls += count;
-        failed_calls += if is_fault(code) { count } else { 0 };
+        failed_calls += if is_fault(code) && !is_status_poll(path) { count } else { 0 };
     }
     let (mut sessions, mut streams) = (0, 0);
     for (method, open) in request_counters.streams() {
@@ -248,6 +248,11 @@ fn load(load: &Load, archive: &ArchiveStatus) -> pb::Load {
 const fn is_fault(code: Code) -> bool {
     use Code::{DataLoss, DeadlineExceeded, Internal, ResourceExhausted, Unavailable, Unknown};
     matches!(code, DataLoss | DeadlineExceeded | Internal | ResourceExhausted | Unavailable | Unknown)
+}
+
+/// Returns whether monitoring tools poll this RPC. A node relays such a call, so it fails whenever another node is down.
+fn is_status_poll(path: &str) -> bool {
+    path.ends_with("/GetStatus") || path.ends_with("/GetBackupStatus")
 }
 
 fn repair(status: &RepairStatus) -> Option<pb::Repair> {
