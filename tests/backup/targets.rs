@@ -100,6 +100,35 @@ async fn an_unreadable_manifest_raises_the_alarm_on_a_node_that_has_cached_it() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_outage_is_no_longer_reported_once_the_target_is_back() {
+    let store = S3::start().await;
+    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {:?}\n", store.options());
+    let (cluster, _) = cluster_of(1, &settings).await;
+    let problem = || cluster.ctl_json(&["backup", "status"])["last_problem"].as_str().unwrap().to_owned();
+    *store.fault.lock().unwrap() = Some(("manifests".to_owned(), StatusCode::FORBIDDEN));
+    wait_until(&cluster, || problem().contains("listing of backups")).await;
+    *store.fault.lock().unwrap() = None;
+    wait_until(&cluster, || problem().is_empty()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_failed_job_is_no_longer_reported_once_another_node_has_succeeded() {
+    let dir = tempfile::tempdir().unwrap();
+    let obstacle = dir.path().join("parts");
+    std::fs::write(&obstacle, "in the way").unwrap();
+    let (cluster, _) = cluster_of(3, &format!("{UNSCHEDULED}target = {:?}\n", dir.path())).await;
+    let leader = cluster.leader().await;
+    let back_up_on = |index: usize| {
+        let endpoint = &cluster.members[(leader + index) % 3].client_endpoint;
+        run(&["ctl", "--endpoint", endpoint, "backup", "run", "full", "--wait", "60"]).0
+    };
+    assert!(!back_up_on(1));
+    std::fs::remove_file(obstacle).unwrap();
+    assert!(back_up_on(2));
+    wait_until(&cluster, || cluster.ctl_json(&["backup", "status"])["last_problem"] == "").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_test_restore_that_does_not_build_the_state_does_not_pass() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\ntrial_state_mib = 0\n", dir.path())).await;

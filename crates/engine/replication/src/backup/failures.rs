@@ -21,7 +21,7 @@ pub struct Failure {
     pub reason: String,
     /// The time of the failure, in milliseconds since the Unix epoch.
     pub at_ms: u64,
-    /// Whether the failure is unresolved: no job of the same lane has succeeded since on the node where it occurred.
+    /// Whether the failure is unresolved: no later poll has succeeded, or no later job of the same lane on any node.
     pub stands: bool,
 }
 
@@ -66,6 +66,20 @@ impl Failures {
         }
     }
 
+    /// Marks the failures of polls as resolved, after a poll succeeded.
+    pub fn resolve_polls(&self) {
+        for (_, failure) in self.lock().iter_mut().filter(|(lane, _)| lane.is_none()) {
+            failure.stands = false;
+        }
+    }
+
+    /// Marks the lane's failures before `success_ms` as resolved, because some node's job succeeded then.
+    pub fn resolve_before(&self, lane: Lane, success_ms: u64) {
+        for (_, failure) in self.lock().iter_mut().filter(|(other, _)| *other == Some(lane)) {
+            failure.stands &= failure.at_ms >= success_ms;
+        }
+    }
+
     /// Returns the last unresolved failure.
     pub fn unresolved(&self) -> Option<Failure> {
         self.all().into_iter().rfind(|failure| failure.stands)
@@ -101,6 +115,19 @@ mod tests {
     fn failure(backup: &str, reason: &str) -> Failure {
         let (backup, reason) = (backup.to_owned(), reason.to_owned());
         Failure { backup, work: "full backup".to_owned(), reason, at_ms: 1, stands: true }
+    }
+
+    #[test]
+    fn a_poll_resolves_only_polls_and_a_success_only_earlier_jobs_of_its_lane() {
+        let failures = Failures::default();
+        failures.note(Some(Lane::Long), failure("a", "full"));
+        failures.note(None, failure("", "away"));
+        failures.resolve_polls();
+        failures.resolve_before(Lane::Incremental, 2);
+        failures.resolve_before(Lane::Long, 1);
+        assert_eq!(failures.unresolved().map(|failure| failure.backup), Some("a".to_owned()));
+        failures.resolve_before(Lane::Long, 2);
+        assert_eq!(failures.unresolved(), None);
     }
 
     #[test]

@@ -109,6 +109,18 @@ impl ScheduleInput<'_> {
         self.catalogue.restorable(|manifest| problems.contains_key(manifest.id.as_str()))
     }
 
+    /// Returns when any node last did this work successfully: the start of the newest good backup that is at least as
+    /// complete, or the end of the last test restore that passed.
+    pub(super) fn last_success_ms(&self, work: &Work) -> Option<u64> {
+        match work {
+            Work::BackUp(kind) => self.newest_ms(&self.restorable(), *kind, true),
+            Work::Check(..) => {
+                let passed = self.findings.iter().filter(|it| it.depth == Depth::Trial && it.problem.is_none());
+                passed.map(|it| it.at_ms).filter(|at_ms| self.is_past(*at_ms)).max()
+            }
+        }
+    }
+
     /// Returns the start time of the newest backup in `restorable` that is at least as complete as `kind`. If `good` is
     /// set, only verified backups count.
     fn newest_ms(&self, restorable: &Catalogue, kind: Kind, good: bool) -> Option<u64> {

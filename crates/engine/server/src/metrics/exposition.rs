@@ -270,7 +270,11 @@ fn backups(page: &mut Page, status: &BackupStatus) {
     page.gauge("backup_alarm", "1 if a backup is overdue, unreadable or failed verification", alarm);
     page.gauge("backup_working", "1 if this node is running a backup job", u64::from(status.work.is_some()));
     let failed = u64::from(status.last_problem.is_some());
-    page.gauge("backup_failed", "1 if this node's last backup job failed", failed);
+    page.gauge(
+        "backup_failed",
+        "1 if a backup job or a poll of the target failed here, and no later one succeeded",
+        failed,
+    );
     scrub(page, "backup", &status.scrub);
 }
 

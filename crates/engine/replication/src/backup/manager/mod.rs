@@ -23,8 +23,8 @@ pub use status::BackupStatus;
 
 use super::failures::Failure;
 use super::hold::Hold;
-use super::schedule::Schedule;
-use super::work::Lane;
+use super::schedule::{Schedule, ScheduleInput};
+use super::work::{Lane, Work};
 use crate::clock::Clock;
 use crate::replica::Replica;
 use crate::scrub::{Scrub, ScrubOptions};
@@ -32,7 +32,7 @@ use crate::types::NodeId;
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_store::Disk;
 use counterfoil_store::backup::ancestors::Ancestor;
-use counterfoil_store::backup::check::Finding;
+use counterfoil_store::backup::check::{Depth, Finding};
 use counterfoil_store::backup::expected::ExpectedBackups;
 use counterfoil_store::backup::inspect::Suspects;
 use counterfoil_store::backup::pending::abandon;
@@ -40,7 +40,7 @@ use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::ranges::RestorableRange;
 use counterfoil_store::backup::retention::{RetentionPolicy, has_lost_events};
 use counterfoil_store::backup::vault::{CHECKS, Vault};
-use counterfoil_store::backup::{BackupError, Inventory, Lineage, Manifest, RateLimit};
+use counterfoil_store::backup::{BackupError, Inventory, Kind, Lineage, Manifest, RateLimit};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::{self, ClusterId};
 use state::{ManagerState, RetentionView};
@@ -240,7 +240,28 @@ impl BackupManager {
         let expected = manager_state.expected();
         drop(manager_state);
         file.save(expected);
+        self.resolve_failures();
         Ok(())
+    }
+
+    /// Resolves the failures that the target has just shown to be over. Another node may run all later jobs.
+    fn resolve_failures(&self) {
+        let failures = &self.shared.replica.backup_jobs().failures;
+        failures.resolve_polls();
+        if failures.unresolved().is_none() {
+            return;
+        }
+        let now_ms = self.clock().best_effort_ms();
+        let manager_state = self.manager_state();
+        let findings = manager_state.findings();
+        let seen =
+            ScheduleInput { catalogue: &manager_state.catalogue, findings: &findings, log_near_limit: false, now_ms };
+        let test_restore = Work::Check(String::new(), Depth::Trial);
+        for work in [Work::BackUp(Kind::Incremental), Work::BackUp(Kind::Differential), test_restore] {
+            if let Some(success_ms) = seen.last_success_ms(&work) {
+                failures.resolve_before(work.lane(), success_ms);
+            }
+        }
     }
 
     /// Retains the log from the end of the backup that the next one will build on.
