@@ -9,6 +9,7 @@
 //! [`manager`] ties these parts together, [`failures`] records failed jobs, and [`restore`] turns a restored state into
 //! a new cluster. The backup format is in [`counterfoil_store::backup`].
 
+mod backoff;
 pub mod failures;
 pub mod hold;
 mod log;

@@ -1,7 +1,5 @@
 //! Assigns backup jobs to nodes.
 
-use std::time::Duration;
-
 use super::BackupManager;
 use crate::backup::schedule::ScheduleInput;
 use crate::backup::work::{DeclineReason, Lane, Trigger, Work};
@@ -11,9 +9,6 @@ use crate::types::{Node, NodeId};
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
 use counterfoil_proto::raft::v1 as pb;
-
-/// How long the leader waits for the result of an assigned job before it assigns the job again.
-const REASSIGN_AFTER: Duration = Duration::from_secs(60);
 
 /// A follower that lags by more entries than this is assigned no jobs.
 const LAG_MAX: u64 = 10_000;
@@ -43,18 +38,22 @@ impl BackupManager {
             let log_near_limit = self.log_near_limit();
             let seen =
                 ScheduleInput { catalogue: &manager_state.catalogue, findings: &findings, log_near_limit, now_ms };
-            let mut due = self.shared.options.schedule.due(&seen);
-            due.retain(|work| {
-                let last = manager_state.assigned.get(&work.lane());
-                last.is_none_or(|(assigned, _, at)| assigned != work || at.elapsed() >= REASSIGN_AFTER)
-            });
+            let mut due = Vec::new();
+            for work in self.shared.options.schedule.due(&seen) {
+                let success_ms = seen.last_success_ms(&work);
+                if manager_state.backoff.allows(&work, success_ms, Instant::now()) {
+                    due.push((work, success_ms));
+                }
+            }
             due
         };
-        for work in due {
+        for (work, success_ms) in due {
             match self.start(work.clone(), Trigger::Schedule).await {
                 Ok((node, backup)) => {
                     tracing::info!(%work, node, backup, "assigned backup job");
-                    self.manager_state().assigned.insert(work.lane(), (work, node, Instant::now()));
+                    let mut manager_state = self.manager_state();
+                    manager_state.assigned.insert(work.lane(), node);
+                    manager_state.backoff.record(work, backup, success_ms, Instant::now());
                 }
                 Err(error) => tracing::warn!(%work, %error, "no node accepted the backup job"),
             }
@@ -82,7 +81,7 @@ impl BackupManager {
                 .collect();
             // Prefer the node that was assigned the lane's previous job: if that node is still running this job, it
             // will not start a duplicate.
-            let previous = |lane: Lane| self.manager_state().assigned.get(&lane).map(|(_, node, _)| *node);
+            let previous = |lane: Lane| self.manager_state().assigned.get(&lane).copied();
             let before = previous(work.lane()).or_else(|| previous(work.lane().other()));
             eligible.sort_by_key(|(id, _)| (Some(*id) != before, *id));
             for (id, node) in eligible {

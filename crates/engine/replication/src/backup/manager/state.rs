@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::backup::backoff::Backoff;
 use crate::backup::work::{Lane, Work};
 use crate::types::NodeId;
 use counterfoil_core::types::LogIndex;
@@ -70,8 +71,10 @@ pub struct ManagerState {
     pub work: BTreeMap<Lane, (Work, Arc<Control>)>,
     /// Failed backups that may have left objects in the target.
     pub abandoned: BTreeSet<String>,
-    /// The last assigned job of each lane, its node, and the time of assignment.
-    pub assigned: BTreeMap<Lane, (Work, NodeId, Instant)>,
+    /// The node that was assigned the last job of each lane.
+    pub assigned: BTreeMap<Lane, NodeId>,
+    /// Delays the jobs that stay due.
+    pub(super) backoff: Backoff,
     /// Whether the target has been read at least once.
     pub seen: bool,
     /// Since when the target has been unreadable, and the error.
