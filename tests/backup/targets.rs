@@ -129,6 +129,18 @@ async fn a_failed_job_is_no_longer_reported_once_another_node_has_succeeded() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_node_starts_without_its_share_and_uses_it_when_it_returns() {
+    let dir = tempfile::tempdir().unwrap();
+    let share = dir.path().join("share");
+    std::fs::write(&share, "in the way").unwrap();
+    let archive = format!("[archive]\ntarget = {:?}\n", share.join("archive"));
+    let (cluster, _) = cluster_of(1, &format!("{archive}{UNSCHEDULED}target = {:?}\n", share.join("backups"))).await;
+    wait_for_scrub_problem(&cluster, "share").await;
+    std::fs::remove_file(&share).unwrap();
+    pay_and_back_up(&cluster, 100, "full").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_test_restore_that_does_not_build_the_state_does_not_pass() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\ntrial_state_mib = 0\n", dir.path())).await;

@@ -37,7 +37,7 @@ pub fn warnings(config: &Config) -> Vec<String> {
 /// the other nodes would refuse its certificate.
 ///
 /// # Errors
-/// Returns the error with which startup would fail.
+/// Returns the error with which startup would fail, or that of a target directory that is unavailable.
 pub fn check(config: &Config) -> Result<Option<TlsError>, NodeError> {
     config.check_new()?;
     let links = Links::configured(config)?;

@@ -39,11 +39,8 @@ impl<'a> Targets<'a> {
             let key_file = self.key_file.map(Path::to_owned);
             Box::new(move || open_vault_with(&target, &options, key_file.as_deref(), machine::environment(), timeouts))
         };
-        if self.second.0.is_empty() {
-            opener(self.first)()
-        } else {
-            Mirror::open([self.first, self.second].map(opener))
-        }
+        let second = Some(self.second).filter(|(target, _)| !target.is_empty());
+        Mirror::open(opener(self.first), second.map(opener))
     }
 
     /// Checks that the targets could be opened, without changing anything.

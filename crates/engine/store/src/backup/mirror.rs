@@ -3,6 +3,8 @@
 //! Reads and writes succeed while one target works. A target that fails is skipped, so that its timeouts do not slow
 //! every call, until the scrub reaches it again and copies what it has missed. A removal requires both targets, because
 //! the object would otherwise reappear.
+//!
+//! A node's only target is one such side, so it is opened and reported in the same way.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -41,19 +43,16 @@ impl Mirror {
         Arc::new(Self([first, second].map(|vault| Side::new(Box::new(move || Ok(Arc::clone(&vault)))))))
     }
 
-    /// Opens two targets. A directory that is unavailable counts as down, and is opened when it returns.
+    /// Opens one or two targets. A directory that is unavailable counts as down, and is opened when it returns.
     ///
     /// # Errors
     /// Returns an error if the settings of a target are invalid.
-    pub fn open(targets: [Opener; 2]) -> Result<Arc<dyn Vault>, BackupError> {
-        let sides = targets.map(Side::new);
-        for side in &sides {
-            match side.vault() {
-                Ok(_) | Err(BackupError::Store(_)) => {}
-                Err(error) => return Err(error),
-            }
-        }
-        Ok(Arc::new(Self(sides)))
+    pub fn open(first: Opener, second: Option<Opener>) -> Result<Arc<dyn Vault>, BackupError> {
+        let first = Side::open(first)?;
+        Ok(match second {
+            Some(second) => Arc::new(Self([first, Side::open(second)?])),
+            None => Arc::new(first),
+        })
     }
 
     /// Returns both targets, with one that is up first.
@@ -134,6 +133,14 @@ impl Side {
         Self { open, vault: OnceLock::new(), is_down: AtomicBool::new(false) }
     }
 
+    fn open(open: Opener) -> Result<Self, BackupError> {
+        let side = Self::new(open);
+        match side.vault().map(drop) {
+            Ok(()) | Err(BackupError::Store(_)) => Ok(side),
+            Err(error) => Err(error),
+        }
+    }
+
     fn vault(&self) -> Result<&dyn Vault, BackupError> {
         if let Some(vault) = self.vault.get() {
             return Ok(vault.as_ref());
@@ -152,7 +159,7 @@ impl Side {
         let outage = result.as_ref().err().filter(|error| matches!(error, BackupError::Target { .. }));
         let was_down = self.is_down.swap(outage.is_some(), Ordering::Relaxed);
         if let Some(error) = outage.filter(|_| !was_down) {
-            tracing::warn!(%error, "one of two targets is failing; continuing with the other");
+            tracing::warn!(%error, "a target is failing; the node continues, and retries it");
         }
         result
     }
@@ -205,7 +212,7 @@ mod tests {
             Box::new(move || super::super::objects::open_vault(&target, &BTreeMap::new(), None, []))
         };
         std::fs::write(dir.path().join("share"), "").expect("written");
-        let mirror = Mirror::open([opener("first"), opener("share/second")]).expect("opens");
+        let mirror = Mirror::open(opener("first"), Some(opener("share/second"))).expect("opens");
         mirror.put("a/b", "1".into()).expect("written");
         assert!(matches!(mirror.copies()[1].list("a"), Err(BackupError::Target { .. })));
         std::fs::remove_file(dir.path().join("share")).expect("removed");
@@ -218,7 +225,7 @@ mod tests {
         first.put("a/b", "1".into()).expect("written");
         first.harm("a/b", super::super::testing::Harm::Deny);
         let mirror =
-            Mirror::open([Box::new(move || Ok(first.clone())), Box::new(|| Err(crate::StoreError::Closed.into()))]);
+            Mirror::open(Box::new(move || Ok(first.clone())), Some(Box::new(|| Err(crate::StoreError::Closed.into()))));
         let read = super::super::vault::read_intact(mirror.expect("opens").as_ref(), "a/b", Ok);
         assert!(matches!(read, Err(BackupError::Unreadable { .. })), "{read:?}");
     }

@@ -19,6 +19,7 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 use url::Url;
 
+use super::encryption::{EncryptedVault, EncryptionKey};
 use super::s3_checksum::Uploader;
 use super::vault::{Listed, Vault};
 use super::{BackupError, s3};
@@ -257,7 +258,7 @@ pub fn check_target(
             Disk::real().list(directory)?;
         }
     }
-    key_file.map_or(Ok(()), |path| super::encryption::EncryptionKey::read(&Disk::real(), path).map(drop))
+    key_file.map_or(Ok(()), |path| read_keys(path).map(drop))
 }
 
 fn unreadable(name: &str, error: &Error) -> BackupError {
@@ -354,19 +355,35 @@ pub fn open_vault_with(
     environment: impl IntoIterator<Item = (String, String)>,
     timeouts: Timeouts,
 ) -> Result<Arc<dyn Vault>, BackupError> {
+    // Read the key first, so that an unavailable directory does not hide a wrong setting.
+    let keys = key_file.map(read_keys).transpose()?;
     let objects: Arc<dyn Vault> = Arc::new(Objects::open_with(target, options, environment, timeouts)?);
-    match key_file {
-        None => Ok(objects),
-        Some(path) => {
-            let (key, other_keys) = super::encryption::EncryptionKey::read(&Disk::real(), path)?;
-            Ok(Arc::new(super::encryption::EncryptedVault::new(objects, key).also_reading(other_keys)))
-        }
-    }
+    Ok(match keys {
+        None => objects,
+        Some((key, other_keys)) => Arc::new(EncryptedVault::new(objects, key).also_reading(other_keys)),
+    })
+}
+
+/// Reads a key file. An I/O error becomes a key error, which a caller does not mistake for an outage of the target.
+fn read_keys(path: &FilePath) -> Result<(EncryptionKey, Vec<EncryptionKey>), BackupError> {
+    EncryptionKey::read(&Disk::real(), path).map_err(|error| match error {
+        BackupError::Store(cause) => BackupError::Key { reason: cause.to_string() },
+        error => error,
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_unavailable_directory_does_not_hide_an_unreadable_key() {
+        let dir = tempfile::tempdir().expect("temp dir");
+        std::fs::write(dir.path().join("share"), "").expect("written");
+        let target = dir.path().join("share/books").display().to_string();
+        let opened = open_vault(&target, &Options::new(), Some(dir.path()), []);
+        assert!(matches!(opened, Err(BackupError::Key { .. })), "{opened:?}");
+    }
 
     #[test]
     fn a_directory_stores_objects() {

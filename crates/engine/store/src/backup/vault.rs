@@ -89,7 +89,7 @@ pub trait Vault: Send + Sync + std::fmt::Debug {
         Vec::new()
     }
 
-    /// Returns whether this is a target of a mirror, and its last call has failed.
+    /// Returns whether this is a target that a [mirror](super::mirror) tracks, and its last call has failed.
     fn is_down(&self) -> bool {
         false
     }
