@@ -12,10 +12,12 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::sleep;
 
+use super::certificates::{TestPki, dial};
 use super::monitoring::{expect_ready, http_request};
 use super::node::{ANN, ISSUER, TIMEOUT, TestCluster, USD, account, command, free_address, set_up, transfer};
 use super::partition::slow_elections;
 use super::regions::run_proxy;
+use super::rights::{grant, grant_all_roles};
 
 /// The size of a read above which a connection carries entries or a snapshot, instead of heartbeats.
 const BULK_BYTES: usize = 2_000;
@@ -95,7 +97,9 @@ async fn a_rolling_restart_that_waits_only_for_readyz_keeps_its_quorum() {
             if status == 200 {
                 break;
             }
-            if text.contains("catching up") {
+            if text.contains("catching up") && is_stalled.load(Ordering::Relaxed) {
+                let conditions = cluster.nodes[index].status().await.health.expect("conditions").conditions;
+                assert!(conditions.iter().any(|it| it.name == "CatchingUp" && it.fails_readiness), "{conditions:?}");
                 is_stalled.store(false, Ordering::Relaxed);
             }
             assert!(Instant::now() < deadline, "{text}");
@@ -142,5 +146,22 @@ async fn a_distant_learner_is_in_sync_but_cannot_become_a_voter() {
     let refusal = members.promote_member(api::PromoteMemberRequest { node_id: 2 }).await.expect_err("too far away");
     assert!(refusal.message().contains("round trip"), "{refusal}");
     learner.shutdown().await;
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_caller_that_reads_everything_gets_the_conditions_of_backups() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control_and(1, |_| {}).await;
+    let node = cluster.only();
+    let is_named = |status: api::GetStatusResponse| {
+        status.health.expect("conditions").conditions.iter().any(|it| it.name == "BackupsNotConfigured")
+    };
+    grant_all_roles(node).await;
+    node.accept(account(ANN, false)).await;
+    grant(node, "ann", api::Role::Reader, api::right::Over::AccountId(ANN)).await;
+    assert!(is_named(node.status().await));
+    let ann = Client::over(dial(pki.client_named("ann")), &[&node.endpoint], ClientOptions::default()).unwrap();
+    assert!(!is_named(ann.get_status(api::GetStatusRequest {}).await.expect("any role may read the status")));
     cluster.stop().await;
 }

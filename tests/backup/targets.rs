@@ -141,6 +141,21 @@ async fn a_node_starts_without_its_share_and_uses_it_when_it_returns() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn every_tool_reports_a_dead_second_target_until_it_is_back() {
+    let dir = tempfile::tempdir().unwrap();
+    let store = S3::start().await;
+    *store.fault.lock().unwrap() = Some(("offsite".to_owned(), StatusCode::FORBIDDEN));
+    let second = format!("second_target = \"s3://{BUCKET}/offsite\"\nsecond_options = {:?}\n", store.options());
+    let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n{second}", dir.path())).await;
+    let endpoint = cluster.running_endpoints();
+    let tools: [&[&str]; 3] = [&["top"], &["ctl", "cluster", "readiness"], &["ctl", "cluster", "status"]];
+    let names_it = |tool: &[&str]| run(&[tool, &["--endpoint", &endpoint]].concat()).1.contains("offsite");
+    wait_until(&cluster, || tools.into_iter().all(names_it)).await;
+    *store.fault.lock().unwrap() = None;
+    wait_until(&cluster, || !tools.into_iter().any(names_it)).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_test_restore_that_does_not_build_the_state_does_not_pass() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\ntrial_state_mib = 0\n", dir.path())).await;

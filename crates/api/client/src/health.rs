@@ -1,26 +1,17 @@
-//! Cluster health rules, shared by `counterfoil top`, the web console and the readiness report.
+//! A cluster's health, for `counterfoil top`, the web console and the readiness report: the nodes'
+//! [conditions](crate::conditions), and what only a comparison of several statuses shows.
 //!
 //! The caller collects the nodes' statuses. [`Observation::findings`] evaluates them without I/O or a clock.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::api::{self, GetStatusResponse as Status};
+use crate::api::{self, GetStatusResponse as Status, HealthCondition, HealthSeverity};
 use crate::calendar::{expiry_warning, schedule_end};
-use crate::format::{bytes, clock_offset, duration};
+use crate::conditions::{self, CLUSTER, ConditionKind};
+pub use crate::conditions::{ARCHIVE_LAG_MAX, DISK_FREE_MIN, SILENCE_MAX_MS, queue_usage};
+use crate::format::duration;
 
-/// A member that has not been in contact for longer than this, in milliseconds, is considered unreachable.
-pub const SILENCE_MAX_MS: u64 = 2_000;
-/// The free disk space, in bytes, below which a node is reported. The alerting rules use the same threshold.
-pub const DISK_FREE_MIN: u64 = 5 << 30;
-/// The number of log entries that a follower may lag behind the leader before it is reported.
-const LAG_MAX: u64 = 1_000;
-/// The number of leaderless periods in an hour above which they are reported. The alerting rules use the same threshold.
-const LEADERLESS_PER_HOUR_MAX: u64 = 5;
-/// The archive lag above which it is reported. The alerting rules use the same threshold.
-pub const ARCHIVE_LAG_MAX: Duration = Duration::from_secs(15 * 60);
-/// The fill ratio of the command queue above which it is reported.
-const QUEUE_USAGE_MAX: f64 = 0.8;
 /// The fraction of calls that may fail with a server-side error before the node is reported.
 const FAILED_CALLS_MAX: f64 = 0.01;
 
@@ -33,17 +24,28 @@ pub enum Severity {
     Warning,
 }
 
-/// What a finding is about.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Subject {
-    Members,
-    State,
-    Disk,
-    Load,
-    Archive,
-    Clocks,
-    Versions,
-    Backups,
+// The kinds that only a comparison of statuses can find.
+const DIVERGED: ConditionKind = ConditionKind {
+    name: "Diverged",
+    severity: HealthSeverity::Critical,
+    subject: "state",
+    remedy: "Stop the node, keep its data directory, and replace it with `ctl cluster replace`",
+};
+const CALLS_FAIL: ConditionKind = ConditionKind { name: "CallsFail", ..ConditionKind::QUEUE_NEARLY_FULL };
+const VERSIONS_DIFFER: ConditionKind = ConditionKind { name: "VersionsDiffer", ..ConditionKind::UPGRADE_UNFINISHED };
+
+/// The kinds that describe a member's absence or lag. Only the first that a member has is shown.
+const ABSENCES: [ConditionKind; 4] = [
+    ConditionKind::MEMBER_SILENT,
+    ConditionKind::MEMBER_MISSING,
+    ConditionKind::COPIES_BEHIND,
+    ConditionKind::CATCHING_UP,
+];
+
+/// Returns the kind of a condition that [`Observation::conditions`] returned, unless a later version has added it.
+pub(crate) fn kind_of(condition: &HealthCondition) -> Option<ConditionKind> {
+    let compared = [DIVERGED, CALLS_FAIL, VERSIONS_DIFFER].into_iter().find(|kind| kind.matches(condition));
+    compared.or_else(|| ConditionKind::named(&condition.name))
 }
 
 /// A problem that needs an operator's attention.
@@ -114,9 +116,7 @@ impl<'a> Observation<'a> {
             _ if node_id == reference.leader_id => Some(0),
             Some(leader) => {
                 let member = leader.members.iter().find(|member| member.node_id == node_id)?;
-                // A new leader knows nothing about a member's log until that member responds.
-                let is_known = member.matched_index > 0 || member.silence_ms.is_some_and(|it| it <= SILENCE_MAX_MS);
-                is_known.then(|| leader.last_log_index.saturating_sub(member.matched_index))
+                conditions::entries_behind(leader, member)
             }
             None if node_id == reference.node_id => {
                 Some(reference.committed_index.saturating_sub(reference.applied_index))
@@ -125,37 +125,40 @@ impl<'a> Observation<'a> {
         }
     }
 
-    /// Evaluates every rule and returns the findings, most severe first. A healthy cluster has none.
+    /// Returns the findings, most severe first. A healthy cluster has none.
     #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
-        self.findings_by_subject().into_iter().map(|(_, finding)| finding).collect()
+        let finding = |condition: HealthCondition| Finding { severity: severity(&condition), message: condition.cause };
+        self.conditions(&[]).into_iter().map(finding).collect()
     }
 
-    pub(crate) fn findings_by_subject(&self) -> Vec<(Subject, Finding)> {
-        let mut findings = Findings::default();
-        if self.reference.leader_id == 0 {
-            findings.critical(
-                Subject::Members,
-                format!("node {} knows of no leader: commands cannot be processed", self.reference.node_id),
-            );
+    /// Returns the conditions that need attention, each once, most severe first. `backups` has the backup statuses of
+    /// nodes that may report no conditions.
+    pub(crate) fn conditions(&self, backups: &[(u64, api::GetBackupStatusResponse)]) -> Vec<HealthCondition> {
+        let mut all = self.unresponsive_members();
+        let others = self.statuses.iter().filter(|status| status.node_id != self.reference.node_id);
+        for status in std::iter::once(&self.reference).chain(others) {
+            let backups = backups.iter().find(|(id, _)| *id == status.node_id).map(|(_, backups)| backups);
+            let reported = match &status.health {
+                Some(health) => health.conditions.clone(),
+                None => conditions::evaluate(status, backups, None),
+            };
+            all.extend(reported.into_iter().filter(|condition| self.is_authoritative(status, condition)));
         }
-        self.check_members(&mut findings);
-        for status in &self.statuses {
-            self.check_state(status, &mut findings);
-            self.check_load(status, &mut findings);
-        }
-        self.check_archive(&mut findings);
-        self.check_clocks(&mut findings);
-        self.check_versions(&mut findings);
-        self.check_leaderless_periods(&mut findings);
         if self.backups_unconfigured {
-            findings
-                .warning(Subject::Backups, "backups are not configured: set `backup.target` on every node".to_owned());
+            all.push(conditions::backups_not_configured());
         } else if !self.backup_alarm.is_empty() {
-            findings.warning(Subject::Backups, format!("backups: {}", self.backup_alarm.trim_end_matches('.')));
+            all.push(conditions::backup_alarm(self.backup_alarm));
         }
-        findings.0.sort_by_key(|(_, finding)| finding.severity);
-        findings.0
+        let mut shown = without_repetitions(all);
+        for status in &self.statuses {
+            shown.extend(self.divergences(status));
+            shown.extend(self.failed_calls(status));
+        }
+        shown.extend(self.different_versions());
+        shown.retain(|condition| condition.severity() != HealthSeverity::Info);
+        shown.sort_by_key(|condition| (severity(condition), rank(condition), condition.node_id));
+        shown
     }
 
     /// Returns the leader's own status, if it responded and still considers itself the leader.
@@ -163,170 +166,90 @@ impl<'a> Observation<'a> {
         self.status_of(self.reference.leader_id).filter(|leader| leader.leader_id == leader.node_id)
     }
 
-    /// Checks reachability, replication lag and repairs.
-    fn check_members(&self, findings: &mut Findings) {
-        let mut unreachable = BTreeSet::new();
+    /// Returns whether to believe a node's condition. A partitioned node finds all others silent, so conditions of other
+    /// nodes come from the reference, and those of replication from the leader.
+    fn is_authoritative(&self, reporter: &Status, condition: &HealthCondition) -> bool {
+        if ConditionKind::COPIES_BEHIND.matches(condition) {
+            return reporter.node_id == self.reference.leader_id;
+        }
+        reporter.node_id == self.reference.node_id || [reporter.node_id, CLUSTER].contains(&condition.node_id)
+    }
+
+    fn unresponsive_members(&self) -> Vec<HealthCondition> {
+        let mut found = Vec::new();
         for member in &self.reference.members {
-            let (id, status) = (member.node_id, self.status_of(member.node_id));
-            let silence = member.silence_ms.map(|ms| duration(Duration::from_millis(ms)));
-            let is_silent = id != self.reference.node_id && member.silence_ms.is_some_and(|ms| ms > SILENCE_MAX_MS);
-            if self.all_queried && status.is_none() {
+            let id = member.node_id;
+            if self.all_queried && self.status_of(id).is_none() {
+                let silence = member.silence_ms.map(|ms| duration(Duration::from_millis(ms)));
                 let contact = silence.map(|silence| format!(", last contact {silence} ago")).unwrap_or_default();
-                findings.critical(Subject::Members, format!("node {id} is not responding{contact}"));
-                unreachable.insert(id);
-            } else if is_silent {
-                findings.critical(
-                    Subject::Members,
-                    format!("node {id} has been silent for {}", silence.unwrap_or_default()),
-                );
-                unreachable.insert(id);
-            } else if let Some(lag) = self.lag(id).filter(|lag| *lag > LAG_MAX) {
-                findings.warning(Subject::Members, format!("node {id} is {lag} log entries behind"));
-            }
-            let repair = status.and_then(|status| status.repair.as_ref()).filter(|repair| repair.under_way);
-            if member.under_repair || repair.is_some() {
-                let cause = repair.map(|repair| format!(" ({})", repair.damage)).unwrap_or_default();
-                findings.warning(
-                    Subject::Members,
-                    format!("node {id} is under repair and cannot vote; do not stop another node{cause}"),
-                );
+                found.push(ConditionKind::MEMBER_SILENT.of(id, format!("node {id} is not responding{contact}")));
             }
         }
-        for absent in self.reference.absent.iter().filter(|absent| !unreachable.contains(&absent.node_id)) {
-            let api::AbsentNode { node_id, raft_endpoint, reason } = absent;
-            findings.warning(Subject::Members, format!("node {node_id} at {raft_endpoint} is missing: {reason}"));
-        }
-        // Report too few in-sync copies only if all members are reachable. An unreachable member has its own finding.
-        let metrics = self.leader().and_then(|leader| leader.figures).unwrap_or_default();
-        let (in_sync, wanted) = (metrics.copies_in_sync, metrics.copies_wanted);
-        if unreachable.is_empty() && (1..wanted).contains(&in_sync) {
-            findings.warning(Subject::Members, format!("only {in_sync} of {wanted} copies of the log are in sync"));
-        }
+        found
     }
 
     /// Checks that a node has the cluster's ledger, and the same state as other nodes at the same log index.
-    fn check_state(&self, status: &Status, findings: &mut Findings) {
+    fn divergences(&self, status: &Status) -> Vec<HealthCondition> {
         let (id, ledger, expected) = (status.node_id, &status.ledger_id, &self.reference.ledger_id);
+        let mut found = Vec::new();
         if ledger != expected && !ledger.is_empty() && !expected.is_empty() {
-            findings.critical(
-                Subject::State,
-                format!("node {id} has a different ledger id: it belongs to another cluster"),
-            );
+            found.push(DIVERGED.of(id, format!("node {id} has a different ledger id: it belongs to another cluster")));
         }
         for other in self.statuses.iter().filter(|other| other.node_id > id && other.ledger_id == *ledger) {
             if other.applied_index == status.applied_index && other.state_digest != status.state_digest {
                 let (other, index) = (other.node_id, other.applied_index);
-                findings.critical(
-                    Subject::State,
-                    format!("the states of nodes {id} and {other} have diverged at log index {index}"),
-                );
+                let cause = format!("the states of nodes {id} and {other} have diverged at log index {index}");
+                found.push(DIVERGED.of(id, cause));
             }
         }
+        found
     }
 
-    /// Checks a node's disk space, command queue and error rate.
-    fn check_load(&self, status: &Status, findings: &mut Findings) {
-        let Some(load) = &status.load else { return };
+    /// Checks a node's error rate since the previous observation.
+    fn failed_calls(&self, status: &Status) -> Option<HealthCondition> {
         let id = status.node_id;
-        if let Some(free) = load.disk_free_bytes.filter(|free| *free < DISK_FREE_MIN) {
-            findings.critical(Subject::Disk, format!("node {id} has only {} of free disk space", bytes(free)));
-        }
-        let usage = queue_usage(load);
-        if usage > QUEUE_USAGE_MAX {
-            findings.warning(Subject::Load, format!("the command queue of node {id} is {:.0}% full", usage * 100.0));
-        }
-        let previous = self.previous.iter().find(|previous| previous.node_id == id);
-        if let Some(previous) = previous.and_then(|previous| previous.load.as_ref()) {
-            // The counters reset when a node restarts.
-            let calls = load.calls.saturating_sub(previous.calls).max(1);
-            let failed = load.failed_calls.saturating_sub(previous.failed_calls) as f64 / calls as f64;
-            if failed > FAILED_CALLS_MAX {
-                findings.warning(
-                    Subject::Load,
-                    format!("{:.0}% of the calls to node {id} fail with a server error", failed * 100.0),
-                );
-            }
-        }
+        let load = status.load.as_ref()?;
+        let previous = self.previous.iter().find(|previous| previous.node_id == id)?.load.as_ref()?;
+        // The counters reset when a node restarts.
+        let calls = load.calls.saturating_sub(previous.calls).max(1);
+        let failed = load.failed_calls.saturating_sub(previous.failed_calls) as f64 / calls as f64;
+        let cause = format!("{:.0}% of the calls to node {id} fail with a server error", failed * 100.0);
+        (failed > FAILED_CALLS_MAX).then(|| CALLS_FAIL.of(id, cause))
     }
 
-    /// Checks that archiving works and keeps up. Every node measures the same archive lag, so only the largest value is
-    /// reported.
-    fn check_archive(&self, findings: &mut Findings) {
-        let loads = || self.statuses.iter().filter_map(|status| Some((status.node_id, status.load.as_ref()?)));
-        let lag = loads().map(|(_, load)| Duration::from_millis(load.archive_lag_ms)).max();
-        if let Some(lag) = lag.filter(|lag| *lag > ARCHIVE_LAG_MAX) {
-            findings.warning(
-                Subject::Archive,
-                format!("archiving is {} behind, and the nodes' disks are filling", duration(lag)),
-            );
-        }
-        for (id, _) in loads().filter(|(_, load)| load.archive_failing) {
-            findings.warning(
-                Subject::Archive,
-                format!("archiving fails on node {id}: run `ctl archive status` against that node"),
-            );
-        }
-    }
-
-    /// Checks for unstable leadership. Reports only the node that lost its leader most often.
-    fn check_leaderless_periods(&self, findings: &mut Findings) {
-        let counts = self.statuses.iter().filter_map(|it| Some((it.figures?.leaderless_last_hour, it.node_id)));
-        if let Some((count, id)) = counts.max().filter(|(count, _)| *count > LEADERLESS_PER_HOUR_MAX) {
-            findings.warning(
-                Subject::Load,
-                format!(
-                    "node {id} was without a leader {count} times in the last hour: check for overload, a slow disk or \
-                 short Raft timeouts"
-                ),
-            );
-        }
-    }
-
-    /// Checks the members' clocks and the ledger's time.
-    fn check_clocks(&self, findings: &mut Findings) {
-        let Some(clock) = &self.reference.clock else { return };
-        for member in &self.reference.members {
-            if let Some(offset_ms) = member.clock_offset_ms.filter(|ms| ms.unsigned_abs() > clock.offset_max_ms) {
-                let (id, offset) = (member.node_id, clock_offset(offset_ms.unsigned_abs()));
-                let direction = if offset_ms > 0 { "ahead of" } else { "behind" };
-                findings
-                    .warning(Subject::Clocks, format!("the clock of node {id} is {offset} {direction} cluster time"));
-            }
-        }
-        // Report disagreeing clocks only if there is a leader. Without one, the likely cause is unreachable voters.
-        let is_disputed = matches!(clock.state(), api::ClockState::Holdover | api::ClockState::LowerBound);
-        if is_disputed && self.reference.leader_id != 0 {
-            findings.critical(
-                Subject::Clocks,
-                "no majority of the voters' clocks agrees: timestamps may be inaccurate".to_owned(),
-            );
-        }
-        if clock.ledger_ahead_ms > 0 {
-            let ahead = clock_offset(clock.ledger_ahead_ms);
-            findings.critical(
-                Subject::Clocks,
-                format!("the ledger's time is {ahead} in the future: earlier expiry times are rejected"),
-            );
-        }
-    }
-
-    /// Checks for an unfinished upgrade.
-    fn check_versions(&self, findings: &mut Findings) {
+    fn different_versions(&self) -> Option<HealthCondition> {
         let versions: BTreeSet<&str> = self.statuses.iter().map(|status| status.version.as_str()).collect();
-        if versions.len() > 1 {
-            findings.warning(
-                Subject::Versions,
-                format!("the nodes run different versions: {}", Vec::from_iter(versions).join(" and ")),
-            );
-        }
-        let Status { node_id, feature_level, feature_level_known, .. } = self.reference;
-        if feature_level < feature_level_known {
-            findings.warning(Subject::Versions, format!(
-                "the cluster runs at feature level {feature_level} but node {node_id} supports {feature_level_known}: \
-                 run `counterfoil ctl cluster upgrade` once every node is upgraded"
-            ));
+        let versions = Vec::from_iter(versions);
+        let cause = format!("the nodes run different versions: {}", versions.join(" and "));
+        (versions.len() > 1).then(|| VERSIONS_DIFFER.of(CLUSTER, cause))
+    }
+}
+
+fn severity(condition: &HealthCondition) -> Severity {
+    if condition.severity() == HealthSeverity::Critical { Severity::Critical } else { Severity::Warning }
+}
+
+/// Returns a condition's position among those of its severity: the order of the kinds, and then all others.
+fn rank(condition: &HealthCondition) -> usize {
+    ConditionKind::ALL.iter().position(|kind| kind.matches(condition)).unwrap_or(usize::MAX)
+}
+
+/// Keeps the first report of each condition, and one description of each member's absence.
+fn without_repetitions(mut all: Vec<HealthCondition>) -> Vec<HealthCondition> {
+    let is_absence = |condition: &HealthCondition| ABSENCES.iter().any(|kind| kind.matches(condition));
+    all.sort_by_key(rank);
+    let mut kept: Vec<HealthCondition> = Vec::new();
+    for condition in all {
+        let repeats = |earlier: &HealthCondition| match is_absence(earlier) && is_absence(&condition) {
+            // An absent member also explains an older leader's count of the copies in sync.
+            true => [earlier.node_id, CLUSTER].contains(&condition.node_id),
+            false => earlier.name == condition.name && earlier.node_id == condition.node_id,
+        };
+        if !kept.iter().any(repeats) {
+            kept.push(condition);
         }
     }
+    kept
 }
 
 /// Returns a single finding for all markets whose schedules run out soon. The finding names the market whose schedule
@@ -338,25 +261,6 @@ pub fn schedule_finding(markets: &[api::Market], now: u64) -> Option<Finding> {
     let (_, first) = warnings.iter().min()?;
     let count = if warnings.len() > 1 { format!(" ({} markets are affected)", warnings.len()) } else { String::new() };
     Some(Finding { severity: Severity::Warning, message: format!("{first}{count}") })
-}
-
-/// Returns the fill ratio of a node's command queue, from 0 to 1.
-#[must_use]
-pub fn queue_usage(load: &api::Load) -> f64 {
-    load.queued_commands as f64 / load.queued_commands_max.max(1) as f64
-}
-
-#[derive(Default)]
-struct Findings(Vec<(Subject, Finding)>);
-
-impl Findings {
-    fn critical(&mut self, subject: Subject, message: String) {
-        self.0.push((subject, Finding { severity: Severity::Critical, message }));
-    }
-
-    fn warning(&mut self, subject: Subject, message: String) {
-        self.0.push((subject, Finding { severity: Severity::Warning, message }));
-    }
 }
 
 #[cfg(test)]
@@ -403,7 +307,7 @@ mod tests {
     #[test]
     fn old_or_few_leaderless_periods_are_not_reported() {
         let mut nodes = cluster();
-        leaderless(&mut nodes[0], LEADERLESS_PER_HOUR_MAX);
+        leaderless(&mut nodes[0], 5);
         assert!(Observation::new(&nodes[0], &nodes).findings().is_empty());
     }
 
@@ -465,6 +369,29 @@ mod tests {
         check(|nodes| nodes[0].clock.get_or_insert_default().ledger_ahead_ms = 90_000, "90 s in the future");
         check(|nodes| nodes[2].version = "0.2.0".to_owned(), "0.1.0 and 0.2.0");
         check(|nodes| nodes[0].feature_level_known = 1, "cluster upgrade");
+    }
+
+    #[test]
+    fn a_node_is_believed_if_it_reports_conditions_and_examined_if_it_is_older() {
+        let mut nodes = cluster();
+        nodes.iter_mut().for_each(|node| load(node).disk_free_bytes = Some(1));
+        let unknown =
+            HealthCondition { name: "Later".to_owned(), node_id: 2, cause: "new".to_owned(), ..Default::default() };
+        let learner = ConditionKind::LEARNER.of(2, "intended".to_owned());
+        let partitioned = ConditionKind::MEMBER_SILENT.of(1, "only node 2 thinks so".to_owned());
+        nodes[0].health = Some(api::Health::default());
+        nodes[1].health = Some(api::Health { conditions: vec![unknown, learner, partitioned] });
+        let expected = ["node 3 has only 1 bytes of free disk space", "new"];
+        assert_eq!(messages(&Observation::new(&nodes[0], &nodes)), expected);
+    }
+
+    #[test]
+    fn a_silent_member_is_not_also_reported_as_missing_and_behind() {
+        let mut nodes = cluster();
+        nodes[0].members[2].silence_ms = Some(90_000);
+        nodes[0].members[2].in_sync = Some(false);
+        nodes[0].absent.push(api::AbsentNode { node_id: 3, ..Default::default() });
+        assert_eq!(messages(&Observation::new(&nodes[0], &nodes)), ["node 3 has been silent for 90 s"]);
     }
 
     #[test]

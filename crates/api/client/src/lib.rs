@@ -28,6 +28,7 @@
 //! | [`membership`], [`backups`] | wait for a new node to catch up; wait for a backup to be verified |
 //! | [`load`] | computes throughput, latency and replication lag, and keeps their history |
 //! | [`polling`], [`health`], [`mod@format`] | poll all members; evaluate cluster health; format durations and sizes |
+//! | [`conditions`] | names the conditions that a node reports, and has their rules |
 //! | [`readiness`] | lists what makes a cluster unfit for production |
 //!
 //! This example buys four shares on the cluster that `counterfoil dev` runs:
@@ -67,6 +68,7 @@ pub mod bom;
 pub mod calendar;
 mod calls;
 mod combiner;
+pub mod conditions;
 mod connect;
 pub mod dates;
 pub mod display;

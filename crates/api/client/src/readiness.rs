@@ -5,12 +5,11 @@
 use std::time::Duration;
 
 use crate::api;
+use crate::conditions::{ConditionKind, time_of};
 use crate::format::duration;
-use crate::health::{Observation, Subject};
+use crate::health::{Observation, kind_of};
 
 const DAY: Duration = Duration::from_secs(24 * 60 * 60);
-/// The remaining validity below which a certificate is reported. `certs renew` renews within the same time.
-const CERTIFICATE_LEFT_MIN: Duration = DAY.saturating_mul(30);
 /// The age above which the last test restore is reported. It allows for a weekly schedule.
 const TEST_RESTORE_AGE_MAX: Duration = DAY.saturating_mul(8);
 /// The number of voters that tolerates the loss of one.
@@ -44,31 +43,22 @@ pub enum Backups<'a> {
 pub fn problems(observation: &Observation<'_>, backups: Backups<'_>) -> Vec<Problem> {
     let mut report = Report::default();
     let reference = observation.reference;
-    let now = reference.clock.map(|clock| clock.time).filter(|time| *time != 0).unwrap_or(reference.time);
-    let now = Duration::from_nanos(now);
     report.check_members(observation);
-    report.check_security(observation, now);
-    report.check_backups(backups, reference.sequence, now);
-    for (subject, finding) in observation.findings_by_subject() {
-        let (subject, remedy) = name_and_remedy(subject);
-        report.add(subject, finding.message.trim_start_matches("backups: ").to_owned(), remedy);
+    report.check_security(observation);
+    report.check_backups(backups, reference.sequence, time_of(reference));
+    let statuses = if let Backups::Listed(statuses, _) = backups { statuses } else { &[] };
+    for condition in observation.conditions(statuses) {
+        // `check_backups` has named the nodes that have no target.
+        if !statuses.is_empty() && ConditionKind::BACKUPS_NOT_CONFIGURED.matches(&condition) {
+            continue;
+        }
+        let kind = kind_of(&condition);
+        let subject = kind.map_or("health", |kind| kind.subject);
+        let remedy = kind.map_or("Run `ctl cluster status` against the node for the remedy", |kind| kind.remedy);
+        let prefix = format!("{subject}: ");
+        report.add(subject, condition.cause.trim_start_matches(prefix.as_str()).to_owned(), remedy);
     }
     report.0
-}
-
-const fn name_and_remedy(subject: Subject) -> (&'static str, &'static str) {
-    match subject {
-        Subject::Members => ("members", "Read the node's log. Restart it, or replace it with `ctl cluster replace`"),
-        Subject::State => {
-            ("state", "Stop the node, keep its data directory, and replace it with `ctl cluster replace`")
-        }
-        Subject::Disk => ("disk", "Enlarge the disk, or set archive.target to move old history off it"),
-        Subject::Load => ("load", "Find the cause with `counterfoil top`; reduce the load, or use faster machines"),
-        Subject::Archive => ("archive", "Run `ctl archive status`, and restore access to the target"),
-        Subject::Clocks => ("clocks", "Synchronise every machine's clock, for example with chrony"),
-        Subject::Versions => ("versions", "Install one version on every node, then run `ctl cluster upgrade`"),
-        Subject::Backups => ("backups", "Check the [backup] section on every node, and `ctl backup status`"),
-    }
 }
 
 #[derive(Default)]
@@ -108,7 +98,7 @@ impl Report {
         self.add_for(unseen, "members", "not examined, because there was no response", remedy);
     }
 
-    fn check_security(&mut self, observation: &Observation<'_>, now: Duration) {
+    fn check_security(&mut self, observation: &Observation<'_>) {
         let unreported = observation.statuses.iter().filter(|it| it.security.is_none()).map(|it| it.node_id);
         self.add_for(
             unreported,
@@ -131,15 +121,6 @@ impl Report {
         let remedy =
             "Make restricted principals send keys of the form PRINCIPAL/KEY, then set server.strict_command_ids = true";
         self.add_for(with(|it| it.tls && !it.strict_command_ids), "access", message, remedy);
-        for (id, security) in all().filter(|(_, it)| it.tls) {
-            let left = Duration::from_nanos(security.certificate_expires_at).saturating_sub(now);
-            if left < CERTIFICATE_LEFT_MIN {
-                let when =
-                    if left.is_zero() { "has expired".to_owned() } else { format!("expires in {}", duration(left)) };
-                let remedy = "Run `counterfoil certs renew` or rotate the CA, and copy the files to the node";
-                self.add("certificates", format!("the certificate or a CA of node {id} {when}"), remedy);
-            }
-        }
         let longest = all().map(|(_, it)| (it.revoked_certificates, it.revocations_hash)).max().unwrap_or_default();
         let different = all().filter(|(_, it)| it.revocations_hash != longest.1).map(|(id, _)| id);
         let message = "a certificate that another node has revoked is still accepted";
@@ -155,11 +136,10 @@ impl Report {
             }
             Backups::Listed(statuses, listed) => (statuses, listed),
         };
-        let (_, remedy) = name_and_remedy(Subject::Backups);
+        let remedy = ConditionKind::BACKUP_ALARM.remedy;
         let unconfigured = statuses.iter().filter(|(_, status)| status.target.is_empty()).map(|(id, _)| *id);
         self.add_for(unconfigured, "backups", "backup.target is not set", remedy);
-        let failures = statuses.iter().map(|(_, status)| &status.last_problem).filter(|it| !it.is_empty());
-        for problem in failures.take(1).chain(&listed.problems) {
+        for problem in &listed.problems {
             self.add("backups", problem.clone(), remedy);
         }
         if let Some(other) = listed.backups.iter().find(|backup| backup.last_sequence > sequence) {
@@ -254,7 +234,8 @@ mod tests {
         check(|it| it.security(1).revocations_hash = 5, "certificates: node 2: a certificate that another");
         check(|it| it.check().trial = false, "backups: no test restore");
         check(|it| it.statuses[1].1.target.clear(), "backups: node 2: backup.target is not set");
-        check(|it| it.statuses[2].1.last_problem = "read-only".to_owned(), "backups: read-only");
+        check(|it| it.statuses[2].1.last_problem = "read-only".to_owned(), "backups: node 3: read-only");
+        check(|it| it.statuses[1].1.scrub.get_or_insert_default().problem = "x".to_owned(), "backups: node 2: x");
         check(|it| it.backup.last_sequence = 9, "backups: backup  has events that this ledger does not have");
         check(|it| it.check().at_ms = 1, "backups: the last test restore was");
         check(|it| it.nodes[2].version = "0.2.0".to_owned(), "versions: the nodes run different versions");

@@ -257,8 +257,15 @@ impl Node {
             let (load, backup_manager) = (service.load.clone(), backup_manager.clone());
             let dropped_log_lines = telemetry::dropped_lines;
             let archive = service.archive.clone();
-            let sources =
-                Sources { replica: replica.clone(), load, backup_manager, archive, certificates, dropped_log_lines };
+            let sources = Sources {
+                replica: replica.clone(),
+                cluster: service.cluster.clone(),
+                load,
+                backup_manager,
+                archive,
+                certificates,
+                dropped_log_lines,
+            };
             parts.infallible_task("metrics server", server::metrics::serve(listener, sources));
         }
         spawn_service(

@@ -11,7 +11,7 @@ use crate::forward::Forwarder;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::backup::work::DeclineReason;
-use counterfoil_replication::backup::{BackupManager, Failure, RunError, Work};
+use counterfoil_replication::backup::{BackupManager, BackupStatus, Failure, RunError, Work};
 use counterfoil_replication::{NodeId, ScrubStatus};
 use counterfoil_store::backup::check::{Depth, Finding};
 use counterfoil_store::backup::ranges::RestorableRange;
@@ -141,6 +141,28 @@ fn elsewhere(failures: &[(NodeId, Failure)]) -> Option<String> {
     Some(format!("node {}, {}", newest.0, newest.1.text()))
 }
 
+/// Converts this node's status. It has no failures of other nodes.
+pub(crate) fn own_status(status: BackupStatus) -> pb::GetBackupStatusResponse {
+    let (newest_good_id, age) = status.newest_good.unwrap_or_default();
+    let (work, work_bytes) = status.work.unwrap_or_default();
+    pb::GetBackupStatusResponse {
+        target: status.target,
+        second_target: status.second_target,
+        scrub: Some(scrub_status(&status.scrub)),
+        backups: status.backups as u64,
+        test_restore_incomplete: status.test_restore_incomplete,
+        earlier_timelines: status.earlier_timelines,
+        newest_good_id,
+        newest_good_age_ms: millis(age),
+        alarm: status.alarm.unwrap_or_default(),
+        work,
+        work_bytes,
+        last_problem: status.last_problem.unwrap_or_default(),
+        held_from_index: status.held_from.unwrap_or(0),
+        failures: Vec::new(),
+    }
+}
+
 /// The RPCs of `BackupService`.
 impl Backups {
     pub(crate) async fn run_backup(
@@ -191,24 +213,12 @@ impl Backups {
         let Some(backup_manager) = &self.backup_manager else {
             return Ok(Response::new(pb::GetBackupStatusResponse::default()));
         };
-        let (status, failures) = (backup_manager.status(), backup_manager.failures().await);
-        let (newest_good_id, age) = status.newest_good.unwrap_or_default();
-        let (work, work_bytes) = status.work.unwrap_or_default();
-        Ok(Response::new(pb::GetBackupStatusResponse {
-            target: status.target,
-            second_target: status.second_target,
-            scrub: Some(scrub_status(&status.scrub)),
-            backups: status.backups as u64,
-            test_restore_incomplete: status.test_restore_incomplete,
-            earlier_timelines: status.earlier_timelines,
-            newest_good_id,
-            newest_good_age_ms: millis(age),
-            alarm: status.alarm.unwrap_or_default(),
-            work,
-            work_bytes,
-            last_problem: status.last_problem.or_else(|| elsewhere(&failures)).unwrap_or_default(),
-            held_from_index: status.held_from.unwrap_or(0),
-            failures: failures.into_iter().map(failed).collect(),
-        }))
+        let mut status = own_status(backup_manager.status());
+        let failures = backup_manager.failures().await;
+        if status.last_problem.is_empty() {
+            status.last_problem = elsewhere(&failures).unwrap_or_default();
+        }
+        status.failures = failures.into_iter().map(failed).collect();
+        Ok(Response::new(status))
     }
 }

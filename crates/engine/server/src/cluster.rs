@@ -10,7 +10,9 @@ use tonic::{Code, Request, Response, Status};
 use crate::ChangeLogFilter;
 use crate::archive::ArchiveMonitor;
 use crate::auth::audit::with_audit_subject;
+use crate::auth::authenticate::Caller;
 use crate::build_info;
+use crate::conditions::mark_unready;
 use crate::errors::ApiError;
 use crate::forward::Forwarder;
 use crate::ledger_id::LedgerId;
@@ -19,6 +21,7 @@ use crate::limits::ServerConfig;
 use crate::load::Load;
 use crate::metrics::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::reads::Reads;
+use counterfoil_client::conditions::evaluate;
 use counterfoil_core::Ledger;
 use counterfoil_core::archive::{ArchiveStep, EventRange};
 use counterfoil_core::rules::LEVEL_NEWEST;
@@ -28,6 +31,7 @@ use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::archive::ArchiveStatus;
+use counterfoil_replication::backup::BackupManager;
 use counterfoil_replication::repair::log_repair::RepairStatus;
 use counterfoil_replication::{
     self as replication, ClockState, ClockStatus, LevelChange, MissingNode, Node, NodeId, PeerStatus, Replica,
@@ -44,9 +48,26 @@ pub struct Cluster {
     reads: Reads,
     load: Load,
     archive: ArchiveMonitor,
+    backups: Option<BackupManager>,
     log_filter: ChangeLogFilter,
     forwarder: Forwarder,
     security: Security,
+}
+
+/// The parts of a node that the service reports on, and its log filter.
+#[derive(Debug)]
+pub(crate) struct Monitors {
+    pub load: Load,
+    pub archive: ArchiveMonitor,
+    pub backups: Option<BackupManager>,
+    pub log_filter: ChangeLogFilter,
+}
+
+/// Whether conditions may describe the backups and the archive, which requires read access to everything.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum StorageDetails {
+    Included,
+    Omitted,
 }
 
 /// The security settings that a node reports.
@@ -79,11 +100,11 @@ impl Cluster {
         (id, ledger): (ClusterId, LedgerId),
         replica: Replica,
         reads: Reads,
-        (load, archive, log_filter): (Load, ArchiveMonitor, ChangeLogFilter),
+        Monitors { load, archive, backups, log_filter }: Monitors,
         forwarder: Forwarder,
         security: Security,
     ) -> Self {
-        Self { id, ledger, replica, reads, load, archive, log_filter, forwarder, security }
+        Self { id, ledger, replica, reads, load, archive, backups, log_filter, forwarder, security }
     }
 
     /// Returns this node's status. Does not check permissions.
@@ -91,14 +112,54 @@ impl Cluster {
     /// # Errors
     /// Returns an error if the node is overloaded or stopping.
     pub async fn status(&self) -> Result<pb::GetStatusResponse, ApiError> {
+        self.status_with(StorageDetails::Included).await
+    }
+
+    async fn status_with(&self, details: StorageDetails) -> Result<pb::GetStatusResponse, ApiError> {
         let inspect = |ledger: &Ledger| (ledger.time(), ledger.feature_level());
         let (time, feature_level) = self.reads.inspect(Consistency::Stale, inspect).await?.value;
         let (applied, digest) = self.replica.digest().await?;
+        let mut status = pb::GetStatusResponse {
+            applied_index: applied.position.map_or(0, |position| position.index.0),
+            sequence: applied.sequence.0,
+            state_digest: digest.to_string(),
+            time: time.0,
+            feature_level,
+            ..self.published_status()
+        };
+        status.health = Some(pb::Health { conditions: self.conditions_of(&status, details) });
+        Ok(status)
+    }
+
+    /// Returns this node's current conditions. Does not check permissions, or wait for the apply thread.
+    #[must_use]
+    pub fn conditions(&self) -> Vec<pb::HealthCondition> {
+        self.conditions_of(&self.published_status(), StorageDetails::Included)
+    }
+
+    fn conditions_of(&self, status: &pb::GetStatusResponse, details: StorageDetails) -> Vec<pb::HealthCondition> {
+        let mut conditions = match details {
+            StorageDetails::Omitted => evaluate(status, None, None),
+            StorageDetails::Included => {
+                let backups = self.backups.as_ref().map(|manager| crate::backup::own_status(manager.status()));
+                let archive = crate::archive::response(status.node_id, self.archive.status(), &self.load.cold_reads);
+                evaluate(status, Some(&backups.unwrap_or_default()), Some(&archive))
+            }
+        };
+        if let Some(reason) = self.replica.unready() {
+            mark_unready(&mut conditions, status.node_id, reason);
+        }
+        conditions
+    }
+
+    /// Returns the status without the digest and the conditions, from what the apply thread has published.
+    fn published_status(&self) -> pb::GetStatusResponse {
+        let time = self.replica.published().borrow().time;
         let status = self.replica.status();
         let index = |index: Option<LogIndex>| index.map_or(0, |index| index.0);
         let (leader_id, leader_endpoint) =
             status.leader.clone().map_or((0, String::new()), |(id, node)| (id, node.client));
-        Ok(pb::GetStatusResponse {
+        pb::GetStatusResponse {
             cluster_id: format!("{:032x}", self.id.0),
             node_id: status.node,
             role: role(status.role).into(),
@@ -107,9 +168,9 @@ impl Cluster {
             leader_endpoint,
             last_log_index: index(status.last),
             committed_index: index(status.committed),
-            applied_index: index(applied.position.map(|position| position.index)),
-            sequence: applied.sequence.0,
-            state_digest: digest.to_string(),
+            applied_index: index(status.applied),
+            sequence: status.sequence.0,
+            state_digest: String::new(),
             snapshot_index: index(status.snapshot),
             purged_index: index(status.purged),
             members: members(&status),
@@ -118,7 +179,7 @@ impl Cluster {
             time: time.0,
             figures: Some(figures(&status.measured)),
             repair: repair(&status.repair),
-            feature_level,
+            feature_level: self.replica.principals().access_policy().level,
             feature_level_known: LEVEL_NEWEST,
             absent: status.absent.iter().map(|(id, absent)| absent_node(*id, absent)).collect(),
             ledger_id: self.ledger.text().to_owned(),
@@ -126,7 +187,8 @@ impl Cluster {
             terms: status.measured.terms.iter().map(term_leader).collect(),
             clock: Some(clock(&status.measured.clock)),
             security: Some(self.security.status(self.replica.principals().access_policy().enforced)),
-        })
+            health: None,
+        }
     }
 
     fn members(&self) -> Vec<pb::Member> {
@@ -304,6 +366,7 @@ fn member(id: NodeId, peer: &PeerStatus, measured: &ReplicaMetrics) -> pb::Membe
         silence_ms: liveness.map(|liveness| millis(liveness.silence)),
         under_repair: peer.under_repair,
         clock_offset_ms: measured.clock.offsets_ms.get(&id).copied(),
+        in_sync: measured.copies_in_sync.map(|_| !measured.out_of_sync.contains(&id)),
     }
 }
 
@@ -334,7 +397,9 @@ impl Cluster {
         if let Some(response) = self.forwarder.relay(&request).await {
             return response;
         }
-        Ok(Response::new(self.status().await?))
+        let reads_all = Caller::of(&request).is_ok_and(|caller| !caller.needs_redaction());
+        let details = if reads_all { StorageDetails::Included } else { StorageDetails::Omitted };
+        Ok(Response::new(self.status_with(details).await?))
     }
 
     pub(crate) async fn get_archive_status(

@@ -28,6 +28,7 @@ mod carry_over;
 pub mod cluster;
 mod commands;
 pub mod compat;
+mod conditions;
 pub mod connection;
 mod endings;
 pub mod errors;
@@ -85,7 +86,7 @@ use self::auth::service::Access;
 use self::auth::ticket::Tickets;
 use self::backup::Backups;
 pub use self::backup::restorable_range;
-use self::cluster::{Cluster, Security};
+use self::cluster::{Cluster, Monitors, Security};
 use self::commands::Commands;
 use self::forward::Forwarder;
 use self::history::History;
@@ -289,7 +290,7 @@ impl Service {
             (cluster, ledger.clone()),
             replica.clone(),
             reads.clone(),
-            (load.clone(), archive.clone(), log_filter),
+            Monitors { load: load.clone(), archive: archive.clone(), backups: backup_manager.clone(), log_filter },
             commands.forwarder.clone(),
             Security { credentials: client_credentials, config: config.clone() },
         );

@@ -243,6 +243,9 @@ fn print_status(status: &api::GetStatusResponse) -> Result<(), CliError> {
     for absent in &status.absent {
         facts.add("missing", format!("node {}, {}: {}", absent.node_id, absent.raft_endpoint, absent.reason));
     }
+    for condition in status.health.iter().flat_map(|health| &health.conditions) {
+        facts.add("condition", format!("{}: {}. {}", condition.name, condition.cause, condition.remedy));
+    }
     facts.print()?;
     print_members(&status.members)
 }

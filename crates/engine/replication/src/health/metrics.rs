@@ -1,7 +1,7 @@
 //! Cluster metrics that a node measures: peer liveness, time without a leader, catch-up time of returning peers, and
 //! the number of in-sync replicas.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -64,6 +64,8 @@ pub struct ReplicaMetrics {
     pub resyncs: DurationStats,
     /// Number of members whose log is in sync, including this node. Only known on the leader.
     pub copies_in_sync: Option<usize>,
+    /// The members that are unreachable or lag too far. Only known on the leader.
+    pub out_of_sync: BTreeSet<NodeId>,
     /// Number of members.
     pub copies_wanted: usize,
     /// The liveness of each peer that this node has had contact with.
@@ -93,6 +95,7 @@ pub(crate) struct Sample {
 #[derive(Debug, Clone, Copy)]
 struct FollowerProgress {
     lag: Lag,
+    is_in_sync: bool,
     state: CatchUpState,
 }
 
@@ -289,13 +292,14 @@ impl ClusterMetrics {
         catch_up.retain(|id, _| followers.contains_key(id));
         let mut in_sync = 1;
         for (id, sample) in followers {
-            let new = FollowerProgress { lag: Lag::default(), state: CatchUpState::New(now) };
+            let new = FollowerProgress { lag: Lag::default(), is_in_sync: false, state: CatchUpState::New(now) };
             let follower = catch_up.entry(*id).or_insert(new);
             let lag = follower.lag.observe(sample.matched, sample.last, now);
             let near = sample.reachable && lag.is_some_and(|lag| lag <= self.lag_max);
             in_sync += usize::from(near);
             let (next, took) = follower.state.next(*sample, near, now);
             follower.state = next;
+            follower.is_in_sync = near;
             took.into_iter().for_each(|took| resyncs.add(took));
         }
         inner.copies_in_sync = Some(in_sync);
@@ -316,6 +320,7 @@ impl ClusterMetrics {
             leaderless_now: (silence > self.lease).then_some(silence),
             resyncs: inner.resyncs,
             copies_in_sync: inner.copies_in_sync,
+            out_of_sync: inner.catch_up.iter().filter(|(_, it)| !it.is_in_sync).map(|(id, _)| *id).collect(),
             copies_wanted: inner.copies_wanted,
             peers: inner
                 .peers

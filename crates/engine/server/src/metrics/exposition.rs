@@ -13,6 +13,7 @@ use crate::build_info;
 use crate::history::ColdPool;
 use crate::load::Load;
 use crate::metrics::counters::CommandOutcome;
+use counterfoil_client::conditions::CLUSTER;
 use counterfoil_core::archive::EventRange;
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::{self, Timestamp};
@@ -28,6 +29,8 @@ use counterfoil_replication::{ClockState, Principals, Role, ScrubStatus, Status}
 pub struct Scrape<'a> {
     /// The replica's status.
     pub status: &'a Status,
+    /// The node's current conditions.
+    pub conditions: &'a [pb::HealthCondition],
     /// The node's load.
     pub load: &'a Load,
     /// The principals, for labelling command counts by name.
@@ -49,8 +52,18 @@ pub struct Scrape<'a> {
 /// Renders every metric of a node in the OpenMetrics text format.
 #[must_use]
 pub fn render(scrape: &Scrape) -> String {
-    let Scrape { status, load, principals, backups, archive, index, certificates, schedule_ends, dropped_log_lines } =
-        *scrape;
+    let Scrape {
+        status,
+        conditions,
+        load,
+        principals,
+        backups,
+        archive,
+        index,
+        certificates,
+        schedule_ends,
+        dropped_log_lines,
+    } = *scrape;
     let mut page = Page::new("counterfoil");
     let build = vec![
         ("version", build_info::VERSION.to_owned()),
@@ -58,6 +71,7 @@ pub fn render(scrape: &Scrape) -> String {
         ("feature_level_known", LEVEL_NEWEST.to_string()),
     ];
     page.gauges("build_info", "Version, commit and highest feature level of this build", [(build, Value::Whole(1))]);
+    self::conditions(&mut page, status, conditions);
     log(&mut page, status);
     cluster(&mut page, status);
     page.count("repairs", "Repairs of this node's data directory from its peers", status.repair.count);
@@ -90,6 +104,17 @@ pub fn render(scrape: &Scrape) -> String {
     let help = "Expiry of the certificates in a file, as Unix time";
     page.gauges("certificate_expiry_timestamp_seconds", help, certificates.iter().map(expiry));
     page.text()
+}
+
+fn conditions(page: &mut Page, status: &Status, conditions: &[pb::HealthCondition]) {
+    page.gauge("conditions", "Number of current conditions", conditions.len() as u64);
+    let row = |condition: &pb::HealthCondition| {
+        let is_own = [status.node, CLUSTER].contains(&condition.node_id);
+        let node = if is_own { String::new() } else { condition.node_id.to_string() };
+        (vec![("name", condition.name.clone()), ("node", node)], Value::Whole(1))
+    };
+    let help = "1 for each current condition; the node is empty unless another member has the condition";
+    page.gauges("condition", help, conditions.iter().map(row));
 }
 
 fn log(page: &mut Page, status: &Status) {

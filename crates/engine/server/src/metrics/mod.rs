@@ -22,6 +22,7 @@ use tokio::time::timeout;
 
 pub use self::exposition::{Scrape, render};
 use crate::archive::ArchiveMonitor;
+use crate::cluster::Cluster;
 use crate::connection::{self, Connection};
 use crate::load::{Load, Pool};
 use counterfoil_core::Ledger;
@@ -55,6 +56,8 @@ const TEXT: &str = "text/plain; charset=utf-8";
 pub struct Sources {
     /// This node's replica.
     pub replica: Replica,
+    /// The source of the node's conditions.
+    pub cluster: Cluster,
     /// The node's load.
     pub load: Load,
     /// The backup manager, if a backup target is configured.
@@ -69,11 +72,12 @@ pub struct Sources {
 
 impl Sources {
     async fn render_metrics(&self) -> String {
-        let Self { replica, load, backup_manager, archive, certificates, dropped_log_lines } = self;
+        let Self { replica, cluster, load, backup_manager, archive, certificates, dropped_log_lines } = self;
         let schedule_ends = timeout(STATE_TIMEOUT, replica.state().read(schedule_ends)).await;
         render(&Scrape {
             schedule_ends: &schedule_ends.ok().and_then(Result::ok).unwrap_or_default(),
             status: &replica.status(),
+            conditions: &cluster.conditions(),
             load,
             principals: &replica.principals(),
             backups: backup_manager.as_ref().map(BackupManager::status).as_ref(),

@@ -7,6 +7,7 @@ use std::time::Duration;
 use super::*;
 use crate::ServerConfig;
 use crate::load::DiskSpace;
+use counterfoil_client::conditions::ConditionKind;
 use counterfoil_core::Rejection;
 use counterfoil_core::types::{LogIndex, PrincipalId, Sequence, Term};
 use counterfoil_replication::repair::log_repair::{RepairStatus, UnderRepair};
@@ -73,6 +74,7 @@ fn page() -> String {
     };
     let text = render(&Scrape {
         status: &status(),
+        conditions: &[1, 2].map(|node| ConditionKind::CLOCK_SKEW.of(node, String::new())),
         load: &load,
         principals: &Principals::default(),
         backups: Some(&backups),
@@ -97,6 +99,9 @@ fn page() -> String {
 fn every_metric_is_exported() {
     let text = page();
     for line in [
+        "counterfoil_conditions 2",
+        "counterfoil_condition{name=\"ClockSkew\",node=\"\"} 1",
+        "counterfoil_condition{name=\"ClockSkew\",node=\"2\"} 1",
         "counterfoil_sequence 77",
         "counterfoil_is_leader 1",
         "counterfoil_copies_in_sync 2",
@@ -182,6 +187,7 @@ fn unknown_metrics_are_omitted() {
     let principals = &Principals::default();
     let scrape = Scrape {
         status: &status,
+        conditions: &[],
         load: &load,
         principals,
         backups: None,

@@ -57,7 +57,14 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Su
     let status = &viewer.status;
     let terms = merge_terms(status.terms.iter().copied().chain(survey.terms));
     let terms = leaders::until_now(terms, status, viewer.now_ms());
-    let view = ClusterView { status, others: survey.others, terms, backup, backups };
+    let mut others = survey.others;
+    if !viewer.reads_all() {
+        // The survey has the node's permissions. Without its conditions, they are derived from the public fields.
+        for other in &mut others {
+            other.health = None;
+        }
+    }
+    let view = ClusterView { status, others, terms, backup, backups };
     let mut worries = worries(&view);
     let page = pb::Page { size: MARKETS_CHECKED, ..pb::Page::default() };
     let request = pb::ListMarketsRequest { page: Some(page), consistency: client.read_consistency() };

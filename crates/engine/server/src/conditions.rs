@@ -1,0 +1,40 @@
+//! The list of a node's current conditions, which `GetStatus` and the metrics report.
+//!
+//! The rules are in the client crate, because the tools apply them to nodes that are too old to report conditions.
+
+use counterfoil_client::conditions::{CLUSTER, ConditionKind};
+use counterfoil_proto::v1 as pb;
+use counterfoil_replication::{NodeId, NotReadyReason};
+
+/// Marks the condition that makes the node unready, and adds it if the node's status does not show it.
+pub(crate) fn mark_unready(conditions: &mut Vec<pb::HealthCondition>, me: NodeId, reason: NotReadyReason) {
+    let (kind, node_id) = match reason {
+        NotReadyReason::Stopping => (ConditionKind::STOPPING, me),
+        NotReadyReason::UnderRepair => (ConditionKind::UNDER_REPAIR, me),
+        NotReadyReason::NoLeader => (ConditionKind::NO_LEADER, CLUSTER),
+        NotReadyReason::Learner => (ConditionKind::LEARNER, me),
+        NotReadyReason::CatchingUp => (ConditionKind::CATCHING_UP, me),
+    };
+    match conditions.iter_mut().find(|known| kind.matches(known) && known.node_id == node_id) {
+        Some(known) => known.fails_readiness = true,
+        None => {
+            let condition = kind.of(node_id, format!("node {me} is not ready: {reason}"));
+            conditions.push(pb::HealthCondition { fails_readiness: true, ..condition });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_nodes_own_condition_fails_its_readiness() {
+        let mut conditions = vec![ConditionKind::UNDER_REPAIR.of(2, String::new())];
+        for _ in 0..2 {
+            mark_unready(&mut conditions, 1, NotReadyReason::UnderRepair);
+            let found: Vec<_> = conditions.iter().map(|it| (it.node_id, it.fails_readiness)).collect();
+            assert_eq!(found, [(2, false), (1, true)]);
+        }
+    }
+}
