@@ -5,7 +5,7 @@ groups:
     rules:
       - alert: ArchiveBehind
         # Each node counts the lag from its own start at the earliest, so the largest value is the most accurate.
-        expr: max by (job) (counterfoil_archive_lag_seconds) > 15 * 60
+        expr: max by (job) (counterfoil_archive_lag_seconds and on (job, instance) counterfoil_condition{name="ArchiveBehind"})
         for: 1m
         labels:
           severity: ticket
@@ -13,7 +13,7 @@ groups:
           summary: "A volume of {{ $labels.job }} has waited {{ $value | humanizeDuration }} for its upload"
           description: "The nodes' disks fill until it is archived. Run `counterfoil ctl archive status` against the leader."
       - alert: ArchiveFails
-        expr: counterfoil_archive_failing == 1
+        expr: max without (name, node) (counterfoil_condition{name="ArchiveFails"})
         for: 15m
         labels:
           severity: ticket
@@ -29,7 +29,7 @@ groups:
           summary: "{{ $labels.instance }} cannot read archived history"
           description: "Run `counterfoil ctl archive status` against this node to see the cause."
       - alert: ArchiveTargetUnhealthy
-        expr: counterfoil_archive_damaged_objects > 0 or counterfoil_archive_scrub_failing == 1
+        expr: max without (name, node) (counterfoil_condition{name="ArchiveTargetUnhealthy"})
         for: 30m
         labels:
           severity: ticket
@@ -37,7 +37,7 @@ groups:
           summary: "{{ $labels.instance }} finds a target of the archive damaged or unreachable"
           description: "Run `counterfoil ctl archive status` against this node to see the cause."
       - alert: ArchiveLosesEvents
-        expr: counterfoil_archive_damaged_events > 0
+        expr: max without (name, node) (counterfoil_condition{name="ArchiveLosesEvents"})
         for: 15m
         labels:
           severity: page

@@ -5,7 +5,7 @@ groups:
     rules:
       - alert: BackupOverdueOrNotGood
         # Each node computes this itself, from the schedule in [backup] and `alarm_minutes`.
-        expr: max by (job) (counterfoil_backup_alarm) == 1
+        expr: max by (job) (counterfoil_condition{name="BackupOverdueOrNotGood"})
         for: 5m
         labels:
           severity: page
@@ -23,12 +23,12 @@ groups:
         annotations:
           summary: No node exports backup metrics
       - alert: BackupWorkFails
-        expr: max by (job) (counterfoil_backup_failed) == 1
+        expr: max by (job) (counterfoil_condition{name="BackupWorkFails"})
         for: 30m
         labels:
           severity: ticket
         annotations:
-          summary: A backup job failed on a node, and none has succeeded there since
+          summary: A backup job failed on a node, and none has succeeded since
           description: "Run `counterfoil ctl backup status` to see the last error."
       - alert: BackupTrialLosesEvents
         expr: min by (job) (counterfoil_backup_recovery_rate) < 1
@@ -38,7 +38,7 @@ groups:
           summary: The last test restore did not recover every event
           description: "Run `counterfoil backup verify` to find the corrupt data and the newest restorable point."
       - alert: BackupTargetUnhealthy
-        expr: counterfoil_backup_damaged_objects > 0 or counterfoil_backup_scrub_failing == 1
+        expr: max without (name, node) (counterfoil_condition{name="BackupTargetUnhealthy"})
         for: 30m
         labels:
           severity: ticket

@@ -1,8 +1,17 @@
 # Prometheus alert rules for the cluster. List this file under `rule_files`. See docs/operations/monitoring.md.
 # All nodes of a cluster must be targets of one job. Severity `page` means that clients are blocked, or soon will be.
+# A rule that reads counterfoil_condition leaves the decision to the node. Another metric in it only supplies the value.
 groups:
   - name: counterfoil-cluster
     rules:
+      - alert: ConditionsUnreported
+        expr: counterfoil_term unless on (job, instance) counterfoil_conditions
+        for: 15m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $labels.instance }} reports no conditions, so most alerts cannot fire for it"
+          description: Upgrade the node, or use the alert rules of its version.
       - alert: NoLeader
         # Every reachable node reports that it has no leader.
         expr: min by (job) (counterfoil_leaderless_now_seconds) > 5
@@ -60,7 +69,7 @@ groups:
           summary: "Learner {{ $labels.node }} of {{ $labels.job }} has had no contact with the leader for {{ $value | humanizeDuration }}"
           description: The quorum is not affected. The learner's copy of the data falls behind until it returns.
       - alert: MemberMissing
-        expr: max by (job) (counterfoil_absent_nodes) > 0
+        expr: max by (job) (counterfoil_absent_nodes and on (job, instance) counterfoil_condition{name="MemberMissing"})
         for: 5m
         labels:
           severity: ticket
@@ -69,7 +78,7 @@ groups:
           description: "Run `counterfoil ctl cluster status` to see which nodes and why."
       - alert: CopiesBehind
         # Only the leader exports counterfoil_copies_in_sync.
-        expr: counterfoil_copies_in_sync < counterfoil_copies_wanted
+        expr: counterfoil_copies_in_sync and on (job, instance) counterfoil_condition{name="CopiesBehind"}
         for: 5m
         labels:
           severity: ticket
@@ -90,21 +99,21 @@ groups:
         annotations:
           summary: "One log entry or query delayed all others by {{ $value | humanizeDuration }} on {{ $labels.instance }}"
       - alert: LeaderChangesOften
-        expr: max by (job) (increase(counterfoil_leaderless_total[1h])) > 5
+        expr: max by (job) (increase(counterfoil_leaderless_total[1h]) and on (job, instance) counterfoil_condition{name="LeaderChangesOften"})
         labels:
           severity: ticket
         annotations:
           summary: "{{ $labels.job }} was without a leader {{ $value | humanize }} times in the last hour"
           description: Check for an overloaded machine, a slow disk, or [raft] timeouts that are too short for the network.
       - alert: UnderRepair
-        expr: counterfoil_under_repair == 1
+        expr: max without (name, node) (counterfoil_condition{name="UnderRepair", node=""})
         labels:
           severity: ticket
         annotations:
           summary: "{{ $labels.instance }} is repairing corrupt files and cannot vote"
           description: Do not stop another node until the repair completes. Then check this node's disk.
       - alert: RepairDoesNotEnd
-        expr: counterfoil_under_repair == 1
+        expr: max without (name, node) (counterfoil_condition{name="UnderRepair", node=""})
         for: 1h
         labels:
           severity: page
@@ -113,7 +122,7 @@ groups:
   - name: counterfoil-clocks
     rules:
       - alert: ClockSkew
-        expr: abs(counterfoil_clock_offset_seconds) > counterfoil_clock_offset_max_seconds
+        expr: abs(counterfoil_clock_offset_seconds) and on (job, instance) counterfoil_condition{name="ClockSkew", node=""}
         for: 1m
         labels:
           severity: ticket
@@ -121,10 +130,8 @@ groups:
           summary: "The clock of {{ $labels.instance }} differs from cluster time by {{ $value | humanizeDuration }}"
           description: The cluster ignores this clock. Check the machine's time synchronisation.
       - alert: ClocksDisagree
-        # Requires a leader, because unreachable voters cannot agree either.
-        expr: |
-          max by (job) (counterfoil_clock_agreed) == 0
-            and on (job) min by (job) (counterfoil_leaderless_now_seconds) == 0
+        # Uses only the leader's view, because a node that reaches too few voters cannot see them agree.
+        expr: max by (job) (counterfoil_condition{name="ClocksDisagree"} and on (job, instance) counterfoil_is_leader == 1)
         for: 1m
         labels:
           severity: page
@@ -132,7 +139,7 @@ groups:
           summary: "No majority of the clocks of {{ $labels.job }} agrees, so timestamps may be inaccurate"
           description: "Run `counterfoil ctl cluster status` to see which clocks differ."
       - alert: LedgerTimeAhead
-        expr: max by (job) (counterfoil_ledger_time_ahead_seconds) > 0
+        expr: max by (job) (counterfoil_ledger_time_ahead_seconds and on (job, instance) counterfoil_condition{name="LedgerTimeAhead"})
         for: 1m
         labels:
           severity: page
@@ -143,7 +150,7 @@ groups:
     rules:
       - alert: DiskNearlyFull
         # A node that cannot write stops.
-        expr: counterfoil_disk_free_bytes < 5 * 2 ^ 30
+        expr: counterfoil_disk_free_bytes and on (job, instance) counterfoil_condition{name="DiskNearlyFull"}
         for: 1m
         labels:
           severity: page

@@ -8,6 +8,7 @@ tests:
       - {series: 'counterfoil_archive_lag_seconds{job="counterfoil", instance="node1:7600"}', values: "0+60x30"}
       - {series: 'counterfoil_archive_lag_seconds{job="counterfoil", instance="node2:7600"}', values: "0+60x14 0+60x15"}
       - {series: 'counterfoil_archive_lag_seconds{job="other", instance="other1:7600"}', values: "0+60x9 0+60x9 0+60x9"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="ArchiveBehind", node=""}', values: "_x16 1+0x14"}
     alert_rule_test:
       - {eval_time: 15m, alertname: ArchiveBehind, exp_alerts: []}
       - eval_time: 20m
@@ -20,8 +21,8 @@ tests:
   - name: "One node keeps failing, and another recovers."
     interval: 1m
     input_series:
-      - {series: 'counterfoil_archive_failing{job="counterfoil", instance="node1:7600"}', values: "1+0x20"}
-      - {series: 'counterfoil_archive_failing{job="counterfoil", instance="node2:7600"}', values: "1+0x10 0 1+0x9"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="ArchiveFails", node=""}', values: "1+0x20"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="ArchiveFails", node=""}', values: "1+0x10 stale 1+0x9"}
     alert_rule_test:
       - {eval_time: 14m, alertname: ArchiveFails, exp_alerts: []}
       - eval_time: 16m
@@ -48,8 +49,8 @@ tests:
   - name: "One node finds a target of the archive damaged or unreachable, and another has repaired its damage."
     interval: 1m
     input_series:
-      - {series: 'counterfoil_archive_damaged_objects{job="counterfoil", instance="node1:7600"}', values: "3+0x40"}
-      - {series: 'counterfoil_archive_damaged_objects{job="counterfoil", instance="node2:7600"}', values: "3+0x5 0+0x34"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="ArchiveTargetUnhealthy", node=""}', values: "1+0x40"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="ArchiveTargetUnhealthy", node=""}', values: "1+0x5 stale"}
     alert_rule_test:
       - {eval_time: 29m, alertname: ArchiveTargetUnhealthy, exp_alerts: []}
       - eval_time: 31m
@@ -62,8 +63,8 @@ tests:
   - name: "One node finds archived history without an intact copy, and another has repaired its damage."
     interval: 1m
     input_series:
-      - {series: 'counterfoil_archive_damaged_events{job="counterfoil", instance="node1:7600"}', values: "3+0x40"}
-      - {series: 'counterfoil_archive_damaged_events{job="counterfoil", instance="node2:7600"}', values: "3+0x5 0+0x34"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="ArchiveLosesEvents", node=""}', values: "1+0x40"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="ArchiveLosesEvents", node=""}', values: "1+0x5 stale"}
     alert_rule_test:
       - {eval_time: 14m, alertname: ArchiveLosesEvents, exp_alerts: []}
       - eval_time: 16m

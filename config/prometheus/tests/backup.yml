@@ -8,6 +8,9 @@ tests:
       - {series: 'counterfoil_backup_alarm{job="counterfoil", instance="node1:7600"}', values: "0 1+0x9"}
       - {series: 'counterfoil_backup_alarm{job="counterfoil", instance="node2:7600"}', values: "0 1+0x9"}
       - {series: 'counterfoil_backup_alarm{job="counterfoil", instance="node3:7600"}', values: "0 1+0x9"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="BackupOverdueOrNotGood", node=""}', values: "_ 1+0x9"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="BackupOverdueOrNotGood", node=""}', values: "_ 1+0x9"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node3:7600", name="BackupOverdueOrNotGood", node=""}', values: "_ 1+0x9"}
     alert_rule_test:
       - {eval_time: 5m, alertname: BackupOverdueOrNotGood, exp_alerts: []}
       - eval_time: 7m
@@ -47,9 +50,7 @@ tests:
   - name: "Backup jobs fail repeatedly on one node."
     interval: 5m
     input_series:
-      - {series: 'counterfoil_backup_failed{job="counterfoil", instance="node1:7600"}', values: "0 1+0x11"}
-      - {series: 'counterfoil_backup_failed{job="counterfoil", instance="node2:7600"}', values: "0+0x12"}
-      - {series: 'counterfoil_backup_failed{job="counterfoil", instance="node3:7600"}', values: "0+0x12"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="BackupWorkFails", node=""}', values: "_ 1+0x11"}
     alert_rule_test:
       - {eval_time: 30m, alertname: BackupWorkFails, exp_alerts: []}
       - eval_time: 40m
@@ -57,7 +58,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: "counterfoil", severity: "ticket"}
             exp_annotations:
-              summary: "A backup job failed on a node, and none has succeeded there since"
+              summary: "A backup job failed on a node, and none has succeeded since"
               description: "Run `counterfoil ctl backup status` to see the last error."
   - name: "A test restore recovered 99% of the events."
     interval: 1m
@@ -77,8 +78,8 @@ tests:
   - name: "One node finds a target of the backups damaged or unreachable, and another has repaired its damage."
     interval: 1m
     input_series:
-      - {series: 'counterfoil_backup_damaged_objects{job="counterfoil", instance="node1:7600"}', values: "3+0x40"}
-      - {series: 'counterfoil_backup_damaged_objects{job="counterfoil", instance="node2:7600"}', values: "3+0x5 0+0x34"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="BackupTargetUnhealthy", node=""}', values: "1+0x40"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="BackupTargetUnhealthy", node=""}', values: "1+0x5 stale"}
     alert_rule_test:
       - {eval_time: 29m, alertname: BackupTargetUnhealthy, exp_alerts: []}
       - eval_time: 31m

@@ -178,6 +178,8 @@ tests:
       - {series: 'counterfoil_absent_nodes{job="counterfoil", instance="node1:7600"}', values: "0 1+0x9"}
       - {series: 'counterfoil_absent_nodes{job="counterfoil", instance="node2:7600"}', values: "0 1+0x9"}
       - {series: 'counterfoil_absent_nodes{job="counterfoil", instance="node3:7600"}', values: "0+0x10"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="MemberMissing", node="3"}', values: "_ 1+0x9"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="MemberMissing", node="3"}', values: "_ 1+0x9"}
     alert_rule_test:
       - {eval_time: 5m, alertname: MemberMissing, exp_alerts: []}
       - eval_time: 7m
@@ -190,8 +192,8 @@ tests:
   - name: "A replica lags for longer than a normal catch-up."
     interval: 1m
     input_series:
-      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3+0x10"}
       - {series: 'counterfoil_copies_in_sync{job="counterfoil", instance="node1:7600"}', values: "3 2+0x6 3 3 3"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="CopiesBehind", node="3"}', values: "_ 1+0x6 stale"}
     alert_rule_test:
       - {eval_time: 5m, alertname: CopiesBehind, exp_alerts: []}
       - eval_time: 7m
@@ -235,6 +237,7 @@ tests:
       - {series: 'counterfoil_leaderless_total{job="counterfoil", instance="node1:7600"}', values: "1+1x12"}
       - {series: 'counterfoil_leaderless_total{job="counterfoil", instance="node2:7600"}', values: "1+1x12"}
       - {series: 'counterfoil_leaderless_total{job="counterfoil", instance="node3:7600"}', values: "1+0x12"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="LeaderChangesOften", node=""}', values: "_x6 1+0x6"}
     alert_rule_test:
       - {eval_time: 15m, alertname: LeaderChangesOften, exp_alerts: []}
       - eval_time: 1h
@@ -247,8 +250,8 @@ tests:
   - name: "A node's repair does not complete."
     interval: 1m
     input_series:
-      - {series: 'counterfoil_under_repair{job="counterfoil", instance="node1:7600"}', values: "0 1+0x90"}
-      - {series: 'counterfoil_under_repair{job="counterfoil", instance="node2:7600"}', values: "0+0x91"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="UnderRepair", node=""}', values: "_ 1+0x90"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="UnderRepair", node="1"}', values: "_ 1+0x90"}
     alert_rule_test:
       - {eval_time: 0s, alertname: UnderRepair, exp_alerts: []}
       - eval_time: 1m
@@ -270,6 +273,7 @@ tests:
     input_series:
       - {series: 'counterfoil_disk_free_bytes{job="counterfoil", instance="node1:7600"}', values: "4294967296+0x5"}
       - {series: 'counterfoil_disk_free_bytes{job="counterfoil", instance="node2:7600"}', values: "107374182400+0x5"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="DiskNearlyFull", node=""}', values: "1+0x5"}
     alert_rule_test:
       - {eval_time: 0s, alertname: DiskNearlyFull, exp_alerts: []}
       - eval_time: 2m
@@ -378,8 +382,8 @@ tests:
     input_series:
       - {series: 'counterfoil_clock_offset_seconds{job="counterfoil", instance="node1:7600"}', values: "0.4+0x8"}
       - {series: 'counterfoil_clock_offset_seconds{job="counterfoil", instance="node2:7600"}', values: "-3600+0x5 0 0 0"}
-      - {series: 'counterfoil_clock_offset_max_seconds{job="counterfoil", instance="node1:7600"}', values: "0.5+0x8"}
-      - {series: 'counterfoil_clock_offset_max_seconds{job="counterfoil", instance="node2:7600"}', values: "0.5+0x8"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="ClockSkew", node="2"}', values: "1+0x5 stale"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node2:7600", name="ClockSkew", node=""}', values: "1+0x5 stale"}
     alert_rule_test:
       - {eval_time: 30s, alertname: ClockSkew, exp_alerts: []}
       - eval_time: 90s
@@ -393,8 +397,8 @@ tests:
   - name: "No majority of the clocks agrees; after three minutes the cluster loses its leader."
     interval: 30s
     input_series:
-      - {series: 'counterfoil_clock_agreed{job="counterfoil", instance="node1:7600"}', values: "0+0x8"}
-      - {series: 'counterfoil_leaderless_now_seconds{job="counterfoil", instance="node1:7600"}', values: "0+0x5 30 60 90"}
+      - {series: 'counterfoil_is_leader{job="counterfoil", instance="node1:7600"}', values: "1+0x5 0 0 0"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="ClocksDisagree", node=""}', values: "1+0x8"}
     alert_rule_test:
       - eval_time: 90s
         alertname: ClocksDisagree
@@ -408,6 +412,7 @@ tests:
     interval: 30s
     input_series:
       - {series: 'counterfoil_ledger_time_ahead_seconds{job="counterfoil", instance="node1:7600"}', values: "0+0x3 3600+0x4"}
+      - {series: 'counterfoil_condition{job="counterfoil", instance="node1:7600", name="LedgerTimeAhead", node=""}', values: "_x4 1+0x4"}
     alert_rule_test:
       - {eval_time: 90s, alertname: LedgerTimeAhead, exp_alerts: []}
       - eval_time: 4m
@@ -439,3 +444,18 @@ tests:
       - {series: 'counterfoil_calls_total{job="counterfoil", instance="node1:7600", method="ClusterService/GetStatus", code="Unavailable"}', values: "0+60x15"}
     alert_rule_test:
       - {eval_time: 15m, alertname: CallsFail, exp_alerts: []}
+  - name: "One node is too old to report conditions."
+    interval: 1m
+    input_series:
+      - {series: 'counterfoil_term{job="counterfoil", instance="node1:7600"}', values: "4+0x20"}
+      - {series: 'counterfoil_term{job="counterfoil", instance="node2:7600"}', values: "4+0x20"}
+      - {series: 'counterfoil_conditions{job="counterfoil", instance="node2:7600"}', values: "0+0x20"}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: ConditionsUnreported, exp_alerts: []}
+      - eval_time: 16m
+        alertname: ConditionsUnreported
+        exp_alerts:
+          - exp_labels: {job: "counterfoil", instance: "node1:7600", severity: "page"}
+            exp_annotations:
+              summary: "node1:7600 reports no conditions, so most alerts cannot fire for it"
+              description: "Upgrade the node, or use the alert rules of its version."
