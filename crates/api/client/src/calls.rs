@@ -10,8 +10,7 @@ use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes,
 use crate::error::ClientError;
 use crate::id::id_to_bytes;
 use crate::ledgers::check_ledgers;
-use crate::levels::level_in_environment;
-use crate::metadata::RequestMetadata;
+use crate::metadata::{RequestMetadata, level_in_environment};
 use crate::recent_rejections::RecentRejections;
 use crate::transport::Transport;
 use counterfoil_core::types::CommandId;

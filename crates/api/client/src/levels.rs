@@ -6,7 +6,6 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
-use counterfoil_machine as machine;
 use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_proto::rpc::{self, Payload as _, Rpc, UnaryRequest as _};
 use counterfoil_proto::shape::UnsupportedField;
@@ -124,12 +123,4 @@ fn level_too_low(subject: &str, field: &str, needed: u32, level: u32) -> Status 
     let mut details = ErrorDetails::with_bad_request_violation(field, "");
     details.set_error_info("LEVEL_TOO_LOW", "", HashMap::new());
     Status::with_error_details(Code::FailedPrecondition, message, details)
-}
-
-/// Returns the API level that the environment declares. An empty variable declares none.
-pub(crate) fn level_in_environment() -> Result<Option<ApiLevel>, ClientError> {
-    let variable = machine::environment().find(|(name, value)| name == api_level::VARIABLE && !value.is_empty());
-    variable.map(|(_, value)| value.parse::<ApiLevel>()).transpose().map_err(|invalid| {
-        ClientError::Refused(Status::invalid_argument(format!("{} {invalid}", api_level::VARIABLE)).into())
-    })
 }

@@ -8,11 +8,14 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
 
+use counterfoil_machine as machine;
 use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_proto::fine_prices;
 use counterfoil_proto::gateway::CLIENT_ID_METADATA;
 use tonic::metadata::{Ascii, MetadataValue};
 use tonic::{Request, Response, Status};
+
+use crate::error::ClientError;
 
 use crate::warnings::Warnings;
 
@@ -162,4 +165,12 @@ impl StreamTimeline {
             text.clone_into(&mut self.0);
         }
     }
+}
+
+/// Returns the API level that the environment declares. An empty variable declares none.
+pub(crate) fn level_in_environment() -> Result<Option<ApiLevel>, ClientError> {
+    let variable = machine::environment().find(|(name, value)| name == api_level::VARIABLE && !value.is_empty());
+    variable.map(|(_, value)| value.parse::<ApiLevel>()).transpose().map_err(|invalid| {
+        ClientError::Refused(Status::invalid_argument(format!("{} {invalid}", api_level::VARIABLE)).into())
+    })
 }
