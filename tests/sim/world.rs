@@ -58,6 +58,8 @@ const SPARES: u64 = 3;
 const REPAIR_RATE: f64 = 0.02;
 /// Derives a separate random stream for upgrades, so that they do not affect the seed's other choices.
 const UPGRADES: u64 = 0x9E37_79B9_7F4A_7C15;
+/// The number of consecutive seeds whose upgrades start from the same feature level.
+const SEEDS_PER_LEVEL: u64 = 4;
 
 /// Access control is enabled for seeds that are multiples of this number. Other seeds are unaffected.
 pub const ACCESS_CONTROL_EVERY: u64 = 5;
@@ -240,7 +242,8 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     // The first release does not support access control, and a run with damage requires an archive at once.
     let raised = (upgrades.below(2) == 0 && !access_control && !has_damage).then(Arc::<AtomicBool>::default);
     let level = if raised.is_some() {
-        upgrades.between(LEVEL_FIRST.into(), (LEVEL_NEWEST - 1).into()) as u32
+        // The levels take turns, so that the first seeds run every migration, however many levels exist.
+        LEVEL_FIRST + (options.seed / SEEDS_PER_LEVEL % u64::from(LEVEL_NEWEST - LEVEL_FIRST)) as u32
     } else {
         LEVEL_NEWEST
     };
