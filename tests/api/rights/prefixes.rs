@@ -301,10 +301,11 @@ async fn a_lagging_follower_serves_a_new_account_to_the_reader_of_its_prefix() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_operator_from_level_3_opens_issuers_until_its_role_is_granted_again() {
+async fn an_operator_from_level_3_grants_credit_until_its_role_is_granted_again() {
     let pki = TestPki::new();
     let mut cluster = pki.with_access_control_and(1, |config| config.raft.level_known = 3).await;
     grant_all_roles(cluster.only()).await;
+    set_up(cluster.only()).await;
     grant_prefix(cluster.only(), "desk", Operator, "t").await;
     let desk = whoami(&channel(&pki, "desk", cluster.only())).await;
     grant(cluster.only(), "ann", Operator, Over::SameAsPrincipalId(desk.principal_id)).await;
@@ -313,14 +314,15 @@ async fn an_operator_from_level_3_opens_issuers_until_its_role_is_granted_again(
     cluster.upgrade().await;
     let node = cluster.only();
     grant(node, "bob", Operator, Over::SameAsPrincipalId(desk.principal_id)).await;
-    let issuer = |name: &str| {
-        let opening = pb::OpenAccount { name: format!("t:{name}"), issuer: true, ..Default::default() };
-        command(Body::OpenAccount(opening))
+    let account_id = open(node, "t:1", &[]).await;
+    let credit = |credit_limit| {
+        let terms = pb::SetAccountAsset { account_id, asset_id: USD, credit_limit, ..Default::default() };
+        command(Body::SetAccountAsset(terms))
     };
-    for (name, is_grandfathered) in [("desk", true), ("ann", true), ("bob", false)] {
+    for (name, limit, is_grandfathered) in [("desk", 1, true), ("ann", 2, true), ("bob", 3, false)] {
         let channel = channel(&pki, name, node);
         assert_eq!(whoami(&channel).await.grandfathered_rights.contains(&desk.rights[0]), is_grandfathered, "{name}");
-        assert_eq!(is_allowed(&channel, issuer(name)).await, is_grandfathered, "{name}");
+        assert_eq!(is_allowed(&channel, credit(limit)).await, is_grandfathered, "{name}");
     }
     let mut access = AccessServiceClient::new(node.channel.clone());
     let principals =
@@ -333,6 +335,6 @@ async fn an_operator_from_level_3_opens_issuers_until_its_role_is_granted_again(
     grant_prefix(node, "desk", Operator, "t").await;
     let channel = channel(&pki, "desk", node);
     assert_eq!(whoami(&channel).await.grandfathered_rights, []);
-    assert!(!is_allowed(&channel, issuer("second")).await);
+    assert!(!is_allowed(&channel, credit(4)).await);
     cluster.stop().await;
 }
