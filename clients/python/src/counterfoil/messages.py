@@ -925,6 +925,18 @@ class ClockState(OpenEnum):
     LOWER_BOUND = 3
 
 
+class HealthSeverity(OpenEnum):
+    """How urgent a condition is."""
+
+    UNSPECIFIED = 0
+    # Clients are affected, or one more failure would affect them.
+    CRITICAL = 1
+    # An operator should investigate.
+    WARNING = 2
+    # The state may be intended.
+    INFO = 3
+
+
 class LotPlace(OpenEnum):
     """The kind of account that received units of a lot."""
 
@@ -5215,9 +5227,9 @@ class GetBackupStatusResponse:
     # The bytes transferred so far by those tasks.
     work_bytes: int = 0
     # The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
-    # with that node's id in the text. An incremental backup's error is resolved when a later incremental backup
-    # succeeds on the same node. Any other job's error is resolved when any job except an incremental backup later
-    # succeeds on that node.
+    # with that node's id in the text. An incremental backup's error is resolved when a later backup succeeds on any
+    # node. Any other job's error is resolved when any job except an incremental backup later succeeds. An error in
+    # reading the target is resolved when the node can read it again.
     last_problem: str = ""
     # The first log entry that this node retains for the next backup; 0 if it retains none.
     held_from_index: int = 0
@@ -5308,6 +5320,9 @@ class Member:
     # The offset of the member's wall clock from cluster time, in milliseconds; positive if the clock is ahead. Unset if
     # the responding node has no recent measurement.
     clock_offset_ms: int | None = None
+    # Whether the member is reachable and its log lags by no more than the tolerated time. Reported only by the leader,
+    # from version 0.4.0.
+    in_sync: bool | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5400,7 +5415,7 @@ class Load:
     # The number of completed calls, with any status.
     calls: int = 0
     # The number of calls counted in `calls` that failed with a server error: the node was overloaded, had no leader or
-    # timed out.
+    # timed out. From version 0.4.0, it omits GetStatus and GetBackupStatus.
     failed_calls: int = 0
     # The number of open gRPC client connections.
     connections: int = 0
@@ -5482,6 +5497,34 @@ class GetStatusResponse:
     clock: ClockStatus | None = None
     # The responding node's security settings. Nodes before version 0.3.0 do not set this field.
     security: SecurityStatus | None = None
+    # The responding node's current conditions. Nodes before version 0.4.0 do not set this field, which does not mean
+    # that they are healthy.
+    health: Health | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Health:
+    """The health of a node and its cluster, as that node sees it."""
+
+    # The conditions that hold now. Those of the backups, and the archive's errors, require read access to everything.
+    conditions: Sequence[HealthCondition] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
+class HealthCondition:
+    """A problem that exists now. It disappears when its cause does."""
+
+    # A stable identifier, such as `DiskNearlyFull`. Later versions add names.
+    name: str = ""
+    severity: HealthSeverity = HealthSeverity.UNSPECIFIED
+    # The node that has the problem; 0 if the whole cluster has it.
+    node_id: int = 0
+    # A human-readable description of the problem.
+    cause: str = ""
+    # What an operator should do.
+    remedy: str = ""
+    # Whether this is the reason why the responding node's `/readyz` fails.
+    fails_readiness: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -488,6 +488,12 @@ export type ClockState =
   | "CLOCK_STATE_HOLDOVER"
   | "CLOCK_STATE_LOWER_BOUND";
 
+/** How urgent a condition is. */
+export type HealthSeverity =
+  | "HEALTH_SEVERITY_CRITICAL"
+  | "HEALTH_SEVERITY_WARNING"
+  | "HEALTH_SEVERITY_INFO";
+
 /** The kind of account that received units of a lot. */
 export type LotPlace =
   | "LOT_PLACE_STOCK"
@@ -6360,9 +6366,9 @@ export interface GetBackupStatusResponse {
   /** The bytes transferred so far by those tasks. */
   workBytes: bigint;
   /** The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
-   * with that node's id in the text. An incremental backup's error is resolved when a later incremental backup succeeds
-   * on the same node. Any other job's error is resolved when any job except an incremental backup later succeeds on
-   * that node. */
+   * with that node's id in the text. An incremental backup's error is resolved when a later backup succeeds on any node.
+   * Any other job's error is resolved when any job except an incremental backup later succeeds. An error in reading the
+   * target is resolved when the node can read it again. */
   lastProblem: string;
   /** The first log entry that this node retains for the next backup; 0 if it retains none. */
   heldFromIndex: bigint;
@@ -6446,6 +6452,9 @@ export interface Member {
   /** The offset of the member's wall clock from cluster time, in milliseconds; positive if the clock is ahead. Unset if
    * the responding node has no recent measurement. */
   clockOffsetMs?: bigint;
+  /** Whether the member is reachable and its log lags by no more than the tolerated time. Reported only by the leader,
+   * from version 0.4.0. */
+  inSync?: boolean;
 }
 
 /** Cluster time as seen by the responding node. Timestamps, backups and token expiry use cluster time instead of a
@@ -6528,7 +6537,7 @@ export interface Load {
   /** The number of completed calls, with any status. */
   calls: bigint;
   /** The number of calls counted in `calls` that failed with a server error: the node was overloaded, had no leader or
-   * timed out. */
+   * timed out. From version 0.4.0, it omits GetStatus and GetBackupStatus. */
   failedCalls: bigint;
   /** The number of open gRPC client connections. */
   connections: bigint;
@@ -6605,6 +6614,30 @@ export interface GetStatusResponse {
   clock?: ClockStatus;
   /** The responding node's security settings. Nodes before version 0.3.0 do not set this field. */
   security?: SecurityStatus;
+  /** The responding node's current conditions. Nodes before version 0.4.0 do not set this field, which does not mean
+   * that they are healthy. */
+  health?: Health;
+}
+
+/** The health of a node and its cluster, as that node sees it. */
+export interface Health {
+  /** The conditions that hold now. Those of the backups, and the archive's errors, require read access to everything. */
+  conditions: HealthCondition[];
+}
+
+/** A problem that exists now. It disappears when its cause does. */
+export interface HealthCondition {
+  /** A stable identifier, such as `DiskNearlyFull`. Later versions add names. */
+  name: string;
+  severity?: HealthSeverity;
+  /** The node that has the problem; 0 if the whole cluster has it. */
+  nodeId: bigint;
+  /** A human-readable description of the problem. */
+  cause: string;
+  /** What an operator should do. */
+  remedy: string;
+  /** Whether this is the reason why the responding node's `/readyz` fails. */
+  failsReadiness: boolean;
 }
 
 /** How a node authenticates its callers. */

@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
-use counterfoil_proto::api_level::{self, ApiLevel};
+use counterfoil_proto::api_level;
 use counterfoil_proto::rpc::{self, Payload as _, Rpc, UnaryRequest as _};
 use counterfoil_proto::shape::UnsupportedField;
 use tonic::transport::Channel;

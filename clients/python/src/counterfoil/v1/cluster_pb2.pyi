@@ -22,6 +22,13 @@ class ClockState(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     CLOCK_STATE_AGREED: _ClassVar[ClockState]
     CLOCK_STATE_HOLDOVER: _ClassVar[ClockState]
     CLOCK_STATE_LOWER_BOUND: _ClassVar[ClockState]
+
+class HealthSeverity(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    HEALTH_SEVERITY_UNSPECIFIED: _ClassVar[HealthSeverity]
+    HEALTH_SEVERITY_CRITICAL: _ClassVar[HealthSeverity]
+    HEALTH_SEVERITY_WARNING: _ClassVar[HealthSeverity]
+    HEALTH_SEVERITY_INFO: _ClassVar[HealthSeverity]
 NODE_ROLE_UNSPECIFIED: NodeRole
 NODE_ROLE_LEADER: NodeRole
 NODE_ROLE_FOLLOWER: NodeRole
@@ -31,13 +38,17 @@ CLOCK_STATE_UNSPECIFIED: ClockState
 CLOCK_STATE_AGREED: ClockState
 CLOCK_STATE_HOLDOVER: ClockState
 CLOCK_STATE_LOWER_BOUND: ClockState
+HEALTH_SEVERITY_UNSPECIFIED: HealthSeverity
+HEALTH_SEVERITY_CRITICAL: HealthSeverity
+HEALTH_SEVERITY_WARNING: HealthSeverity
+HEALTH_SEVERITY_INFO: HealthSeverity
 
 class GetStatusRequest(_message.Message):
     __slots__ = ()
     def __init__(self) -> None: ...
 
 class Member(_message.Message):
-    __slots__ = ("node_id", "client_endpoint", "raft_endpoint", "voter", "matched_index", "disk_id", "phi", "silence_ms", "under_repair", "clock_offset_ms")
+    __slots__ = ("node_id", "client_endpoint", "raft_endpoint", "voter", "matched_index", "disk_id", "phi", "silence_ms", "under_repair", "clock_offset_ms", "in_sync")
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ENDPOINT_FIELD_NUMBER: _ClassVar[int]
     RAFT_ENDPOINT_FIELD_NUMBER: _ClassVar[int]
@@ -48,6 +59,7 @@ class Member(_message.Message):
     SILENCE_MS_FIELD_NUMBER: _ClassVar[int]
     UNDER_REPAIR_FIELD_NUMBER: _ClassVar[int]
     CLOCK_OFFSET_MS_FIELD_NUMBER: _ClassVar[int]
+    IN_SYNC_FIELD_NUMBER: _ClassVar[int]
     node_id: int
     client_endpoint: str
     raft_endpoint: str
@@ -58,7 +70,8 @@ class Member(_message.Message):
     silence_ms: int
     under_repair: bool
     clock_offset_ms: int
-    def __init__(self, node_id: _Optional[int] = ..., client_endpoint: _Optional[str] = ..., raft_endpoint: _Optional[str] = ..., voter: bool = ..., matched_index: _Optional[int] = ..., disk_id: _Optional[str] = ..., phi: _Optional[float] = ..., silence_ms: _Optional[int] = ..., under_repair: bool = ..., clock_offset_ms: _Optional[int] = ...) -> None: ...
+    in_sync: bool
+    def __init__(self, node_id: _Optional[int] = ..., client_endpoint: _Optional[str] = ..., raft_endpoint: _Optional[str] = ..., voter: bool = ..., matched_index: _Optional[int] = ..., disk_id: _Optional[str] = ..., phi: _Optional[float] = ..., silence_ms: _Optional[int] = ..., under_repair: bool = ..., clock_offset_ms: _Optional[int] = ..., in_sync: bool = ...) -> None: ...
 
 class ClockStatus(_message.Message):
     __slots__ = ("state", "time", "offset_max_ms", "ledger_ahead_ms")
@@ -169,7 +182,7 @@ class TimesWithin(_message.Message):
     def __init__(self, up_to_us: _Optional[int] = ..., count: _Optional[int] = ...) -> None: ...
 
 class GetStatusResponse(_message.Message):
-    __slots__ = ("cluster_id", "node_id", "role", "term", "leader_id", "leader_endpoint", "last_log_index", "committed_index", "applied_index", "sequence", "state_digest", "snapshot_index", "purged_index", "members", "version", "time", "figures", "repair", "feature_level", "feature_level_known", "absent", "ledger_id", "terms", "load", "commit", "clock", "security")
+    __slots__ = ("cluster_id", "node_id", "role", "term", "leader_id", "leader_endpoint", "last_log_index", "committed_index", "applied_index", "sequence", "state_digest", "snapshot_index", "purged_index", "members", "version", "time", "figures", "repair", "feature_level", "feature_level_known", "absent", "ledger_id", "terms", "load", "commit", "clock", "security", "health")
     CLUSTER_ID_FIELD_NUMBER: _ClassVar[int]
     NODE_ID_FIELD_NUMBER: _ClassVar[int]
     ROLE_FIELD_NUMBER: _ClassVar[int]
@@ -197,6 +210,7 @@ class GetStatusResponse(_message.Message):
     COMMIT_FIELD_NUMBER: _ClassVar[int]
     CLOCK_FIELD_NUMBER: _ClassVar[int]
     SECURITY_FIELD_NUMBER: _ClassVar[int]
+    HEALTH_FIELD_NUMBER: _ClassVar[int]
     cluster_id: str
     node_id: int
     role: NodeRole
@@ -224,7 +238,30 @@ class GetStatusResponse(_message.Message):
     commit: str
     clock: ClockStatus
     security: SecurityStatus
-    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ..., clock: _Optional[_Union[ClockStatus, _Mapping]] = ..., security: _Optional[_Union[SecurityStatus, _Mapping]] = ...) -> None: ...
+    health: Health
+    def __init__(self, cluster_id: _Optional[str] = ..., node_id: _Optional[int] = ..., role: _Optional[_Union[NodeRole, str]] = ..., term: _Optional[int] = ..., leader_id: _Optional[int] = ..., leader_endpoint: _Optional[str] = ..., last_log_index: _Optional[int] = ..., committed_index: _Optional[int] = ..., applied_index: _Optional[int] = ..., sequence: _Optional[int] = ..., state_digest: _Optional[str] = ..., snapshot_index: _Optional[int] = ..., purged_index: _Optional[int] = ..., members: _Optional[_Iterable[_Union[Member, _Mapping]]] = ..., version: _Optional[str] = ..., time: _Optional[int] = ..., figures: _Optional[_Union[Figures, _Mapping]] = ..., repair: _Optional[_Union[Repair, _Mapping]] = ..., feature_level: _Optional[int] = ..., feature_level_known: _Optional[int] = ..., absent: _Optional[_Iterable[_Union[AbsentNode, _Mapping]]] = ..., ledger_id: _Optional[str] = ..., terms: _Optional[_Iterable[_Union[TermLeader, _Mapping]]] = ..., load: _Optional[_Union[Load, _Mapping]] = ..., commit: _Optional[str] = ..., clock: _Optional[_Union[ClockStatus, _Mapping]] = ..., security: _Optional[_Union[SecurityStatus, _Mapping]] = ..., health: _Optional[_Union[Health, _Mapping]] = ...) -> None: ...
+
+class Health(_message.Message):
+    __slots__ = ("conditions",)
+    CONDITIONS_FIELD_NUMBER: _ClassVar[int]
+    conditions: _containers.RepeatedCompositeFieldContainer[HealthCondition]
+    def __init__(self, conditions: _Optional[_Iterable[_Union[HealthCondition, _Mapping]]] = ...) -> None: ...
+
+class HealthCondition(_message.Message):
+    __slots__ = ("name", "severity", "node_id", "cause", "remedy", "fails_readiness")
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    SEVERITY_FIELD_NUMBER: _ClassVar[int]
+    NODE_ID_FIELD_NUMBER: _ClassVar[int]
+    CAUSE_FIELD_NUMBER: _ClassVar[int]
+    REMEDY_FIELD_NUMBER: _ClassVar[int]
+    FAILS_READINESS_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    severity: HealthSeverity
+    node_id: int
+    cause: str
+    remedy: str
+    fails_readiness: bool
+    def __init__(self, name: _Optional[str] = ..., severity: _Optional[_Union[HealthSeverity, str]] = ..., node_id: _Optional[int] = ..., cause: _Optional[str] = ..., remedy: _Optional[str] = ..., fails_readiness: bool = ...) -> None: ...
 
 class SecurityStatus(_message.Message):
     __slots__ = ("tls", "access_control", "strict_authorization", "certificate_expires_at", "revoked_certificates", "revocations_hash", "strict_command_ids")
