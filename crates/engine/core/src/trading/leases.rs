@@ -228,7 +228,8 @@ impl Ledger {
         let mut earlier = self.terms.leases.by_key.clone();
         earlier.retain(|_, lease| lease.term != stamp.term && !lease.is_disabled);
         for (key, lease) in earlier {
-            let ends_at = lease.ends_at.max(self.end_of_grace(&lease));
+            // A reconnection in this same entry must get the later end, or its lease could not inherit the orders.
+            let ends_at = lease.ends_at.max(Timestamp(self.end_of_grace(&lease).0 - 1));
             self.begin_record(stamp, None, effects);
             self.publish_lease(key, Lease { ends_at, term: stamp.term, ..lease }, effects);
             self.finish_record(None, effects);

@@ -112,7 +112,7 @@ impl Model {
         let waiting = self.leases.iter_mut().filter(|it| it.elections < self.elections && !it.is_disabled);
         let lease = waiting.min_by_key(|it| (it.account, it.id)).filter(|_| self.level >= 5)?;
         lease.elections = self.elections;
-        lease.ends_at = lease.ends_at.max(Timestamp(self.time.0 + lease.seconds.min(10) * SECOND));
+        lease.ends_at = lease.ends_at.max(Timestamp(self.time.0 + lease.seconds.min(10) * SECOND - 1));
         Some(lease.event(Some(lease.ends_at)))
     }
 
