@@ -127,6 +127,54 @@ async fn a_cluster_starts_while_its_target_fails_and_an_old_copy_stops_once_it_r
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn an_old_copy_is_refused_if_only_the_second_target_has_the_newer_record() {
+    let (first, second) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let (mut cluster, _) =
+        cluster_of(1, &format!("{}second_target = {:?}\n", settings(first.path()), second.path())).await;
+    let (data, ledgers) = (cluster.members[0].dir.clone(), first.path().join("ledgers"));
+    let copies = [(data, cluster.root().join("old")), (ledgers, cluster.root().join("old-records"))];
+    assert!(cluster.terminate(0));
+    for (current, old) in &copies {
+        copy(current, old);
+    }
+    cluster.start_node(0);
+    pay(&cluster, 100).await;
+    assert!(cluster.terminate(0));
+    for (current, old) in &copies {
+        std::fs::remove_dir_all(current).unwrap();
+        copy(old, current);
+    }
+    let error = refusal(&mut cluster, 0).await;
+    assert!(error.contains("is an old copy"), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_restore_that_is_repeated_onto_a_member_of_the_restored_cluster_is_refused() {
+    let dir = tempfile::tempdir().unwrap();
+    let (cluster, _) = cluster_of(1, &settings(dir.path())).await;
+    cluster.back_up("full");
+    drop(cluster);
+    let mut second = Cluster::prepare("second", 1, &settings(dir.path()));
+    restore(dir.path(), &second, &["--of-cluster", "test"]);
+    let alone = std::fs::read_to_string(second.config(0)).unwrap();
+    second.start_node(0);
+    pay(&second, 100).await;
+    for id in [2, 3] {
+        let index = second.start_joining(id);
+        let (client, raft) = (&second.members[index].client_endpoint, &second.members[index].raft_endpoint);
+        second.ctl_json(&["cluster", "add", &id.to_string(), "--client", client, "--raft", raft, "--promote"]);
+    }
+    wait_until(&second, || records(dir.path()).contains(&second.members[2].client_endpoint)).await;
+
+    second.kill(&[0]);
+    std::fs::remove_dir_all(&second.members[0].dir).unwrap();
+    std::fs::write(second.config(0), alone).unwrap();
+    restore(dir.path(), &second, &["--of-cluster", "test"]);
+    let error = refusal(&mut second, 0).await;
+    assert!(error.contains("belongs to a running cluster"), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_member_that_lags_behind_the_record_catches_up_and_can_lead() {
     let dir = tempfile::tempdir().unwrap();
     let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;

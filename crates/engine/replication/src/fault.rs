@@ -48,7 +48,7 @@ pub enum Fault {
         "this node acknowledged log entry {acknowledged}, but its log ends at entry {last}: the data directory was \
          rolled back to an older state. The node may have voted since then, so it must not rejoin under its old \
          id. Give the node a new id and an empty data directory, and run `counterfoil ctl cluster replace {node} \
-         NEW-ID`"
+         NEW-ID`. Keep this directory if other nodes run on old copies, because it may then be the current one"
     )]
     Reverted {
         /// This node.

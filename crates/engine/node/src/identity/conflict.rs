@@ -25,7 +25,8 @@ impl Conflict {
     fn outdated(name: &str, cluster: ClusterId, own: &LedgerRecord, recorded: &LedgerRecord) -> Self {
         Self(format!(
             "this cluster's data is an old copy: the backup target holds {recorded}, but this node has {own}, which \
-             lacks that event. Start the nodes with their current data directories, or run `counterfoil restore --from \
+             lacks that event. Stop every node and keep every data directory, because one may be current. Then start \
+             only nodes with current data directories, or run `counterfoil restore --from \
              TARGET --of-cluster {name} --config FILE` with a new cluster.name and an empty data directory. To continue \
              from this copy and lose the later commands, run `counterfoil recover --config FILE --i-accept-data-loss` \
              with a new cluster.name. If a copy of this cluster wrote the record, stop that copy and delete {}/ in the \

@@ -40,8 +40,7 @@ pub(super) async fn find(
 ) -> Option<LiveCluster> {
     let others: BTreeSet<String> = endpoints.into_iter().filter(|endpoint| *endpoint != own.client).collect();
     let queries = others.into_iter().map(async |endpoint| Some((status(replica, &endpoint).await?, endpoint)));
-    let mut statuses: Vec<_> = join_all(queries).await.into_iter().flatten().collect();
-    statuses.retain(|(status, _)| status.cluster_id != format!("{:032x}", cluster.0));
+    let statuses: Vec<_> = join_all(queries).await.into_iter().flatten().collect();
     let disk = own.disk.map(|disk| format!("{:032x}", disk.0));
     let is_displaced = |member: &&pb::Member| {
         (member.client_endpoint == own.client || member.raft_endpoint == own.raft)
@@ -49,6 +48,10 @@ pub(super) async fn find(
     };
     statuses.iter().find_map(|(status, endpoint)| {
         let member = status.members.iter().find(is_displaced)?.clone();
+        // Under one name, only the disks distinguish this node from the member.
+        if status.cluster_id == format!("{:032x}", cluster.0) && (disk.is_none() || member.disk_id.is_empty()) {
+            return None;
+        }
         let is_live = status.leader_id != 0 || has_majority(status, statuses.iter().map(|(other, _)| other));
         is_live.then(|| LiveCluster { endpoint: endpoint.clone(), ledger_id: status.ledger_id.clone(), member })
     })

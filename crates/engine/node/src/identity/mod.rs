@@ -129,11 +129,15 @@ impl LedgerIdentity {
         Err(Conflict::address_in_use(own.as_ref(), live).into())
     }
 
-    /// Returns the members of the cluster that this ledger forked from, if one of them had this client endpoint.
+    /// Returns the recorded members of each cluster that had this client endpoint: the one that this ledger forked from,
+    /// and earlier restores under this name.
     async fn former_members(&self, endpoint: &str) -> Vec<String> {
         let parent = self.readers.timelines.forks().last().map(|fork| ClusterId(fork.timeline.parent_cluster));
         let Some((target, parent)) = self.target.as_ref().zip(parent) else { return Vec::new() };
-        let reading = target.call(move |vault| LedgerRecord::read_all(vault, parent));
+        let own = self.cluster;
+        let reading = target.call(move |vault| {
+            Ok([LedgerRecord::read_all(vault, parent)?, LedgerRecord::read_all(vault, own)?].concat())
+        });
         let Ok(Ok(records)) = timeout(START_WAIT, reading).await else { return Vec::new() };
         let lists = records.into_iter().map(|record| record.members);
         lists.filter(|members| members.iter().any(|member| member == endpoint)).flatten().collect()

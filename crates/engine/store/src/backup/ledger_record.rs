@@ -125,17 +125,21 @@ impl LedgerRecord {
         results.reduce(Result::or).unwrap_or_else(|| vault.put(&object, bytes))
     }
 
-    /// Reads the records of a cluster.
+    /// Reads the records of a cluster. If two targets differ, because one has missed a write, the later end counts.
     ///
     /// # Errors
-    /// Returns an error if the target is unavailable.
+    /// Returns an error if no target is available.
     pub fn read_all(vault: &dyn Vault, cluster: ClusterId) -> Result<Vec<Self>, BackupError> {
         let mut records = Vec::new();
         for object in vault.list(&directory(cluster))? {
             let Some(name) = object.name.rsplit('/').next().and_then(parse_name) else { continue };
-            let contents = read_intact(vault, &object.name, |bytes| decode(&object.name, &bytes));
-            let Contents { end, members } = unless_damaged(contents)?.unwrap_or_default();
-            records.push(Self { name, end, members });
+            let read = |vault: &dyn Vault| read_intact(vault, &object.name, |bytes| decode(&object.name, &bytes));
+            let copies = vault.copies().into_iter().filter(|copy| !copy.is_down()).filter_map(|copy| read(copy).ok());
+            let contents = match copies.max_by_key(|copy| copy.end.map(|end| end.sequence)) {
+                Some(latest) => latest,
+                None => unless_damaged(read(vault))?.unwrap_or_default(),
+            };
+            records.push(Self { name, end: contents.end, members: contents.members });
         }
         Ok(records)
     }
