@@ -129,7 +129,7 @@ pub fn access_instructions(config: &Config, name: &str) -> String {
         "`counterfoil certs client {name}` issues a certificate for this name. {authority}. If the CA \
          is lost, run the same command in an empty directory to create a new CA, and set tls.client_ca_file to its \
          client-ca.pem. Setting cluster.administrator has no effect here. Then review `counterfoil ctl access list`: \
-         access that was revoked or suspended after the restored point is valid again."
+         a later revocation or suspension that is not listed above is undone."
     )
 }
 

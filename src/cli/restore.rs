@@ -136,6 +136,11 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     for events in &report.revocations.unread {
         warn(&format!("warning: no backup has {events} intact, so any revocations among them are not repeated"));
     }
+    if let [.., newest] = report.revocations.unreadable_backups.as_slice() {
+        warn(&format!(
+            "warning: some backups cannot be read, such as {newest}, so any revocations in them are not repeated"
+        ));
+    }
     if report.revocations.enables_access_control {
         warn(&"warning: access control was enabled after the restore point: run `counterfoil ctl access enable`");
     }
@@ -180,7 +185,7 @@ fn print_report(output: Output, report: RestoreReport, config: &Config) -> Resul
         gaps,
         revocations,
     } = report;
-    let revocations: Vec<String> = revocations.revoked.iter().map(ToString::to_string).collect();
+    let revocations = revocations.descriptions();
     let restored = restored.as_ref();
     if output == Output::Json {
         let restored = restored.map(|restored| {

@@ -134,9 +134,13 @@ fn later_revocations_of_every_timeline_are_repeated_unless_declined() {
 
     // Only the second timeline has this revocation.
     site.ctl(&second, "ann", &format!("access revoke-token {other_id}"));
+    // A grant in one timeline does not undo a revocation in another.
+    site.ctl(&second, "ann", "access grant eve operator --everything");
     site.back_up(&second, "ann", "full");
     drop(second);
-    let (third, _) = site.restored("third", &point, &[]);
+    let (third, output) = site.restored("third", &point, &[]);
+    assert!(output.contains(&format!("{other_id} (from timeline ")), "{output}");
+    assert!(!site.may_operate(&third, "eve", ""));
     assert!(site.may_operate(&third, "bob", "") && !site.may_operate(&third, "bob", &other));
     drop(third);
 
@@ -168,4 +172,10 @@ async fn a_restore_that_cannot_repeat_the_revocations_leaves_no_node_that_starts
     std::fs::remove_dir_all(site.path(&format!("backups/parts/{later}"))).unwrap();
     let (_, output) = site.restored("third", &point, &[]);
     assert!(output.contains("any revocations among them are not repeated"), "{output}");
+    let manifests = std::fs::read_dir(site.path("backups/manifests")).unwrap().map(|file| file.unwrap().path());
+    manifests
+        .filter(|path| path.to_string_lossy().contains(&later))
+        .for_each(|path| std::fs::write(path, "{").unwrap());
+    let (_, output) = site.restored("fourth", &point, &[]);
+    assert!(output.contains(&format!("such as {later}, so any revocations")), "{output}");
 }

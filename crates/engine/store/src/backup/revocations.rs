@@ -33,6 +33,8 @@ pub enum Privilege {
     Role(PrincipalName, Role, Scope),
     /// A principal that is not suspended.
     Active(PrincipalName),
+    /// The additional permissions of a grandfathered role, which a new grant does not return.
+    Grandfathered(PrincipalName, Role, Scope),
 }
 
 /// What a role applies to. A prefix has its text, because its id can differ between timelines.
@@ -62,6 +64,9 @@ impl fmt::Display for Privilege {
                 write!(f, "revoke from {name}: {} over the name prefix {prefix}", format!("{role:?}").to_lowercase())
             }
             Self::Active(name) => write!(f, "suspend {name}"),
+            Self::Grandfathered(name, role, scope) => {
+                write!(f, "{}, and grant it again", Self::Role(*name, *role, scope.clone()))
+            }
         }
     }
 }
@@ -79,22 +84,28 @@ impl Privilege {
         }
     }
 
-    fn revocation(&self) -> Command {
-        let body = match self {
-            Self::Token(token) => Body::RemoveToken(RemoveToken { token: *token }),
-            Self::Role(principal, role, scope) => {
-                let (over, prefix) = match scope {
-                    Scope::Resource(over) => (*over, None),
-                    Scope::Prefix(text) => (Over::Everything, Some(AccountName::new(text).expect("a stored prefix"))),
-                };
-                Body::SetRole(Box::new(SetRole { principal: *principal, role: *role, over, granted: false, prefix }))
-            }
+    fn revocation(&self) -> Vec<Command> {
+        let bodies = match self {
+            Self::Token(token) => vec![Body::RemoveToken(RemoveToken { token: *token })],
+            Self::Role(principal, role, scope) => vec![set_role(*principal, *role, scope, false)],
             Self::Active(principal) => {
-                Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal: *principal, suspended: true }))
+                vec![Body::SuspendPrincipal(Box::new(SuspendPrincipal { principal: *principal, suspended: true }))]
+            }
+            Self::Grandfathered(principal, role, scope) => {
+                [false, true].map(|granted| set_role(*principal, *role, scope, granted)).into()
             }
         };
-        Command { id: CommandId(random_u128()), linked: false, body, annotations: None }
+        let command = |body| Command { id: CommandId(random_u128()), linked: false, body, annotations: None };
+        bodies.into_iter().map(command).collect()
     }
+}
+
+fn set_role(principal: PrincipalName, role: Role, scope: &Scope, granted: bool) -> Body {
+    let (over, prefix) = match scope {
+        Scope::Resource(over) => (*over, None),
+        Scope::Prefix(text) => (Over::Everything, Some(AccountName::new(text).expect("a stored prefix"))),
+    };
+    Body::SetRole(Box::new(SetRole { principal, role, over, granted, prefix }))
 }
 
 /// One way in which a principal is an administrator.
@@ -123,10 +134,10 @@ impl Privileges {
             let tokens = entry.tokens().filter(|token| access.token_parent(token.id).is_none());
             privileges.granted.extend(tokens.map(|token| Privilege::Token(token.id)));
             privileges.granted.extend((!entry.principal.suspended).then_some(Privilege::Active(name)));
-            for Right { role, over } in entry.roles() {
-                let prefix = if let Over::Prefix(id) = over { access.prefix(id) } else { None };
-                privileges.granted.insert(Privilege::Role(name, role, Scope::new(over, prefix)));
-            }
+            let scope = |over| Scope::new(over, if let Over::Prefix(id) = over { access.prefix(id) } else { None });
+            privileges.granted.extend(entry.roles().map(|it| Privilege::Role(name, it.role, scope(it.over))));
+            let grandfathered = entry.grandfathered_roles();
+            privileges.granted.extend(grandfathered.map(|it| Privilege::Grandfathered(name, it.role, scope(it.over))));
             if ledger.access_control_enabled() {
                 privileges.administrators.extend(administrators(ledger, entry));
             }
@@ -160,7 +171,11 @@ fn administrators<'a>(ledger: &'a Ledger, entry: &'a PrincipalEntry) -> impl Ite
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Revocations {
     /// The revoked privileges.
-    pub revoked: BTreeSet<Privilege>,
+    revoked: BTreeSet<Privilege>,
+    /// The source of each revocation that only another timeline has.
+    sources: BTreeMap<Privilege, Lineage>,
+    /// The backups whose manifests cannot be read. Their revocations are unknown.
+    pub unreadable_backups: Vec<String>,
     /// The events after the point that no backup has intact. Their revocations are unknown.
     pub unread: Vec<EventRange>,
     /// Whether access control was enabled after the point.
@@ -176,26 +191,32 @@ pub struct RevocationCommands {
     pub administrator: Option<PrincipalName>,
 }
 
-/// The last change of each privilege, in any of the timelines.
+/// The revocations that stand at the end of one timeline.
 #[derive(Default)]
 struct Changes {
-    /// The time of the change, and whether it is a revocation.
-    privileges: BTreeMap<Privilege, (Timestamp, bool)>,
+    revoked: BTreeSet<Privilege>,
     enables_access_control: bool,
 }
 
 impl Changes {
     fn add(&mut self, record: &Record) {
-        let time = record.stamp.time;
         for event in &record.events {
             if let EventBody::AccessSet(set) = &event.body {
                 self.enables_access_control = set.enabled;
             }
-            if let Some((privilege, is_revoked)) = Privilege::changed_by(&event.body)
-                && self.privileges.get(&privilege).is_none_or(|(last, _)| *last <= time)
-            {
-                self.privileges.insert(privilege, (time, is_revoked));
+            match Privilege::changed_by(&event.body) {
+                Some((privilege, true)) => _ = self.revoked.insert(privilege),
+                Some((privilege, false)) => self.grant(privilege),
+                None => {}
             }
+        }
+    }
+
+    fn grant(&mut self, privilege: Privilege) {
+        if self.revoked.remove(&privilege)
+            && let Privilege::Role(name, role, scope) = privilege
+        {
+            self.revoked.insert(Privilege::Grandfathered(name, role, scope));
         }
     }
 }
@@ -215,20 +236,39 @@ impl Revocations {
     ) -> Result<Self, BackupError> {
         let Some(newest) = own.newest() else { return Ok(Self::default()) };
         let mut changes = Changes::default();
-        let mut unread = scan(vault, &own.backups, last, control, &mut |record| changes.add(record))?;
-        for backups in other_timelines(vault, own, newest)?.values() {
+        let unread = scan(vault, &own.backups, last, control, &mut |record| changes.add(record))?;
+        let Changes { revoked, enables_access_control } = changes;
+        let mut all = Self { revoked, unread, enables_access_control, ..Self::default() };
+        for (lineage, backups) in other_timelines(vault, own, newest, &mut all.unreadable_backups)? {
             let earlier = backups.iter().filter(|backup| backup.end.time() < time).map(|backup| backup.end.sequence());
             let after = earlier.fold(last_shared_event(newest, &backups[0]).min(last), Sequence::max);
+            // A grant undoes only a revocation of its own timeline.
+            let mut changes = Changes::default();
             let mut add_later = |record: &Record| {
                 if record.stamp.time >= time {
                     changes.add(record);
                 }
             };
-            unread.extend(scan(vault, backups, after, control, &mut add_later)?);
+            all.unread.extend(scan(vault, &backups, after, control, &mut add_later)?);
+            all.enables_access_control |= changes.enables_access_control;
+            for privilege in changes.revoked {
+                if all.revoked.insert(privilege.clone()) {
+                    all.sources.insert(privilege, lineage.clone());
+                }
+            }
         }
-        let revoked = changes.privileges.into_iter().filter(|(_, (_, is_revoked))| *is_revoked);
-        let revoked = revoked.map(|(privilege, _)| privilege).collect();
-        Ok(Self { revoked, unread, enables_access_control: changes.enables_access_control })
+        Ok(all)
+    }
+
+    /// Describes each revocation, with its timeline if that is not the restored one.
+    #[must_use]
+    pub fn descriptions(&self) -> Vec<String> {
+        let describe = |privilege| match self.sources.get(privilege) {
+            Some(Lineage { timeline: Some(id), .. }) => format!("{privilege} (from timeline {id})"),
+            Some(_) => format!("{privilege} (from the original timeline)"),
+            None => privilege.to_string(),
+        };
+        self.revoked.iter().map(describe).collect()
     }
 
     /// Drops the revocations of what the restored ledger does not grant, and returns the commands for the others.
@@ -237,14 +277,18 @@ impl Revocations {
     /// Returns [`BackupError::NoAdministrator`] if they would leave no administrator, which the ledger rejects.
     pub fn commands_for(&mut self, privileges: &Privileges) -> Result<RevocationCommands, BackupError> {
         let has_access_control = !privileges.administrators.is_empty();
-        self.revoked.retain(|privilege| privileges.granted.contains(privilege));
+        let all = self.revoked.clone();
+        self.revoked.retain(|privilege| {
+            let is_redundant = matches!(privilege, Privilege::Grandfathered(name, role, scope)
+                if all.contains(&Privilege::Role(*name, *role, scope.clone())));
+            privileges.granted.contains(privilege) && !is_redundant
+        });
         self.enables_access_control &= !has_access_control;
         let administrator = privileges.administrator_without(&self.revoked);
         if administrator.is_none() && has_access_control {
-            let revocations = self.revoked.iter().map(ToString::to_string).collect();
-            return Err(BackupError::NoAdministrator { revocations });
+            return Err(BackupError::NoAdministrator { revocations: self.descriptions() });
         }
-        let commands: Vec<Command> = self.revoked.iter().map(Privilege::revocation).collect();
+        let commands: Vec<Command> = self.revoked.iter().flat_map(Privilege::revocation).collect();
         let proposal = |commands: &[Command]| {
             let caller = administrator.map(|it| CallerRun { by: it.id, commands: commands.len() as u32 });
             // The ledger's time never decreases, so this proposal leaves it unchanged.
@@ -255,11 +299,13 @@ impl Revocations {
     }
 }
 
-/// Returns the readable backups that are not in `own`, but descend from the same original cluster.
+/// Returns the readable backups that are not in `own`, but descend from the same original cluster. Adds the ids of
+/// unreadable ones to `unreadable`.
 fn other_timelines(
     vault: &dyn Vault,
     own: &Catalogue,
     newest: &Manifest,
+    unreadable: &mut Vec<String>,
 ) -> Result<BTreeMap<Lineage, Vec<Manifest>>, BackupError> {
     let known: BTreeSet<&str> = own.backups.iter().map(|backup| backup.id.as_str()).collect();
     let mut timelines: BTreeMap<Lineage, Vec<Manifest>> = BTreeMap::new();
@@ -268,8 +314,9 @@ fn other_timelines(
             Ok(backup) if backup.cluster_after_forks(0) == newest.cluster_after_forks(0) => {
                 timelines.entry(Lineage::of(&backup)).or_default().push(backup);
             }
+            Ok(_) => {}
             Err(error @ BackupError::Target { .. }) => return Err(error),
-            _ => {}
+            Err(_) => unreadable.push(id.clone()),
         }
     }
     timelines.remove(&Lineage::of(newest));
@@ -323,4 +370,30 @@ fn scan(
         control.record_transfer(part.bytes);
     }
     Ok(unread)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_role_that_was_granted_again_is_renewed_only_if_it_is_grandfathered() {
+        let (name, scope) = (PrincipalName::new("ann").expect("a name"), Scope::Prefix("shop".to_owned()));
+        let role = Privilege::Role(name, Role::Operator, scope.clone());
+        let grandfathered = Privilege::Grandfathered(name, Role::Operator, scope);
+        let grants = |granted: &[&Privilege], is_revoked_again: bool| -> Vec<bool> {
+            let mut changes = Changes { revoked: [role.clone()].into(), ..Changes::default() };
+            changes.grant(role.clone());
+            changes.revoked.extend(is_revoked_again.then(|| role.clone()));
+            let granted = granted.iter().copied().cloned().collect();
+            let commands = Revocations { revoked: changes.revoked, ..Revocations::default() }
+                .commands_for(&Privileges { granted, administrators: Vec::new() })
+                .expect("access control is disabled");
+            let commands = commands.proposals.iter().flat_map(|proposal| &proposal.commands);
+            commands.map(|command| matches!(&command.body, Body::SetRole(set) if set.granted)).collect()
+        };
+        assert_eq!(grants(&[&role], false), [false; 0]);
+        assert_eq!(grants(&[&role, &grandfathered], false), [false, true]);
+        assert_eq!(grants(&[&role, &grandfathered], true), [false]);
+    }
 }
