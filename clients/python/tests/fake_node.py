@@ -70,6 +70,7 @@ class FakeNode(
         self.health_checks = 0
         # The ledger id in the response to a health check, if any.
         self.health_ledger = ""
+        self.health_delay = 0.0
         self.port = free_port()
         self.endpoint = f"127.0.0.1:{self.port}"
         # Set on shutdown, to release handlers that block to simulate an unresponsive node.
@@ -96,6 +97,7 @@ class FakeNode(
 
     def _check_health(self, request: bytes, context: grpc.ServicerContext) -> bytes:
         self.health_checks += 1
+        self.is_over.wait(self.health_delay)
         if self.health_ledger:
             context.send_initial_metadata((("counterfoil-ledger-id", self.health_ledger),))
         return Int32Value(value=NOT_SERVING).SerializeToString()

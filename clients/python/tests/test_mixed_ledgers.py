@@ -35,6 +35,13 @@ def test_nothing_is_written_until_the_endpoints_agree(fake_node: Start) -> None:
     assert one.ledgers + other.ledgers == ["aaaa", "aaaa"], "the agreed id is pinned, and not compared again"
 
 
+def test_a_distant_endpoint_is_compared_too(fake_node: Start) -> None:
+    near, distant = fake_node(), fake_node()
+    near.health_ledger, distant.health_ledger, distant.health_delay = "aaaa", "bbbb", 0.3
+    with Client([near.endpoint, distant.endpoint]) as client, pytest.raises(RequestRefused, match="MIXED_LEDGERS"):
+        client.execute(TRANSFER)
+
+
 def test_a_silent_endpoint_does_not_use_up_the_deadline(fake_node: Start) -> None:
     node = fake_node()
     with socket.create_server(("127.0.0.1", 0)) as silent:

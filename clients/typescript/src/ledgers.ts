@@ -7,9 +7,11 @@ import { post } from "./post.js";
 import type { Attempt } from "./retry.js";
 
 const WRITING_SERVICES = ["CommandService/", "OperationService/"];
-/** After the first response, the other nodes get this multiple of its latency, but at least the minimum. */
+/** After a response, the other nodes get this multiple of its latency, but at least the minimum. */
 const WAIT_FACTOR = 4;
 const WAIT_MIN_MS = 100;
+/** The minimum until a majority has responded. */
+const MAJORITY_WAIT_MS = 1_000;
 /** From this API level, calls pin the ledger id, as streams and sessions always do. */
 const PINS_SINCE = 5;
 
@@ -33,24 +35,25 @@ export async function checkLedgers(cluster: Cluster, attempt: Attempt, signal: A
   if (ids.size > 0) cluster.isLedgerSettled = true;
 }
 
-/** Returns the ledger ids of the nodes that respond about as fast as the first, by endpoint. */
+/** Returns the ledger ids of the nodes that respond about as fast as a majority, by endpoint. */
 async function survey(cluster: Cluster, attempt: Attempt, signal: AbortSignal): Promise<Map<string, string>> {
   const ids = new Map<string, string>();
   const controller = new AbortController();
   const abort = (): void => controller.abort();
   const aborted = new Promise((resolve) => controller.signal.addEventListener("abort", resolve));
   const startedAt = performance.now();
-  let timer: ReturnType<typeof setTimeout> | undefined;
+  const timers: ReturnType<typeof setTimeout>[] = [];
   const probes = cluster.endpoints.map(async (endpoint) => {
     const id = await fetchLedgerId(cluster, { ...attempt, endpoint }, controller.signal);
     if (id === undefined || controller.signal.aborted) return;
     ids.set(endpoint, id);
-    timer ??= setTimeout(abort, Math.max(WAIT_MIN_MS, WAIT_FACTOR * (performance.now() - startedAt)));
+    const least = 2 * ids.size > cluster.endpoints.length ? WAIT_MIN_MS : MAJORITY_WAIT_MS;
+    timers.push(setTimeout(abort, Math.max(least, WAIT_FACTOR * (performance.now() - startedAt))));
   });
   signal.addEventListener("abort", abort);
   await Promise.race([Promise.all(probes), aborted]);
   signal.removeEventListener("abort", abort);
-  clearTimeout(timer);
+  for (const timer of timers) clearTimeout(timer);
   signal.throwIfAborted();
   return ids;
 }

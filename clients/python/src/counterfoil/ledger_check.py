@@ -18,6 +18,8 @@ from .nodes import Node, Nodes
 from .stubs import Method
 
 _WRITING_SERVICES = ("/counterfoil.v1.CommandService/", "/counterfoil.v1.OperationService/")
+# The wait for a distant endpoint after the first response, until a majority has responded.
+_MAJORITY_WAIT = 1.0
 
 
 class LedgerCheck:
@@ -51,7 +53,7 @@ class LedgerCheck:
         self._is_settled = bool(ids)
 
     async def _survey(self) -> dict[str, str]:
-        """Returns the ledger ids of the nodes that respond about as fast as the first, by endpoint."""
+        """Returns the ledger ids of the nodes that respond about as fast as a majority, by endpoint."""
         started = time.monotonic()
         deadline = started + self._timeout
         probes = {asyncio.ensure_future(self._probe(node)): node for node in self._nodes.configured()}
@@ -64,7 +66,8 @@ class LedgerCheck:
                     if (ledger_id := probe.result()) is not None:
                         ids[endpoint] = ledger_id
                         now = time.monotonic()
-                        deadline = min(deadline, now + overdue_after(now - started))
+                        least = 0.0 if 2 * len(ids) > len(self._nodes.configured()) else _MAJORITY_WAIT
+                        deadline = min(deadline, now + max(least, overdue_after(now - started)))
         finally:
             for probe in probes:
                 probe.cancel()

@@ -22,6 +22,9 @@ use crate::error::Refusal;
 use crate::failover::overdue_after;
 use crate::metadata::{LEDGER_METADATA, RequestMetadata};
 
+/// The wait for a distant endpoint after the first response, until a majority has responded.
+const MAJORITY_WAIT: Duration = Duration::from_secs(1);
+
 /// A node's ledger id.
 struct NodeLedger {
     endpoint: String,
@@ -54,7 +57,7 @@ async fn compare(nodes: Vec<(String, Channel)>, metadata: &RequestMetadata, time
     Ok(())
 }
 
-/// Returns the ledgers of the nodes that respond about as fast as the first, or `None` if none responds.
+/// Returns the ledgers of the nodes that respond about as fast as a majority, or `None` if none responds.
 async fn survey(
     nodes: Vec<(String, Channel)>,
     metadata: &RequestMetadata,
@@ -62,13 +65,16 @@ async fn survey(
 ) -> Option<Vec<NodeLedger>> {
     let started = Instant::now();
     let mut limit = timeout;
+    let mut missing_for_majority = nodes.len() / 2 + 1;
     let mut probes: FuturesUnordered<_> =
         nodes.into_iter().map(|(endpoint, channel)| probe(endpoint, channel, metadata)).collect();
     let mut ledgers: Option<Vec<NodeLedger>> = None;
     while let Ok(Some(response)) = tokio::time::timeout(limit.saturating_sub(started.elapsed()), probes.next()).await {
         let Ok(ledger) = response else { continue };
         let latency = started.elapsed();
-        limit = limit.min(latency + overdue_after(latency));
+        missing_for_majority = missing_for_majority.saturating_sub(1);
+        let least = if missing_for_majority > 0 { MAJORITY_WAIT } else { Duration::ZERO };
+        limit = limit.min(latency + overdue_after(latency).max(least));
         ledgers.get_or_insert_default().extend(ledger);
     }
     ledgers
