@@ -3,13 +3,13 @@
 use super::Config;
 
 /// The text that replaces a secret.
-const HIDDEN: &str = "(hidden)";
+pub(super) const HIDDEN: &str = "(hidden)";
 
 /// The ends of the names of the target options that hold a secret.
 const SECRET_OPTIONS: [&str; 3] = ["secret_access_key", "token", "customer_key_base64"];
 
 impl Config {
-    /// Returns a copy without the secrets in target options, and without the passwords in URLs.
+    /// Returns a copy without the secrets in target options, and without the credentials in URLs.
     #[must_use]
     pub fn without_secrets(&self) -> Self {
         let mut config = self.clone();
@@ -20,29 +20,31 @@ impl Config {
             options.iter_mut().for_each(hide_in_option);
         }
         let targets = [&mut backup.target, &mut backup.second_target, &mut archive.target, &mut archive.second_target];
-        targets.into_iter().chain([&mut telemetry.traces_endpoint]).for_each(hide_password);
+        let urls = targets.into_iter().filter(|target| target.contains("://"));
+        urls.chain([&mut telemetry.traces_endpoint]).for_each(hide_credentials);
         config
     }
 }
 
 /// Hides the secret in an option of the form `NAME=VALUE`.
 fn hide_in_option(option: &mut String) {
-    match option.split_once('=') {
-        Some((name, _)) if SECRET_OPTIONS.iter().any(|end| name.trim().to_ascii_lowercase().ends_with(end)) => {
-            *option = format!("{name}={HIDDEN}");
-        }
-        _ => hide_password(option),
+    let Some((name, value)) = option.split_once('=') else { return };
+    let key = name.trim().to_ascii_lowercase();
+    let mut value = value.to_owned();
+    if SECRET_OPTIONS.iter().any(|end| key.ends_with(end)) {
+        HIDDEN.clone_into(&mut value);
+    } else {
+        hide_credentials(&mut value);
     }
+    *option = format!("{name}={value}");
 }
 
-/// Hides the password in a text that contains `://USER:PASSWORD@`.
-fn hide_password(text: &mut String) {
-    let Some((scheme, rest)) = text.split_once("://") else { return };
-    let authority = rest.split('/').next().unwrap_or(rest);
-    if let Some((credentials, _)) = authority.rsplit_once('@')
-        && let Some((user, _)) = credentials.split_once(':')
-    {
-        *text = format!("{scheme}://{user}:{HIDDEN}{}", &rest[credentials.len()..]);
+/// Hides the user and the password in an address of the form `[SCHEME://]CREDENTIALS@HOST`. The user can be a key.
+fn hide_credentials(address: &mut String) {
+    let start = address.find("://").map_or(0, |scheme| scheme + "://".len());
+    let authority = address[start..].split('/').next().unwrap_or_default();
+    if let Some(end) = authority.rfind('@') {
+        address.replace_range(start..start + end, HIDDEN);
     }
 }
 
@@ -57,6 +59,8 @@ mod tests {
             "session_token=s3cr3t=",
             "sse_customer_key_base64=s3cr3t",
             "proxy_url=http://ann:s3cr3t@proxy:3128/a@b",
+            "proxy_url=ann:s3cr3t@proxy:3128",
+            "proxy_url=http://s3cr3t@proxy:3128",
             "access_key_id=ours",
             "endpoint=http://store:9000/a@b",
             "web_identity_token_file=/run/token",
@@ -69,7 +73,7 @@ mod tests {
         config.telemetry.traces_endpoint = "http://ann:s3cr3t@collector:4317".to_owned();
         let hidden = config.without_secrets();
         assert!(!hidden.to_toml().contains("s3cr3t"), "{}", hidden.to_toml());
-        assert_eq!(hidden.backup.options[3], "proxy_url=http://ann:(hidden)@proxy:3128/a@b");
-        assert_eq!(hidden.backup.options[4..], options[4..]);
+        assert_eq!(hidden.backup.options[3], "proxy_url=http://(hidden)@proxy:3128/a@b");
+        assert_eq!(hidden.backup.options[6..], options[6..]);
     }
 }

@@ -81,8 +81,13 @@ pub(super) fn parse_options(options: &[String]) -> Options {
     pairs.map(|(name, value)| (name.trim().to_ascii_lowercase(), value.trim().to_owned())).collect()
 }
 
-/// Checks that each of a target's options has the form `NAME=VALUE`.
+/// Checks that each of a target's options has the form `NAME=VALUE`. The errors omit the text, which may be a secret.
 fn check_options(key: &'static str, options: &[String]) -> Result<(), ConfigError> {
-    let bad = options.iter().find(|option| !option.contains('='));
-    require(bad.is_none(), key, || format!("{:?} is not of the form NAME=VALUE", bad.unwrap_or(&String::new())))
+    for (number, option) in (1..).zip(options) {
+        require(option.contains('='), key, || format!("option {number} is not of the form NAME=VALUE"))?;
+        require(!option.contains(super::secrets::HIDDEN), key, || {
+            format!("option {number} is hidden; copy it from `counterfoil config show --show-secrets`")
+        })?;
+    }
+    Ok(())
 }
