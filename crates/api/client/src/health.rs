@@ -167,10 +167,13 @@ impl<'a> Observation<'a> {
     }
 
     /// Returns whether to believe a node's condition. A partitioned node finds all others silent, so conditions of other
-    /// nodes come from the reference, and those of replication from the leader.
+    /// nodes, of leadership and of clocks come from the reference, and those of replication from the leader.
     fn is_authoritative(&self, reporter: &Status, condition: &HealthCondition) -> bool {
         if ConditionKind::COPIES_BEHIND.matches(condition) {
             return reporter.node_id == self.reference.leader_id;
+        }
+        if [ConditionKind::NO_LEADER, ConditionKind::CLOCKS_DISAGREE].iter().any(|kind| kind.matches(condition)) {
+            return reporter.node_id == self.reference.node_id;
         }
         reporter.node_id == self.reference.node_id || [reporter.node_id, CLUSTER].contains(&condition.node_id)
     }

@@ -141,6 +141,7 @@ struct ClusterMetricsState {
     own_lag: Lag,
     /// Whether that lag was tolerable at the last contact with a leader.
     is_caught_up: bool,
+    is_learner: bool,
     /// When each learner last responded to a heartbeat within the timeout for voters.
     timely_learners: BTreeMap<NodeId, Instant>,
     resyncs: DurationStats,
@@ -178,6 +179,7 @@ impl ClusterMetrics {
             catch_up: BTreeMap::new(),
             own_lag: Lag::default(),
             is_caught_up: false,
+            is_learner: false,
             timely_learners: BTreeMap::new(),
             resyncs: DurationStats::default(),
             copies_in_sync: None,
@@ -233,7 +235,7 @@ impl ClusterMetrics {
         let mut inner = self.lock();
         let silence = now.saturating_duration_since(std::mem::replace(&mut inner.led, now));
         let before = inner.leader.replace(leader);
-        if before.is_some_and(|before| before != leader || silence > self.lease) {
+        if before.is_some_and(|before| before != leader || silence > self.gap_max(&inner)) {
             inner.leaderless.add(silence);
             if inner.leaderless_ends.len() == LEADERLESS_RECENT_MAX {
                 inner.leaderless_ends.pop_front();
@@ -251,6 +253,26 @@ impl ClusterMetrics {
     /// Returns the time since a leader was last known to be active, or since the node started.
     pub fn leader_silence(&self) -> Duration {
         self.lock().led.elapsed()
+    }
+
+    /// Records whether this node is a learner.
+    pub fn set_learner(&self, is_learner: bool) {
+        self.lock().is_learner = is_learner;
+    }
+
+    /// Returns the longest gap between heartbeats that is not an outage. A distant learner gets one per round trip.
+    fn gap_max(&self, state: &ClusterMetricsState) -> Duration {
+        if state.is_learner { self.lag_max } else { self.lease }
+    }
+
+    /// Like [`Self::record_progress`], for a commit index from an earlier term. That is only a lower bound, so it can
+    /// show that this node is behind, but not that it has caught up.
+    pub fn record_progress_bound(&self, applied: u64, committed: u64) {
+        if applied < committed {
+            let mut inner = self.lock();
+            let lag = inner.own_lag.observe(applied, committed, Instant::now());
+            inner.is_caught_up &= lag.is_some_and(|lag| lag <= self.lag_max);
+        }
     }
 
     /// Records this node's applied index, and the commit index in a heartbeat from the leader.
@@ -317,7 +339,7 @@ impl ClusterMetrics {
         ReplicaMetrics {
             leaderless: inner.leaderless,
             leaderless_last_hour: inner.leaderless_ends.len() - old,
-            leaderless_now: (silence > self.lease).then_some(silence),
+            leaderless_now: (silence > self.gap_max(&inner)).then_some(silence),
             resyncs: inner.resyncs,
             copies_in_sync: inner.copies_in_sync,
             out_of_sync: inner.catch_up.iter().filter(|(_, it)| !it.is_in_sync).map(|(id, _)| *id).collect(),
@@ -365,6 +387,30 @@ mod tests {
         assert_eq!((leaderless.count, leaderless.last.as_millis(), leaderless.total.as_millis()), (2, 1_000, 1_080));
         let recent = |millis| cluster_metrics.measured_at(at(millis)).leaderless_last_hour;
         assert_eq!([2_000, 3_601_000, 3_602_000].map(recent), [2, 1, 0], "periods count for an hour after they end");
+    }
+
+    #[test]
+    fn a_distant_learner_is_not_leaderless_between_heartbeats() {
+        let (cluster_metrics, start) = (cluster_metrics(), Instant::now());
+        cluster_metrics.set_learner(true);
+        for millis in [0, 400, 800, 3_000] {
+            cluster_metrics.led_by_at(1, start + Duration::from_millis(millis));
+        }
+        let measured = cluster_metrics.measured_at(start + Duration::from_millis(3_400));
+        assert_eq!((measured.leaderless.count, measured.leaderless_now), (1, None));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_earlier_terms_commit_index_shows_only_that_a_node_is_behind() {
+        let cluster_metrics = cluster_metrics();
+        cluster_metrics.record_progress_bound(3, 3);
+        assert!(!cluster_metrics.is_caught_up());
+        cluster_metrics.record_progress(3, 3);
+        tokio::time::advance(Duration::from_secs(10)).await;
+        cluster_metrics.record_progress_bound(3, 3);
+        assert!(cluster_metrics.is_caught_up());
+        cluster_metrics.record_progress_bound(3, 60_000);
+        assert!(!cluster_metrics.is_caught_up());
     }
 
     #[test]

@@ -57,6 +57,7 @@ impl Replica {
             now.serving &= shared.level_settled.load(Ordering::Relaxed);
             now.serving &= shared.start_checked.load(Ordering::Relaxed);
             let (cluster_metrics, members) = (shared.peers.cluster_metrics(), shared.peers.roster().len());
+            cluster_metrics.set_learner(shared.peers.roster().is_learner(shared.peers.me()));
             if now.serving {
                 cluster_metrics.led_by(shared.peers.me(), now.term, self.clock().best_effort_ms());
                 // A leader has every committed entry.

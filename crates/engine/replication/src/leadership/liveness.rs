@@ -164,9 +164,13 @@ impl Replica {
 
     /// Sends the leader a small request, and waits one heartbeat interval for the response.
     async fn probe(&self, id: NodeId, node: &Node) -> ProbeResult {
+        self.probe_within(id, node, self.shared.peers.config().heartbeat).await
+    }
+
+    async fn probe_within(&self, id: NodeId, node: &Node, limit: Duration) -> ProbeResult {
         let peers = &self.shared.peers;
         let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        classify_probe(&peers.call(id, node, peers.config().heartbeat, &request).await)
+        classify_probe(&peers.call(id, node, limit, &request).await)
     }
 
     /// Waits until the leader has been silent for the minimum election timeout, is suspected by the failure detector,
@@ -188,12 +192,14 @@ impl Replica {
     }
 
     /// Waits until the leader reports that no quorum responds to it, and fails a probe. The probe prevents a false
-    /// suspicion if it is the other followers that are slow or lost.
+    /// suspicion if it is the other followers that are slow or lost. The leader also misses responses that are merely
+    /// late, so the probe waits longer than it does.
     async fn wait_until_unreachable(&self, id: NodeId, node: &Node) {
+        let limit = self.shared.peers.config().heartbeat * 2;
         let mut reports = self.shared.peers.unanswered_leader().0.subscribe();
         loop {
             reports.wait_for(|leader| *leader == Some(id)).await.map(drop).expect("the peers own the sender");
-            if self.probe(id, node).await != ProbeResult::Alive && *reports.borrow() == Some(id) {
+            if self.probe_within(id, node, limit).await != ProbeResult::Alive && *reports.borrow() == Some(id) {
                 return;
             }
             sleep(self.shared.peers.config().heartbeat).await;

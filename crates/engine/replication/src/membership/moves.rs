@@ -59,6 +59,7 @@ impl Replica {
         while status::metrics(&self.shared.raft).membership_config.nodes().next().is_none() {
             sleep(SEARCH_PAUSE).await;
         }
+        self.warn_of_client_addresses(configured);
         let mut open = self.possible_moves(configured);
         while !open.is_empty() {
             let locations = join_all(open.iter().map(|(id, possible)| self.locate(*id, possible))).await;
@@ -77,6 +78,22 @@ impl Replica {
             let current = self.possible_moves(configured);
             open.retain(|id, possible| current.get(id).is_some_and(|now| now.from.raft == possible.from.raft));
             lock(&self.shared.peers.moves().0).retain(|id, _| open.contains_key(id));
+        }
+    }
+
+    /// A client address alone is not followed, because the configuration may be older than the membership.
+    fn warn_of_client_addresses(&self, configured: &BTreeMap<NodeId, Node>) {
+        for (id, recorded) in status::metrics(&self.shared.raft).membership_config.nodes() {
+            if let Some(node) = configured.get(id).filter(|it| it.raft == recorded.raft && it.client != recorded.client)
+            {
+                tracing::warn!(
+                    node = id,
+                    "the cluster uses the client address {}, not the configured {}; to change it, run `counterfoil ctl \
+                     cluster set-address`",
+                    recorded.client,
+                    node.client
+                );
+            }
         }
     }
 

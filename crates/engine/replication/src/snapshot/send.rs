@@ -20,7 +20,7 @@ use tokio::runtime::Handle;
 use tokio::time::{Instant, timeout};
 use tonic::Code;
 
-use crate::config::{ReplicationConfig, SNAPSHOT_PART_BYTES_MAX};
+use crate::config::ReplicationConfig;
 use crate::fault::FaultCell;
 use crate::raft::state_machine::{LocalSnapshot, RaftSnapshot, SnapshotData, read_journal};
 use crate::transport::peers::{Client, Peers};
@@ -34,6 +34,9 @@ use counterfoil_proto::raft::v1::{self as pb, InstallSnapshotRequest};
 use counterfoil_store::StoreError;
 use counterfoil_store::engine::HistorySource;
 use counterfoil_store::snapshot::Outbox;
+
+/// The size of a part. The receiver sees progress only between parts, so a slow link must carry one within its timeout.
+const PART_BYTES: usize = 128 << 10;
 
 type SendResult = Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>>;
 
@@ -70,7 +73,8 @@ pub(crate) async fn send(
     let history =
         history.ok().flatten().ok_or_else(|| unreachable(&"the snapshot needs history that this node has pruned"))?;
     let faults = peers.faults().clone();
-    stream(client, config, faults, offer, *local, Arc::new(history)).await
+    let sent = stream(client, config, faults, offer, *local, Arc::new(history)).await;
+    sent.inspect_err(|error| tracing::warn!(node = route.target, %error, "failed to send a snapshot; will retry"))
 }
 
 /// Sends all parts, and fails if the transfer stalls.
@@ -237,7 +241,7 @@ async fn next_part(
         }
         Stage::File(outbox, offset) => {
             let reader = outbox.0.clone().ok_or(StoreError::Closed)?;
-            let data = off_runtime(move || reader.read_chunk(offset, SNAPSHOT_PART_BYTES_MAX)).await?;
+            let data = off_runtime(move || reader.read_chunk(offset, PART_BYTES)).await?;
             let next = offset + data.len() as u64;
             let stage =
                 if next >= local.meta.bytes || data.is_empty() { Stage::Base } else { Stage::File(outbox, next) };
@@ -253,7 +257,7 @@ async fn next_part(
         }
         Stage::Run(nth, offset) => {
             let (name, bytes) = (history.runs[nth].name(), history.runs[nth].bytes());
-            let data = off_runtime(move || history.runs[nth].read_raw(offset, SNAPSHOT_PART_BYTES_MAX)).await?;
+            let data = off_runtime(move || history.runs[nth].read_raw(offset, PART_BYTES)).await?;
             let next = offset + data.len() as u64;
             let stage = if next >= bytes { Stage::Run(nth + 1, 0) } else { Stage::Run(nth, next) };
             let (first, last, level) = (name.first.0, name.last.0, name.level.into());
@@ -272,7 +276,7 @@ async fn next_part(
 
 /// Splits off as much of a batch as fits in one message. A single record can be larger than a message.
 fn journal_part(mut batch: Bytes, next: Sequence) -> (Part, Stage) {
-    let records = batch.split_to(batch.len().min(SNAPSHOT_PART_BYTES_MAX));
+    let records = batch.split_to(batch.len().min(PART_BYTES));
     let part = pb::JournalPart { records, cut: !batch.is_empty() };
     (Part::Journal(part), Stage::Journal(next, batch))
 }
