@@ -234,6 +234,8 @@ impl ClusterMetrics {
     fn led_by_at(&self, leader: NodeId, now: Instant) {
         let mut inner = self.lock();
         let silence = now.saturating_duration_since(std::mem::replace(&mut inner.led, now));
+        // The node may have missed any number of entries, and a new leader reports no commit index at first.
+        inner.is_caught_up &= silence <= self.lag_max;
         let before = inner.leader.replace(leader);
         if before.is_some_and(|before| before != leader || silence > self.gap_max(&inner)) {
             inner.leaderless.add(silence);
@@ -265,16 +267,6 @@ impl ClusterMetrics {
         if state.is_learner { self.lag_max } else { self.lease }
     }
 
-    /// Like [`Self::record_progress`], for a commit index from an earlier term. That is only a lower bound, so it can
-    /// show that this node is behind, but not that it has caught up.
-    pub fn record_progress_bound(&self, applied: u64, committed: u64) {
-        if applied < committed {
-            let mut inner = self.lock();
-            let lag = inner.own_lag.observe(applied, committed, Instant::now());
-            inner.is_caught_up &= lag.is_some_and(|lag| lag <= self.lag_max);
-        }
-    }
-
     /// Records this node's applied index, and the commit index in a heartbeat from the leader.
     pub fn record_progress(&self, applied: u64, committed: u64) {
         let mut inner = self.lock();
@@ -282,7 +274,7 @@ impl ClusterMetrics {
         inner.is_caught_up = lag.is_some_and(|lag| lag <= self.lag_max);
     }
 
-    /// Returns whether this node's state was in sync at its last contact with a leader. An election does not change it.
+    /// Returns whether this node's state was in sync at its last contact with a leader. A normal election does not change it.
     pub fn is_caught_up(&self) -> bool {
         self.lock().is_caught_up
     }
@@ -400,16 +392,13 @@ mod tests {
         assert_eq!((measured.leaderless.count, measured.leaderless_now), (1, None));
     }
 
-    #[tokio::test(start_paused = true)]
-    async fn an_earlier_terms_commit_index_shows_only_that_a_node_is_behind() {
-        let cluster_metrics = cluster_metrics();
-        cluster_metrics.record_progress_bound(3, 3);
-        assert!(!cluster_metrics.is_caught_up());
+    #[test]
+    fn a_node_that_was_cut_off_must_catch_up_again() {
+        let (cluster_metrics, start) = (cluster_metrics(), Instant::now());
         cluster_metrics.record_progress(3, 3);
-        tokio::time::advance(Duration::from_secs(10)).await;
-        cluster_metrics.record_progress_bound(3, 3);
-        assert!(cluster_metrics.is_caught_up());
-        cluster_metrics.record_progress_bound(3, 60_000);
+        cluster_metrics.led_by_at(1, start + Duration::from_millis(500));
+        assert!(cluster_metrics.is_caught_up(), "an election changes nothing");
+        cluster_metrics.led_by_at(2, start + Duration::from_secs(10));
         assert!(!cluster_metrics.is_caught_up());
     }
 

@@ -285,6 +285,10 @@ impl Peers {
     fn channel(&self, target: NodeId, node: &Node, connection_kind: ConnectionKind) -> Result<Channel, Status> {
         let moved = self.shared.moves.new_address(target, node);
         let address = moved.as_ref().unwrap_or(&node.raft);
+        // A retry must not wait behind the data of a stalled transfer.
+        if connection_kind == ConnectionKind::Snapshots {
+            return self.connect(target, address, connection_kind);
+        }
         let mut channels = self.shared.channels.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some((connected, channel)) = channels.get(&(target, connection_kind))
             && connected == address
@@ -304,10 +308,10 @@ impl Peers {
         connection_kind: ConnectionKind,
     ) -> Result<Channel, Status> {
         let config = &self.shared.config;
-        // A ping waits behind the data that is already queued, and a snapshot's receiver sends nothing until its end.
+        // A ping waits behind the data that is already queued. A snapshot transfer detects a stall itself.
         let ping_timeout = match connection_kind {
             ConnectionKind::Control | ConnectionKind::Entries => config.append_timeout,
-            ConnectionKind::Snapshots => config.snapshot_timeout,
+            ConnectionKind::Snapshots => config.install_timeout,
         };
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
             .map_err(|error| Status::invalid_argument(format!("invalid address of node {target}, {address}: {error}")))?

@@ -312,7 +312,8 @@ impl RaftService for Service {
             return Err(wire::WireError("a heartbeat must not carry entries").into());
         }
         let term = Term(append.vote.leader_id.term);
-        let committed = append.leader_commit.map(codec::position);
+        // A leader's commit index is current only once it has committed an entry of its own term (Raft, section 8).
+        let committed = append.leader_commit.map(codec::position).filter(|committed| committed.term == term);
         self.with_timeout(async {
             let answer = self.raft.append_entries(append).await.map_err(stopped)?;
             self.peers.cluster_metrics().record_contact(source, SignalKind::Heartbeat);
@@ -324,12 +325,7 @@ impl RaftService for Service {
                 self.peers.cluster_metrics().led_by(source, term, self.peers.clock().best_effort_ms());
                 if let Some(committed) = committed {
                     let applied = self.receiver.apply().position().index;
-                    // The index is current only once the leader has committed an entry of its term (Raft, section 8).
-                    if committed.term == term {
-                        self.peers.cluster_metrics().record_progress(applied.0, committed.index.0);
-                    } else {
-                        self.peers.cluster_metrics().record_progress_bound(applied.0, committed.index.0);
-                    }
+                    self.peers.cluster_metrics().record_progress(applied.0, committed.index.0);
                 }
             }
             if let (Ok(Some(matched)), true) = (&answer, self.repair.is_in_progress()) {
