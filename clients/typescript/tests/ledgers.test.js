@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "counterfoil";
 import { startCluster } from "./dev.js";
 
@@ -37,6 +38,14 @@ test("nothing is written until the endpoints agree", async (t) => {
   ledgers[1] = B;
   await client.call("Submit");
   assert.deepEqual(writes, [undefined, undefined]);
+});
+
+test("a distant endpoint is compared too", async (t) => {
+  const fetch = async (url) =>
+    Response.json({ ledgerId: url.startsWith("https://a.invalid") ? A : await sleep(300, B) });
+  const client = new Client({ endpoints: ["https://a.invalid", "https://b.invalid"], fetch });
+  t.after(() => client.close());
+  await assert.rejects(client.call("Submit"), MIXED);
 });
 
 test("a pinned ledger is not compared, and a silent endpoint is not awaited", async (t) => {

@@ -344,6 +344,14 @@ mod tests {
     }
 
     #[test]
+    fn a_partitioned_follower_is_not_an_outage() {
+        let mut nodes = cluster();
+        nodes[2].leader_id = 0;
+        let found = messages(&Observation::new(&nodes[0], &nodes));
+        assert!(found.iter().all(|it| !it.contains("no leader")), "{found:?}");
+    }
+
+    #[test]
     fn each_rule_reports_its_problem_once() {
         let check = |change: fn(&mut [Status]), expected: &str| {
             let (previous, mut nodes) = (cluster(), cluster());
