@@ -100,6 +100,48 @@ async fn an_old_copy_of_the_data_is_refused_until_it_is_recovered() {
     assert_eq!(pay(&cluster, 103).await, running);
 }
 
+/// Returns a stopped cluster whose nodes at `indexes` have old copies, and the sequence of a payment that they are missing.
+async fn cluster_with_old_copies(target: &Path, indexes: &[usize]) -> (Cluster, u64) {
+    let (mut cluster, _) = cluster_of(3, &settings(target)).await;
+    let old = |cluster: &Cluster, index: usize| cluster.root().join(format!("old-{index}"));
+    cluster.wait_for_same_digest().await;
+    cluster.kill(&[0, 1, 2]);
+    for index in 0..3 {
+        copy(&cluster.members[index].dir, &old(&cluster, index));
+        cluster.start_node(index);
+    }
+    let paid = pay(&cluster, 100).await;
+    cluster.wait_for_same_digest().await;
+    wait_until(&cluster, || records(target).contains(&format!("\"sequence\":{paid},"))).await;
+    cluster.kill(&[0, 1, 2]);
+    for &index in indexes {
+        std::fs::remove_dir_all(&cluster.members[index].dir).unwrap();
+        copy(&old(&cluster, index), &cluster.members[index].dir);
+    }
+    (cluster, paid)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_majority_of_old_copies_waits_for_the_current_node_and_catches_up() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, paid) = cluster_with_old_copies(dir.path(), &[0, 1]).await;
+    cluster.start_node(0);
+    cluster.start_node(1);
+    let is_waiting = |index| std::fs::read_to_string(cluster.log_file(index)).unwrap().contains("If no member has it");
+    wait_until(&cluster, || is_waiting(0) && is_waiting(1)).await;
+    cluster.start_node(2);
+    assert_eq!(pay(&cluster, 101).await, paid + 1);
+    cluster.wait_for_same_digest().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_cluster_of_only_old_copies_is_refused() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_with_old_copies(dir.path(), &[0, 1, 2]).await;
+    (0..3).for_each(|index| cluster.start_node(index));
+    wait_until(&cluster, || cluster.logs().contains("the node stopped: this cluster's data is an old copy")).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_starts_while_its_target_fails_and_an_old_copy_stops_once_it_returns() {
     let dir = tempfile::tempdir().unwrap();

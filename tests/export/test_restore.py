@@ -35,6 +35,14 @@ def restore_to(cluster, sequence, *options):
     restore(cluster, "restored", *source, f"--to-sequence={sequence}", *options)
 
 
+def put_back(copy, cluster):
+    """Gives the stopped node an old copy of its data, and removes the record by which it would notice that."""
+    data = cluster.directory / "node-1"
+    shutil.rmtree(data)
+    copy.rename(data)
+    shutil.rmtree(cluster.directory / "backups" / "ledgers")
+
+
 def released_cursor(receiver):
     """Returns the webhook's cursor as version 0.2.0 would have written it."""
     cursor = json.loads(receiver.cursor_file.read_text())
@@ -248,8 +256,7 @@ def test_a_recovery_does_not_hide_a_start_from_old_data(cluster, fork, receiver,
     end = pay(cluster, "ann", "902")
     exporter.run()
     cluster.stop()
-    shutil.rmtree(data)
-    (tmp_path / "copy").rename(data)
+    put_back(tmp_path / "copy", cluster)
     cluster.start()
     cluster.leader()
     assert pay(cluster, "ann", "7") > fork
@@ -444,8 +451,7 @@ def test_readers_without_records_detect_a_start_from_old_data(cluster, tmp_path)
     with drop_copy(cluster) as receive:
         assert receive(35) == "A"
     cluster.stop()
-    shutil.rmtree(data)
-    (tmp_path / "copy").rename(data)
+    put_back(tmp_path / "copy", cluster)
     restart_and_grow()
     for last in (at_start, after_progress):
         with pytest.raises(urllib.error.HTTPError) as refusal:

@@ -273,13 +273,14 @@ impl Node {
             service,
             TlsListener::new(clients, links.clients).with_member_detection(links.nodes.clone()),
         );
+        let evidence = ledger.prepare().await;
         let watchdog = watchdog::watch_runtime(tokio::runtime::Handle::current());
         raft_runtime.enter(|| {
             parts.task("runtime watchdog", watchdog);
             spawn_replication(&parts, &replica, &ledger, &config, open_files, TlsListener::new(peers, links.nodes));
         });
         let recording = ledger.clone();
-        parts.task("ledger recorder", async move { recording.run().await });
+        parts.task("ledger recorder", async move { recording.run(evidence).await });
         if let Some(backup_manager) = &backup_manager {
             spawn_backup_manager(&parts, backup_manager);
         }

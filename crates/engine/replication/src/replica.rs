@@ -27,6 +27,7 @@ use crate::fault::Fault;
 use crate::health::metrics::ReplicaMetrics;
 use crate::health::status::{self, Leadership, Status};
 use crate::leadership::read_index::ReadIndex;
+use crate::leadership::vote_floor::VoteFloor;
 use crate::membership::absence::MissingNodes;
 use crate::principals::Principals;
 use crate::raft::invariants::Invariants;
@@ -119,6 +120,7 @@ pub(crate) struct ReplicaInner {
     pub ages: Arc<EventAges>,
     /// This node's repair state.
     pub repair: Repair,
+    pub vote_floor: VoteFloor,
     pub presence: MissingNodes,
     in_flight: Arc<Semaphore>,
 }
@@ -179,6 +181,7 @@ impl Replica {
             backup_jobs: Arc::default(),
             ages: Arc::default(),
             repair,
+            vote_floor: VoteFloor::default(),
             presence: MissingNodes::default(),
         };
         Ok(Self { shared: Arc::new(shared) })
@@ -215,6 +218,7 @@ impl Replica {
             backup_jobs: self.shared.backup_jobs.clone(),
             ages: self.shared.ages.clone(),
             repair: self.shared.repair.clone(),
+            vote_floor: self.shared.vote_floor.clone(),
             serves_peers: self.shared.serves_peers.subscribe(),
             other_disk_warning: Arc::new(std::sync::Once::new()),
         }

@@ -25,9 +25,8 @@ impl Conflict {
     fn outdated(name: &str, cluster: ClusterId, own: &LedgerRecord, recorded: &LedgerRecord) -> Self {
         Self(format!(
             "this cluster's data is an old copy: the backup target holds {recorded}, but this node has {own}, which \
-             lacks that event. Stop every node and keep every data directory, because one may be current. Then start \
-             only nodes with current data directories, or run `counterfoil restore --from \
-             TARGET --of-cluster {name} --config FILE` with a new cluster.name and an empty data directory. To continue \
+             lacks that event. Start a member with current data, from which the others will catch up, or run \
+             `counterfoil restore --from TARGET --of-cluster {name} --config FILE` with a new cluster.name and an empty data directory. To continue \
              from this copy and lose the later commands, run `counterfoil recover --config FILE --i-accept-data-loss` \
              with a new cluster.name. If a copy of this cluster wrote the record, stop that copy and delete {}/ in the \
              target",
@@ -68,18 +67,14 @@ pub(super) fn check_existing(
     evidence: &Evidence,
     has_event: impl Fn(End) -> bool,
 ) -> Result<(), Conflict> {
-    let records = match evidence {
-        Evidence::Nothing => return Ok(()),
-        Evidence::Records(records) => records.as_slice(),
-        Evidence::Backup { ledger, .. } => ledger.as_slice(),
-    };
     let Some(own) = own else { return check_new(name, cluster, evidence) };
+    let records = evidence.ledgers();
     match records.iter().find(|record| record.name == own.name) {
         Some(recorded) if recorded.end.is_none_or(has_event) => Ok(()),
         Some(recorded) => Err(Conflict::outdated(name, cluster, own, recorded)),
         // Several restores may have one name. Earlier releases also let a cluster be rebuilt under its old name, and an
         // upgrade must not stop it.
-        None if own.name.timeline.is_some() || matches!(evidence, Evidence::Backup { .. }) => Ok(()),
+        None if own.name.timeline.is_some() || !matches!(evidence, Evidence::Records(_)) => Ok(()),
         None => Err(Conflict::other_ledger(name, cluster, Some(own), &list(records))),
     }
 }
@@ -95,7 +90,7 @@ mod tests {
 
     fn ledger(id: &str, timeline: Option<&str>, sequence: u64) -> LedgerRecord {
         let name = LedgerName { id: id.to_owned(), timeline: timeline.map(str::to_owned) };
-        LedgerRecord { name, end: Some(End { sequence, time: 1 }), members: Vec::new() }
+        LedgerRecord { name, end: Some(End { sequence, time: 1, entry: None }), members: Vec::new() }
     }
 
     #[test]

@@ -4,7 +4,7 @@
 //! | Mistake | Checked | Against |
 //! | --- | --- | --- |
 //! | Every data directory is empty | Before the bootstrap | The backup target |
-//! | The data directories are old copies | Before it serves | The backup target |
+//! | The data directories are old copies | Before it votes or serves | The backup target |
 //! | A backup was restored onto a member of a live cluster | Before it serves | The other members |
 //!
 //! An unavailable target delays a start by a few seconds at most. The check then continues in the background, and the
@@ -24,13 +24,12 @@ pub use self::conflict::Conflict;
 use self::target::Target;
 use crate::config::Config;
 use crate::{Links, NodeError};
-use counterfoil_core::types::Sequence;
 use counterfoil_machine as machine;
-use counterfoil_replication::Replica;
-use counterfoil_store::Readers;
+use counterfoil_replication::{AppliedPosition, Replica};
 use counterfoil_store::backup::BackupError;
 use counterfoil_store::backup::ledger_record::{Evidence, LedgerRecord};
 use counterfoil_store::identity::ClusterId;
+use counterfoil_store::{Position, Readers};
 
 /// How long a start waits for the target.
 const START_WAIT: Duration = Duration::from_secs(3);
@@ -47,13 +46,17 @@ const RECORD_INTERVAL: Duration = Duration::from_secs(5);
 /// The pause after a failed request to the target.
 const RETRY_PAUSE: Duration = Duration::from_secs(30);
 
+/// How long a node that is missing the recorded event waits for a leader before it logs the reason.
+const CATCH_UP_WAIT: Duration = Duration::from_secs(5);
+
 /// The interval at which the node looks for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// How far the comparison with the target has come.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Progress {
-    Reading,
+    /// The target has not responded yet.
+    Unread,
     /// The target has responded, but this node may have to catch up before it can be compared.
     Comparing,
     Passed,
@@ -81,7 +84,7 @@ impl LedgerIdentity {
             target: Target::configured(config, links),
             replica,
             readers,
-            progress: watch::Sender::new(Progress::Reading),
+            progress: watch::Sender::new(Progress::Unread),
         }
     }
 
@@ -95,6 +98,25 @@ impl LedgerIdentity {
         Ok(conflict::check_new(&self.name, self.cluster, &evidence)?)
     }
 
+    /// Reads the target, and sets the log entry that candidates must have. The node must not vote before this returns.
+    /// Returns `None` if there is no target, or it is unavailable.
+    pub async fn prepare(&self) -> Option<Evidence> {
+        let Ok(Ok(evidence)) = timeout(START_WAIT, self.read_evidence(self.target.as_ref()?)).await else {
+            tracing::warn!(
+                "starting although the backup target is unavailable; the data will be compared with it later"
+            );
+            return None;
+        };
+        if let Ok(Some(own)) = self.own_record(self.applied()).await
+            && let Some(recorded) = evidence.ledgers().iter().find(|recorded| recorded.name == own.name)
+            && let Some(entry) = recorded.end.and_then(|end| end.entry)
+        {
+            self.replica.require_of_candidates(entry.into());
+        }
+        self.progress.send_replace(Progress::Comparing);
+        Some(evidence)
+    }
+
     /// Returns once the node may serve. [`Self::run`] must be running, and Raft must have published
     /// its membership.
     pub async fn check_start(&self) -> Result<(), NodeError> {
@@ -103,17 +125,8 @@ impl LedgerIdentity {
 
     async fn wait_for_comparison(&self) -> Result<(), NodeError> {
         let mut progress = self.progress.subscribe();
-        if self.target.is_none() {
-            return Ok(());
-        }
-        if timeout(START_WAIT, progress.wait_for(|now| *now > Progress::Reading)).await.is_err() {
-            tracing::warn!(
-                "starting although the backup target is unavailable; the data will be compared with it later"
-            );
-            return Ok(());
-        }
-        let has_passed = progress.wait_for(|now| *now == Progress::Passed).await.is_ok();
-        if has_passed { Ok(()) } else { Err(NodeError::Ended("ledger check")) }
+        let has_ended = progress.wait_for(|now| *now != Progress::Comparing).await.is_ok();
+        if has_ended { Ok(()) } else { Err(NodeError::Ended("ledger check")) }
     }
 
     /// Checks that no other cluster has a member at the address of this node, if it is the only member of its own.
@@ -125,7 +138,7 @@ impl LedgerIdentity {
         let Some(live) = live_cluster::find(&self.replica, self.cluster, &own.node, endpoints).await else {
             return Ok(());
         };
-        let own = self.own_record(self.last_event()).await.ok().flatten();
+        let own = self.own_record(self.applied()).await.ok().flatten();
         Err(Conflict::address_in_use(own.as_ref(), live).into())
     }
 
@@ -143,22 +156,22 @@ impl LedgerIdentity {
         lists.filter(|members| members.iter().any(|member| member == endpoint)).flatten().collect()
     }
 
-    /// Compares this node with the target, and then keeps the record current. Returns only with a conflict.
-    pub async fn run(&self) -> Result<(), NodeError> {
+    /// Compares this node with the target, and then keeps the record current. `prepared` is the result of
+    /// [`Self::prepare`]. Returns only with a conflict.
+    pub async fn run(&self, prepared: Option<Evidence>) -> Result<(), NodeError> {
         let Some(target) = &self.target else { return std::future::pending().await };
-        let evidence = loop {
-            match self.read_evidence(target).await {
-                Ok(evidence) => break evidence,
-                Err(error) => tracing::debug!(%error, "failed to read the ledger's record; will retry"),
-            }
-            sleep(RECORD_INTERVAL).await;
+        let evidence = match prepared {
+            Some(evidence) => evidence,
+            None => self.wait_for_evidence(target).await,
         };
-        self.progress.send_replace(Progress::Comparing);
-        if self.compare(&evidence).await.is_err() {
+        if let Err(conflict) = self.compare(&evidence).await {
             // The node may only lag. The record has only committed events and was read first, so a node of the right
             // cluster has them all after a linearizable read.
-            while self.replica.barrier().await.is_err() {
-                sleep(POLL_INTERVAL).await;
+            if timeout(CATCH_UP_WAIT, self.catch_up()).await.is_err() {
+                tracing::warn!(
+                    "waiting to catch up with the event that the backup target records. If no member has it, {conflict}"
+                );
+                self.catch_up().await;
             }
             self.compare(&evidence).await?;
         }
@@ -167,19 +180,35 @@ impl LedgerIdentity {
         Ok(())
     }
 
+    async fn catch_up(&self) {
+        while self.replica.barrier().await.is_err() {
+            sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    async fn wait_for_evidence(&self, target: &Target) -> Evidence {
+        loop {
+            match self.read_evidence(target).await {
+                Ok(evidence) => return evidence,
+                Err(error) => tracing::debug!(%error, "failed to read the ledger's record; will retry"),
+            }
+            sleep(RECORD_INTERVAL).await;
+        }
+    }
+
     async fn read_evidence(&self, target: &Target) -> Result<Evidence, BackupError> {
         let cluster = self.cluster;
         target.call(move |vault| Evidence::read(vault, cluster)).await
     }
 
     async fn compare(&self, evidence: &Evidence) -> Result<(), NodeError> {
-        let last = self.last_event();
+        let applied = self.applied();
         // Corruption is reported by the readers that need the data.
-        let Ok(own) = self.own_record(last).await else { return Ok(()) };
+        let Ok(own) = self.own_record(applied).await else { return Ok(()) };
         let (this, evidence) = (self.clone(), evidence.clone());
         let comparing = machine::blocking(move || {
             conflict::check_existing(&this.name, this.cluster, own.as_ref(), &evidence, |end| {
-                end.is_in(&this.readers, last)
+                end.is_in(&this.readers, applied.sequence)
             })
         });
         Ok(comparing.await.map_err(|_| NodeError::Ended("ledger check"))??)
@@ -194,7 +223,7 @@ impl LedgerIdentity {
             if leadership.wait_for(|now| now.serving).await.is_err() {
                 return std::future::pending().await;
             }
-            let current = Some((self.last_event(), self.members()));
+            let current = Some((self.applied().sequence, self.members()));
             let started = Instant::now();
             let result = if current == recorded { Ok(()) } else { self.write_record(target).await };
             let was_failing = std::mem::replace(&mut is_failing, result.is_err());
@@ -220,19 +249,21 @@ impl LedgerIdentity {
     }
 
     async fn write_record(&self, target: &Target) -> Result<(), BackupError> {
-        let Some(record) = self.own_record(self.last_event()).await? else { return Ok(()) };
+        let Some(record) = self.own_record(self.applied()).await? else { return Ok(()) };
         let cluster = self.cluster;
         target.call(move |vault| record.write(vault, cluster)).await
     }
 
-    async fn own_record(&self, last: Sequence) -> Result<Option<LedgerRecord>, BackupError> {
+    async fn own_record(&self, applied: AppliedPosition) -> Result<Option<LedgerRecord>, BackupError> {
         let (cluster, readers, members) = (self.cluster, self.readers.clone(), self.members());
-        let reading = machine::blocking(move || LedgerRecord::of_node(cluster, &readers, last, members));
+        let entry = Position { term: applied.term, index: applied.index };
+        let reading =
+            machine::blocking(move || LedgerRecord::of_node(cluster, &readers, applied.sequence, entry, members));
         Ok(reading.await.map_err(|_| BackupError::Stopped)??)
     }
 
-    fn last_event(&self) -> Sequence {
-        self.replica.published().borrow().sequence
+    fn applied(&self) -> AppliedPosition {
+        *self.replica.published().borrow()
     }
 
     fn members(&self) -> Vec<String> {

@@ -1,5 +1,5 @@
-//! Leadership: CheckQuorum, ReadIndex, leadership transfer, leader history, and detection of a failed leader or a stalled
-//! disk.
+//! Leadership: CheckQuorum, ReadIndex, leadership transfer, leader history, the vote floor, and detection of a failed
+//! leader or a stalled disk.
 
 pub(crate) mod check_quorum;
 pub(crate) mod disk_stall;
@@ -7,3 +7,4 @@ pub(crate) mod history;
 pub(crate) mod liveness;
 pub(crate) mod read_index;
 pub(crate) mod transfer;
+pub(crate) mod vote_floor;

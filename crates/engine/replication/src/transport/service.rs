@@ -7,7 +7,7 @@ use std::time::Duration;
 use futures::stream::unfold;
 use futures::{Stream, StreamExt};
 use openraft::async_runtime::watch::WatchReceiver;
-use openraft::raft::{AppendEntriesRequest, AppendError};
+use openraft::raft::{AppendEntriesRequest, AppendError, VoteRequest};
 use openraft::vote::RaftVote;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
@@ -26,6 +26,7 @@ use crate::errors::ReadError;
 use crate::fault::Fault;
 use crate::health::failure_detector::SignalKind;
 use crate::leadership::read_index::ReadIndex;
+use crate::leadership::vote_floor::VoteFloor;
 use crate::membership::roster::{IdentityError, still_has};
 use crate::raft::codec;
 use crate::raft::state_machine::{Raft, SnapshotData};
@@ -57,6 +58,7 @@ pub struct Service {
     pub(crate) backup_jobs: Arc<BackupJobs>,
     pub(crate) ages: Arc<EventAges>,
     pub(crate) repair: Repair,
+    pub(crate) vote_floor: VoteFloor,
     pub(crate) serves_peers: watch::Receiver<bool>,
     pub(crate) other_disk_warning: Arc<Once>,
 }
@@ -173,6 +175,14 @@ impl Service {
 
     fn own_vote(&self) -> Vote {
         self.raft.metrics().borrow_watched().vote
+    }
+
+    /// Applies the conditions for a vote that Raft does not know of.
+    fn may_vote_for(&self, ballot: &VoteRequest<TypeConfig>) -> bool {
+        let membership = Arc::clone(&self.raft.metrics().borrow_watched().membership_config);
+        let other_voters = membership.voter_ids().filter(|id| *id != self.peers.me()).collect();
+        let last = log_repair::last_of(ballot);
+        self.vote_floor.admits(ballot.vote.leader_id.voted_for, last, &other_voters) && self.repair.may_vote(last)
     }
 
     /// Runs a handler with a short timeout.
@@ -351,7 +361,7 @@ impl RaftService for Service {
         self.check(request.header.as_ref())?;
         let ballot = wire::parse_ballot(request.ballot, self.own_vote())?;
         self.with_timeout(async {
-            let answer = match self.repair.may_vote(log_repair::last_of(&ballot)) {
+            let answer = match self.may_vote_for(&ballot) {
                 true => self.raft.vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };
@@ -368,7 +378,7 @@ impl RaftService for Service {
         self.with_timeout(async {
             let vote = self.own_vote();
             let has_lease = self.peers.dropped_lease().is_renewed(&vote, &self.peers);
-            let answer = match !has_lease && self.repair.may_vote(log_repair::last_of(&ballot)) {
+            let answer = match !has_lease && self.may_vote_for(&ballot) {
                 true => self.raft.pre_vote(ballot).await.map_err(stopped)?,
                 false => Repair::refusal(&self.raft),
             };

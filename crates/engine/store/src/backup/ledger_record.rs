@@ -10,12 +10,12 @@ use serde::{Deserialize, Serialize};
 
 use super::catalogue::read_manifest;
 use super::lineage::first_time;
-use super::manifest::{Manifest, hex128};
+use super::manifest::{LogPosition, Manifest, hex128};
 use super::ownership::time_of;
 use super::vault::{MANIFESTS, Vault, read_intact};
 use super::{BackupError, Kind, Lineage, id_suffix, ids_in, is_foreign, time_text};
 use crate::identity::ClusterId;
-use crate::{Readers, StoreError};
+use crate::{Position, Readers, StoreError};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::{Sequence, Timestamp};
 
@@ -41,6 +41,8 @@ pub struct End {
     pub sequence: u64,
     /// The event's time, in nanoseconds since the Unix epoch.
     pub time: u64,
+    /// A committed log entry: the event's own, or a later one.
+    pub entry: Option<LogPosition>,
 }
 
 /// What a target holds about a ledger.
@@ -80,7 +82,7 @@ pub enum Evidence {
 impl fmt::Display for LedgerRecord {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "ledger {} (timeline {}", self.name.id, self.name.timeline.as_deref().unwrap_or(ORIGINAL))?;
-        if let Some(End { sequence, time }) = self.end {
+        if let Some(End { sequence, time, .. }) = self.end {
             write!(f, ", up to event {sequence} of {}", time_text(Timestamp(time)))?;
         }
         f.write_str(")")
@@ -94,7 +96,8 @@ pub fn directory(cluster: ClusterId) -> String {
 }
 
 impl LedgerRecord {
-    /// Describes a node's ledger up to the applied event `last`. Returns `None` if the ledger is empty.
+    /// Describes a node's ledger up to the event `last`, with which it has applied the log `entry`. Returns `None` if
+    /// the ledger is empty.
     ///
     /// # Errors
     /// Returns an error if the journal cannot be read.
@@ -102,11 +105,12 @@ impl LedgerRecord {
         cluster: ClusterId,
         readers: &Readers,
         last: Sequence,
+        entry: Position,
         members: Vec<String>,
     ) -> Result<Option<Self>, StoreError> {
         let Some(first_time) = readers.journal.first_time()?.filter(|_| last > Sequence(0)) else { return Ok(None) };
         let timeline = Lineage::new(cluster, &readers.timelines.forks()).timeline;
-        let end = End { sequence: last.0, time: time_of(&readers.journal, last)?.0 };
+        let end = End { sequence: last.0, time: time_of(&readers.journal, last)?.0, entry: Some(entry.into()) };
         Ok(Some(Self { name: LedgerName { id: cluster.ledger_id(first_time), timeline }, end: Some(end), members }))
     }
 
@@ -159,6 +163,16 @@ impl End {
 }
 
 impl Evidence {
+    /// Returns the ledgers that the target describes.
+    #[must_use]
+    pub fn ledgers(&self) -> &[LedgerRecord] {
+        match self {
+            Self::Nothing => &[],
+            Self::Records(records) => records,
+            Self::Backup { ledger, .. } => ledger.as_slice(),
+        }
+    }
+
     /// Reads the records of a cluster or, if it has none, its newest backup.
     ///
     /// # Errors
@@ -197,7 +211,7 @@ fn ledger_of(
         };
         let Some(time) = unless_damaged(first_time(vault, &full))?.flatten() else { continue };
         let name = LedgerName { id: cluster.ledger_id(time), timeline: lineage.timeline };
-        let end = End { sequence: newest.end.sequence, time: newest.end.time };
+        let end = End { sequence: newest.end.sequence, time: newest.end.time, entry: newest.end.entry };
         return Ok(Some(LedgerRecord { name, end: Some(end), members: Vec::new() }));
     }
     Ok(None)
@@ -236,7 +250,11 @@ mod tests {
     fn a_damaged_record_still_names_its_ledger_and_other_clusters_do_not_see_it() {
         let vault = MemoryVault::default();
         let name = LedgerName { id: hex128(5), timeline: Some(hex128(6)) };
-        let record = LedgerRecord { name, end: Some(End { sequence: 20, time: 30 }), members: vec!["a:1".to_owned()] };
+        let record = LedgerRecord {
+            name,
+            end: Some(End { sequence: 20, time: 30, entry: None }),
+            members: vec!["a:1".to_owned()],
+        };
         record.write(&vault, ClusterId(7)).expect("written");
         assert_eq!(Evidence::read(&vault, ClusterId(7)).expect("read"), Evidence::Records(vec![record.clone()]));
         assert_eq!(Evidence::read(&vault, ClusterId(8)).expect("read"), Evidence::Nothing);
