@@ -61,6 +61,17 @@ async fn an_error_inside_a_successful_response_fails_a_listing_or_a_removal() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_target_that_never_responds_is_reported_before_its_requests_time_out() {
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut options = S3::start().await.options();
+    options[0] = format!("endpoint=http://{}", silent.local_addr().unwrap());
+    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {options:?}\n");
+    let (cluster, _) = cluster_of(1, &settings).await;
+    let problem = || cluster.ctl_json(&["backup", "status"])["last_problem"].to_string();
+    wait_until(&cluster, || problem().contains("no response within")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_bucket_with_object_lock_requires_no_option() {
     let store = S3::start().await;
     let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/{LOCKED}\"\noptions = {:?}\n", store.options());

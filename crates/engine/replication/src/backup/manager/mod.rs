@@ -12,6 +12,7 @@ mod worker;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+use std::pin::pin;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -39,7 +40,7 @@ use counterfoil_store::backup::pending::abandon;
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::ranges::RestorableRange;
 use counterfoil_store::backup::retention::{RetentionPolicy, has_lost_events};
-use counterfoil_store::backup::vault::{CHECKS, Vault};
+use counterfoil_store::backup::vault::{CHECKS, MANIFESTS, Vault};
 use counterfoil_store::backup::{BackupError, Inventory, Kind, Lineage, Manifest, RateLimit};
 use counterfoil_store::engine::Readers;
 use counterfoil_store::identity::{self, ClusterId};
@@ -47,6 +48,9 @@ use state::{ManagerState, RetentionView};
 
 /// Interval between polls of the target.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
+
+/// The time after which a poll counts as failed. It continues, because the target's own timeouts are much longer.
+const POLL_OVERDUE: Duration = Duration::from_secs(30);
 
 /// Settings of the backup manager.
 #[derive(Debug, Clone)]
@@ -151,22 +155,32 @@ impl BackupManager {
     pub async fn poll_target(&self) {
         loop {
             let manager = self.clone();
-            match machine::blocking(move || manager.refresh()).await {
+            let mut refresh = pin!(machine::blocking(move || manager.refresh()));
+            let refreshed = match timeout(POLL_OVERDUE, &mut refresh).await {
+                Ok(refreshed) => refreshed,
+                Err(_) => {
+                    let reason = format!("no response within {} s", POLL_OVERDUE.as_secs());
+                    self.note_unreadable(&BackupError::Target { what: "list", name: MANIFESTS.to_owned(), reason });
+                    refresh.await
+                }
+            };
+            match refreshed {
                 Ok(Ok(())) => {
                     self.hold();
                     self.adjust_rate_limit();
                     self.assign_due_jobs().await;
                 }
-                Ok(Err(error)) => {
-                    self.record_failure(None, "listing of backups", "", &error);
-                    self.manager_state().unreadable.get_or_insert_with(|| (Instant::now(), String::new())).1 =
-                        error.to_string();
-                }
+                Ok(Err(error)) => self.note_unreadable(&error),
                 // The node is stopping.
                 Err(_) => return,
             }
             let _ = timeout(POLL_INTERVAL, self.shared.changed.notified()).await;
         }
+    }
+
+    fn note_unreadable(&self, error: &BackupError) {
+        self.record_failure(None, "listing of backups", "", error);
+        self.manager_state().unreadable.get_or_insert_with(|| (Instant::now(), String::new())).1 = error.to_string();
     }
 
     fn record_failure(&self, lane: Option<Lane>, work: &str, backup: &str, error: &BackupError) {
