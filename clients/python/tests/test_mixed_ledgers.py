@@ -42,10 +42,11 @@ def test_a_distant_endpoint_is_compared_too(fake_node: Start) -> None:
         client.execute(TRANSFER)
 
 
-def test_a_silent_endpoint_does_not_use_up_the_deadline(fake_node: Start) -> None:
+@pytest.mark.parametrize("deadline", [20, 0.98])
+def test_a_silent_endpoint_does_not_use_up_the_deadline(fake_node: Start, deadline: float) -> None:
     node = fake_node()
     with socket.create_server(("127.0.0.1", 0)) as silent:
         endpoints = [node.endpoint, f"127.0.0.1:{silent.getsockname()[1]}"]
-        with Client(endpoints, options=Options(deadline=20, attempt=60, connect_timeout=60)) as client:
+        with Client(endpoints, options=Options(deadline=deadline, attempt=60, connect_timeout=60)) as client:
             client.execute(TRANSFER)
     assert len(node.ledgers) == 1

@@ -48,7 +48,10 @@ async function survey(cluster: Cluster, attempt: Attempt, signal: AbortSignal): 
     if (id === undefined || controller.signal.aborted) return;
     ids.set(endpoint, id);
     const least = 2 * ids.size > cluster.endpoints.length ? WAIT_MIN_MS : MAJORITY_WAIT_MS;
-    timers.push(setTimeout(abort, Math.max(least, WAIT_FACTOR * (performance.now() - startedAt))));
+    const latency = performance.now() - startedAt;
+    // The check leaves half of the deadline for the write.
+    const most = (attempt.timeoutMs ?? Infinity) / 2 - latency;
+    timers.push(setTimeout(abort, Math.max(0, Math.min(most, Math.max(least, WAIT_FACTOR * latency)))));
   });
   signal.addEventListener("abort", abort);
   await Promise.race([Promise.all(probes), aborted]);

@@ -16,6 +16,8 @@ const backoffs = new WeakMap<RequestError, Promise<void>>();
 export interface Attempt {
   endpoint: string;
   token: string | undefined;
+  /** The deadline of the whole operation. */
+  timeoutMs?: number;
   /** Omits the API level. */
   isUndeclared?: boolean;
   /** Omits the ledger id. */
@@ -56,7 +58,7 @@ export class Retry {
   begin(): Attempt {
     this.signal.throwIfAborted();
     this.startDeadline();
-    return { endpoint: this.#cluster.endpoint, token: this.#cluster.token() };
+    return { endpoint: this.#cluster.endpoint, token: this.#cluster.token(), timeoutMs: this.#timeoutMs };
   }
 
   /** Starts the deadline, unless it is already running. */

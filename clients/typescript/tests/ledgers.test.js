@@ -52,6 +52,7 @@ test("a pinned ledger is not compared, and a silent endpoint is not awaited", as
   for (const [ledgers, options] of [
     [[A, B], { ledgerId: A }],
     [[A, undefined], { apiLevel: 5 }],
+    [[A, undefined], { apiLevel: 5, timeoutMs: 980 }],
   ]) {
     const { client, writes } = scripted(t, ledgers, options);
     await client.call("Submit");

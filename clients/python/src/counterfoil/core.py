@@ -58,7 +58,8 @@ class Core:
         self.nodes, self.options = nodes, options
         self.ledger, self.facts = ledger, Facts()
         self.detector = FailoverDetector(nodes, self.ledger)
-        self.ledger_check = LedgerCheck(nodes, ledger, options.attempt)
+        # The check leaves half of the deadline for the write.
+        self.ledger_check = LedgerCheck(nodes, ledger, min(options.attempt, options.deadline / 2))
         self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
         self.levels = Levels(self.stubs, self.ledger)

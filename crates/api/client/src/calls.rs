@@ -252,7 +252,7 @@ impl Client {
             let response = if method.has_commands {
                 self.check_level(method, message).await?;
                 let check_and_send = move |channel, timeout| async move {
-                    check_ledgers(&self.nodes, &self.metadata, self.options.attempt).await?;
+                    check_ledgers(&self.nodes, &self.metadata, self.options).await?;
                     send(channel, timeout).await
                 };
                 retry_commands(&self.nodes, &options, check_and_send).await?

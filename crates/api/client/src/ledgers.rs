@@ -17,7 +17,7 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_client::HealthClient;
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::connect::Nodes;
+use crate::connect::{ClientOptions, Nodes};
 use crate::error::Refusal;
 use crate::failover::overdue_after;
 use crate::metadata::{LEDGER_METADATA, RequestMetadata};
@@ -31,12 +31,17 @@ struct NodeLedger {
     id: MetadataValue<Ascii>,
 }
 
-/// Checks that the endpoints serve one ledger. Once they have agreed, the call sends no request. `timeout` limits the wait
-/// for the first response.
-pub(crate) async fn check_ledgers(nodes: &Nodes, metadata: &RequestMetadata, timeout: Duration) -> Result<(), Status> {
+/// Checks that the endpoints serve one ledger. Once they have agreed, the call sends no request. The check leaves half of
+/// the deadline for the write.
+pub(crate) async fn check_ledgers(
+    nodes: &Nodes,
+    metadata: &RequestMetadata,
+    timeouts: ClientOptions,
+) -> Result<(), Status> {
     if metadata.is_ledger_settled() {
         return Ok(());
     }
+    let timeout = timeouts.attempt.min(timeouts.deadline / 2);
     // The future is boxed so that it does not enlarge that of every call.
     Box::pin(compare(nodes.given(), metadata, timeout)).await
 }

@@ -218,7 +218,8 @@ impl Driver {
                 .max_decoding_message_size(MESSAGE_BYTES_MAX)
                 .max_encoding_message_size(MESSAGE_BYTES_MAX);
             self.restore_cancel_on_disconnect();
-            let end = match check_ledgers(&self.client.nodes, &self.client.metadata, self.options.stall).await {
+            let timeouts = ClientOptions { attempt: self.options.stall, deadline: self.options.deadline };
+            let end = match check_ledgers(&self.client.nodes, &self.client.metadata, timeouts).await {
                 Ok(()) => self.stream(&endpoint, node).await,
                 Err(status) => status.into(),
             };
