@@ -1,7 +1,7 @@
 /** Refuses to write while the endpoints serve different ledgers, because their order would decide which gets a command. */
 
 import type { Cluster } from "./cluster.js";
-import { RequestError } from "./errors.js";
+import { connectionFailed, RequestError } from "./errors.js";
 import { METHODS } from "./generated/schema.js";
 import { post } from "./post.js";
 import type { Attempt } from "./retry.js";
@@ -57,7 +57,7 @@ async function survey(cluster: Cluster, attempt: Attempt, signal: AbortSignal): 
   await Promise.race([Promise.all(probes), aborted]);
   signal.removeEventListener("abort", abort);
   for (const timer of timers) clearTimeout(timer);
-  signal.throwIfAborted();
+  if (signal.aborted) throw connectionFailed(`${attempt.endpoint}: the comparison of the ledger ids was interrupted`);
   return ids;
 }
 

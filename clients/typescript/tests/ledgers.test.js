@@ -40,6 +40,14 @@ test("nothing is written until the endpoints agree", async (t) => {
   assert.deepEqual(writes, [undefined, undefined]);
 });
 
+test("an attempt that times out during the comparison is retried", async (t) => {
+  const ledgers = [undefined, undefined];
+  const onRetry = () => ledgers.fill(A);
+  const { client, writes } = scripted(t, ledgers, { failoverMs: 50, onRetry });
+  await client.call("Submit");
+  assert.equal(writes.length, 1);
+});
+
 test("a distant endpoint is compared too", async (t) => {
   const fetch = async (url) =>
     Response.json({ ledgerId: url.startsWith("https://a.invalid") ? A : await sleep(300, B) });
