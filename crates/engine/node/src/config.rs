@@ -29,6 +29,8 @@ use counterfoil_replication::ReplicationConfig;
 use counterfoil_replication::config::PROPOSALS_MAX;
 use counterfoil_replication::membership::succession::SUCCESSOR_STEP;
 
+use secrets::bad_value;
+
 pub use archive::ArchiveConfig;
 pub use backup::BackupConfig;
 pub use console::ConsoleConfig;
@@ -390,10 +392,8 @@ impl Config {
         fn section<T: serde::de::DeserializeOwned>(table: &mut toml::Table, name: &str) -> Result<T, ConfigError> {
             let value = table.remove(name).unwrap_or_else(|| toml::Value::Table(toml::Table::new()));
             let deserializer = value.into_deserializer();
-            serde_path_to_error::deserialize(deserializer).map_err(|error| ConfigError::BadValue {
-                key: format!("{name}.{}", error.path()),
-                reason: error.inner().message().to_owned(),
-            })
+            serde_path_to_error::deserialize(deserializer)
+                .map_err(|error| bad_value(format!("{name}.{}", error.path()), error.inner().message()))
         }
         use serde::de::IntoDeserializer as _;
         Ok(Self {
@@ -584,10 +584,7 @@ fn set(table: &mut toml::Table, key: &str, text: &str, origin: &str) -> Result<(
             .parse::<toml::Table>()
             .ok()
             .and_then(|mut parsed| parsed.remove("value"))
-            .ok_or_else(|| ConfigError::BadValue {
-                key: key.to_owned(),
-                reason: format!("{text:?} is not a valid TOML value"),
-            })?,
+            .ok_or_else(|| bad_value(key.to_owned(), &format!("{text:?} is not a valid TOML value")))?,
     };
     Ok(())
 }

@@ -26,6 +26,8 @@ use super::{BackupError, s3};
 use crate::Disk;
 use crate::file::Access;
 
+pub use super::s3::is_option;
+
 /// The supported URL schemes. `https` is for an object store's native URLs.
 const SCHEMES: [&str; 3] = ["s3", "s3a", "https"];
 

@@ -58,7 +58,8 @@ fn option_group(key: Key) -> OptionGroup {
 }
 
 /// Returns whether `name` is a valid option.
-pub(super) fn is_option(name: &str) -> bool {
+#[must_use]
+pub fn is_option(name: &str) -> bool {
     name.parse::<Key>().is_ok()
 }
 
