@@ -6,7 +6,10 @@ import { METHODS } from "./generated/schema.js";
 import { post } from "./post.js";
 import type { Attempt } from "./retry.js";
 
-const WRITING_SERVICES = ["CommandService/", "OperationService/"];
+/** The paths of the services that carry commands, and of the other methods that write. */
+const WRITING_PATHS = ["CommandService/", "OperationService/"].concat(
+  Object.values(METHODS).flatMap(({ path, isIdempotent }) => (isIdempotent ? [] : [path])),
+);
 /** After a response, the other nodes get this multiple of its latency, but at least the minimum. */
 const WAIT_FACTOR = 4;
 const WAIT_MIN_MS = 100;
@@ -17,7 +20,7 @@ const PINS_SINCE = 5;
 
 /** Returns whether a request for `path` must wait for `checkLedgers`. */
 export function requiresLedgerCheck(cluster: Cluster, path: string): boolean {
-  return !cluster.isLedgerSettled && WRITING_SERVICES.some((prefix) => path.startsWith(prefix));
+  return !cluster.isLedgerSettled && WRITING_PATHS.some((prefix) => path.startsWith(prefix));
 }
 
 /** Throws a `RequestError` if two endpoints report different ledger ids. */

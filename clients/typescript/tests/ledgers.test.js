@@ -32,6 +32,7 @@ test("nothing is written until the endpoints agree", async (t) => {
   await client.call("ListMarkets");
   await assert.rejects(client.call("Submit"), { ...MIXED, message: new RegExp(`${A}, but .* ${B}`) });
   await assert.rejects(client.session().submit([]), MIXED);
+  await assert.rejects(client.call("UpgradeCluster"), MIXED);
   assert.deepEqual(writes, []);
   ledgers[1] = A;
   await client.call("Submit");

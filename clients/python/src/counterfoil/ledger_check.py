@@ -17,7 +17,6 @@ from .ledger import Ledger, ledger_id_in
 from .nodes import Node, Nodes
 from .stubs import Method
 
-_WRITING_SERVICES = ("/counterfoil.v1.CommandService/", "/counterfoil.v1.OperationService/")
 # The wait for a distant endpoint after the first response, until a majority has responded.
 _MAJORITY_WAIT = 1.0
 
@@ -34,7 +33,7 @@ class LedgerCheck:
 
     async def check(self, method: Method) -> None:
         """Raises `RequestRefused` if `method` writes and the ledgers differ. Once they have agreed, it sends no request."""
-        if self._is_settled or not method.path.startswith(_WRITING_SERVICES):
+        if self._is_settled or not method.writes:
             return
         async with self._lock:
             if not self._is_settled:

@@ -229,12 +229,12 @@ impl Client {
     /// # Errors
     /// Returns an error if a node returns a non-retryable error or the deadline expires.
     pub async fn call<R: ApiRequest + UnaryRequest>(&self, request: &R) -> Result<R::Response, ClientError> {
-        let response = self.call_encoded(R::RPC, request.to_bytes()).await?;
+        let response = self.call_encoded(R::RPC, R::WRITES, request.to_bytes()).await?;
         R::Response::from_bytes(response).map_err(|status| ClientError::Protocol(status.message().to_owned()))
     }
 
     /// Makes a call, with retries. The future is boxed so that it is compiled once, instead of in every calling crate.
-    fn call_encoded(&self, method: Rpc, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
+    fn call_encoded(&self, method: Rpc, writes: bool, message: Bytes) -> BoxFuture<'_, Result<Bytes, ClientError>> {
         if let Some(transport) = &self.transport {
             let response = transport.call(method, self.metadata.attach(Request::new(message)));
             return Box::pin(async { response.await.map_err(|status| ClientError::Refused(status.into())) });
@@ -258,6 +258,9 @@ impl Client {
                 retry_commands(&self.nodes, &options, check_and_send).await?
             } else {
                 let check_and_send = move |channel, timeout| async move {
+                    if writes {
+                        check_ledgers(&self.nodes, &self.metadata, self.options).await?;
+                    }
                     self.check_node(&channel, method, message).await?;
                     send(channel, timeout).await
                 };

@@ -91,6 +91,8 @@ fn api_request(method: &MethodDescriptor) -> String {
     let path = format!("/{}/{}", method.parent_service().full_name(), method.name());
     let is_long_running = option(&method.options(), "long_running").is_some();
     let has_commands = matches!(method.parent_service().name(), "CommandService" | "OperationService");
+    let writes =
+        option(&method.options(), "effect").and_then(|effect| effect.as_enum_number()) == Some(writes_number(method));
     format!(
         "impl crate::rpc::ApiRequest for {request} {{
             const RPC: crate::rpc::Rpc = crate::rpc::Rpc {{
@@ -99,8 +101,15 @@ fn api_request(method: &MethodDescriptor) -> String {
                 is_long_running: {is_long_running},
                 has_commands: {has_commands},
             }};
+            const WRITES: bool = {writes};
         }}"
     )
+}
+
+/// Returns the number of the effect `WRITES`.
+fn writes_number(method: &MethodDescriptor) -> i32 {
+    let effects = method.parent_pool().get_enum_by_name(&format!("{PACKAGE}.MethodEffect"));
+    effects.and_then(|effects| effects.get_value_by_name("WRITES")).expect("options.proto defines the effect").number()
 }
 
 /// Implements `rpc::PagedRequest` for the request of a method that returns pages.

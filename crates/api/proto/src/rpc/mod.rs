@@ -59,6 +59,8 @@ pub struct Rpc {
 pub trait ApiRequest: Payload {
     /// The RPC that accepts the request.
     const RPC: Rpc;
+    /// Whether a call can change the ledger or the cluster.
+    const WRITES: bool = Self::RPC.has_commands;
 }
 
 /// The request of an RPC that returns a list in pages. The implementations are generated from the `pages` option.
