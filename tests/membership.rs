@@ -230,6 +230,34 @@ async fn a_node_moves_to_another_address() {
     assert_results_stored(&cluster.channel(moves), &acked).await;
 }
 
+async fn wait_until_addresses_are_recorded(cluster: &Cluster) {
+    let deadline = Instant::now() + TIMEOUT;
+    let recorded = |status: GetStatusResponse| status.members.into_iter().map(|it| it.client_endpoint).collect();
+    for index in 0..3 {
+        while cluster.status(index).await.map(recorded) != Some(cluster.endpoints()) {
+            assert!(Instant::now() < deadline, "the new addresses were not recorded\n{}", cluster.logs());
+            sleep(Duration::from_millis(100)).await;
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_configured_address_is_used_once_the_recorded_one_stops_responding() {
+    let (mut cluster, _) = cluster_of(3, "").await;
+    cluster.wait_for_same_digest().await;
+    cluster.kill(&[0, 1]);
+    cluster.move_node(2);
+    for index in [0, 1] {
+        cluster.start_node(index);
+        cluster.wait_until_started(index).await;
+    }
+    // The others reach the third node at its old address in this time.
+    sleep(Duration::from_secs(2)).await;
+    cluster.kill(&[2]);
+    cluster.start_node(2);
+    wait_until_addresses_are_recorded(&cluster).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn all_nodes_move_at_once_to_the_addresses_in_their_configuration() {
     let (mut cluster, _) = cluster_of(3, "").await;
@@ -242,14 +270,7 @@ async fn all_nodes_move_at_once_to_the_addresses_in_their_configuration() {
     cluster.move_node(2);
     (0..3).for_each(|index| cluster.start_node(index));
 
-    let deadline = Instant::now() + TIMEOUT;
-    let recorded = |status: GetStatusResponse| status.members.into_iter().map(|it| it.client_endpoint).collect();
-    for index in 0..3 {
-        while cluster.status(index).await.map(recorded) != Some(cluster.endpoints()) {
-            assert!(Instant::now() < deadline, "the new addresses were not recorded\n{}", cluster.logs());
-            sleep(Duration::from_millis(100)).await;
-        }
-    }
+    wait_until_addresses_are_recorded(&cluster).await;
     assert_eq!(cluster.wait_for_same_digest().await.sequence, sequence);
     assert_results_stored(&cluster.channel(2), &acked).await;
 }

@@ -138,10 +138,9 @@ impl Cluster {
         self.config(index)
     }
 
-    /// Assigns new ports to a stopped node.
+    /// Assigns new ports to a node. They take effect when it is next started.
     pub fn move_node(&mut self, index: usize) {
         let member = &mut self.members[index];
-        assert!(member.process.is_none(), "the node must be stopped");
         member.client_endpoint = format!("127.0.0.1:{}", free_port());
         member.raft_endpoint = format!("127.0.0.1:{}", free_port());
     }

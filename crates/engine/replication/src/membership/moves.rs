@@ -1,8 +1,8 @@
 //! Finds members that have moved to the addresses in the configuration.
 //!
 //! The membership records each member's addresses, and changing them requires a leader. If a majority moves at once,
-//! no leader can be elected. A node therefore looks for a member at its configured address, until it has reached that
-//! member at the recorded one. If the member's disk is there, the node uses that address, and the leader records it.
+//! no leader can be elected. A node therefore looks for a member at its configured address whenever that member does not
+//! respond at the recorded one. If the member's disk is there, the node uses that address, and the leader records it.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -45,32 +45,17 @@ impl Moves {
     }
 }
 
-/// The address at which a member has responded.
-enum Location {
-    Recorded,
-    Configured,
-    Unknown,
-}
-
 impl Replica {
-    /// Searches for the members whose recorded address differs from the configured one, until each has responded at
-    /// its recorded address or the membership has changed it.
+    /// Searches for the members whose recorded address differs from the configured one, until the membership has changed
+    /// it.
     pub async fn follow_moved_members(&self, configured: &BTreeMap<NodeId, Node>) {
         while status::metrics(&self.shared.raft).membership_config.nodes().next().is_none() {
             sleep(SEARCH_PAUSE).await;
         }
-        self.warn_of_client_addresses(configured);
+        self.warn_of_differences(configured);
         let mut open = self.possible_moves(configured);
         while !open.is_empty() {
-            let locations = join_all(open.iter().map(|(id, possible)| self.locate(*id, possible))).await;
-            for ((id, possible), location) in std::mem::take(&mut open).into_iter().zip(locations) {
-                match location {
-                    Location::Recorded => continue,
-                    Location::Configured => self.use_new_address(id, &possible),
-                    Location::Unknown => {}
-                }
-                open.insert(id, possible);
-            }
+            join_all(open.iter().map(|(id, possible)| self.follow(*id, possible))).await;
             if let Err(error) = self.record_moves().await {
                 tracing::info!(%error, "failed to record the new addresses; will retry");
             }
@@ -81,17 +66,19 @@ impl Replica {
         }
     }
 
-    /// A client address alone is not followed, because the configuration may be older than the membership.
-    fn warn_of_client_addresses(&self, configured: &BTreeMap<NodeId, Node>) {
+    /// A recorded address that works stays in use, because the configuration may be older than the membership.
+    fn warn_of_differences(&self, configured: &BTreeMap<NodeId, Node>) {
         for (id, recorded) in status::metrics(&self.shared.raft).membership_config.nodes() {
-            if let Some(node) = configured.get(id).filter(|it| it.raft == recorded.raft && it.client != recorded.client)
+            if let Some(node) = configured.get(id).filter(|it| it.raft != recorded.raft || it.client != recorded.client)
             {
                 tracing::warn!(
                     node = id,
-                    "the cluster uses the client address {}, not the configured {}; to change it, run `counterfoil ctl \
-                     cluster set-address`",
+                    "cluster.members has the addresses {} and {}, but the cluster uses {} and {} while that Raft address \
+                     responds; to change them now, run `counterfoil ctl cluster set-address`",
+                    node.client,
+                    node.raft,
                     recorded.client,
-                    node.client
+                    recorded.raft
                 );
             }
         }
@@ -108,11 +95,9 @@ impl Replica {
         moves
     }
 
-    async fn locate(&self, id: NodeId, possible: &Move) -> Location {
-        match tokio::join!(self.is_at(id, &possible.from), self.is_at(id, &possible.to)) {
-            (true, _) => Location::Recorded,
-            (false, true) => Location::Configured,
-            (false, false) => Location::Unknown,
+    async fn follow(&self, id: NodeId, possible: &Move) {
+        if !self.is_at(id, &possible.from).await && self.is_at(id, &possible.to).await {
+            self.use_new_address(id, possible);
         }
     }
 
