@@ -259,7 +259,9 @@ impl Conditions {
 
     fn check_feature_level(&mut self, status: &Status) {
         let Status { node_id, feature_level, feature_level_known, .. } = status;
-        if feature_level < feature_level_known {
+        // A node that is still joining has an earlier level than its cluster.
+        let is_member = status.members.iter().any(|member| member.node_id == *node_id);
+        if is_member && feature_level < feature_level_known {
             let cause = format!(
                 "the cluster runs at feature level {feature_level} but node {node_id} supports {feature_level_known}: \
                  run `counterfoil ctl cluster upgrade` once every node is upgraded"

@@ -89,8 +89,12 @@ impl Replica {
         let peers = &self.shared.peers;
         let request = pb::GetDigestsRequest { header: Some(peers.route(id).header()) };
         let started = Instant::now();
-        let response = peers.call(id, node, peers.config().call_timeout, &request).await.ok()?;
-        if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, started.elapsed()) {
+        // A learner may be too distant for the timeout of other calls.
+        let limit = peers.config().call_timeout.max(peers.config().digest_interval);
+        let response = peers.call(id, node, limit, &request).await.ok()?;
+        if let Some(round_trip) = peers.cluster_metrics().record_round_trip(id, started.elapsed())
+            && ![id, peers.me()].into_iter().any(|end| peers.roster().is_learner(end))
+        {
             check_distance(peers.config(), id, round_trip);
         }
         peers.cluster_metrics().record_contact(id, SignalKind::Digest);

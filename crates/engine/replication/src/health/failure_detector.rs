@@ -41,6 +41,8 @@ pub(crate) enum SignalKind {
 pub(crate) struct Detector {
     signal_kind: SignalKind,
     last: Instant,
+    /// The time of the last signal of any kind.
+    last_of_any_kind: Instant,
     /// The end of the last interval that was sampled.
     sampled: Instant,
     /// Recent inter-arrival times, in seconds. The next two fields are their sum and the sum of their squares.
@@ -52,7 +54,15 @@ pub(crate) struct Detector {
 impl Detector {
     /// Creates a detector from a first signal.
     pub fn new(signal_kind: SignalKind, at: Instant) -> Self {
-        Self { signal_kind, last: at, sampled: at, times: VecDeque::with_capacity(WINDOW), sum: 0.0, squares: 0.0 }
+        Self {
+            signal_kind,
+            last: at,
+            last_of_any_kind: at,
+            sampled: at,
+            times: VecDeque::with_capacity(WINDOW),
+            sum: 0.0,
+            squares: 0.0,
+        }
     }
 
     /// Records a signal. The detector uses one kind of signal at a time, and switches to heartbeats as soon as one
@@ -62,6 +72,7 @@ impl Detector {
     /// A gap between heartbeats that is longer than `outage` is not a sample, because it would delay the detection of
     /// the next failure.
     pub fn record_contact(&mut self, signal_kind: SignalKind, at: Instant, fallback_after: Duration, outage: Duration) {
+        self.last_of_any_kind = at;
         if signal_kind != self.signal_kind {
             if signal_kind < self.signal_kind && at.saturating_duration_since(self.last) < fallback_after {
                 return;
@@ -89,7 +100,12 @@ impl Detector {
         self.squares += time * time;
     }
 
-    /// Returns the time since the last signal.
+    /// Returns the time since the last signal of any kind.
+    pub fn since_contact(&self, now: Instant) -> Duration {
+        now.saturating_duration_since(self.last_of_any_kind)
+    }
+
+    /// Returns the time since the last signal of the kind that is sampled.
     pub fn silence(&self, now: Instant) -> Duration {
         now.saturating_duration_since(self.last)
     }
@@ -194,6 +210,7 @@ mod tests {
         let (mut detector, last) = steady(100);
         detector.record_contact(SignalKind::Digest, last + BEAT, TIMEOUT, OUTAGE);
         assert_eq!(detector.silence(last + BEAT), BEAT, "only heartbeats count");
+        assert_eq!(detector.since_contact(last + BEAT), Duration::ZERO);
         detector.record_contact(SignalKind::Digest, last + TIMEOUT, TIMEOUT, OUTAGE);
         assert_eq!((detector.silence(last + TIMEOUT), detector.phi(last + TIMEOUT)), (Duration::ZERO, None));
         detector.record_contact(SignalKind::Heartbeat, last + TIMEOUT + BEAT, TIMEOUT, OUTAGE);

@@ -339,7 +339,9 @@ impl ClusterMetrics {
             peers: inner
                 .peers
                 .iter()
-                .map(|(id, detector)| (*id, PeerLiveness { silence: detector.silence(now), phi: detector.phi(now) }))
+                .map(|(id, detector)| {
+                    (*id, PeerLiveness { silence: detector.since_contact(now), phi: detector.phi(now) })
+                })
                 .collect(),
             log_syncs: SyncTimes::default(),
             apply_max: Duration::ZERO,

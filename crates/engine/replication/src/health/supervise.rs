@@ -57,7 +57,9 @@ impl Replica {
             now.serving &= shared.level_settled.load(Ordering::Relaxed);
             now.serving &= shared.start_checked.load(Ordering::Relaxed);
             let (cluster_metrics, members) = (shared.peers.cluster_metrics(), shared.peers.roster().len());
-            cluster_metrics.set_learner(shared.peers.roster().is_learner(shared.peers.me()));
+            // A new learner is not a member in the first entries that it receives.
+            let (roster, me) = (shared.peers.roster(), shared.peers.me());
+            cluster_metrics.set_learner(roster.is_learner(me) || roster.node(me).is_none());
             if now.serving {
                 cluster_metrics.led_by(shared.peers.me(), now.term, self.clock().best_effort_ms());
                 // A leader has every committed entry.
