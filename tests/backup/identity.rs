@@ -1,7 +1,9 @@
 //! Nodes and clients refuse the wrong ledger: empty volumes, old copies, and a restore onto a member of a live cluster.
 
+use std::path::PathBuf;
+
 use counterfoil::client::{Client, ClientError, ClientOptions, SessionOptions};
-use counterfoil::proto::v1::ListAssetsRequest;
+use counterfoil::proto::v1::{ListAssetsRequest, UpgradeClusterRequest};
 
 use super::targets::wait_until;
 use super::*;
@@ -17,6 +19,20 @@ fn records(target: &Path) -> String {
     let clusters = std::fs::read_dir(target.join("ledgers")).into_iter().flatten();
     let files = clusters.flat_map(|cluster| std::fs::read_dir(cluster.unwrap().path()).unwrap());
     files.filter_map(|file| std::fs::read_to_string(file.unwrap().path()).ok()).collect()
+}
+
+/// Makes every access to the records fail, with a symbolic link to itself. Returns their hiding place.
+fn break_records(target: &Path, cluster: &Cluster) -> PathBuf {
+    let (ledgers, hidden) = (target.join("ledgers"), cluster.root().join("hidden"));
+    std::fs::rename(&ledgers, &hidden).unwrap();
+    std::os::unix::fs::symlink(&ledgers, &ledgers).unwrap();
+    hidden
+}
+
+fn repair_records(target: &Path, hidden: &Path) {
+    // One step, because a target without records would pass.
+    std::os::unix::fs::symlink(hidden, target.join("link")).unwrap();
+    std::fs::rename(target.join("link"), target.join("ledgers")).unwrap();
 }
 
 fn copy(from: &Path, to: &Path) {
@@ -100,46 +116,69 @@ async fn an_old_copy_of_the_data_is_refused_until_it_is_recovered() {
     assert_eq!(pay(&cluster, 103).await, running);
 }
 
-/// Returns a stopped cluster whose nodes at `indexes` have old copies, and the sequence of a payment that they are missing.
-async fn cluster_with_old_copies(target: &Path, indexes: &[usize]) -> (Cluster, u64) {
-    let (mut cluster, _) = cluster_of(3, &settings(target)).await;
-    let old = |cluster: &Cluster, index: usize| cluster.root().join(format!("old-{index}"));
+#[tokio::test(flavor = "multi_thread")]
+async fn old_copies_wait_for_a_current_node_and_catch_up() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(3, &settings(dir.path())).await;
+    let saved = |cluster: &Cluster, name: &str, index: usize| cluster.root().join(format!("{name}-{index}"));
+    let put_back = |cluster: &Cluster, name: &str, index: usize| {
+        std::fs::remove_dir_all(&cluster.members[index].dir).unwrap();
+        copy(&saved(cluster, name, index), &cluster.members[index].dir);
+    };
     cluster.wait_for_same_digest().await;
     cluster.kill(&[0, 1, 2]);
     for index in 0..3 {
-        copy(&cluster.members[index].dir, &old(&cluster, index));
+        copy(&cluster.members[index].dir, &saved(&cluster, "old", index));
         cluster.start_node(index);
     }
     let paid = pay(&cluster, 100).await;
     cluster.wait_for_same_digest().await;
-    wait_until(&cluster, || records(target).contains(&format!("\"sequence\":{paid},"))).await;
-    cluster.kill(&[0, 1, 2]);
-    for &index in indexes {
-        std::fs::remove_dir_all(&cluster.members[index].dir).unwrap();
-        copy(&old(&cluster, index), &cluster.members[index].dir);
-    }
-    (cluster, paid)
-}
 
-#[tokio::test(flavor = "multi_thread")]
-async fn a_majority_of_old_copies_waits_for_the_current_node_and_catches_up() {
-    let dir = tempfile::tempdir().unwrap();
-    let (mut cluster, paid) = cluster_with_old_copies(dir.path(), &[0, 1]).await;
-    cluster.start_node(0);
-    cluster.start_node(1);
-    let is_waiting = |index| std::fs::read_to_string(cluster.log_file(index)).unwrap().contains("If no member has it");
-    wait_until(&cluster, || is_waiting(0) && is_waiting(1)).await;
+    // The leader stops last, when it has lost its quorum. It still records its end.
+    let leader = cluster.leader().await;
+    cluster.kill(&[(leader + 1) % 3, (leader + 2) % 3]);
+    let has_lost_quorum = || std::fs::read_to_string(cluster.log_file(leader)).unwrap().contains("no response from a");
+    wait_until(&cluster, has_lost_quorum).await;
+    assert!(cluster.terminate(leader));
+    assert!(records(dir.path()).contains(&format!("\"sequence\":{paid},")));
+
+    copy(&cluster.members[2].dir, &saved(&cluster, "current", 2));
+    for index in 0..3 {
+        put_back(&cluster, "old", index);
+        cluster.start_node(index);
+    }
+    let is_waiting = |index| std::fs::read_to_string(cluster.log_file(index)).unwrap().contains("is an old copy");
+    wait_until(&cluster, || (0..3).all(is_waiting)).await;
+    cluster.kill(&[2]);
+    put_back(&cluster, "current", 2);
     cluster.start_node(2);
     assert_eq!(pay(&cluster, 101).await, paid + 1);
     cluster.wait_for_same_digest().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_cluster_of_only_old_copies_is_refused() {
+async fn a_record_that_cannot_be_written_is_a_condition() {
     let dir = tempfile::tempdir().unwrap();
-    let (mut cluster, _) = cluster_with_old_copies(dir.path(), &[0, 1, 2]).await;
-    (0..3).for_each(|index| cluster.start_node(index));
-    wait_until(&cluster, || cluster.logs().contains("the node stopped: this cluster's data is an old copy")).await;
+    let (cluster, _) = cluster_of(1, &settings(dir.path())).await;
+    wait_until(&cluster, || !records(dir.path()).is_empty()).await;
+    break_records(dir.path(), &cluster);
+    pay(&cluster, 100).await;
+    let conditions = || cluster.ctl_json(&["cluster", "status"]).to_string();
+    wait_until(&cluster, || conditions().contains("recording the ledger's end")).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_empty_node_waits_for_a_target_that_starts_late() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &settings(dir.path())).await;
+    assert!(cluster.terminate(0));
+    std::fs::remove_dir_all(&cluster.members[0].dir).unwrap();
+    let hidden = break_records(dir.path(), &cluster);
+    cluster.start_node(0);
+    wait_until(&cluster, || cluster.logs().contains("starting although a backup target is unavailable")).await;
+    repair_records(dir.path(), &hidden);
+    let log = cluster.wait_for_exit(0).await;
+    assert!(log.contains("would form a new, empty ledger") && !log.contains("forming a new ledger"), "{log}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -155,15 +194,11 @@ async fn a_cluster_starts_while_its_target_fails_and_an_old_copy_stops_once_it_r
     std::fs::remove_dir_all(&data).unwrap();
     copy(&old, &data);
 
-    // A symbolic link to itself fails every access.
-    let (ledgers, hidden) = (dir.path().join("ledgers"), cluster.root().join("hidden"));
-    std::fs::rename(&ledgers, &hidden).unwrap();
-    std::os::unix::fs::symlink(&ledgers, &ledgers).unwrap();
+    let hidden = break_records(dir.path(), &cluster);
     cluster.start_node(0);
     assert_eq!(pay(&cluster, 101).await, recorded);
     pay(&cluster, 102).await;
-    std::fs::remove_file(&ledgers).unwrap();
-    std::fs::rename(&hidden, &ledgers).unwrap();
+    repair_records(dir.path(), &hidden);
     let log = cluster.wait_for_exit(0).await;
     assert!(log.contains("is an old copy"), "{log}");
 }
@@ -188,6 +223,31 @@ async fn an_old_copy_is_refused_if_only_the_second_target_has_the_newer_record()
     }
     let error = refusal(&mut cluster, 0).await;
     assert!(error.contains("is an old copy"), "{error}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_first_target_that_hangs_does_not_hide_the_record_in_the_second() {
+    let second = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &settings(second.path())).await;
+    let (data, old) = (cluster.members[0].dir.clone(), cluster.root().join("old"));
+    assert!(cluster.terminate(0));
+    copy(&data, &old);
+    cluster.start_node(0);
+    pay(&cluster, 100).await;
+    assert!(cluster.terminate(0));
+    std::fs::remove_dir_all(&data).unwrap();
+    copy(&old, &data);
+
+    let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+    let mut options = S3::start().await.options();
+    options[0] = format!("endpoint=http://{}", silent.local_addr().unwrap());
+    let mut node = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
+    node.env("COUNTERFOIL_BACKUP_TARGET", "s3://bucket").env("COUNTERFOIL_BACKUP_OPTIONS", format!("{options:?}"));
+    node.env("COUNTERFOIL_BACKUP_SECOND_TARGET", second.path());
+    cluster.start_by(0, node);
+    let log = cluster.wait_for_exit(0).await;
+    let last_start = log.rsplit("starting although").next().unwrap();
+    assert!(last_start.contains("is an old copy") && !last_start.contains("serving=true"), "{log}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -291,7 +351,9 @@ async fn a_client_writes_nothing_while_its_endpoints_serve_different_ledgers() {
     client.list_assets(ListAssetsRequest::default()).await.expect("reads are allowed");
     let mut session = new_client().session(SessionOptions::default());
     session.sender.send(vec![transfer(101)]).await.ok();
-    for error in [client.execute(transfer(101)).await.unwrap_err(), session.receiver.next().await.unwrap_err()] {
+    let upgrade = new_client().upgrade_cluster(UpgradeClusterRequest::default()).await.unwrap_err();
+    for error in [upgrade, client.execute(transfer(101)).await.unwrap_err(), session.receiver.next().await.unwrap_err()]
+    {
         let ClientError::Refused(refusal) = error else { panic!("{error}") };
         assert_eq!(refusal.reason, "MIXED_LEDGERS");
         assert!(ledgers.iter().all(|id| refusal.message.contains(id)), "{refusal}");

@@ -67,7 +67,7 @@ use counterfoil_net::Bind;
 use counterfoil_net::tls::TlsListener;
 use counterfoil_replication::archive::Archiver;
 use counterfoil_replication::backup::BackupManager;
-use counterfoil_replication::{Fault, FaultCell, Peers, Replica, ReplicationConfig, apply_thread};
+use counterfoil_replication::{Fault, FaultCell, Peers, Replica, ReplicationConfig, Role, apply_thread};
 use counterfoil_server::load::DiskSpace;
 use counterfoil_server::metrics::Sources;
 use counterfoil_server::trace::Tracer;
@@ -273,14 +273,13 @@ impl Node {
             service,
             TlsListener::new(clients, links.clients).with_member_detection(links.nodes.clone()),
         );
-        let evidence = ledger.prepare().await;
+        let recording = ledger.prepare().await;
         let watchdog = watchdog::watch_runtime(tokio::runtime::Handle::current());
         raft_runtime.enter(|| {
             parts.task("runtime watchdog", watchdog);
             spawn_replication(&parts, &replica, &ledger, &config, open_files, TlsListener::new(peers, links.nodes));
         });
-        let recording = ledger.clone();
-        parts.task("ledger recorder", async move { recording.run(evidence).await });
+        parts.task("ledger recorder", recording);
         if let Some(backup_manager) = &backup_manager {
             spawn_backup_manager(&parts, backup_manager);
         }
@@ -358,7 +357,7 @@ impl Node {
         if let Some(archiver) = &self.archiver {
             archiver.stop();
         }
-        let was_leader = self.replica.leadership().borrow().serving;
+        let was_leader = self.replica.status().role == Role::Leader;
         self.replica.shutdown().await;
         self.parts.stop_clients.cancel();
         if was_leader {

@@ -27,8 +27,13 @@ pub(crate) struct Targets<'a> {
 }
 
 impl<'a> Targets<'a> {
-    fn configured(&self) -> impl Iterator<Item = Target<'a>> {
+    fn configured(self) -> impl Iterator<Item = Target<'a>> {
         [self.first, self.second].into_iter().filter(|(target, _)| !target.is_empty())
+    }
+
+    /// Returns each configured target on its own.
+    pub fn separately(self) -> impl Iterator<Item = Self> {
+        self.configured().map(move |first| Self { first, second: ("", &[]), ..self })
     }
 
     /// Opens the targets without sending a request.

@@ -8,7 +8,7 @@
 //! | A backup was restored onto a member of a live cluster | Before it serves | The other members |
 //!
 //! An unavailable target delays a start by a few seconds at most. The check then continues in the background, and the
-//! node writes no record until the check has passed.
+//! node writes no record there until the check has passed.
 
 mod conflict;
 mod live_cluster;
@@ -16,18 +16,18 @@ mod target;
 
 use std::time::Duration;
 
-use futures::future::try_join;
-use tokio::sync::watch;
+use futures::future::{join_all, try_join, try_join_all};
 use tokio::time::{Instant, sleep, timeout};
 
 pub use self::conflict::Conflict;
-use self::target::Target;
+use self::target::{Progress, Target};
 use crate::config::Config;
 use crate::{Links, NodeError};
 use counterfoil_machine as machine;
 use counterfoil_replication::{AppliedPosition, Replica};
 use counterfoil_store::backup::BackupError;
 use counterfoil_store::backup::ledger_record::{Evidence, LedgerRecord};
+use counterfoil_store::backup::vault::Vault;
 use counterfoil_store::identity::ClusterId;
 use counterfoil_store::{Position, Readers};
 
@@ -43,7 +43,10 @@ const SHUTDOWN_WAIT: Duration = Duration::from_secs(1);
 /// The minimum interval between two records. An old copy that lacks only the events of this period can go unnoticed.
 const RECORD_INTERVAL: Duration = Duration::from_secs(5);
 
-/// The pause after a failed request to the target.
+/// The pause between two reads of a failing target while a start waits for it.
+const START_RETRY_PAUSE: Duration = Duration::from_millis(250);
+
+/// The pause after a failed write of the record, and between two log lines about a missing event.
 const RETRY_PAUSE: Duration = Duration::from_secs(30);
 
 /// How long a node that is missing the recorded event waits for a leader before it logs the reason.
@@ -52,16 +55,6 @@ const CATCH_UP_WAIT: Duration = Duration::from_secs(5);
 /// The interval at which the node looks for a leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-/// How far the comparison with the target has come.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Progress {
-    /// The target has not responded yet.
-    Unread,
-    /// The target has responded, but this node may have to catch up before it can be compared.
-    Comparing,
-    Passed,
-}
-
 /// The checks and the record of one node. Clones share their state.
 #[derive(Debug, Clone)]
 pub struct LedgerIdentity {
@@ -69,10 +62,9 @@ pub struct LedgerIdentity {
     name: String,
     /// The client endpoints in `cluster.members`.
     configured: Vec<String>,
-    target: Option<Target>,
+    targets: Vec<Target>,
     replica: Replica,
     readers: Readers,
-    progress: watch::Sender<Progress>,
 }
 
 impl LedgerIdentity {
@@ -81,52 +73,65 @@ impl LedgerIdentity {
             cluster: crate::cluster_id(config),
             name: config.cluster.name.clone(),
             configured: config.cluster.members.iter().map(|member| member.client_endpoint.clone()).collect(),
-            target: Target::configured(config, links),
+            targets: Target::configured(config, links),
             replica,
             readers,
-            progress: watch::Sender::new(Progress::Unread),
         }
     }
 
-    /// Checks that the target has no ledger of this cluster's name, which a new one would hide.
+    /// Checks that no target has a ledger of this cluster's name, which a new one would hide.
     pub async fn check_bootstrap(&self) -> Result<(), NodeError> {
-        let Some(target) = &self.target else { return Ok(()) };
-        let Ok(Ok(evidence)) = timeout(BOOTSTRAP_WAIT, self.read_evidence(target)).await else {
-            tracing::warn!("forming a new ledger although the backup target is unavailable, and may hold an older one");
-            return Ok(());
-        };
-        Ok(conflict::check_new(&self.name, self.cluster, &evidence)?)
+        let checks = self.targets.iter().map(async |target| {
+            let Some(evidence) = self.read_within(BOOTSTRAP_WAIT, target).await else {
+                tracing::warn!(
+                    "forming a new ledger although a backup target is unavailable, and may hold an older one"
+                );
+                return Ok(());
+            };
+            conflict::check_new(&self.name, self.cluster, &evidence)
+        });
+        try_join_all(checks).await?;
+        Ok(())
     }
 
-    /// Reads the target, and sets the log entry that candidates must have. The node must not vote before this returns.
-    /// Returns `None` if there is no target, or it is unavailable.
-    pub async fn prepare(&self) -> Option<Evidence> {
-        let Ok(Ok(evidence)) = timeout(START_WAIT, self.read_evidence(self.target.as_ref()?)).await else {
-            tracing::warn!(
-                "starting although the backup target is unavailable; the data will be compared with it later"
-            );
+    /// Reads the targets, and sets the log entry that candidates must have. The node must not vote before this returns.
+    /// Returns the task that compares this node with each target, and then keeps the records current. That task ends
+    /// only with a conflict.
+    pub async fn prepare(&self) -> impl Future<Output = Result<(), NodeError>> + use<> {
+        let found = join_all(self.targets.iter().map(|target| self.prepare_target(target))).await;
+        let this = self.clone();
+        async move {
+            try_join_all(this.targets.iter().zip(found).map(|(target, evidence)| this.run(target, evidence))).await?;
+            std::future::pending().await
+        }
+    }
+
+    async fn prepare_target(&self, target: &Target) -> Option<Evidence> {
+        let Some(evidence) = self.read_within(START_WAIT, target).await else {
+            tracing::warn!("starting although a backup target is unavailable; the data will be compared with it later");
             return None;
         };
         if let Ok(Some(own)) = self.own_record(self.applied()).await
-            && let Some(recorded) = evidence.ledgers().iter().find(|recorded| recorded.name == own.name)
-            && let Some(entry) = recorded.end.and_then(|end| end.entry)
+            && let Some(entry) = own.recorded_end(evidence.ledgers()).and_then(|end| end.entry)
         {
             self.replica.require_of_candidates(entry.into());
         }
-        self.progress.send_replace(Progress::Comparing);
+        target.progress.send_replace(Progress::Comparing);
         Some(evidence)
     }
 
-    /// Returns once the node may serve. [`Self::run`] must be running, and Raft must have published
-    /// its membership.
+    /// Returns once the node may serve. The task from [`Self::prepare`] must be running, and Raft must have
+    /// published its membership.
     pub async fn check_start(&self) -> Result<(), NodeError> {
         try_join(self.wait_for_comparison(), self.check_address()).await.map(drop)
     }
 
     async fn wait_for_comparison(&self) -> Result<(), NodeError> {
-        let mut progress = self.progress.subscribe();
-        let has_ended = progress.wait_for(|now| *now != Progress::Comparing).await.is_ok();
-        if has_ended { Ok(()) } else { Err(NodeError::Ended("ledger check")) }
+        for target in &self.targets {
+            let mut progress = target.progress.subscribe();
+            progress.wait_for(|now| *now != Progress::Comparing).await.map_err(|_| NodeError::Ended("ledger check"))?;
+        }
+        Ok(())
     }
 
     /// Checks that no other cluster has a member at the address of this node, if it is the only member of its own.
@@ -145,37 +150,36 @@ impl LedgerIdentity {
     /// Returns the recorded members of each cluster that had this client endpoint: the one that this ledger forked from,
     /// and earlier restores under this name.
     async fn former_members(&self, endpoint: &str) -> Vec<String> {
-        let parent = self.readers.timelines.forks().last().map(|fork| ClusterId(fork.timeline.parent_cluster));
-        let Some((target, parent)) = self.target.as_ref().zip(parent) else { return Vec::new() };
+        let Some(parent) = self.readers.timelines.forks().last().map(|fork| ClusterId(fork.timeline.parent_cluster))
+        else {
+            return Vec::new();
+        };
         let own = self.cluster;
-        let reading = target.call(move |vault| {
+        let read = move |vault: &dyn Vault| {
             Ok([LedgerRecord::read_all(vault, parent)?, LedgerRecord::read_all(vault, own)?].concat())
-        });
-        let Ok(Ok(records)) = timeout(START_WAIT, reading).await else { return Vec::new() };
-        let lists = records.into_iter().map(|record| record.members);
+        };
+        let readings = self.targets.iter().map(async |target| timeout(START_WAIT, target.call(read)).await.ok()?.ok());
+        let lists = join_all(readings).await.into_iter().flatten().flatten().map(|record| record.members);
         lists.filter(|members| members.iter().any(|member| member == endpoint)).flatten().collect()
     }
 
-    /// Compares this node with the target, and then keeps the record current. `prepared` is the result of
-    /// [`Self::prepare`]. Returns only with a conflict.
-    pub async fn run(&self, prepared: Option<Evidence>) -> Result<(), NodeError> {
-        let Some(target) = &self.target else { return std::future::pending().await };
-        let evidence = match prepared {
+    /// Compares this node with a target, and then keeps its record current. Returns only with a conflict.
+    async fn run(&self, target: &Target, found_at_start: Option<Evidence>) -> Result<(), NodeError> {
+        let evidence = match found_at_start {
             Some(evidence) => evidence,
-            None => self.wait_for_evidence(target).await,
+            None => self.read_until_available(target, RECORD_INTERVAL).await,
         };
         if let Err(conflict) = self.compare(&evidence).await {
             // The node may only lag. The record has only committed events and was read first, so a node of the right
-            // cluster has them all after a linearizable read.
-            if timeout(CATCH_UP_WAIT, self.catch_up()).await.is_err() {
-                tracing::warn!(
-                    "waiting to catch up with the event that the backup target records. If no member has it, {conflict}"
-                );
-                self.catch_up().await;
+            // cluster has them all after a linearizable read. Old copies elect no leader, and stay in this loop.
+            let mut wait = CATCH_UP_WAIT;
+            while timeout(wait, self.catch_up()).await.is_err() {
+                tracing::error!("waiting for a leader that has the recorded event. If no member has it, {conflict}");
+                wait = RETRY_PAUSE;
             }
             self.compare(&evidence).await?;
         }
-        self.progress.send_replace(Progress::Passed);
+        target.progress.send_replace(Progress::Passed);
         self.keep_record(target).await;
         Ok(())
     }
@@ -186,19 +190,19 @@ impl LedgerIdentity {
         }
     }
 
-    async fn wait_for_evidence(&self, target: &Target) -> Evidence {
+    async fn read_within(&self, limit: Duration, target: &Target) -> Option<Evidence> {
+        timeout(limit, self.read_until_available(target, START_RETRY_PAUSE)).await.ok()
+    }
+
+    async fn read_until_available(&self, target: &Target, pause: Duration) -> Evidence {
+        let cluster = self.cluster;
         loop {
-            match self.read_evidence(target).await {
+            match target.call(move |vault| Evidence::read(vault, cluster)).await {
                 Ok(evidence) => return evidence,
                 Err(error) => tracing::debug!(%error, "failed to read the ledger's record; will retry"),
             }
-            sleep(RECORD_INTERVAL).await;
+            sleep(pause).await;
         }
-    }
-
-    async fn read_evidence(&self, target: &Target) -> Result<Evidence, BackupError> {
-        let cluster = self.cluster;
-        target.call(move |vault| Evidence::read(vault, cluster)).await
     }
 
     async fn compare(&self, evidence: &Evidence) -> Result<(), NodeError> {
@@ -220,12 +224,17 @@ impl LedgerIdentity {
         let mut recorded = None;
         let mut is_failing = false;
         loop {
+            if !leadership.borrow().serving {
+                self.replica.set_record_failure(target.index, None);
+            }
             if leadership.wait_for(|now| now.serving).await.is_err() {
                 return std::future::pending().await;
             }
             let current = Some((self.applied().sequence, self.members()));
             let started = Instant::now();
             let result = if current == recorded { Ok(()) } else { self.write_record(target).await };
+            let failure = result.as_ref().err().map(|error| format!("recording the ledger's end: {error}"));
+            self.replica.set_record_failure(target.index, failure);
             let was_failing = std::mem::replace(&mut is_failing, result.is_err());
             match result {
                 Ok(()) => recorded = current,
@@ -240,12 +249,23 @@ impl LedgerIdentity {
 
     /// Records the final end of a leader that has stopped, so that every copy from before the shutdown is noticed.
     pub async fn record_shutdown(&self) {
-        let has_passed = *self.progress.borrow() == Progress::Passed;
-        if let Some(target) = self.target.as_ref().filter(|_| has_passed)
-            && !matches!(timeout(SHUTDOWN_WAIT, self.write_record(target)).await, Ok(Ok(())))
-        {
-            tracing::info!("stopping without recording the ledger's end in the backup target");
+        let passed = self.targets.iter().filter(|target| *target.progress.borrow() == Progress::Passed);
+        let results = join_all(passed.map(|target| timeout(SHUTDOWN_WAIT, self.advance_record(target)))).await;
+        if results.iter().any(|result| !matches!(result, Ok(Ok(())))) {
+            tracing::info!("stopping without recording the ledger's end in a backup target");
         }
+    }
+
+    /// Writes the record unless it has a later end, as it can if this leader has lost its quorum.
+    async fn advance_record(&self, target: &Target) -> Result<(), BackupError> {
+        let Some(record) = self.own_record(self.applied()).await? else { return Ok(()) };
+        let cluster = self.cluster;
+        let advance = move |vault: &dyn Vault| {
+            let recorded = record.recorded_end(&LedgerRecord::read_all(vault, cluster)?);
+            let is_outdated = record.end.map(|end| end.sequence) < recorded.map(|end| end.sequence);
+            if is_outdated { Ok(()) } else { record.write(vault, cluster) }
+        };
+        target.call(advance).await
     }
 
     async fn write_record(&self, target: &Target) -> Result<(), BackupError> {

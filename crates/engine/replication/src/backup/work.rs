@@ -1,11 +1,12 @@
 //! Backup jobs, and the short per-node queues in which they wait.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 
 use super::failures::Failures;
+use crate::replica::Replica;
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_store::backup::check::Depth;
 use counterfoil_store::backup::{Kind, id_suffix, new_id};
@@ -121,9 +122,28 @@ pub struct BackupJobs {
     queued: [Notify; 2],
     /// Recent job failures.
     pub failures: Failures,
+    /// The current failure to write the ledger's record, by the position of the target.
+    pub record_failures: Mutex<BTreeMap<usize, String>>,
+}
+
+impl Replica {
+    /// Sets or clears the failure to write the ledger's record to a target, which the backup status then reports.
+    pub fn set_record_failure(&self, target: usize, failure: Option<String>) {
+        let mut failures = counterfoil_machine::lock(&self.backup_jobs().record_failures);
+        match failure {
+            Some(failure) => failures.insert(target, failure),
+            None => failures.remove(&target),
+        };
+    }
 }
 
 impl BackupJobs {
+    /// Returns the last unresolved failure of a job, or else that of the ledger's record.
+    pub fn last_problem(&self) -> Option<String> {
+        let of_record = counterfoil_machine::lock(&self.record_failures).values().next().cloned();
+        self.failures.unresolved().map(|failure| failure.text()).or(of_record)
+    }
+
     fn lock(&self) -> MutexGuard<'_, QueueState> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }

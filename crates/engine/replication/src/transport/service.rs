@@ -179,10 +179,8 @@ impl Service {
 
     /// Applies the conditions for a vote that Raft does not know of.
     fn may_vote_for(&self, ballot: &VoteRequest<TypeConfig>) -> bool {
-        let membership = Arc::clone(&self.raft.metrics().borrow_watched().membership_config);
-        let other_voters = membership.voter_ids().filter(|id| *id != self.peers.me()).collect();
         let last = log_repair::last_of(ballot);
-        self.vote_floor.admits(ballot.vote.leader_id.voted_for, last, &other_voters) && self.repair.may_vote(last)
+        self.vote_floor.admits(last) && self.repair.may_vote(last)
     }
 
     /// Runs a handler with a short timeout.

@@ -114,35 +114,34 @@ impl LedgerRecord {
         Ok(Some(Self { name: LedgerName { id: cluster.ledger_id(first_time), timeline }, end: Some(end), members }))
     }
 
-    /// Writes the record to each target.
+    /// Returns the end that `records` have for this ledger and timeline.
+    #[must_use]
+    pub fn recorded_end(&self, records: &[Self]) -> Option<End> {
+        records.iter().find(|record| record.name == self.name)?.end
+    }
+
+    /// Writes the record.
     ///
     /// # Errors
-    /// Returns an error if no target accepts it.
+    /// Returns an error if the target is unavailable.
     pub fn write(&self, vault: &dyn Vault, cluster: ClusterId) -> Result<(), BackupError> {
         let LedgerName { id, timeline } = &self.name;
         let object = format!("{}/{id}-{}", directory(cluster), timeline.as_deref().unwrap_or(ORIGINAL));
         let json = serde_json::to_string(&Contents { end: self.end, members: self.members.clone() });
         let json = json.expect("numbers and strings have a JSON encoding");
-        let bytes = bytes::Bytes::from(format!("{}\n{json}", blake3::hash(json.as_bytes()).to_hex()));
-        // A mirror would skip a target that has failed once, until a scrub of the same mirror reaches it.
-        let results = vault.copies().into_iter().map(|copy| copy.put(&object, bytes.clone()));
-        results.reduce(Result::or).unwrap_or_else(|| vault.put(&object, bytes))
+        vault.put(&object, format!("{}\n{json}", blake3::hash(json.as_bytes()).to_hex()).into())
     }
 
-    /// Reads the records of a cluster. If two targets differ, because one has missed a write, the later end counts.
+    /// Reads the records of a cluster.
     ///
     /// # Errors
-    /// Returns an error if no target is available.
+    /// Returns an error if the target is unavailable.
     pub fn read_all(vault: &dyn Vault, cluster: ClusterId) -> Result<Vec<Self>, BackupError> {
         let mut records = Vec::new();
         for object in vault.list(&directory(cluster))? {
             let Some(name) = object.name.rsplit('/').next().and_then(parse_name) else { continue };
-            let read = |vault: &dyn Vault| read_intact(vault, &object.name, |bytes| decode(&object.name, &bytes));
-            let copies = vault.copies().into_iter().filter(|copy| !copy.is_down()).filter_map(|copy| read(copy).ok());
-            let contents = match copies.max_by_key(|copy| copy.end.map(|end| end.sequence)) {
-                Some(latest) => latest,
-                None => unless_damaged(read(vault))?.unwrap_or_default(),
-            };
+            let contents = read_intact(vault, &object.name, |bytes| decode(&object.name, &bytes));
+            let contents = unless_damaged(contents)?.unwrap_or_default();
             records.push(Self { name, end: contents.end, members: contents.members });
         }
         Ok(records)

@@ -83,7 +83,7 @@ impl BackupManager {
                     if options.schedule.is_empty() { None } else { manager_state.gap_alarm(options.keep, now_ms) }
                 }),
             work: jobs.reduce(|(one, bytes), (other, more)| (format!("{one} and {other}"), bytes + more)),
-            last_problem: self.shared.replica.backup_jobs().failures.unresolved().map(|failure| failure.text()),
+            last_problem: self.shared.replica.backup_jobs().last_problem(),
             held_from: self.shared.hold.from().map(|from| from.0),
         }
     }
