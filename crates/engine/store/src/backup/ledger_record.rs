@@ -142,7 +142,8 @@ impl LedgerRecord {
             let Some(name) = object.name.rsplit('/').next().and_then(parse_name) else { continue };
             let contents = read_intact(vault, &object.name, |bytes| decode(&object.name, &bytes));
             let contents = unless_damaged(contents)?.unwrap_or_default();
-            records.push(Self { name, end: contents.end, members: contents.members });
+            let end = contents.end.filter(|_| !injected_bugs::is_active(Bug::OldCopyServed));
+            records.push(Self { name, end, members: contents.members });
         }
         Ok(records)
     }
@@ -153,9 +154,6 @@ impl End {
     /// has pruned or cannot read counts as the same.
     #[must_use]
     pub fn is_in(self, readers: &Readers, last: Sequence) -> bool {
-        if injected_bugs::is_active(Bug::OldCopyServed) {
-            return true;
-        }
         let record = || readers.journal.local_only().record_at(Sequence(self.sequence)).ok().flatten();
         self.sequence <= last.0 && record().is_none_or(|record| record.stamp.time.0 == self.time)
     }
