@@ -1,13 +1,15 @@
 //! Compares the core with the reference model in crates/engine/core/tests/ledger/model, step by step on generated commands.
-//! Events, rejections, balances and reservations must match.
+//! Events, rejections, balances, reservations and versions must match.
+
+mod goods;
 
 use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{AccountDescription, Body, Command};
-use counterfoil_core::event::{EventBody, Outcome, Record};
-use counterfoil_core::rules::{CALLERS_SINCE, LEVEL_NEWEST};
-use counterfoil_core::types::{AccountId, AccountType, Timestamp};
+use counterfoil_core::event::{EventBody, Outcome, Record, ValueChange};
+use counterfoil_core::rules::{CALLERS_SINCE, LEVEL_FIRST, LEVEL_NEWEST};
+use counterfoil_core::types::{AccountId, AccountType, StockCause, Timestamp};
 
 use crate::model::{Expected, Model};
 use counterfoil_rng::Rng;
@@ -36,6 +38,14 @@ const ACCOUNTING_SEQUENCES: u64 = 400;
 const VENUE_SEQUENCES: u64 = 600;
 /// The number of additional sequences that deliver goods against demand, and undo the deliveries.
 const DELIVERY_SEQUENCES: u64 = 400;
+/// The number of additional sequences that receive, deliver and return a few units at different costs.
+const RETURN_SEQUENCES: u64 = 400;
+
+/// The coverage counter of late prices that reached delivered goods.
+const LATE_PRICE_OF_DELIVERY: &str = "late price of a delivery";
+
+/// The coverage counter of the commands and chains that were removed because the model does not predict them.
+const AVOIDED: &str = "avoided";
 
 /// The features that all sequences of a test have. Any sequence may have accounting and venue commands by chance.
 #[derive(Clone, Copy, Default)]
@@ -44,6 +54,7 @@ struct Features {
     accounting: bool,
     venue: bool,
     deliveries: bool,
+    returns: bool,
     /// Whether the plant's accounts and one trader are expense accounts.
     expense_accounts: bool,
 }
@@ -69,17 +80,28 @@ impl Pair {
         Self { bench, model: Model { level, ..Model::default() }, fold: Fold { level, ..Fold::default() }, counters }
     }
 
-    pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
+    /// Sets the inputs that the next proposal has apart from its commands.
+    fn prepare(&mut self) {
         self.model.resolution.clone_from(&self.bench.resolution);
         self.bench.elections = self.bench.proposals.len() as u64 / PROPOSALS_PER_TERM;
         self.model.elections = self.bench.elections;
         self.bench.follows_stall = self.bench.proposals.len().is_multiple_of(PROPOSALS_PER_STALL);
         self.model.follows_stall = self.bench.follows_stall;
+    }
+
+    /// Proposes generated commands, except those whose result the model does not predict.
+    fn propose_modelled(&mut self, time: Timestamp, mut commands: Vec<Command>) {
+        self.prepare();
+        for _ in 0..self.model.avoid_gaps(time, &mut commands) {
+            self.counters.see(AVOIDED);
+        }
+        self.propose(time, commands);
+    }
+
+    pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
+        self.prepare();
         let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
-        let records: Vec<Record> = self.bench.records[first..].to_vec();
-        records.iter().for_each(|record| self.model.preview(record));
-        records.iter().for_each(|record| self.model.count_postings(record));
-        let mut records = records.into_iter();
+        let mut records = self.bench.records[first..].to_vec().into_iter();
         for events in self.model.pass_time(time) {
             let record = records.next().expect("the core must process the due deadline");
             assert_eq!((record.origin, bodies(&record)), (None, events), "due at {time}");
@@ -89,6 +111,7 @@ impl Pair {
         let mut outcomes = outcomes.iter();
         for chain in commands.split_inclusive(|command| !command.linked) {
             for (command, expected) in chain.iter().zip(self.model.apply(chain)) {
+                assert_eq!(self.model.gap.get(), None, "the model does not predict {chain:?}");
                 let outcome = outcomes.next().expect("one outcome per command");
                 self.counters.outcome(outcome);
                 self.compare(command, &expected, outcome, &mut records);
@@ -105,19 +128,8 @@ impl Pair {
         let record = self.bench.records[first].clone();
         self.fold.add(&record, None);
         self.counters.record(&record);
-        let from = std::mem::replace(&mut self.model.level, to);
-        self.counters.see(&format!("upgrade from {from} to {to}"));
-        if from < 4 && to >= 5 {
-            self.model.access.grandfather();
-        }
-        if from < 4 {
-            self.model.opened_since_close = Some(Default::default());
-            self.model.note_auctions_in_progress();
-        }
-        self.model.preview(&record);
-        let mut events = vec![record.events[0].body.clone()];
-        self.model.finish_record(&mut events);
-        self.model.sequence += events.len() as u64;
+        self.counters.see(&format!("upgrade from {} to {to}", self.model.level));
+        assert_eq!(bodies(&record), self.model.raise(to));
     }
 
     fn compare(
@@ -143,6 +155,7 @@ impl Pair {
                     (expected, event) => panic!("got {event:?}, expected {expected:?} for {command:?}"),
                 }
                 self.counters.record(&record);
+                self.counters.see_if(record.view().value_changes().any(reprices_delivery), LATE_PRICE_OF_DELIVERY);
                 self.fold.add(&record, Some(command));
             }
             (expected, outcome) => panic!("got {outcome:?}, expected {expected:?} for {command:?}"),
@@ -163,11 +176,27 @@ impl Pair {
             let (core, model) = (core.get(key).unwrap_or(&nothing), model.get(key).unwrap_or(&nothing));
             assert_eq!(core, model, "posted and reserved of account {} asset {}", key.0, key.1);
         }
+        for (&(account, asset), version) in &self.model.versions {
+            let postings = self.bench.ledger.balance(account, asset).map(|balance| balance.postings);
+            assert_eq!(postings, Some(*version), "version of account {account} asset {asset}");
+        }
     }
 }
 
+fn reprices_delivery(it: &ValueChange) -> bool {
+    it.change.quantity == 0 && matches!(it.cause, StockCause::Issued | StockCause::Sold | StockCause::Sent)
+}
+
+/// Returns a record's events, without the fields that only the ledger reads.
 fn bodies(record: &Record) -> Vec<EventBody> {
-    record.events.iter().map(|event| event.body.clone()).collect()
+    let mut bodies: Vec<EventBody> = record.events.iter().map(|event| event.body.clone()).collect();
+    for body in &mut bodies {
+        if let EventBody::StockValued(valued) = body {
+            valued.returned.clear();
+            valued.repriced.clear();
+        }
+    }
+    bodies
 }
 
 /// Changes a command that opens a plant's account or the last trader, so that it opens an expense account.
@@ -180,11 +209,11 @@ fn open_as_expense(command: &mut Command, last_trader: AccountId) {
     }
 }
 
-fn run(
-    seed: u64,
-    Features { access_control: has_access_control, accounting, venue, deliveries, expense_accounts }: Features,
-) -> Coverage {
+fn run(seed: u64, features: Features) -> Coverage {
+    let Features { access_control: has_access_control, accounting, venue, deliveries, returns, expense_accounts } =
+        features;
     let swarm = match (deliveries, venue) {
+        _ if returns => goods::swarm,
         (true, _) => Swarm::deliveries,
         (_, true) => Swarm::trading,
         _ => Swarm::new,
@@ -197,8 +226,8 @@ fn run(
     if generator.swarm.huge {
         return Coverage::default(); // The model has no overflow limits; properties.rs covers these.
     }
-    let (bench, model, fold, counters) = (Bench::new(), Model::default(), Fold::default(), Coverage::default());
-    let mut pair = Pair { bench, model, fold, counters };
+    let model = Model { level: LEVEL_FIRST, ..Model::default() };
+    let mut pair = Pair { bench: Bench::new(), model, fold: Fold::default(), counters: Coverage::default() };
     if generator.swarm.fractions || has_access_control || accounting || generator.swarm.has_venue() {
         // Some sequences start at a closed level, and are upgraded with orders and auctions in progress.
         let requires_level_3 = accounting || (venue && !seed.is_multiple_of(3));
@@ -212,6 +241,10 @@ fn run(
         preamble.iter_mut().for_each(|command| open_as_expense(command, last_trader));
     }
     pair.propose(generator.now, preamble);
+    if returns {
+        let setup = goods::setup(&generator.swarm, &pair.fold).into_iter().map(|it| generator.command(it)).collect();
+        pair.propose(generator.now, setup);
+    }
     let mut rng = Rng::new(!seed);
     let upgraded_at = rng.below(if venue { STEPS } else { 2 * STEPS } as u64) as usize;
     if has_access_control {
@@ -225,11 +258,14 @@ fn run(
         if has_access_control {
             for sent in generator.access_proposals(&mut rng, &pair.fold) {
                 pair.model.caller = sent.by;
-                pair.propose(sent.time, sent.commands);
+                pair.propose_modelled(sent.time, sent.commands);
             }
+        } else if returns && let Some(body) = goods::command(&mut rng, step, &pair.fold, &pair.bench.records) {
+            let command = generator.command(body);
+            pair.propose_modelled(generator.now, vec![command]);
         } else {
             let (time, commands) = generator.proposal(&mut rng, &pair.fold);
-            pair.propose(time, commands);
+            pair.propose_modelled(time, commands);
         }
     }
     for _ in 0..Generator::RESOLVED_COMMANDS {
@@ -252,6 +288,8 @@ fn run_all(sequences: u64, features: Features) -> Option<Coverage> {
         let result = std::panic::catch_unwind(|| run(seed, features));
         total.add(&result.unwrap_or_else(|_| panic!("to reproduce, set MODEL_SEED={seed}")));
     }
+    let avoided = total.count(AVOIDED);
+    assert!(avoided * 20 < sequences * STEPS as u64, "{avoided} commands were avoided, over 5% of the steps");
     Some(total)
 }
 
@@ -286,13 +324,22 @@ fn undone_deliveries_match_reference_model() {
     total.demand(10, ["DemandDelivered by a reversal", "DemandRestored without lines"]);
 }
 
+#[test]
+fn returns_and_late_prices_match_reference_model() {
+    let features = Features { returns: true, accounting: true, ..Features::default() };
+    let Some(total) = run_all(RETURN_SEQUENCES, features) else { return };
+    total.demand(100, ["Rejected UNKNOWN_DELIVERY", "Rejected GOODS_RETURNED", "PurchaseReturned"]);
+    total.demand(400, [LATE_PRICE_OF_DELIVERY]);
+}
+
 /// These sequences have rare cases. A transaction (2995) and a chain (7239) are rejected because of goods that they have
 /// put in quarantine themselves. A refund is undone after its hold was increased (4697). A hold is refunded after the upgrade,
 /// and was refunded between its captures before it (5464).
 #[test]
 fn rare_undos_and_quarantines_match_reference_model() {
     for seed in [2995, 4697, 5464, 7239] {
-        run(seed, Features { deliveries: true, accounting: true, ..Features::default() });
+        let coverage = run(seed, Features { deliveries: true, accounting: true, ..Features::default() });
+        assert_eq!(coverage.count(AVOIDED), 0, "seed {seed} may no longer reach its case");
     }
 }
 

@@ -54,8 +54,10 @@ fn undo_old_deliveries(level: u32, seed: u64) -> [usize; 2] {
     }
     let mut counts = [0; 2];
     for delivery in (0..SUMMARISED).step_by(3) {
+        history.pair.model.deliveries.is_summary_ambiguous = level < 5 || seed.is_multiple_of(3);
         let rejection = history.run(&format!("reverse t{delivery} ann shelf {} CART", rng.between(1, 2)));
         assert!(matches!(rejection, None | Some(Rejection::DemandRefilled)), "{rejection:?}");
+        history.pair.model.deliveries.is_summary_ambiguous = false;
         counts[usize::from(rejection.is_some())] += 1;
         assert_eq!(history.run(&format!("reverse t{} ann shelf 1 CART", DELIVERIES - 1 - delivery)), None);
     }
@@ -91,4 +93,17 @@ fn the_model_agrees_with_the_transcripts_of_interchangeable_lots() {
             assert_eq!(rejected == transcript.matches(" rejected ").count(), level == LEVEL_NEWEST, "{transcript}");
         }
     }
+}
+
+#[test]
+#[should_panic(expected = "the model does not predict")]
+fn a_command_that_the_model_does_not_predict_fails_the_comparison() {
+    let mut history = History::new(LEVEL_NEWEST);
+    let lines = "\
+asset USD 2; asset GLUE 0 material; account house; account bank issuer; account works issuer; account shelf; account bob
+item GLUE buy tracked; plant WEST production works scrap works adjustment works at shelf; market GLUE/USD
+receive shelf 1 GLUE from bank lot A; receive shelf 9 GLUE from bank lot B; transfer bank bob 99.00 USD
+report-trade bob shelf 1 GLUE/USD @ 2.00; with GLUE delivery #19 receive shelf 1 GLUE from bob lot A
+correct-trade #19 in GLUE/USD to 3";
+    lines.split([';', '\n']).for_each(|line| assert_eq!(history.run(line), None));
 }

@@ -86,10 +86,10 @@ impl Model {
         })
     }
 
-    /// Adds a report's reservations (`sign` is 1), or releases them (`sign` is -1).
-    fn reserve_for(&mut self, report: &TradeReport, sign: i128) {
-        for side in agreed(report) {
-            let [(account, asset, amount), _] = self.part(&report.terms, side);
+    /// Adds the reservations of a report's sides (`sign` is 1), or releases them (`sign` is -1).
+    fn reserve_for(&mut self, terms: &TradeTerms, sides: &[Side], sign: i128) {
+        for side in sides {
+            let [(account, asset, amount), _] = self.part(terms, *side);
             self.change(account, asset, 0, sign * amount);
         }
     }
@@ -180,18 +180,19 @@ impl Model {
     }
 
     pub(super) fn report_trade(&mut self, new: &ReportTrade) -> Vec<EventBody> {
-        self.store_report(TradeReport {
+        let report = TradeReport {
             id: Sequence(self.sequence + 1),
             state: if new.reporter.is_some() { ReportState::Unconfirmed } else { ReportState::Confirmed },
             terms: self.reported_terms(new),
             reporter: new.reporter,
             reported_at: self.time,
             settles_at: new.settles_at,
-        })
+        };
+        self.reserve_for(&report.terms, &agreed(&report), 1);
+        self.store_report(report)
     }
 
     fn store_report(&mut self, report: TradeReport) -> Vec<EventBody> {
-        self.reserve_for(&report, 1);
         self.reports.insert(report.id, report);
         let mut events = vec![EventBody::TradeReported(Box::new(report))];
         if report_deadline(&report).is_none() {
@@ -215,7 +216,8 @@ impl Model {
     }
 
     pub(super) fn confirm(&mut self, confirm: &ConfirmTrade) -> Vec<EventBody> {
-        let report = self.take_report(confirm.report);
+        let (&report, side) = self.report_of(confirm.account, confirm.report).expect("checked");
+        self.reserve_for(&report.terms, &[side], 1);
         self.store_report(TradeReport { state: ReportState::Confirmed, ..report })
     }
 
@@ -229,7 +231,7 @@ impl Model {
 
     fn take_report(&mut self, id: Sequence) -> TradeReport {
         let report = self.reports.remove(&id).expect("the report is open");
-        self.reserve_for(&report, -1);
+        self.reserve_for(&report.terms, &agreed(&report), -1);
         report
     }
 
@@ -249,13 +251,18 @@ impl Model {
     }
 
     fn settle_report(&mut self, report: Sequence, events: &mut Vec<EventBody>) {
-        let terms = self.reports[&report].terms;
-        let settled = self.end_report(report, ReportState::Settled);
+        let settled = TradeReport { state: ReportState::Settled, ..self.reports.remove(&report).expect("it is open") };
+        let terms = settled.terms;
         let trade = SettledTrade { report, is_indexed: self.level >= 4, ..self.new_trade(terms, events) };
         self.trades.push(trade);
-        self.post_changes(self.settlement(&terms));
+        // Each side pays from its reservation.
+        let mut changes = self.settlement(&terms);
+        for (account, asset, amount) in changes.drain(..2) {
+            self.change(account, asset, amount, amount);
+        }
+        self.post_changes(changes);
         self.emit(events, EventBody::TradeSettled(Box::new(trade)));
-        events.push(settled);
+        events.push(EventBody::TradeReported(Box::new(settled)));
     }
 
     /// Returns the trade that the next event settles, without orders or a report.
@@ -400,14 +407,9 @@ impl Model {
             let is_excessive = fees.buyer.0.abs().max(fees.seller.0.abs()) > notional.0;
             rejections.extend(is_excessive.then_some(Rejection::FeeOutOfRange));
         }
-        let goods = self.last_received(Original::Trade(trade.original), returned(&trade, corrected));
-        let base = self.market(trade.terms.market).expect("a trade's market exists").0.base;
-        self.check_undone(
-            (trade.terms.buyer, base),
-            (self.sequence + 1, None),
-            &[goods, self.payment_of(&trade)].concat(),
-            rejections,
-        );
+        let (original, quantity) = (Original::Trade(trade.original), returned(&trade, corrected));
+        let units = [self.last_received(original, quantity), self.payment_of(&trade)].concat();
+        self.check_undone(original, quantity, &units, rejections);
         let mut changes = self.cancellation(trade.terms, corrected).concat();
         for order in self.revised_orders(&trade, corrected.as_ref()) {
             changes.push((order.new.account, self.asset_held(&order), (order.held - self.worst_case(&order)).min(0)));

@@ -1,8 +1,8 @@
 //! Models who may pay how much: frozen sides, debit balances, forced postings, conditions and the books of a prefix.
 
+use counterfoil_core::Rejection;
 use counterfoil_core::command::BalanceCondition;
 use counterfoil_core::types::{AccountId, AccountName, AccountState, AccountType, AssetId, AssetKind};
-use counterfoil_core::{Record, Rejection};
 
 use super::{Account, Balance, Model};
 
@@ -23,12 +23,6 @@ impl Balance {
 }
 
 impl Model {
-    pub fn count_postings(&mut self, record: &Record) {
-        for (sequence, _, postings) in record.view().events() {
-            postings.iter().for_each(|it| self.postings.entry((it.account, it.asset)).or_default().push(sequence.0));
-        }
-    }
-
     pub(super) fn check_sides(&self, debit: AccountId, credit: AccountId, rejections: &mut Vec<Rejection>) {
         for (id, harmless) in [(debit, AccountState::CreditsFrozen), (credit, AccountState::DebitsFrozen)] {
             let passes = |state| state == harmless || self.is_forced && state == AccountState::DebitsFrozen;
@@ -198,8 +192,7 @@ impl Model {
         let mut rejections = Vec::new();
         self.check_known(condition.account, &mut rejections);
         rejections.extend(self.assets.iter().all(|it| it.asset != condition.asset).then_some(Rejection::UnknownAsset));
-        let events = self.postings.get(&(condition.account, condition.asset)).into_iter().flatten();
-        let version = events.filter(|event| **event <= self.sequence).count() as u64;
+        let version = self.versions.get(&(condition.account, condition.asset)).copied().unwrap_or(0);
         rejections.extend(condition.version.filter(|it| *it != version).map(|_| Rejection::BalanceVersionDiffers));
         rejections
     }

@@ -12,9 +12,6 @@ use super::lots::Movement;
 use super::planning::OpenPlan;
 use super::undo::{Original, UNDO_RULES};
 
-/// The number of a receiver's last deliveries that can always be undone.
-const DELIVERIES_KEPT: usize = 256;
-
 /// An item, the plant that delivers it, and the account that receives it.
 type Receiver = (AssetId, PlantId, AccountId);
 
@@ -73,6 +70,8 @@ pub struct Deliveries {
     effects: BTreeMap<Original, Effect>,
     /// The last event below feature level 4.
     upgraded_after: u64,
+    /// Whether the next undo takes a delivery whose summary does not determine its lines. Only a test sets this.
+    pub is_summary_ambiguous: bool,
 }
 
 fn open_line(target: &Target) -> Option<Line> {
@@ -98,11 +97,6 @@ fn move_last(from: &mut Units, to: &mut Units, quantity: u64) -> u64 {
 }
 
 impl Deliveries {
-    /// Returns whether the core may have merged the oldest deliveries, and may therefore reject their undo.
-    pub fn may_be_summarised(&self) -> bool {
-        self.list.len() > DELIVERIES_KEPT
-    }
-
     /// Forgets the receivers that have no units on an open line, and no delivery after one to an open shared line.
     fn forget_finished(&mut self) {
         self.list.retain(|it| !it.units.is_empty());
@@ -218,6 +212,11 @@ impl Model {
         })
     }
 
+    /// Returns whether a movement took place below feature level 4.
+    pub(super) fn precedes_undo_rules(&self, event: u64) -> bool {
+        event <= self.deliveries.upgraded_after
+    }
+
     pub(super) fn is_item(&self, asset: AssetId) -> bool {
         self.items.iter().any(|item| item.asset == asset)
     }
@@ -290,7 +289,7 @@ impl Model {
 
     /// Takes back the units that a cancellation or a correction removes from a trade, and delivers those that it adds.
     pub(super) fn revise_deliveries(&mut self, old: &SettledTrade, new: Option<SettledTrade>) -> Vec<EventBody> {
-        if old.original.0 <= self.deliveries.upgraded_after {
+        if self.precedes_undo_rules(old.original.0) {
             return Vec::new();
         }
         let source = DeliverySource::Event(old.original);

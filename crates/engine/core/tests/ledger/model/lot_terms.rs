@@ -1,10 +1,12 @@
 //! Models lot expiry and quarantine.
 
+use std::collections::BTreeMap;
+
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Body, DefinePlant, LotChange, SetLot};
-use counterfoil_core::event::{EventBody, LotExpired, LotSet};
+use counterfoil_core::event::{BlockedBalance, BlockedStock, EventBody, LotExpired, LotSet};
 use counterfoil_core::production::records::LotTerms;
-use counterfoil_core::types::{AccountId, AssetId, Code, Day};
+use counterfoil_core::types::{AccountId, AssetId, Code, Day, Quantity};
 
 use super::Model;
 use super::lots::Lot;
@@ -28,6 +30,18 @@ impl Model {
         let own = |lot: &&Lot| (lot.account, lot.asset) == (account, asset) && self.is_blocked_lot(asset, lot.number);
         let is_location = self.plant_of(account).is_some();
         self.lots.iter().filter(own).filter(|_| is_location).map(|lot| lot.quantity).sum()
+    }
+
+    /// Returns the blocked stock in the balances that the current record changed, in one event for each location.
+    pub(super) fn report_blocked_stock(&mut self) -> Vec<EventBody> {
+        let mut by_location: BTreeMap<AccountId, Vec<BlockedBalance>> = BTreeMap::new();
+        for (account, asset) in std::mem::take(&mut self.touched) {
+            if self.has_blocked_lots(asset) && self.blocked(account, asset) > 0 {
+                let quantity = Quantity(self.blocked(account, asset) as u64);
+                by_location.entry(account).or_default().push(BlockedBalance { account, asset, quantity });
+            }
+        }
+        by_location.into_values().map(|balances| EventBody::BlockedStock(BlockedStock { balances })).collect()
     }
 
     /// Returns the quantity that is neither reserved nor blocked.

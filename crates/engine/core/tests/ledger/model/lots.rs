@@ -166,6 +166,7 @@ impl Model {
         let sequence = self.sequence + events.len() as u64;
         let mut movements = std::mem::take(&mut self.movements);
         self.note_taken(events.last().expect("the event was just added"), sequence, &movements);
+        self.values.movements.insert(sequence, movements.clone());
         movements.retain(|movement| self.is_tracked(movement.asset));
         self.origins.is_clean_return = match events.last() {
             Some(EventBody::StockMoved(moved)) if moved.kind == StockMoveKind::Return => {
@@ -175,7 +176,7 @@ impl Model {
         };
         let is_transfer = events.last().is_some_and(|it| it.settled_transfer().or(it.transaction()).is_some());
         let is_receipt = self.origins.next == Some(super::origins::Provenance::Returned);
-        self.origins.possible_return = (is_transfer || is_receipt).then_some(sequence);
+        self.origins.may_be_return = is_transfer || is_receipt;
         let mut on_the_way = Vec::new();
         for movement in movements.iter().filter(|movement| movement.amount < 0) {
             self.give(movement, &mut on_the_way);

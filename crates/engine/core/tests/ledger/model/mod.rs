@@ -2,7 +2,21 @@
 //! shares only type definitions with the core.
 //!
 //! The model predicts all valid reasons to reject a command (the core may report any of them), the events of an
-//! accepted command, and every balance afterwards.
+//! accepted command, and every balance afterwards. Its inputs are the proposals and the feature level. It never sees a
+//! record, an outcome or the state of the core.
+//!
+//! It does not model these cases, so its tests do not generate them:
+//!
+//! - The cases that [`Gap`] describes: late prices whose goods took any path but the simplest, undos and returns of some
+//!   movements from below feature level 4, refunds of several captures after a return, and the increase of a returned
+//!   sale, where the core contradicts the manual. [`Model::avoid_gaps`] removes their commands from generated proposals,
+//!   and a test fails if such a command reaches the core.
+//! - Amounts near the limits of their types, archived history, and limits on the size of the state or of a search.
+//! - The merging of costs after 256 movements, from feature level 4. Generated sequences are too short for it.
+//! - Whether the summary of a receiver's oldest deliveries determines their lines. `undos.rs` states that as an input.
+//!
+//! It does not predict the figures of a rejection, which `figures.rs` checks, or the fields `returned` and `repriced` of
+//! `StockValued`, which only the ledger reads.
 
 mod access;
 mod accounts;
@@ -15,6 +29,7 @@ mod controls;
 mod deliveries;
 mod disassembly;
 mod dispatch;
+mod gaps;
 mod gateways;
 mod icebergs;
 mod inventory;
@@ -50,11 +65,11 @@ use counterfoil_core::command::{
     MassCancel, OrderRef, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice,
     TradingLimits, Transfer, TransferMode, UnitFees,
 };
-use counterfoil_core::event::{EventBody, LegChange, SettledTrade, TradeReport};
+use counterfoil_core::event::{EventBody, FeatureLevelRaised, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
 use counterfoil_core::types::{
     AccountId, AccountName, AccountState, AccountType, Amount, AssetId, CancelReason, Code, CommandId, Day, LeaseId,
-    MarketId, MetadataEntry, OrderId, Phase, PlantId, Price, PrincipalId, PurchaseId, Quantity, Sequence, SessionId,
+    MarketId, MetadataEntry, OrderId, Phase, Price, PrincipalId, PurchaseId, Quantity, Sequence, SessionId,
     TimeInForce, Timestamp,
 };
 
@@ -62,6 +77,7 @@ use lots::{Lot, Movement};
 use planning::OpenPlan;
 use work_orders::OpenOrder;
 
+pub use gaps::Gap;
 pub use trading::Order;
 
 /// The first feature level with the corrected market rules.
@@ -169,8 +185,10 @@ pub struct Model {
     pub undo: undo::Undo,
     /// Whether the current command is forced.
     pub is_forced: bool,
-    /// The events of the core's postings to each balance. The model does not predict how a trade is split into postings.
-    pub postings: BTreeMap<(AccountId, AssetId), Vec<u64>>,
+    /// The version of each balance, which counts its postings.
+    pub versions: BTreeMap<(AccountId, AssetId), u64>,
+    /// The balances that the current record has posted to.
+    pub touched: BTreeSet<(AccountId, AssetId)>,
     pub plants: Vec<DefinePlant>,
     /// Items, in the order in which they were first defined.
     pub items: Vec<DefineItem>,
@@ -193,11 +211,8 @@ pub struct Model {
     /// The terms of each lot.
     pub lot_terms: BTreeMap<(AssetId, Code), LotTerms>,
     pub origins: origins::Origins,
-    /// The core's events that the model does not predict, by sequence.
-    pub previewed: BTreeMap<u64, EventBody>,
-    /// The core's rejections that depend on its list of recent deliveries, by sequence and leg. The model has no such list.
-    pub delivery_rejections: Vec<(u64, Rejection, Option<u16>)>,
-    pub stock_values: BTreeMap<(PlantId, AssetId), i128>,
+    pub values: value::Values,
+    pub gap: gaps::GapFlag,
     /// The balance changes of the next event. The `named` field holds the lot numbers that the event's command
     /// specifies.
     pub movements: Vec<Movement>,
@@ -291,6 +306,32 @@ impl Model {
         records
     }
 
+    /// Raises the feature level. Returns the events of the upgrade.
+    pub fn raise(&mut self, to: u32) -> Vec<EventBody> {
+        let from = std::mem::replace(&mut self.level, to);
+        if from < 4 && to >= 5 {
+            self.access.grandfather();
+        }
+        if from < 4 {
+            self.opened_since_close = Some(BTreeSet::new());
+            self.note_auctions_in_progress();
+        }
+        if from < value::VALUE_RULES && to >= value::VALUE_RULES {
+            self.begin_valuation();
+        }
+        let mut events = vec![EventBody::FeatureLevelRaised(FeatureLevelRaised { from, to })];
+        self.finish_record(&mut events);
+        self.sequence += events.len() as u64;
+        events
+    }
+
+    /// Appends the events that end a record: consumed demand, blocked stock and changes in value.
+    fn finish_record(&mut self, events: &mut Vec<EventBody>) {
+        self.deliver(events);
+        events.extend(self.report_blocked_stock());
+        events.extend(self.value_record(events));
+    }
+
     fn next_due(&self) -> Option<(Timestamp, Due)> {
         // Day orders stay until a delayed closing auction ends.
         let stays =
@@ -320,7 +361,6 @@ impl Model {
 
     /// Applies one unlinked command or one whole chain.
     pub fn apply(&mut self, commands: &[Command]) -> Vec<Expected> {
-        self.origins.rejection = commands.iter().find_map(|command| self.origins.rejections.remove(&command.key()));
         if let Some(results) = self.deny(commands) {
             return results;
         }
@@ -445,7 +485,10 @@ impl Model {
     }
 
     fn change(&mut self, account: AccountId, asset: AssetId, posted: i128, reserved: i128) {
-        self.note_possible_return(account, asset, posted);
+        if (posted, reserved) != (0, 0) {
+            *self.versions.entry((account, asset)).or_default() += 1;
+            self.touched.insert((account, asset));
+        }
         if let Some(owner) = self.accounts.get_mut(&account) {
             owner.is_used |= (posted, reserved) != (0, 0);
             owner.first_entry = owner.first_entry.into_iter().chain((posted != 0).then_some(self.date)).min();

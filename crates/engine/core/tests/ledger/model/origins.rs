@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{Body, CommandKey, LotChange, ReleaseIssuedLot, Substitute};
+use counterfoil_core::command::{Body, LotChange, ReleaseIssuedLot, Substitute};
 use counterfoil_core::event::{EventBody, LotMove, LotSet};
-use counterfoil_core::figures::Figure;
 use counterfoil_core::production::records::{LotTerms, WorkOrder};
 use counterfoil_core::types::{AccountId, AssetId, Code, WorkOrderId};
 
@@ -36,14 +35,8 @@ pub struct Origins {
     pub is_clean_return: bool,
     /// The unblocked lots that went back to each supplier.
     pub sent_back: BTreeSet<(AssetId, Code, AccountId)>,
-    /// The sequence of the next event, if it has no price and so may be a return.
-    pub possible_return: Option<u64>,
-    /// The lots that the core has quarantined. Only it knows the deliveries that a supplier has not returned.
-    pub previewed: BTreeSet<(AssetId, String)>,
-    /// The details of the core's rejections that blocked stock can cause. A rejected command's quarantines have no events.
-    pub rejections: BTreeMap<CommandKey, Vec<Figure>>,
-    /// The entry of `rejections` for the current command or chain.
-    pub rejection: Option<Vec<Figure>>,
+    /// Whether the next event has no price, and so may be a return.
+    pub may_be_return: bool,
     /// Whether a transfer or a leg has created an asset's first blocked lot while a location has reserved on credit.
     pub is_credit_conflict: bool,
     pub released: BTreeSet<(WorkOrderId, AssetId, Code)>,
@@ -104,28 +97,10 @@ impl Model {
                 self.origins.receivers.contains(&(debit.account, debit.asset)) || is_issuer && debit.before > 0
             }
         };
-        let is_return = self
-            .origins
-            .possible_return
-            .filter(|_| is_issuer && self.level >= 4 && self.does_lot_matter(debit.asset))
-            .is_some_and(|event| debit.before > 0 || self.is_quarantined_by_core(debit.asset, format!("L{event}")));
+        let is_customer = is_issuer && (debit.before > 0 || self.has_unreturned_goods(debit.account, debit.asset));
+        let is_return =
+            self.origins.may_be_return && is_customer && self.level >= 4 && self.does_lot_matter(debit.asset);
         (is_suspect && !is_named && (is_return || self.has_blocked_lots(debit.asset))).then_some(LOT_UNKNOWN)
-    }
-
-    /// Returns whether the core reports a new lot as quarantined, or rejects the command for stock that only it blocks.
-    /// Lot numbers in a rejected chain cannot be compared, because the model misses some of its events.
-    fn is_quarantined_by_core(&self, asset: AssetId, number: String) -> bool {
-        let is_rejected = match self.origins.rejection.as_deref().unwrap_or_default() {
-            [Figure::Account(account), Figure::Asset(of), .., Figure::Blocked(blocked)] => {
-                *of == asset && self.blocked(*account, asset) < *blocked
-            }
-            [Figure::Asset(of), Figure::Lot(lot), .., Figure::Quarantined(true)] => {
-                *of == asset && !self.is_blocked_lot(asset, *lot)
-            }
-            [Figure::Account(_), Figure::Asset(of), .., Figure::Quarantined(true)] => *of == asset,
-            _ => false,
-        };
-        is_rejected || self.origins.previewed.contains(&(asset, number))
     }
 
     /// Returns the assets of which a location has reserved more than its usable stock.

@@ -74,12 +74,12 @@ impl Model {
                 WorkOrderState::Completed => WorkOrderState::InProgress,
                 state => state,
             };
-            if order.state == WorkOrderState::Completed {
-                lines.iter_mut().for_each(|line| line.reserved = Quantity(0));
-            }
             for old in before {
                 let kept = lines.iter().find(|line| line.component == old.component).map_or(0, |line| line.reserved.0);
                 self.change(order.location, old.component, 0, i128::from(kept) - i128::from(old.reserved.0));
+            }
+            for line in lines.iter_mut().filter(|_| order.state == WorkOrderState::Completed) {
+                self.change(order.location, line.component, 0, -i128::from(std::mem::take(&mut line.reserved.0)));
             }
         }
         let open = self.open_mut(order.id);

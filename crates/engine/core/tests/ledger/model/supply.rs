@@ -153,6 +153,8 @@ impl Model {
         let terms =
             PurchaseTerms { purchase: purchase.id, supplier, number, price, asked, wanted, confirmed, returned };
         self.put_ordered(purchase, terms);
+        let agreed = exact.or((price.0 > 0).then(|| ExactPrice::per_unit(price, self.scale(item))));
+        self.values.purchase_prices.extend(agreed.map(|price| (purchase.id, price)));
         events.push(EventBody::PurchaseOrdered(Box::new(PurchaseOrdered { purchase, terms })));
         let is_held =
             |exact: &ExactPrice| price.0 > 0 && in_millionths(*exact, whole) == Some(u128::from(price.0) * 1_000_000);
@@ -177,7 +179,7 @@ impl Model {
             Receipt::Stock(stock) => {
                 self.check_stock(&command.body, rejections);
                 if let Some(delivery) = terms.delivery {
-                    self.check_delivery(stock.asset, stock.from, delivery, stock.quantity, rejections);
+                    self.check_delivery(stock, delivery, rejections);
                     match self.returned_lots(stock, delivery) {
                         Ok(units) => self.check_received(&units, false, rejections),
                         Err(reason) => rejections.push(reason),
@@ -223,26 +225,12 @@ impl Model {
         if let (Receipt::Stock(stock), Some(_), None) = (&receive.receipt, receive.terms.price, receive.terms.delivery)
         {
             self.begin_purchase(stock.location, stock.from);
-            self.undo.received_lots.extend(stock.lot.map(|lot| (stock.from, stock.asset, Some(lot))));
         }
-        if let (Receipt::Stock(stock), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
+        if let (Receipt::Stock(_), None, None) = (&receive.receipt, receive.terms.price, receive.terms.delivery) {
             self.begin_possible_return();
-            self.undo.received_lots.push((
-                stock.from,
-                stock.asset,
-                stock.lot.filter(|_| self.level >= super::undo::UNDO_RULES),
-            ));
         }
         if let (Receipt::Stock(stock), Some(delivery)) = (&receive.receipt, receive.terms.delivery) {
             self.give_back(self.returned_lots(stock, delivery).expect("checked"));
-            self.note_return(stock, delivery);
-        }
-        if let Receipt::Purchase(it) = &receive.receipt
-            && it.receipt.is_none()
-        {
-            let plant = self.purchase(it.purchase).expect("checked").plant;
-            let locations = self.plants.iter().filter(|it| it.plant == plant).flat_map(|it| &it.locations);
-            self.undo.received_lots.extend(locations.map(|location| (*location, asset, None)));
         }
         let mut events = match receive.receipt {
             Receipt::Stock(_) => {

@@ -511,13 +511,20 @@ impl Model {
             order.open -= quantity;
             order.spent += paid;
             (order.fee_exact, order.fee_paid) = (charged.exact, charged.paid);
-            self.hold(order);
         }
+        let mut released = [&mut *taker, &mut maker].map(|order| {
+            let needed = self.worst_case(order);
+            std::mem::replace(&mut order.held, needed) - needed
+        });
+        if taker.new.side == Side::Sell {
+            released.reverse();
+        }
+        let [buyer_released, seller_released] = released;
         let sides = [(&*taker, taker_fee), (&maker, maker_fee)];
         let [buyer, seller] = if taker.new.side == Side::Buy { sides } else { [sides[1], sides[0]] };
         // Debit both sides before crediting either.
-        self.change(seller.0.new.account, market.base, -quantity, 0);
-        self.change(buyer.0.new.account, market.quote, -paid - buyer.1, 0);
+        self.change(seller.0.new.account, market.base, -quantity, -seller_released);
+        self.change(buyer.0.new.account, market.quote, -paid - buyer.1, -buyer_released);
         self.change(buyer.0.new.account, market.base, quantity, 0);
         self.change(seller.0.new.account, market.quote, paid - seller.1, 0);
         self.change(market.fee_account, market.quote, taker_fee + maker_fee, 0);

@@ -253,12 +253,8 @@ impl Model {
             if amount > 0 {
                 let original = Original::Leg(reverse.original, leg.number);
                 let mut rejections = self.check_leg(&back, amount, true).err().map(|it| it.0).unwrap_or_default();
-                self.check_undone(
-                    (leg.credit, leg.asset),
-                    (record, Some(leg.number)),
-                    &self.last_received(original, amount.into()),
-                    &mut rejections,
-                );
+                let units = self.last_received(original, amount.into());
+                self.check_undone(original, amount.into(), &units, &mut rejections);
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
                 undone.push((original, amount.unsigned_abs(), record + events.len() as u64));

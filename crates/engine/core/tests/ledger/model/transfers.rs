@@ -103,8 +103,8 @@ impl Model {
             Some(it) if it.debit == back.credit && it.credit == back.debit && it.asset == back.asset => {
                 rejections.extend((back.amount > it.amount).then_some(Rejection::ReversalAboveTransfer));
                 self.check_payment(back, true, rejections);
-                let units = self.last_received(Original::Transfer(reverse.original), back.amount.0.into());
-                self.check_undone((back.debit, back.asset), (self.sequence + 1, None), &units, rejections);
+                let (original, quantity) = (Original::Transfer(reverse.original), back.amount.0.into());
+                self.check_undone(original, quantity, &self.last_received(original, quantity), rejections);
             }
             _ => rejections.push(Rejection::UnknownTransfer),
         }

@@ -1,14 +1,14 @@
 //! Models the lots that a reversal, a return or a cancelled trade takes back. Each original has a stack of what it moved.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{ByProduct, ReceiveStock, TransferMode};
 use counterfoil_core::event::{EventBody, LotMove, SettledTrade};
 use counterfoil_core::types::{AccountId, AssetId, Code, CommandId, Sequence};
 
-use super::Model;
 use super::lots::Lot;
+use super::{Gap, Model};
 
 /// The first feature level at which an undo replays its original.
 pub const UNDO_RULES: u32 = 4;
@@ -39,15 +39,6 @@ pub struct Received {
 #[derive(Debug, Clone, Default)]
 pub struct Undo {
     by_event: BTreeMap<u64, Vec<Received>>,
-    /// The deliveries that a return has named, and that cannot be undone any longer.
-    returned: Vec<u64>,
-    /// The returned units of the other deliveries that a return has named.
-    partly_returned: BTreeMap<u64, i128>,
-    /// The accounts outside plants that received an item as issuers or at an earlier feature level, and have not passed it on.
-    receivers: BTreeSet<(AccountId, AssetId)>,
-    /// The holders and lots of the returns and assignments whose movements only the core knows. `None` stands for any lot.
-    pub received_lots: Vec<(AccountId, AssetId, Option<Code>)>,
-    unreturned: BTreeMap<Sequence, Vec<Received>>,
     stacks: BTreeMap<Original, Vec<Received>>,
     /// The units that were taken from each stack, last taken last.
     undone: BTreeMap<Original, Vec<Received>>,
@@ -214,11 +205,14 @@ impl Model {
         received.filter(|it| it.asset == quote).rev().copied().collect()
     }
 
-    /// Returns the units of a delivery that no return has named. Those of a trade include its corrections.
-    fn delivered_by(&self, delivery: Sequence) -> Vec<Received> {
-        let of_trade = self.undo.stacks.get(&Original::Trade(delivery));
-        let units = self.undo.unreturned.get(&delivery).or(of_trade).or(self.undo.by_event.get(&delivery.0));
-        units.cloned().unwrap_or_default()
+    /// Returns the lots that an event moved.
+    pub(super) fn moved_by(&self, event: u64) -> &[Received] {
+        self.undo.by_event.get(&event).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the lots of a delivery. Those of a trade include its corrections.
+    pub(super) fn delivered_by(&self, delivery: Sequence) -> &[Received] {
+        self.undo.stacks.get(&Original::Trade(delivery)).map_or(self.moved_by(delivery.0), Vec::as_slice)
     }
 
     /// Returns the lots in which a customer returns a delivery, unless the receipt names one.
@@ -226,9 +220,7 @@ impl Model {
         if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
             return Ok(Vec::new());
         }
-        let mut delivered = self.delivered_by(delivery);
-        delivered.retain(|it| (it.account, it.asset) == (receipt.from, receipt.asset));
-        delivered.retain(|it| receipt.lot.is_none_or(|lot| lot == it.number));
+        let delivered = self.unreturned_lots(receipt, delivery);
         let (quantity, total) = (i128::from(receipt.quantity.0), delivered.iter().map(|it| it.quantity).sum::<i128>());
         if receipt.lot.is_some() {
             return if quantity > total { Err(Rejection::UnknownDelivery) } else { Ok(Vec::new()) };
@@ -239,71 +231,27 @@ impl Model {
         Ok(if quantity == total { delivered } else { vec![Received { quantity, ..delivered[0] }] })
     }
 
-    /// Rejects a reversal or a cancellation whose units are missing, blocked or partly returned.
+    /// Rejects undoing `quantity` units of an original, if they or the lots in `units` are missing, blocked or returned.
     pub(super) fn check_undone(
         &self,
-        (account, asset): (AccountId, AssetId),
-        (record, leg): (u64, Option<u16>),
+        original: Original,
+        quantity: i128,
         units: &[Received],
         rejections: &mut Vec<Rejection>,
     ) {
-        let is_returned = units.iter().any(|it| self.undo.returned.contains(&it.event));
-        let quantity: i128 = units.iter().filter(|it| it.asset == asset).map(|it| it.quantity).sum();
-        let exceeds_remainder = units.iter().any(|it| self.remainder_of(it).is_some_and(|left| left < quantity));
-        rejections.extend((is_returned || exceeds_remainder).then_some(Rejection::GoodsReturned));
-        // The core decides which delivery a receipt of a lot returns, and also follows goods without lots.
-        let mut lots = units.iter().map(|it| Some(it.number)).chain([None]);
-        let is_possible = lots.any(|lot| self.undo.received_lots.contains(&(account, asset, lot)));
-        let is_copied = is_possible && self.delivery_rejections.contains(&(record, Rejection::GoodsReturned, leg));
-        rejections.extend(is_copied.then_some(Rejection::GoodsReturned));
-        rejections.extend(self.copied(Rejection::DemandRefilled).filter(|_| self.deliveries.may_be_summarised()));
+        if self.level >= UNDO_RULES && units.iter().any(|it| self.may_have_returned_earlier(it)) {
+            self.note_gap(Gap::EarlierReturn);
+        }
+        self.check_not_returned(original, quantity, rejections);
+        rejections.extend(self.deliveries.is_summary_ambiguous.then_some(Rejection::DemandRefilled));
         self.check_received(units, false, rejections);
     }
 
-    /// Returns the units that are neither undone nor returned of the delivery of `unit`, if a return has named it.
-    fn remainder_of(&self, unit: &Received) -> Option<i128> {
-        let (original, stack) = self.undo.stacks.iter().find(|it| it.1.iter().any(|own| own.event == unit.event))?;
-        let delivery = if let Original::Trade(trade) = original { trade.0 } else { unit.event };
-        let returned = self.undo.partly_returned.get(&delivery)?;
-        let own = stack.iter().filter(|it| matches!(original, Original::Trade(_)) || it.event == unit.event);
-        Some(own.map(|it| it.quantity).sum::<i128>() - returned)
-    }
-
-    /// Goods that were delivered to an issuer or at an earlier feature level can come back by any movement.
-    pub(super) fn note_possible_return(&mut self, account: AccountId, asset: AssetId, posted: i128) {
-        let lacks_marks = self.level < UNDO_RULES || self.accounts[&account].keeps_no_lots;
-        if posted > 0 && lacks_marks && self.is_item(asset) && self.plant_of(account).is_none() {
-            self.undo.receivers.insert((account, asset));
-        } else if posted < 0 && self.undo.receivers.remove(&(account, asset)) {
-            self.undo.received_lots.push((account, asset, None));
-        }
-    }
-
-    /// Removes the units of the lot that a return specifies from its delivery.
-    pub(super) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
-        if self.level < UNDO_RULES || !self.is_tracked(receipt.asset) {
-            self.undo.received_lots.push((receipt.from, receipt.asset, None));
-            return;
-        }
-        let mut units = self.delivered_by(delivery);
-        let mut left = i128::from(receipt.quantity.0);
-        let delivered = self.undo.stacks.get(&Original::Trade(delivery)).or(self.undo.by_event.get(&delivery.0));
-        let delivered =
-            delivered.into_iter().flatten().filter(|it| (it.account, it.asset) == (receipt.from, receipt.asset));
-        let numbers: BTreeSet<_> = delivered.map(|it| it.number).collect();
-        if self.level >= NARROW_UNDO_RULES && numbers.len() == 1 {
-            *self.undo.partly_returned.entry(delivery.0).or_default() += left;
-        } else {
-            self.undo.returned.extend(units.iter().map(|it| it.event));
-        }
-        let returned = (receipt.from, receipt.asset, receipt.lot);
-        for it in units.iter_mut().filter(|it| (it.account, it.asset, Some(it.number)) == returned) {
-            let back = left.min(it.quantity);
-            it.quantity -= back;
-            left -= back;
-        }
-        units.retain(|it| it.quantity > 0);
-        self.undo.unreturned.insert(delivery, units);
+    /// Returns whether an issuer may have returned units below feature level 4, because their lot moved again.
+    fn may_have_returned_earlier(&self, unit: &Received) -> bool {
+        let later = self.undo.by_event.range(unit.event + 1..).take_while(|it| self.precedes_undo_rules(*it.0));
+        let mut moved = later.flat_map(|it| it.1);
+        self.accounts[&unit.account].keeps_no_lots && moved.any(|it| (it.asset, it.number) == (unit.asset, unit.number))
     }
 
     /// Returns the lots of a by-product that the leader has resolved.
