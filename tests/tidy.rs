@@ -143,9 +143,9 @@ fn expect_none(rule: &str, problems: &[String]) {
 }
 
 #[test]
-fn the_core_is_pure() {
+fn the_vocabulary_and_the_core_are_pure() {
     let mut problems = Vec::new();
-    for source in sources(&["crates/engine/core/src"]) {
+    for source in sources(&["crates/api/vocabulary/src", "crates/engine/core/src"]) {
         let may = |word| IMPURE_FILES.iter().any(|&(path, what, _)| path == source.path && what == word);
         for &word in IMPURE.iter().filter(|word| !may(**word)) {
             for line in lines_with(&source.code, word) {
@@ -153,7 +153,10 @@ fn the_core_is_pure() {
             }
         }
     }
-    expect_none("The core must not use clocks, randomness, I/O, async, floats or hash order:", &problems);
+    expect_none(
+        "The vocabulary and the core must not use clocks, randomness, I/O, async, floats or hash order:",
+        &problems,
+    );
 }
 
 #[test]

@@ -7,8 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::codec::record;
-use crate::command::{Annotations, Body, Command, CommandKey, GatewayAction, Scope, UpdateGatewaySession};
-use crate::event::{Effects, EventBody, GatewaySessionUpdated, Origin, Outcome};
+use crate::command::{Body, Command, CommandKey, GatewayAction, UpdateGatewaySession};
+use crate::event::{Effects, EventBody, GatewaySessionUpdated, Outcome};
 use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
@@ -70,16 +70,6 @@ impl GatewaySessions {
             self.owned.remove(&before);
         }
         self.owned.extend(now);
-    }
-}
-
-impl Origin {
-    /// Returns the [gateway key](CommandKey::gateway) of a command or a record with these annotations, if it has one.
-    #[must_use]
-    #[inline]
-    pub fn gateway_key(&self, annotations: Option<&Annotations>) -> Option<CommandKey> {
-        let has_key = annotations.is_some_and(|it| it.owner.is_some() && it.key.is_some());
-        (has_key && self.key.scope == Scope::Trading).then(|| CommandKey::gateway(self.by, self.key.id))
     }
 }
 

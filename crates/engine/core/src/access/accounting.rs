@@ -2,6 +2,7 @@
 
 use super::PrincipalEntry;
 use crate::accounting::TransactionTotals;
+use crate::accounting::amount_to_reverse;
 use crate::command::{AccountRef, Body, PostTransaction, ReverseTransaction, VoidTransaction};
 use crate::event::{Effects, Right};
 use crate::history::HistoryView;
@@ -109,8 +110,8 @@ impl Ledger {
         let Some(totals) = self.visible_totals(reverse.original, history, effects) else {
             return self.missing_over_owner(caller, Role::Trader, None);
         };
-        let moves_nothing = totals.legs().iter().all(|leg| reverse.of(leg) == Amount(0));
-        let mut legs = totals.legs().iter().filter(|leg| moves_nothing || reverse.of(leg) != Amount(0));
+        let moves_nothing = totals.legs().iter().all(|leg| amount_to_reverse(reverse, leg) == Amount(0));
+        let mut legs = totals.legs().iter().filter(|leg| moves_nothing || amount_to_reverse(reverse, leg) != Amount(0));
         legs.find_map(|leg| self.missing_as_payer(caller, leg.latest.credit, leg.latest.debit))
     }
 

@@ -174,7 +174,7 @@ impl PrincipalEntry {
     fn has(&self, role: Role, has: impl Fn(&Self, Role) -> bool, directory: &impl Directory) -> bool {
         let groups = |role| self.groups(role).filter_map(|id| directory.principal(id));
         !self.is_suspended()
-            && role.implied_by().iter().any(|&role| has(self, role) || groups(role).any(|group| has(group, role)))
+            && roles_implying(role).iter().any(|&role| has(self, role) || groups(role).any(|group| has(group, role)))
     }
 
     fn groups(&self, role: Role) -> impl Iterator<Item = PrincipalId> + '_ {
@@ -187,17 +187,15 @@ impl PrincipalEntry {
     }
 }
 
-impl Role {
-    /// Returns the roles that imply this role. Every role implies `Reader`.
-    const fn implied_by(self) -> &'static [Self] {
-        match self {
-            Self::Reader => Self::ALL,
-            Self::Trader => &[Self::Trader],
-            Self::Planner => &[Self::Planner],
-            Self::Operator => &[Self::Operator],
-            Self::Administrator => &[Self::Administrator],
-            Self::Controller => &[Self::Controller],
-        }
+/// Returns the roles that imply this role. Every role implies `Reader`.
+const fn roles_implying(role: Role) -> &'static [Role] {
+    match role {
+        Role::Reader => Role::ALL,
+        Role::Trader => &[Role::Trader],
+        Role::Planner => &[Role::Planner],
+        Role::Operator => &[Role::Operator],
+        Role::Administrator => &[Role::Administrator],
+        Role::Controller => &[Role::Controller],
     }
 }
 

@@ -21,5 +21,6 @@ pub(crate) use early_refunds::EarlyRefunds;
 pub use funds::AssetTerms;
 pub use names::Profile;
 pub(crate) use names::{Names, ProfileEntry};
+pub(crate) use reversals::amount_to_reverse;
 pub(crate) use tenants::LocalAccounts;
 pub use totals::{LegTotals, TransactionTotals};

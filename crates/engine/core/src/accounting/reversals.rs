@@ -37,8 +37,9 @@ impl Ledger {
         }
         let (trails, latest) = self.trails_of_legs(reverse, &legs, history, effects)?;
         let date = date.unwrap_or(Day::of(self.time()));
-        let taken = legs.iter().filter(|leg| reverse.of(leg) > Amount(0));
-        let taken: Vec<_> = taken.map(|leg| leg.after_reversal(reverse.of(leg).min(leg.reversible()))).collect();
+        let taken = legs.iter().filter(|leg| amount_to_reverse(reverse, leg) > Amount(0));
+        let taken: Vec<_> =
+            taken.map(|leg| leg.after_reversal(amount_to_reverse(reverse, leg).min(leg.reversible()))).collect();
         self.check_reversal_date(&taken, date, latest, history, effects)?;
         let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
         let demand: Vec<_> =
@@ -47,7 +48,8 @@ impl Ledger {
         let mut overdrawn = Vec::new();
         let mut undone_demand = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
-            let (LegChanged { leg, debit, credit, asset, .. }, amount) = (legs[index].latest, reverse.of(legs[index]));
+            let (LegChanged { leg, debit, credit, asset, .. }, amount) =
+                (legs[index].latest, amount_to_reverse(reverse, legs[index]));
             if amount > legs[index].reversible() {
                 let figures = [
                     Figure::Counterparty(debit),
@@ -82,7 +84,7 @@ impl Ledger {
         });
         reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
         overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
-        let raised = legs.iter().map(|leg| leg.after_reversal(reverse.of(leg)));
+        let raised = legs.iter().map(|leg| leg.after_reversal(amount_to_reverse(reverse, leg)));
         // Released programs take the reversed transaction from the last event. No capture follows an undone refund, so
         // its payment's earlier totals do not matter.
         self.emit_reversed(&restored, &restored, effects);
@@ -95,7 +97,7 @@ impl Ledger {
     /// captures.
     fn demand_of_leg(&self, reverse: &ReverseTransaction, leg: &LegTotals, trail: &UndoTrail) -> Option<DemandChange> {
         let LegChanged { transaction, change, debit, credit, asset, .. } = leg.latest;
-        let quantity = Quantity(units(reverse.of(leg).min(leg.reversible())));
+        let quantity = Quantity(units(amount_to_reverse(reverse, leg).min(leg.reversible())));
         let of_hold = (UndoneDelivery { source: DeliverySource::hold(transaction, leg.latest.leg), quantity }, false);
         let undone = if change == LegChange::Posted { trail.delivery } else { Some(of_hold) };
         self.demand_of_reversal([credit, debit], asset, undone)
@@ -144,7 +146,7 @@ impl Ledger {
         let entered = history.entered(Original::Transaction(undo.original), effects).expect("the refund has legs");
         let mut restored = Vec::new();
         for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
-            let amount = undo.of(refund).min(refund.reversible());
+            let amount = amount_to_reverse(undo, refund).min(refund.reversible());
             // A payment's total identifies the refunded lots only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             // A later capture of an item has reused the numbers of the refunded units.
@@ -177,7 +179,7 @@ impl Ledger {
         let mut raised = Vec::new();
         let mut taken = Vec::new();
         for (paid, undo) in payment.legs().iter().rev().zip(legs) {
-            let amount = reverse.of(undo).min(undo.reversible());
+            let amount = amount_to_reverse(reverse, undo).min(undo.reversible());
             // The payment's total numbers the units of an item, so only its own reversal can take them.
             if amount > paid.reversible() || amount > Amount(0) && self.is_item(paid.latest.asset) {
                 return Err(Rejection::UndoIsFinal);
@@ -239,7 +241,8 @@ impl Ledger {
         history: &HistoryView<'_, impl History>,
         effects: &Effects,
     ) -> Result<(Vec<UndoTrail>, Option<Day>), Rejection> {
-        let trail_of = |leg: &&LegTotals| UndoTrail::of_last(units(reverse.of(leg)), units(leg.reversible()));
+        let trail_of =
+            |leg: &&LegTotals| UndoTrail::of_last(units(amount_to_reverse(reverse, leg)), units(leg.reversible()));
         let mut trails: Vec<UndoTrail> = legs.iter().map(trail_of).collect();
         let mut latest = None;
         if !self.has(Rule::UndoReplaysRecord) {
@@ -299,9 +302,7 @@ const fn units(amount: Amount) -> u64 {
     amount.0.unsigned_abs()
 }
 
-impl ReverseTransaction {
-    /// Returns the amount by which this command reverses a leg.
-    pub(crate) fn of(&self, leg: &LegTotals) -> Amount {
-        self.amounts.get(usize::from(leg.latest.leg) - 1).copied().unwrap_or(leg.reversible())
-    }
+/// Returns the amount by which this command reverses a leg.
+pub(crate) fn amount_to_reverse(reverse: &ReverseTransaction, leg: &LegTotals) -> Amount {
+    reverse.amounts.get(usize::from(leg.latest.leg) - 1).copied().unwrap_or(leg.reversible())
 }

@@ -16,6 +16,7 @@ use crate::rules::Rule;
 use crate::state::History;
 use crate::table::Slot;
 use crate::trading::PriceRevision;
+use crate::trading::fee_refunds;
 use crate::types::{AccountState, Price, Quantity, Sequence};
 
 impl Ledger {
@@ -47,7 +48,8 @@ impl Ledger {
         let corrected = cancel.correction.map(correct).transpose()?;
         let demand = self.demand_of_trade(&trade, corrected.as_ref(), |version| history.trade(version, effects))?;
         if corrected.is_none() && trade.is_from_book() && trade.terms.has_bounds() {
-            trade.terms.fees = self.with_other_fills(&self.markets[market], trade, history, effects)?.terms.refunds();
+            trade.terms.fees =
+                fee_refunds(&self.with_other_fills(&self.markets[market], trade, history, effects)?.terms);
             trade.terms.check_range()?;
         }
         let (reversal, settlement) = self.reversal_and_settlement(market, &trade.terms, corrected.as_ref());

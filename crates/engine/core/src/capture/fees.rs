@@ -11,6 +11,7 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::trading::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, MarketEntry, Party};
+use crate::trading::{allows_fees_of, new_order_fees};
 use crate::types::{AccountId, Amount, MarketId, Quantity, Side};
 
 /// Returns `amount × numerator / denominator`, rounded up. `denominator` must be positive.
@@ -19,39 +20,27 @@ fn scaled(amount: Amount, numerator: i64, denominator: i64) -> Result<Amount, Re
     i64::try_from(rounded).map(Amount).map_err(|_| Rejection::Overflow)
 }
 
-impl FeeBasis {
-    /// Returns the fees of a trade. `taker` is `None` for a reported trade. `withheld` is the part of the notional that
-    /// rounding withholds from the seller.
-    pub(super) fn fees(self, fill: Fill<'_>, taker: Option<Side>, withheld: i32) -> TradeFees {
-        let rates = match self {
-            Self::Rates(rates) => rates,
-            Self::Fixed(fees) => return fees,
-        };
-        let TradeUnitFees { buyer, seller } = rates.unit_fees;
-        let buyer = Party { side: Side::Buy, rate: rates.buyer, order: buyer.unwrap_or_default() };
-        let seller =
-            Party { side: Side::Sell, rate: rates.seller, order: OrderFees { withheld, ..seller.unwrap_or_default() } };
-        let funds = |taker: Party| FeeFunds { refund: 0, prepaid: taker.order.prepaid() };
-        match taker {
-            None => TradeFees { buyer: fill.fee_alone(buyer), seller: fill.fee_alone(seller) },
-            Some(Side::Buy) => {
-                let [buyer, seller] = fill.fees(buyer, seller, funds(buyer));
-                TradeFees { buyer: buyer.paid, seller: seller.paid }
-            }
-            Some(Side::Sell) => {
-                let [seller, buyer] = fill.fees(seller, buyer, funds(seller));
-                TradeFees { buyer: buyer.paid, seller: seller.paid }
-            }
+/// Returns the fees of a trade. `taker` is `None` for a reported trade. `withheld` is the part of the notional that
+/// rounding withholds from the seller.
+pub(super) fn trade_fees(basis: FeeBasis, fill: Fill<'_>, taker: Option<Side>, withheld: i32) -> TradeFees {
+    let rates = match basis {
+        FeeBasis::Rates(rates) => rates,
+        FeeBasis::Fixed(fees) => return fees,
+    };
+    let TradeUnitFees { buyer, seller } = rates.unit_fees;
+    let buyer = Party { side: Side::Buy, rate: rates.buyer, order: buyer.unwrap_or_default() };
+    let seller =
+        Party { side: Side::Sell, rate: rates.seller, order: OrderFees { withheld, ..seller.unwrap_or_default() } };
+    let funds = |taker: Party| FeeFunds { refund: 0, prepaid: taker.order.prepaid() };
+    match taker {
+        None => TradeFees { buyer: fill.fee_alone(buyer), seller: fill.fee_alone(seller) },
+        Some(Side::Buy) => {
+            let [buyer, seller] = fill.fees(buyer, seller, funds(buyer));
+            TradeFees { buyer: buyer.paid, seller: seller.paid }
         }
-    }
-}
-
-impl TradeTerms {
-    /// Checks the amounts of a trade whose fees have this basis.
-    pub(super) fn check_fees(&self, basis: FeeBasis) -> Result<(), Rejection> {
-        match basis {
-            FeeBasis::Fixed(_) => self.check_reportable(),
-            FeeBasis::Rates(_) => self.check_range(),
+        Some(Side::Sell) => {
+            let [seller, buyer] = fill.fees(seller, buyer, funds(seller));
+            TradeFees { buyer: buyer.paid, seller: seller.paid }
         }
     }
 }
@@ -60,7 +49,7 @@ impl TradeTerms {
 /// and the difference from the notional is part of its fee.
 fn fees_of(market: &MarketEntry, trade: &SettledTrade, basis: FeeBasis) -> TradeFees {
     let fill = Fill { market, notional: trade.terms.notional.0, quantity: trade.terms.quantity };
-    basis.fees(fill, trade.taker_side, withheld(market, trade))
+    trade_fees(basis, fill, trade.taker_side, withheld(market, trade))
 }
 
 /// Returns the amount that rounding withholds from a trade's seller, without regard to the orders' other fills.
@@ -87,7 +76,7 @@ impl Ledger {
         notional: Amount,
     ) -> Option<TradeFees> {
         let fill = Fill { market: self.markets.find(market)?, notional: notional.0, quantity };
-        Some(FeeBasis::Rates(self.current_rates(market, sides, None)).fees(fill, None, 0))
+        Some(trade_fees(FeeBasis::Rates(self.current_rates(market, sides, None)), fill, None, 0))
     }
 
     /// Returns the rates that a buyer and a seller would pay now. In a reported trade, which has no taker, both pay
@@ -95,8 +84,8 @@ impl Ledger {
     pub(super) fn current_rates(&self, market: MarketId, accounts: [AccountId; 2], taker: Option<Side>) -> TradeRates {
         let [buyer, seller] = accounts.map(|it| self.fee_schedule(it, market).expect("markets are never removed"));
         let unit_fees = TradeUnitFees {
-            buyer: buyer.unit_fees.of_new_order(taker != Some(Side::Sell)),
-            seller: seller.unit_fees.of_new_order(taker != Some(Side::Buy)),
+            buyer: new_order_fees(buyer.unit_fees, taker != Some(Side::Sell)),
+            seller: new_order_fees(seller.unit_fees, taker != Some(Side::Buy)),
         };
         let (buyer, seller) = (buyer.rates, seller.rates);
         match taker {
@@ -128,7 +117,7 @@ impl Ledger {
         let first = first
             .filter(|_| (price, quantity) != (trade.terms.price, trade.terms.quantity) || !trade.terms.has_bounds());
         let is_restored = |first: &TradeTerms| {
-            (first.price, first.quantity) == (price, quantity) && trade.terms.allows_fees_of(first, market)
+            (first.price, first.quantity) == (price, quantity) && allows_fees_of(&trade.terms, first, market)
         };
         if let Some(first) = first.filter(|first| reprices && is_restored(first)) {
             return Ok(first);

@@ -4,8 +4,8 @@ use super::postings::Movements;
 use crate::event::{Effects, LotMove, RecordView, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::{Ledger, UndoTrail};
-use crate::production::Journal;
 use crate::production::lots::LotPortion;
+use crate::production::{Journal, is_valued_delivery};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::History;
@@ -57,7 +57,7 @@ impl Ledger {
         self.check_not_returned(trade.original, buyer, item, undone)?;
         self.check_cost_of_trade(trade, undone, &Journal::new(history, effects))?;
         let checked = self.check_still_delivered(&[trade.original], None, [buyer, seller], item, undone);
-        let was_valued = || history.read_record(trade.original, effects, |record| record.is_valued_delivery(item));
+        let was_valued = || history.read_record(trade.original, effects, |record| is_valued_delivery(record, item));
         if checked.is_err() && matches!(was_valued(), Ok(Some(true))) { checked } else { Ok(()) }
     }
 

@@ -38,23 +38,14 @@ impl OpenReports {
     }
 }
 
-impl TradeReport {
-    /// Returns the sides that have agreed to an open report, buyer first. The amount that each of these sides must pay
-    /// or deliver is reserved.
-    pub(super) fn agreed_sides(&self) -> impl Iterator<Item = Side> + use<> {
-        let (is_confirmed, reporter) = (self.state == ReportState::Confirmed, self.reporter);
-        [Side::Buy, Side::Sell].into_iter().filter(move |side| is_confirmed || reporter == Some(*side))
-    }
-
-    /// Returns the time at which an open report expires or settles.
-    fn deadline(&self) -> Deadline {
-        let expiry = self.reported_at.0.saturating_add(u64::from(ReportTrade::CONFIRMATION_SECONDS) * SECOND);
-        let at = match self.settles_at {
-            Some(at) if self.state == ReportState::Confirmed || at.0 < expiry => at,
-            _ => Timestamp(expiry),
-        };
-        Deadline { at, due: Due::Report(self.id) }
-    }
+/// Returns the time at which an open report expires or settles.
+fn deadline_of(report: &TradeReport) -> Deadline {
+    let expiry = report.reported_at.0.saturating_add(u64::from(ReportTrade::CONFIRMATION_SECONDS) * SECOND);
+    let at = match report.settles_at {
+        Some(at) if report.state == ReportState::Confirmed || at.0 < expiry => at,
+        _ => Timestamp(expiry),
+    };
+    Deadline { at, due: Due::Report(report.id) }
 }
 
 impl Ledger {
@@ -95,7 +86,7 @@ impl Ledger {
 
     /// Returns the deadlines of all open reports.
     pub(crate) fn report_deadlines(&self) -> impl Iterator<Item = Deadline> {
-        self.capture.reports.by_id.values().map(TradeReport::deadline)
+        self.capture.reports.by_id.values().map(deadline_of)
     }
 
     /// Moves the time from which an unconfirmed report's expiry is counted.
@@ -126,7 +117,7 @@ impl Ledger {
         reports.by_account.remove(&(terms.buyer, id));
         reports.by_account.remove(&(terms.seller, id));
         reports.unconfirmed.remove(&(terms.market, id));
-        self.deadlines.remove(&report.deadline());
+        self.deadlines.remove(&deadline_of(report));
         self.put_pieces(PieceKey::Capture(CaptureKey::Report(id)), None::<&TradeReport>);
     }
 
@@ -142,7 +133,7 @@ impl Ledger {
         reports.by_id.insert(id, *report);
         reports.by_account.extend([(terms.buyer, id), (terms.seller, id)]);
         reports.unconfirmed.extend((state == ReportState::Unconfirmed).then_some((terms.market, id)));
-        self.deadlines.insert(report.deadline());
+        self.deadlines.insert(deadline_of(report));
     }
 
     pub(super) fn restore_report(&mut self, id: Sequence, report: &TradeReport) -> Result<(), String> {

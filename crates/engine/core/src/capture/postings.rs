@@ -39,26 +39,6 @@ pub fn notional(market: &MarketEntry, price: Price, quantity: Quantity) -> Resul
     notional.map(Amount).ok_or(Rejection::Overflow)
 }
 
-impl TradeTerms {
-    /// Checks that each amount that the trade moves is within 63 bits, so that it can also be reversed.
-    pub(super) fn check_range(&self) -> Result<(), Rejection> {
-        let [notional, buyer, seller] = [self.notional, self.fees.buyer, self.fees.seller].map(|it| i128::from(it.0));
-        let amounts = [self.quantity.0.into(), notional + buyer, notional - seller, buyer + seller];
-        if amounts.iter().all(|amount| amount.abs() <= i64::MAX.into()) { Ok(()) } else { Err(Rejection::Overflow) }
-    }
-
-    /// Checks that the buyer's and the seller's reservations will cover every debit when the report settles. No fee or
-    /// rebate may exceed the notional, and the two fees must not add up to less than zero, because the fee account
-    /// reserves nothing.
-    pub(super) fn check_reportable(&self) -> Result<(), Rejection> {
-        let [notional, buyer, seller] = [self.notional, self.fees.buyer, self.fees.seller].map(|it| i128::from(it.0));
-        if buyer.abs().max(seller.abs()) > notional || buyer + seller < 0 {
-            return Err(Rejection::FeeOutOfRange);
-        }
-        self.check_range()
-    }
-}
-
 impl Ledger {
     /// Returns one side's part in a trade whose range has been checked.
     pub(super) fn part(&self, terms: &TradeTerms, side: Side) -> Part {

@@ -3,6 +3,7 @@
 //! Each side's part is checked and reserved when that side agrees. Settlement then moves both parts in one event
 //! (delivery versus payment), and cannot run short of funds.
 
+use super::fees::trade_fees;
 use super::postings::notional;
 use crate::command::{ConfirmTrade, ReportTrade, WithdrawTrade};
 use crate::event::{Effects, EventBody, FeeBasis, ReportState, SettledTrade, TradeReport, TradeTerms};
@@ -33,7 +34,7 @@ impl Ledger {
         settles_at.map_or(Ok(()), |at| self.check_future(at))?;
         let basis =
             fees.map_or_else(|| FeeBasis::Rates(self.current_rates(market, [buyer, seller], None)), FeeBasis::Fixed);
-        let fees = basis.fees(Fill { market: entry, notional: notional.0, quantity }, None, 0);
+        let fees = trade_fees(basis, Fill { market: entry, notional: notional.0, quantity }, None, 0);
         let fee_basis = self.has(Rule::CorrectionsRepriced).then_some(basis);
         let terms = TradeTerms { market, buyer, seller, price, quantity, notional, fees, fee_basis };
         terms.check_fees(basis)?;

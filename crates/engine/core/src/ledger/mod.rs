@@ -9,6 +9,7 @@ mod balances;
 mod chain;
 mod changes;
 mod deadlines;
+mod dispatch;
 mod explain;
 mod frozen;
 mod invariants;
@@ -43,7 +44,7 @@ use volumes::ArchiveState;
 use crate::access::Access;
 use crate::accounting::{EarlyRefunds, LocalAccounts, Names};
 use crate::capture::Capture;
-use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal, dispatch};
+use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::gateway::{GatewaySessions, reused_key};
 use crate::history::HistoryView;
@@ -407,7 +408,7 @@ impl Ledger {
             self.check_owner(owner)?;
         }
         self.check_effective_date(command)?;
-        dispatch!(self, command, history, effects)
+        self.dispatch(command, history, effects)
     }
 
     #[allow(clippy::unnecessary_wraps, reason = "every command's handler returns a result")]

@@ -267,26 +267,6 @@ record! {
     }
 }
 
-impl Pricing {
-    /// Returns the worst acceptable price, or `None` for a market order that is limited by a budget instead.
-    #[must_use]
-    pub const fn limit(self) -> Option<Price> {
-        match self {
-            Self::Limit(price) | Self::MarketToPrice(price) => Some(price),
-            Self::MarketForBudget(_) => None,
-        }
-    }
-
-    /// Returns the same order type with a different price. A budget order becomes a limit order.
-    #[must_use]
-    pub const fn at(self, price: Price) -> Self {
-        match self {
-            Self::MarketToPrice(_) => Self::MarketToPrice(price),
-            Self::Limit(_) | Self::MarketForBudget(_) => Self::Limit(price),
-        }
-    }
-}
-
 impl Order {
     /// Returns whether the order is waiting for its stop price outside the book.
     #[must_use]

@@ -8,8 +8,8 @@ use std::ops::Range;
 
 use super::Ledger;
 use crate::event::{Effects, LotMove, RecordView, UndoneDelivery};
-use crate::production::RecordedCost;
 use crate::production::lots::LotPortion;
+use crate::production::{RecordedCost, is_valued_delivery, recorded_costs, undone_delivery};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
@@ -72,9 +72,9 @@ impl UndoTrail {
         }
         let mut is_delivery = false;
         if let Some((_, [posting, ..])) = record.event(event) {
-            is_delivery = record.is_valued_delivery(posting.asset);
-            self.costs.extend(record.costs_of(event, posting.asset, units.into()));
-            self.delivery = record.undone_delivery(event, self.missing.clone());
+            is_delivery = is_valued_delivery(record, posting.asset);
+            self.costs.extend(recorded_costs(record, event, posting.asset, units.into()));
+            self.delivery = undone_delivery(record, event, self.missing.clone());
         }
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {

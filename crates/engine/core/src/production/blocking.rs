@@ -67,17 +67,15 @@ impl Cause {
     }
 }
 
-impl WorkOrder {
-    /// Returns the share of a `total` material quantity that corresponds to the order's finished units. The share is
-    /// rounded up if the order backflushes, and down otherwise.
-    pub(super) fn finished_share(&self, total: Quantity) -> u128 {
-        let (share, quantity) = (u128::from(total.0) * u128::from(self.done()), u128::from(self.quantity.0));
-        if self.backflush { share.div_ceil(quantity) } else { share / quantity }
-    }
+/// Returns the share of a `total` material quantity that corresponds to the order's finished units. The share is
+/// rounded up if the order backflushes, and down otherwise.
+pub(super) fn finished_share(order: &WorkOrder, total: Quantity) -> u128 {
+    let (share, quantity) = (u128::from(total.0) * u128::from(order.done()), u128::from(order.quantity.0));
+    if order.backflush { share.div_ceil(quantity) } else { share / quantity }
+}
 
-    fn has_unconsumed(&self, line: &Requirement) -> bool {
-        u128::from(line.issued.0) > self.finished_share(line.required)
-    }
+fn has_unconsumed(order: &WorkOrder, line: &Requirement) -> bool {
+    u128::from(line.issued.0) > finished_share(order, line.required)
 }
 
 impl Ledger {
@@ -192,7 +190,7 @@ impl Ledger {
         };
         let mut lines = entry.lines.iter().map(|&part| orders.line(part)).filter(|it| terms.has_blocked(it.component));
         let is_material_blocked = lines.any(|line| {
-            let is_unconsumed = entry.order.has_unconsumed(line);
+            let is_unconsumed = has_unconsumed(&entry.order, line);
             let mut lots = entry.lots.range(super::issued::all_of(line.component));
             lots.any(|(&(asset, number), _)| blocks(OrderLot { work_order, asset, number }, is_unconsumed))
         });
@@ -214,7 +212,8 @@ impl Ledger {
     /// marked as unconsumed, so that it keeps blocking the order's products whatever later changes are made to the
     /// order.
     pub(super) fn forget_consumed_lots(&mut self, order: &WorkOrder, lines: &[Requirement]) {
-        let used_up: BTreeSet<_> = lines.iter().filter(|it| !order.has_unconsumed(it)).map(|it| it.component).collect();
+        let used_up: BTreeSet<_> =
+            lines.iter().filter(|it| !has_unconsumed(order, it)).map(|it| it.component).collect();
         let is_consumed =
             |lot: &OrderLot| used_up.contains(&lot.asset) && !self.lot_terms(lot.asset, lot.number).expired;
         for lot in self.production.origins.unconsumed_lots(order.id).filter(is_consumed).collect::<Vec<_>>() {

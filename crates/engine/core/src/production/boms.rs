@@ -63,26 +63,6 @@ impl BomEntry {
     }
 }
 
-impl BomLine {
-    /// Returns the component quantity required for `quantity` of the product, where one run makes `output`. Returns
-    /// `None` if the result does not fit in 63 bits.
-    ///
-    /// The line's quantity is scaled to the order, increased by the attrition and rounded up to an integer. The setup
-    /// quantity is then added once, and the sum is rounded up to the multiple.
-    #[must_use]
-    pub fn needed(&self, quantity: u64, output: u64) -> Option<u64> {
-        let runs = u128::from(self.quantity.0).checked_mul(u128::from(quantity))?;
-        let with_loss = runs.checked_mul(u128::from(Attrition::UNIT) + u128::from(self.attrition.0))?;
-        let whole = with_loss.div_ceil(u128::from(output) * u128::from(Attrition::UNIT));
-        let needed = whole.checked_add(u128::from(self.setup.0))?;
-        let rounded = match u128::from(self.multiple.0) {
-            0 => needed,
-            multiple => needed.checked_next_multiple_of(multiple)?,
-        };
-        i64::try_from(rounded).ok().map(i64::unsigned_abs)
-    }
-}
-
 /// Rejects a BOM that is invalid in any state. The API layer already validates the same limits.
 fn check_shape(new: &DefineBom) -> Result<(), Rejection> {
     let line_fits = |line: &BomLine| {

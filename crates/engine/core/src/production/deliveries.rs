@@ -16,7 +16,8 @@
 use std::collections::BTreeMap;
 
 use super::allocations::{ReceiverKey, Shipment};
-use super::records::{PlanLine, Plant};
+use super::records::PlanLine;
+use super::undone_demand::is_reversal;
 use crate::event::{
     DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, LegChange, Posting, RecordView,
 };
@@ -76,28 +77,20 @@ impl Consumed {
     }
 }
 
-impl<'a> RecordView<'a> {
-    /// Returns the events whose postings can be deliveries, each with its original.
-    fn movements(self) -> impl Iterator<Item = (Sequence, DeliverySource, &'a [Posting])> {
-        self.events().filter_map(|(event, body, postings)| {
-            let source = match body {
-                EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => return None,
-                EventBody::TradeCancelled(_) => return None,
-                EventBody::TradeSettled(trade) if trade.id != trade.original => return None,
-                EventBody::LegChanged(leg) if leg.change != LegChange::Posted => {
-                    DeliverySource::hold(leg.transaction, leg.leg)
-                }
-                _ => DeliverySource::Event(event),
-            };
-            Some((event, source, postings))
-        })
-    }
-}
-
-impl Plant {
-    fn is_own_issuer(&self, account: crate::types::AccountId) -> bool {
-        [self.production, self.scrap, self.adjustment].contains(&account)
-    }
+/// Returns the events whose postings can be deliveries, each with its original.
+fn movements(record: RecordView<'_>) -> impl Iterator<Item = (Sequence, DeliverySource, &[Posting])> {
+    record.events().filter_map(|(event, body, postings)| {
+        let source = match body {
+            EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => return None,
+            EventBody::TradeCancelled(_) => return None,
+            EventBody::TradeSettled(trade) if trade.id != trade.original => return None,
+            EventBody::LegChanged(leg) if leg.change != LegChange::Posted => {
+                DeliverySource::hold(leg.transaction, leg.leg)
+            }
+            _ => DeliverySource::Event(event),
+        };
+        Some((event, source, postings))
+    })
 }
 
 impl Ledger {
@@ -123,7 +116,7 @@ impl Ledger {
         if !self.has(Rule::UndoRestoresDemand) {
             consumed.lines_max = DemandDelivered::LINES_MAX;
             let mut deliveries = Deliveries::new();
-            record.movements().for_each(|(.., postings)| self.add_deliveries(postings, &mut deliveries));
+            movements(record).for_each(|(.., postings)| self.add_deliveries(postings, &mut deliveries));
             for (of @ (item, plant), receivers) in deliveries {
                 let fill = |(receiver, units)| {
                     self.fill_customer_orders(ReceiverKey { item, plant, receiver }, units, &mut consumed)
@@ -136,9 +129,9 @@ impl Ledger {
                 DemandDelivered { lines: consumed.lines, movement: Sequence(0), undone: None },
                 effects,
             );
-        } else if !record.is_reversal() {
+        } else if !is_reversal(record) {
             let movements =
-                record.movements().map(|(event, source, postings)| (event, self.shipments_of(source, postings)));
+                movements(record).map(|(event, source, postings)| (event, self.shipments_of(source, postings)));
             for (movement, shipments) in movements.filter(|it| !it.1.is_empty()).collect::<Vec<_>>() {
                 shipments.into_iter().for_each(|shipment| self.ship(shipment, movement, &mut consumed));
                 self.emit_demand(

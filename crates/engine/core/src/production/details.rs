@@ -1,56 +1,15 @@
 //! Item details: names, units of measure, substitutes and suppliers.
 
-use super::items::fits;
 use super::records::{Item, ItemDetails};
 use super::work_orders::can_be_ordered;
-use crate::command::{DescribeItem, Substitute, Supplier};
+use crate::command::{DescribeItem, Supplier};
 use crate::event::{Effects, EventBody};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AssetId, LotRule, Price, Quantity};
-
-impl Substitute {
-    /// Returns the quantity of the substitute that replaces `quantity` of the item, rounded up. Returns `None` if the
-    /// result is not a valid order quantity.
-    #[must_use]
-    pub fn needed_for(&self, quantity: Quantity) -> Option<Quantity> {
-        let needed = (u128::from(quantity.0) * u128::from(self.quantity.0)).div_ceil(self.per.0.into());
-        u64::try_from(needed).ok().map(Quantity).filter(|needed| can_be_ordered(*needed))
-    }
-
-    /// Returns the quantity of the item that `quantity` of the substitute replaces, rounded down.
-    #[must_use]
-    pub fn covers(&self, quantity: Quantity) -> Quantity {
-        let covered = u128::from(quantity.0) * u128::from(self.per.0) / u128::from(self.quantity.0);
-        Quantity(u64::try_from(covered).unwrap_or(u64::MAX))
-    }
-}
-
-impl Supplier {
-    fn is_whole(&self) -> bool {
-        let in_order = self.prices.is_sorted_by(|one, next| one.from < next.from);
-        let can_be = self.prices.iter().all(|it| fits(it.from) && i64::try_from(it.price.0).is_ok());
-        self.prices.len() <= Self::PRICES_MAX && in_order && can_be && fits(self.minimum) && fits(self.multiple)
-    }
-
-    /// Combines an item's own lot rule with the supplier's minimum and multiple. If both specify a multiple, the
-    /// supplier's applies.
-    pub(super) fn lot_rule(&self, own: LotRule) -> LotRule {
-        let rule = |minimum: Quantity, multiple| LotRule::Multiple {
-            minimum: minimum.max(self.minimum),
-            multiple: if self.multiple.0 > 0 { self.multiple } else { multiple },
-        };
-        let sold = rule(Quantity(0), Quantity(1));
-        match own {
-            LotRule::LotForLot => sold,
-            LotRule::Multiple { minimum, multiple } => rule(minimum, multiple),
-            LotRule::Fixed(size) => sold.orders_for(size).map_or(own, |(_, size)| LotRule::Fixed(size)),
-        }
-    }
-}
+use crate::types::{AssetId, Price};
 
 impl Ledger {
     /// Returns the details that the item would have after the command.

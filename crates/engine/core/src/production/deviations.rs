@@ -4,8 +4,9 @@
 //! line like any other. The order stores each deviation, so the deviation still applies after the order's quantity
 //! changes.
 
+use super::EXPLOSION_MAX;
 use super::records::{Deviation, Requirement, WorkOrder};
-use super::release::{EXPLOSION_MAX, OrderParts};
+use super::release::OrderParts;
 use super::work_orders::{ACTIVE_STATES, can_be_ordered};
 use crate::command::{ChangeMaterials, MaterialChange, Substitute, Substitution};
 use crate::event::{Effects, EventBody, MaterialsChanged};

@@ -8,9 +8,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::blocking::Provenance;
+use super::EXPLOSION_MAX;
+use super::blocking::{Provenance, finished_share};
 use super::origins::{Content, OrderItem};
-use super::release::EXPLOSION_MAX;
 use crate::command::{Disassemble, LotResolution, Material, MaterialChange, RecoveredPart};
 use crate::event::{Effects, EventBody, StockMoved};
 use crate::ledger::Ledger;
@@ -266,7 +266,7 @@ impl Ledger {
             return Vec::new();
         }
         let consumed = entry.lines.iter().map(|&part| orders.line(part)).map(|line| {
-            let share = entry.order.finished_share(line.required.max(line.issued));
+            let share = finished_share(&entry.order, line.required.max(line.issued));
             (line.component, u64::try_from(share).unwrap_or(u64::MAX).min(line.issued.0))
         });
         let (consumed, per): (Parts, _) = (consumed.collect(), Quantity(entry.order.done()));

@@ -8,7 +8,8 @@ use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AssetId, LotRule, Quantity};
+use crate::types::AssetId;
+pub(super) use crate::types::quantities::fits;
 
 /// The in-memory form of an item.
 #[derive(Debug)]
@@ -37,43 +38,6 @@ impl Keyed for ItemEntry {
 
     fn key(&self) -> AssetId {
         self.item.asset
-    }
-}
-
-/// Returns whether a quantity fits in a balance (63 bits).
-pub fn fits(quantity: Quantity) -> bool {
-    i64::try_from(quantity.0).is_ok()
-}
-
-impl From<&DefineItem> for Item {
-    fn from(new: &DefineItem) -> Self {
-        Self {
-            asset: new.asset,
-            source: new.source,
-            lead_days: new.lead_days,
-            lot_rule: new.lot_rule,
-            safety_stock: new.safety_stock,
-            reorder_point: new.reorder_point,
-            standard_cost: new.standard_cost,
-            currency: new.currency,
-            phantom: new.phantom,
-            lot_tracked: new.lot_tracked,
-            cost_remainder: 0,
-        }
-    }
-}
-
-impl Item {
-    /// Returns whether the item's values are valid.
-    pub fn is_whole(&self) -> bool {
-        let rule = match self.lot_rule {
-            LotRule::LotForLot => true,
-            LotRule::Fixed(quantity) => quantity.0 > 0 && fits(quantity),
-            LotRule::Multiple { minimum, multiple } => multiple.0 > 0 && fits(minimum) && fits(multiple),
-        };
-        let is_remainder =
-            u64::from(self.cost_remainder.unsigned_abs()) <= Self::FINE_COST_UNIT / 2 && self.fine_cost() >= 0;
-        rule && is_remainder && fits(self.safety_stock) && fits(self.reorder_point)
     }
 }
 

@@ -24,7 +24,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, Code, Day, PlantId, StockMoveKind, WorkOrderId};
+use crate::types::{AccountId, AssetId, Code, Day, PlantId, WorkOrderId};
 
 /// The expiry and quarantine records. Most lots have none.
 #[derive(Debug, Default)]
@@ -39,12 +39,10 @@ pub struct Terms {
     pub expired: ExpiredLots,
 }
 
-impl LotTerms {
-    /// Returns the expiry deadline, or `None` if the lot does not expire or has already expired.
-    fn deadline(&self) -> Option<Deadline> {
-        let day = self.expires.filter(|_| !self.expired)?;
-        Some(Deadline { at: day.end(), due: Due::Lot(self.asset, self.number) })
-    }
+/// Returns the expiry deadline, or `None` if the lot does not expire or has already expired.
+fn deadline_of(terms: &LotTerms) -> Option<Deadline> {
+    let day = terms.expires.filter(|_| !terms.expired)?;
+    Some(Deadline { at: day.end(), due: Due::Lot(terms.asset, terms.number) })
 }
 
 impl Terms {
@@ -89,7 +87,7 @@ impl Terms {
 
     /// Returns the pending expiry deadlines of all lots.
     pub fn deadlines(&self) -> impl Iterator<Item = Deadline> + Clone {
-        self.by_lot.values().filter_map(|&slot| self.entries[slot].deadline())
+        self.by_lot.values().filter_map(|&slot| deadline_of(&self.entries[slot]))
     }
 }
 
@@ -188,8 +186,8 @@ impl Ledger {
         let LotTerms { asset, number, .. } = terms;
         let before = self.production.lots.terms.of(asset, number);
         self.production.lots.follow_terms(&before, &terms);
-        before.deadline().map(|deadline| self.deadlines.remove(&deadline));
-        self.deadlines.extend(terms.deadline());
+        deadline_of(&before).map(|deadline| self.deadlines.remove(&deadline));
+        self.deadlines.extend(deadline_of(&terms));
         let is_packed = terms.expired && !terms.quarantined && self.has(Rule::ExpiredLotsPacked);
         self.put_expired_lot(asset, number, terms.expires.filter(|_| is_packed));
         self.put_terms_record(if is_packed { LotTerms::none(asset, number) } else { terms });
@@ -327,13 +325,6 @@ impl Ledger {
     pub(super) fn is_blocked(&self, location: AccountId, asset: AssetId, number: Option<Code>) -> bool {
         let terms = &self.production.lots.terms;
         number.is_some_and(|number| terms.is_blocked(asset, number)) && self.is_location(location)
-    }
-}
-
-impl StockMoveKind {
-    /// Returns whether this kind of movement is allowed for blocked lots.
-    pub(super) const fn is_for_blocked(self) -> bool {
-        self.is_write_off() || matches!(self, Self::Move | Self::Return | Self::Disassembly)
     }
 }
 

@@ -41,7 +41,6 @@ mod query;
 mod reallocation;
 mod receipts;
 mod recorded_lots;
-pub mod records;
 mod release;
 mod replan;
 mod requirements;
@@ -53,7 +52,6 @@ mod stock;
 mod substitution;
 mod supplier_prices;
 mod undone_demand;
-mod units;
 mod usage;
 mod valuation;
 mod value;
@@ -83,27 +81,27 @@ use plants::PlantEntry;
 use purchases::Purchases;
 use records::{Deviation, ItemDetails};
 use search::SearchIndex;
-pub(crate) use undone_demand::DemandChange;
+pub(crate) use undone_demand::{DemandChange, undone_delivery};
 use usage::Usage;
 use valuation::Values;
 use work_orders::WorkOrders;
 
 pub use costs::{CostInput, RollUpError, RolledUpCost};
+pub use counterfoil_vocabulary::command::UnitError;
+pub use counterfoil_vocabulary::production::{BomView, EXPLOSION_MAX, ItemStock, Shortage, records};
 pub use expired_lots::BlockKey;
 pub(crate) use origins::OriginChange;
 pub use origins::OriginKey;
 pub(crate) use persist::Rows;
 pub use promise::AvailableToPromise;
-pub use query::{BomView, GrossNeed, ItemStock, Shortage, WorkOrderView};
-pub use release::EXPLOSION_MAX;
+pub use query::{GrossNeed, WorkOrderView};
 pub use requirements::{
     DemandSource, OrderAdvice, Procurement, ReceiptSource, Requirements, RequirementsError, RequirementsInput,
     RequirementsQuery,
 };
 pub use substitution::ProposedSubstitute;
-pub use units::UnitError;
 pub use usage::ItemCursor;
-pub(crate) use valuation::{Journal, RecordedCost, ValueHistory};
+pub(crate) use valuation::{Journal, RecordedCost, ValueHistory, is_valued_delivery, recorded_costs};
 pub use valuation::{TotalKey, ValueKey};
 pub use value::{MovingAverage, StockValue, UnitCost};
 

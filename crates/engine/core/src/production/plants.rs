@@ -27,24 +27,6 @@ impl Keyed for PlantEntry {
     }
 }
 
-impl Calendar {
-    /// The default working time per day: eight hours.
-    const SECONDS_PER_DAY: u32 = 8 * 60 * 60;
-
-    /// Returns the default calendar, in which every day is a working day.
-    pub fn every_day(plant: PlantId) -> Self {
-        let seconds_per_day = Self::SECONDS_PER_DAY;
-        Self { plant, weekdays: SetCalendar::EVERY_DAY, holidays: Vec::new(), seconds_per_day }
-    }
-
-    /// Returns whether the calendar is valid.
-    pub fn is_whole(&self) -> bool {
-        let some_day = (1..=SetCalendar::EVERY_DAY).contains(&self.weekdays);
-        let in_order = self.holidays.is_sorted_by(|one, next| one < next);
-        some_day && in_order && self.holidays.len() <= SetCalendar::HOLIDAYS_MAX && self.seconds_per_day > 0
-    }
-}
-
 impl Ledger {
     /// Creates or redefines a plant. A redefinition can change the name and accounts and add locations, but cannot
     /// remove a location. Names must be unique, because users refer to plants by name.

@@ -6,8 +6,6 @@
 
 use std::ops::RangeBounds;
 
-use super::items::fits;
-use super::query::ItemStock;
 use super::records::{Item, Purchase};
 use crate::command::{PolicyKey, SetStockPolicy, StockPolicy};
 use crate::event::{Effects, EventBody};
@@ -15,39 +13,6 @@ use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, AssetId, LotRule, PlantId, Quantity};
-
-impl StockPolicy {
-    /// Returns whether the quantities are in range and the maximum, if set, is consistent with the other levels.
-    #[must_use]
-    pub fn is_whole(&self) -> bool {
-        let Self { safety_stock, reorder_point, maximum, .. } = *self;
-        let is_above = maximum.0 == 0 || (maximum >= safety_stock && maximum > reorder_point);
-        is_above && [safety_stock, reorder_point, maximum].into_iter().all(fits)
-    }
-
-    /// Returns whether a reorder point is set and the available plus on-order stock is at or below it.
-    #[must_use]
-    pub fn is_low(&self, stock: ItemStock) -> bool {
-        self.reorder_point.0 > 0 && stock.available() + stock.on_order <= i128::from(self.reorder_point.0)
-    }
-
-    /// Returns the quantity to replenish. It is zero until the stock reaches the reorder point or falls below the
-    /// safety stock. The need is then the quantity that raises the stock above the reorder point and to at least the
-    /// safety stock, and [`LotRule::orders_up_to`] sizes the order.
-    fn replenishment(&self, stock: ItemStock, lot: LotRule) -> Quantity {
-        let up_to = |level: u64| {
-            let missing = i128::from(level) - stock.available() - stock.on_order;
-            Quantity(u64::try_from(missing.max(0)).unwrap_or(u64::MAX))
-        };
-        let above_point = if self.reorder_point.0 > 0 { self.reorder_point.0 + 1 } else { 0 };
-        let need = up_to(self.safety_stock.0.max(above_point));
-        if need.0 == 0 {
-            return need;
-        }
-        let orders = lot.orders_up_to(need, up_to(self.maximum.0));
-        orders.map_or(need, |(count, size)| Quantity(count.saturating_mul(size.0)))
-    }
-}
 
 impl Ledger {
     pub(crate) fn set_stock_policy(&mut self, set: &SetStockPolicy, effects: &mut Effects) -> Result<(), Rejection> {

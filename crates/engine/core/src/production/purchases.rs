@@ -21,11 +21,6 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CommandId, ExactPrice, MarketId, PurchaseId, Quantity, Side};
 
-impl Purchase {
-    /// The percentage by which receipts may exceed the quantity, unless a receipt explicitly allows more.
-    pub const EXCESS_PERCENT_MAX: u32 = 25;
-}
-
 /// All open purchases.
 #[derive(Debug, Default)]
 pub struct Purchases {

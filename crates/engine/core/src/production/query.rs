@@ -11,24 +11,12 @@ use super::records::{
     Purchase, PurchaseTerms, Requirement, WorkOrder,
 };
 use super::work_orders::WorkOrderEntry;
-use crate::command::{BomLine, ByProduct, Operation};
+use super::{BomView, ItemStock, Shortage};
+use crate::command::BomLine;
 use crate::ledger::Ledger;
 use crate::types::{
     AccountId, Amount, AssetId, BomVersion, Code, Day, PlanId, PlantId, PurchaseId, Quantity, Source, WorkOrderId,
 };
-
-/// A version of a bill of materials.
-#[derive(Debug, Clone, Copy)]
-pub struct BomView<'a> {
-    /// The version's record.
-    pub bom: &'a Bom,
-    /// The components of one run.
-    pub lines: &'a [BomLine],
-    /// The by-products of one run.
-    pub by_products: &'a [ByProduct],
-    /// The operations, in order.
-    pub operations: &'a [Operation],
-}
 
 /// An open work order with its parts.
 #[derive(Debug, Clone)]
@@ -43,29 +31,6 @@ pub struct WorkOrderView<'a> {
     pub operations: Vec<&'a OperationProgress>,
 }
 
-/// A plant's stock of one item across all its locations.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ItemStock {
-    /// The item.
-    pub asset: AssetId,
-    /// The posted quantity.
-    pub on_hand: i128,
-    /// The quantity reserved by orders, pending transfers and transactions, work orders and trade reports.
-    pub reserved: i128,
-    /// The quantity in expired or quarantined lots.
-    pub blocked: i128,
-    /// The quantity still expected from the plant's open work orders and planned purchases.
-    pub on_order: i128,
-}
-
-impl ItemStock {
-    /// Returns `on_hand - reserved - blocked`.
-    #[must_use]
-    pub const fn available(&self) -> i128 {
-        self.on_hand - self.reserved - self.blocked
-    }
-}
-
 /// The total gross requirement for one item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GrossNeed {
@@ -75,17 +40,6 @@ pub struct GrossNeed {
     pub quantity: Quantity,
     /// Whether the item has no BOM.
     pub leaf: bool,
-}
-
-/// A component that a work order requires but has not reserved.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Shortage {
-    /// The order.
-    pub work_order: WorkOrderId,
-    /// The component.
-    pub component: AssetId,
-    /// The missing quantity.
-    pub short: u64,
 }
 
 impl Ledger {

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use super::EXPLOSION_MAX;
 use super::boms::BomEntry;
 use super::records::{OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
 use super::work_orders::ACTIVE_STATES;
@@ -13,10 +14,6 @@ use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AssetId, Quantity, WorkOrderState};
-
-/// The maximum number of BOM lines in one work order, including the lines of phantoms. The same limit applies to
-/// by-products. It bounds an order's requirements and yields, and therefore the size of every record about the order.
-pub const EXPLOSION_MAX: usize = 512;
 
 /// An order's material requirements and by-products.
 pub(super) struct OrderParts {

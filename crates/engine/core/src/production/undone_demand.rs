@@ -31,25 +31,27 @@ pub struct DemandChange {
     earlier: Option<u64>,
 }
 
-impl RecordView<'_> {
-    /// Returns the delivery that the reversal of an event's units `undone` changes, and whether it delivers them again.
-    pub(crate) fn undone_delivery(self, event: Sequence, undone: Range<u64>) -> Option<(UndoneDelivery, bool)> {
-        if !self.is_reversal() {
-            let quantity = Quantity(undone.end - undone.start);
-            return Some((UndoneDelivery { source: DeliverySource::Event(event), quantity }, false));
-        }
-        let (units, was_restored) = self.bodies().find_map(|body| match body {
-            EventBody::DemandDelivered(it) if it.movement == event => Some((it.undone?, false)),
-            EventBody::DemandRestored(it) if it.movement == event => Some((it.undone?, true)),
-            _ => None,
-        })?;
-        let quantity = Quantity(undone.end.min(units.quantity.0).saturating_sub(undone.start));
-        Some((UndoneDelivery { quantity, ..units }, was_restored))
+/// Returns the delivery that the reversal of an event's units `undone` changes, and whether it delivers them again.
+pub(crate) fn undone_delivery(
+    record: RecordView<'_>,
+    event: Sequence,
+    undone: Range<u64>,
+) -> Option<(UndoneDelivery, bool)> {
+    if !is_reversal(record) {
+        let quantity = Quantity(undone.end - undone.start);
+        return Some((UndoneDelivery { source: DeliverySource::Event(event), quantity }, false));
     }
+    let (units, was_restored) = record.bodies().find_map(|body| match body {
+        EventBody::DemandDelivered(it) if it.movement == event => Some((it.undone?, false)),
+        EventBody::DemandRestored(it) if it.movement == event => Some((it.undone?, true)),
+        _ => None,
+    })?;
+    let quantity = Quantity(undone.end.min(units.quantity.0).saturating_sub(undone.start));
+    Some((UndoneDelivery { quantity, ..units }, was_restored))
+}
 
-    pub(super) fn is_reversal(self) -> bool {
-        self.bodies().any(|body| matches!(body, EventBody::TransferReversed(_) | EventBody::LegReversed(_)))
-    }
+pub(super) fn is_reversal(record: RecordView<'_>) -> bool {
+    record.bodies().any(|body| matches!(body, EventBody::TransferReversed(_) | EventBody::LegReversed(_)))
 }
 
 /// Returns the largest `size` among the earlier versions of a trade, which `read` returns.

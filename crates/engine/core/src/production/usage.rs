@@ -79,12 +79,6 @@ fn holders_of(holders: &BTreeSet<(AssetId, AccountId)>, asset: AssetId) -> impl 
     holders.range((asset, AccountId(0))..=(asset, AccountId(u64::MAX))).map(|(_, location)| *location)
 }
 
-impl Plant {
-    const fn issuers(&self) -> [AccountId; 3] {
-        [self.production, self.scrap, self.adjustment]
-    }
-}
-
 /// A direction in the list of all items, and the 1-based position after which to start.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct ItemCursor {

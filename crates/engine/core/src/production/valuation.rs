@@ -34,6 +34,8 @@ use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage};
+pub(crate) use recorded::recorded_costs;
+pub(crate) use returns::is_valued_delivery;
 
 pub(crate) use late_cost::{Journal, ValueHistory};
 use layers::LayersMax;

@@ -4,39 +4,8 @@
 use std::collections::BTreeMap;
 
 use super::records::Item;
-use crate::event::{EventBody, Valuation};
-use crate::types::{AccountId, Amount, Price, StockCause, StockMoveKind};
-
-impl StockCause {
-    /// Classifies an event that changed stock by `amount`. `is_location` returns whether an account is a location of
-    /// any plant.
-    #[must_use]
-    pub fn of(event: &EventBody, amount: Amount, is_location: impl Fn(AccountId) -> bool) -> Self {
-        match event {
-            EventBody::StockMoved(moved) => match moved.kind {
-                // A transfer between plants is received like a purchase.
-                StockMoveKind::Receipt | StockMoveKind::Return if is_location(moved.from) && is_location(moved.to) => {
-                    Self::Moved
-                }
-                StockMoveKind::Receipt | StockMoveKind::Return => Self::Supplied,
-                StockMoveKind::Issue => Self::Issued,
-                StockMoveKind::Adjustment => Self::Adjusted,
-                StockMoveKind::Count => Self::Counted,
-                StockMoveKind::Scrap => Self::Scrapped,
-                StockMoveKind::Move => Self::Moved,
-                StockMoveKind::Disassembly => Self::Disassembled,
-            },
-            EventBody::WorkOrderCompleted(_) | EventBody::OperationReported(_) if amount > Amount(0) => Self::Made,
-            EventBody::CompletionUndone(_) => Self::Made,
-            EventBody::WorkOrderCompleted(_)
-            | EventBody::OperationReported(_)
-            | EventBody::MaterialsIssued(_)
-            | EventBody::MaterialsReturned(_) => Self::Consumed,
-            EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_) => Self::Traded,
-            _ => Self::Transferred,
-        }
-    }
-}
+use crate::event::Valuation;
+use crate::types::{Price, StockCause};
 
 /// The cost of one whole unit of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

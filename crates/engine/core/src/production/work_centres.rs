@@ -11,14 +11,6 @@ use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{Code, PlantId};
 
-impl Capacity {
-    /// Returns whether the exception days are strictly ascending and within the limit.
-    #[must_use]
-    pub fn is_whole(&self) -> bool {
-        self.days.len() <= Self::DAYS_MAX && self.days.is_sorted_by(|one, next| one.day < next.day)
-    }
-}
-
 impl Ledger {
     /// Sets a work centre's capacity. Capacities do not affect planned orders, so this does not invalidate a
     /// calculation that is being firmed.

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::records::{IssuedLot, OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
+pub use crate::command::can_be_ordered;
 use crate::command::{BomLine, ByProduct, CreateWorkOrder, SetWorkOrder};
 use crate::event::{Effects, EventBody, WorkOrderChanged, WorkOrderCreated};
 use crate::injected_bugs::{self, Bug};
@@ -380,11 +381,6 @@ impl Ledger {
         }
         if states.contains(&order.state) { Ok(order) } else { Err(Rejection::WorkOrderInOtherState) }
     }
-}
-
-/// Returns whether a quantity is valid for a work order, a planned purchase or a demand line.
-pub fn can_be_ordered(quantity: Quantity) -> bool {
-    quantity > Quantity(0) && quantity <= CreateWorkOrder::QUANTITY_MAX
 }
 
 /// The states in which work is done on an order.

@@ -16,14 +16,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, CancelReason, Quantity, StockMoveKind};
-
-impl StockMoveKind {
-    /// Returns whether this kind of movement records a loss, rather than requesting goods.
-    pub(super) const fn is_write_off(self) -> bool {
-        matches!(self, Self::Adjustment | Self::Count | Self::Scrap)
-    }
-}
+use crate::types::{AccountId, AssetId, CancelReason, Quantity};
 
 impl Ledger {
     /// Returns the reserved quantity that must be released to write off `amount`. Blocked (expired or quarantined)

@@ -5,12 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::codec::{Decode, numbered, record, tagged};
+use crate::codec::{Decode, record, tagged};
 use crate::command::{AuctionRules, TradingCalendar};
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Deadline, Due, Ledger, ensure};
 use crate::rejection::Rejection;
 use crate::table::Slot;
+pub(super) use crate::types::PhaseSetter;
 use crate::types::{AuctionKind, Day, MarketId, Phase, Price, Sequence, Timestamp};
 
 tagged! {
@@ -99,18 +100,6 @@ record! {
         5 => pub phase_set_by: Option<PhaseSetter>,
         /// Whether the market had trading days before its calendar was removed.
         6 => pub had_days: bool,
-    }
-}
-
-numbered! {
-    /// The cause of a market's current phase.
-    pub enum PhaseSetter {
-        /// The market's hours.
-        Schedule = 1,
-        /// An operator's command.
-        Operator = 2,
-        /// An order that would have traded outside the price bands.
-        PriceBand = 3,
     }
 }
 

@@ -6,10 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use super::fees::check_rates;
 use super::markets::MarketEntry;
 use super::terms::{FeeClassKey, TermsKey};
-use super::unit_fees::FeeTotals;
+use super::unit_fees::{FeeTotals, new_order_fees};
 use crate::command::{FeeRates, FeeSchedule, UnitFees};
 use crate::event::{OrderFees, TradeUnitFees};
 use crate::ledger::Ledger;
@@ -71,18 +70,6 @@ impl FeeClasses {
     }
 }
 
-impl FeeSchedule {
-    /// Returns the schedule that has only these rates.
-    #[must_use]
-    pub fn of(rates: FeeRates) -> Self {
-        Self { rates, unit_fees: UnitFees::default() }
-    }
-
-    pub(super) fn check(self) -> Result<(), Rejection> {
-        check_rates(self.rates).and(self.unit_fees.check())
-    }
-}
-
 impl MarketEntry {
     /// Returns an order's class, unless it is class 0. Only a corrupt record has an unknown class, and the invariants
     /// report it.
@@ -114,7 +101,7 @@ impl MarketEntry {
 
     /// Returns an order's terms for its next fill, and the totals of its earlier fills as they were executed.
     pub(super) fn order_fees(&self, order: &Order, is_taker: bool) -> OrderFees {
-        let terms = self.unit_fees(order).and_then(|fees| fees.of_new_order(is_taker)).unwrap_or_default();
+        let terms = self.unit_fees(order).and_then(|fees| new_order_fees(fees, is_taker)).unwrap_or_default();
         OrderFees { accrued: self.accrued(order), paid: order.fee_paid, notional: order.filled_notional, ..terms }
     }
 

@@ -10,8 +10,9 @@
 use super::markets::MarketEntry;
 use super::unit_fees::{self, Role};
 use crate::command::FeeRates;
+pub use crate::command::check_rates;
+pub use crate::event::rounded_up;
 use crate::ledger::records::Order;
-use crate::rejection::Rejection;
 use crate::types::{Amount, FeeRate, Quantity};
 
 /// The fee of one side of a trade, and the order's accrued fee afterwards.
@@ -21,23 +22,6 @@ pub struct Fee {
     pub paid: Amount,
     /// The order's accrued fee after the trade. See [`Order::fee_accrued`].
     pub accrued: i128,
-}
-
-/// Rejects fee rates above 100%, a negative taker rate, and a rebate that exceeds the taker rate.
-pub fn check_rates(rates: FeeRates) -> Result<(), Rejection> {
-    let (maker, taker) = (i64::from(rates.maker.0), i64::from(rates.taker.0));
-    let in_range = (-FeeRate::UNIT..=FeeRate::UNIT).contains(&maker) && (0..=FeeRate::UNIT).contains(&taker);
-    if in_range && maker + taker >= 0 { Ok(()) } else { Err(Rejection::FeeOutOfRange) }
-}
-
-impl FeeRates {
-    /// Returns the rates of a trade between a taker and a maker that have these rates. The two can be in different fee
-    /// tiers, so the maker's rebate rate is capped at the taker's fee rate. Without the cap, the maker would accrue a
-    /// rebate that no fee pays for, and in a fractional market the fee account would pay it out as rounding refunds.
-    #[inline]
-    pub(crate) fn between(Self { taker, .. }: Self, Self { maker, .. }: Self) -> Self {
-        Self { maker: maker.max(FeeRate(-taker.0)), taker }
-    }
 }
 
 /// Returns the maker's and the taker's rates for a trade between two orders.
@@ -72,16 +56,6 @@ pub fn due_after(market: &MarketEntry, order: &Order, notional: i64, quantity: Q
     let revised = market.revised_fees(order.id);
     let paid = i128::from(order.fee_paid.0) + i128::from(revised.paid.0);
     unit_fees::owed_after(market, fees, accrued + revised.accrued, quantity, role) - paid
-}
-
-/// Converts an accrued fee to quote units, rounding up.
-pub fn rounded_up(accrued: i128) -> i128 {
-    let unit = FeeRate::UNIT;
-    match i64::try_from(accrued) {
-        // Fast path: 64-bit division is several times faster.
-        Ok(small) => i128::from(small.div_euclid(unit)) + i128::from(small.rem_euclid(unit) != 0),
-        Err(_) => accrued.div_euclid(i128::from(unit)) + i128::from(accrued.rem_euclid(i128::from(unit)) != 0),
-    }
 }
 
 #[cfg(test)]

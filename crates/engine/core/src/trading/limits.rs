@@ -76,11 +76,9 @@ impl Limits {
     }
 }
 
-impl TradingLimits {
-    /// Returns whether `amount` exceeds `limit`. Zero means no limit.
-    fn is_exceeded(limit: Amount, amount: i128) -> bool {
-        limit > Amount(0) && amount > i128::from(limit.0)
-    }
+/// Returns whether `amount` exceeds `limit`. Zero means no limit.
+fn is_exceeded(limit: Amount, amount: i128) -> bool {
+    limit > Amount(0) && amount > i128::from(limit.0)
 }
 
 impl Ledger {
@@ -132,11 +130,11 @@ impl Ledger {
         let more = held - before.map_or(0, |before| i128::from(before.reserved.0));
         if let Some(limits) = self.limits.of(order.account, given).filter(|_| more > 0 || !follows_exposure) {
             let all = self.balance(order.account, given).map_or(0, |balance| i128::from(balance.reserved.0)) + more;
-            if TradingLimits::is_exceeded(limits.order_max, held) {
+            if is_exceeded(limits.order_max, held) {
                 let figures = [Figure::Requested(held), Figure::OrderLimit(limits.order_max.0.into())];
                 return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures));
             }
-            if TradingLimits::is_exceeded(limits.open_max, all) {
+            if is_exceeded(limits.open_max, all) {
                 let figures = [Figure::Requested(all), Figure::OpenLimit(limits.open_max.0.into())];
                 return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures));
             }

@@ -16,53 +16,39 @@ use crate::state::{History, Table};
 use crate::table::Slot;
 use crate::types::{Amount, FeeRate, OrderId, Side};
 
-impl TradeTerms {
-    /// Returns whether the fee of either side has a minimum or a maximum.
-    #[must_use]
-    pub fn has_bounds(&self) -> bool {
-        self.bounded_party(Side::Buy).or(self.bounded_party(Side::Sell)).is_some()
-    }
-
-    /// Returns whether each order with bounds would have paid what it owes, apart from rounding, if this trade had the
-    /// terms `first` again. `self` has the totals of the orders' other fills.
-    pub(crate) fn allows_fees_of(&self, first: &Self, market: &MarketEntry) -> bool {
-        [Side::Buy, Side::Sell].into_iter().all(|side| {
-            let Some((Party { order, .. }, share)) = self.bounded_party(side).zip(first.share(market, side)) else {
-                return true;
-            };
-            let total = FeeTotals { accrued: order.accrued, paid: order.paid }.plus(share);
-            let rounding = i128::from(CARRIED_ROUNDING_MAX) * i128::from(FeeRate::UNIT);
-            let pays_all_proceeds = side == Side::Sell && share.paid == first.notional;
-            let paid = i128::from(total.paid.0);
-            paid <= order.owed(total.accrued + rounding)
-                && (pays_all_proceeds || paid >= order.owed(total.accrued - rounding))
-        })
-    }
-
-    /// Returns the fees that the trade's cancellation refunds. `self` has the totals of the orders' other fills.
-    pub(crate) fn refunds(&self) -> TradeFees {
-        let refund = |side, fee| self.bounded_party(side).map_or(fee, |party| party.refund(fee));
-        TradeFees { buyer: refund(Side::Buy, self.fees.buyer), seller: refund(Side::Sell, self.fees.seller) }
-    }
-
-    /// Returns one side's terms, if its fee has bounds.
-    fn bounded_party(&self, side: Side) -> Option<Party> {
-        let FeeBasis::Rates(rates) = self.fee_basis? else { return None };
-        let (rate, order) = if side == Side::Buy {
-            (rates.buyer, rates.unit_fees.buyer?)
-        } else {
-            (rates.seller, rates.unit_fees.seller?)
+/// Returns whether each order with bounds would have paid what it owes, apart from rounding, if this trade had the
+/// terms `first` again. `terms` has the totals of the orders' other fills.
+pub(crate) fn allows_fees_of(terms: &TradeTerms, first: &TradeTerms, market: &MarketEntry) -> bool {
+    [Side::Buy, Side::Sell].into_iter().all(|side| {
+        let Some((Party { order, .. }, share)) = bounded_party(terms, side).zip(fee_share(first, market, side)) else {
+            return true;
         };
-        (order.minimum.max(order.maximum) > Amount(0)).then_some(Party { side, rate, order })
-    }
+        let total = FeeTotals { accrued: order.accrued, paid: order.paid }.plus(share);
+        let rounding = i128::from(CARRIED_ROUNDING_MAX) * i128::from(FeeRate::UNIT);
+        let pays_all_proceeds = side == Side::Sell && share.paid == first.notional;
+        let paid = i128::from(total.paid.0);
+        paid <= order.owed(total.accrued + rounding)
+            && (pays_all_proceeds || paid >= order.owed(total.accrued - rounding))
+    })
+}
 
-    /// Returns what the trade adds to the totals of one side, if its fee has bounds.
-    fn share(&self, market: &MarketEntry, side: Side) -> Option<FeeTotals> {
-        let fill = Fill { market, notional: self.notional.0, quantity: self.quantity };
-        let paid = if side == Side::Buy { self.fees.buyer } else { self.fees.seller };
-        let party = self.bounded_party(side)?;
-        Some(FeeTotals { accrued: fill.accrual(party) + party.order.rounding(), paid })
-    }
+/// Returns the fees that the trade's cancellation refunds. `terms` has the totals of the orders' other fills.
+pub(crate) fn fee_refunds(terms: &TradeTerms) -> TradeFees {
+    let refund = |side, fee| bounded_party(terms, side).map_or(fee, |party| party.refund(fee));
+    TradeFees { buyer: refund(Side::Buy, terms.fees.buyer), seller: refund(Side::Sell, terms.fees.seller) }
+}
+
+/// Returns one side's terms, if its fee has bounds.
+fn bounded_party(terms: &TradeTerms, side: Side) -> Option<Party> {
+    terms.bounded_fees(side).map(|(rate, order)| Party { side, rate, order })
+}
+
+/// Returns what the trade adds to the totals of one side, if its fee has bounds.
+fn fee_share(terms: &TradeTerms, market: &MarketEntry, side: Side) -> Option<FeeTotals> {
+    let fill = Fill { market, notional: terms.notional.0, quantity: terms.quantity };
+    let paid = if side == Side::Buy { terms.fees.buyer } else { terms.fees.seller };
+    let party = bounded_party(terms, side)?;
+    Some(FeeTotals { accrued: fill.accrual(party) + party.order.rounding(), paid })
 }
 
 impl Party {
@@ -80,16 +66,14 @@ impl Party {
     }
 }
 
-impl SettledTrade {
-    fn order(&self, side: Side) -> OrderId {
-        if side == Side::Buy { self.buy_order } else { self.sell_order }
-    }
+fn order_of(trade: &SettledTrade, side: Side) -> OrderId {
+    if side == Side::Buy { trade.buy_order } else { trade.sell_order }
+}
 
-    /// Returns the change of one order's totals if this trade is replaced with `new`, or with nothing.
-    fn change(&self, market: &MarketEntry, new: Option<&TradeTerms>, side: Side) -> Option<FeeTotals> {
-        let old = self.terms.share(market, side).filter(|_| self.is_from_book())?;
-        Some(new.and_then(|new| new.share(market, side)).unwrap_or_default().minus(old))
-    }
+/// Returns the change of one order's totals if this trade is replaced with `new`, or with nothing.
+fn fee_change(trade: &SettledTrade, market: &MarketEntry, new: Option<&TradeTerms>, side: Side) -> Option<FeeTotals> {
+    let old = fee_share(&trade.terms, market, side).filter(|_| trade.is_from_book())?;
+    Some(new.and_then(|new| fee_share(new, market, side)).unwrap_or_default().minus(old))
 }
 
 impl Ledger {
@@ -102,13 +86,13 @@ impl Ledger {
         effects: &Effects,
     ) -> Result<SettledTrade, Rejection> {
         for side in [Side::Buy, Side::Sell] {
-            let Some(without) = trade.change(market, None, side) else { continue };
-            let last = history.last_fill(trade.order(side), trade.original, effects)?.terms;
+            let Some(without) = fee_change(&trade, market, None, side) else { continue };
+            let last = history.last_fill(order_of(&trade, side), trade.original, effects)?.terms;
             let (party, share) =
-                last.bounded_party(side).zip(last.share(market, side)).expect("an order keeps its bounds");
+                bounded_party(&last, side).zip(fee_share(&last, market, side)).expect("an order keeps its bounds");
             let executed = FeeTotals { accrued: party.order.accrued, paid: party.order.paid }.plus(share);
-            let FeeTotals { accrued, paid } = executed.plus(market.revised_fees(trade.order(side))).plus(without);
-            let revised = self.revision(trade.order(side), self.sequence()).unwrap_or_default().notional;
+            let FeeTotals { accrued, paid } = executed.plus(market.revised_fees(order_of(&trade, side))).plus(without);
+            let revised = self.revision(order_of(&trade, side), self.sequence()).unwrap_or_default().notional;
             let notional = i128::from(party.order.notional.0) + i128::from(last.notional.0 - trade.terms.notional.0);
             let notional = Amount(i64::try_from(notional + revised).unwrap_or(i64::MAX));
             let Some(FeeBasis::Rates(rates)) = &mut trade.terms.fee_basis else { unreachable!("the fee has bounds") };
@@ -125,7 +109,7 @@ impl Ledger {
         old: &SettledTrade,
         new: Option<&TradeTerms>,
     ) -> Result<i64, Rejection> {
-        let Some((order, change)) = self.order(old.buy_order).zip(old.change(market, new, Side::Buy)) else {
+        let Some((order, change)) = self.order(old.buy_order).zip(fee_change(old, market, new, Side::Buy)) else {
             return Ok(0);
         };
         let mut revised = *order;
@@ -143,8 +127,8 @@ impl Ledger {
         effects: &mut Effects,
     ) {
         for side in [Side::Buy, Side::Sell] {
-            let Some(change) = old.change(&self.markets[market], new, side) else { continue };
-            let order = old.order(side);
+            let Some(change) = fee_change(old, &self.markets[market], new, side) else { continue };
+            let order = order_of(old, side);
             let totals = self.markets[market].revised_fees(order).plus(change);
             self.markets[market].fees.revised.insert(order, totals);
             self.store_term(TermsKey::RevisedFees(OrderKey { market: old.terms.market, order }), Some(totals));

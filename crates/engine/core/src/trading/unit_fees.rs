@@ -6,12 +6,11 @@
 //!
 //! Such a fee can exceed the notional. A sell pays at most the proceeds of each fill, and owes the rest.
 
-use super::fees::{Fee, rounded_up};
+use super::fees::Fee;
 use super::markets::MarketEntry;
 use crate::codec::record;
 use crate::command::UnitFees;
 use crate::event::OrderFees;
-use crate::rejection::Rejection;
 use crate::types::{Amount, FeeRate, Quantity, Side};
 
 /// The bound of an accrued fee. It is above every fee that can be paid, and leaves room for the fraction that
@@ -53,20 +52,11 @@ pub enum Role {
     Either,
 }
 
-impl UnitFees {
-    /// Rejects a negative taker's fee or bound, a rebate above the taker's fee, and a minimum above the maximum.
-    pub(super) fn check(self) -> Result<(), Rejection> {
-        let is_funded = self.taker >= 0 && self.maker >= -self.taker;
-        let is_ordered = self.minimum >= Amount(0) && (self.maximum == Amount(0) || self.maximum >= self.minimum);
-        if is_funded && is_ordered { Ok(()) } else { Err(Rejection::FeeOutOfRange) }
-    }
-
-    /// Returns the terms of an order that has no fills yet, or `None` if there are no fees per unit and no bounds.
-    pub(crate) fn of_new_order(self, is_taker: bool) -> Option<OrderFees> {
-        let per_unit = if is_taker { self.taker } else { self.maker };
-        let terms = OrderFees { per_unit, minimum: self.minimum, maximum: self.maximum, ..OrderFees::default() };
-        (self != Self::default()).then_some(terms)
-    }
+/// Returns the terms of an order that has no fills yet, or `None` if there are no fees per unit and no bounds.
+pub(crate) fn new_order_fees(fees: UnitFees, is_taker: bool) -> Option<OrderFees> {
+    let per_unit = if is_taker { fees.taker } else { fees.maker };
+    let terms = OrderFees { per_unit, minimum: fees.minimum, maximum: fees.maximum, ..OrderFees::default() };
+    (fees != UnitFees::default()).then_some(terms)
 }
 
 /// The amounts that the fee account can pay back in a trade.
@@ -76,25 +66,6 @@ pub struct FeeFunds {
     pub refund: i64,
     /// For a rebate that the taker has paid for in advance, through its minimum fee.
     pub prepaid: i64,
-}
-
-impl OrderFees {
-    /// Returns the amount that rounding withholds, in 10⁻⁶ quote units. It counts as a fee.
-    pub(super) fn rounding(self) -> i128 {
-        i128::from(self.withheld) * i128::from(FeeRate::UNIT)
-    }
-
-    /// Returns the part of the minimum fee that the order has paid, and not accrued yet.
-    pub(crate) fn prepaid(self) -> i64 {
-        let ahead = i128::from(self.paid.min(self.minimum).0) - rounded_up(self.accrued).max(0);
-        i64::try_from(ahead.max(0)).expect("it is at most the minimum")
-    }
-
-    /// Returns the total fee of an order that has a fill and has accrued this much.
-    pub(super) fn owed(self, accrued: i128) -> i128 {
-        let bound = |bound: Amount, default: i64| i128::from(if bound > Amount(0) { bound.0 } else { default });
-        rounded_up(accrued).min(bound(self.maximum, i64::MAX)).max(bound(self.minimum, -i64::MAX))
-    }
 }
 
 /// Returns the fee for a quantity in 10⁻⁶ quote units. It is rounded towards zero, so that the fees of the parts of an
@@ -108,7 +79,7 @@ fn for_quantity(market: &MarketEntry, per_unit: i64, quantity: Quantity) -> i128
 #[cold]
 pub(super) fn owed_after(market: &MarketEntry, fees: UnitFees, accrued: i128, quantity: Quantity, role: Role) -> i128 {
     let is_taker = role == Role::Taker || fees.taker >= fees.maker;
-    let terms = fees.of_new_order(is_taker).expect("the order has fees per unit");
+    let terms = new_order_fees(fees, is_taker).expect("the order has fees per unit");
     terms.owed(accrued + for_quantity(market, terms.per_unit, quantity))
 }
 

@@ -2,10 +2,10 @@
 
 use super::calendar::{Calendar, Day};
 pub use crate::types::LotRule;
+pub use crate::types::quantities::Overflow;
+pub(super) use crate::types::quantities::QUANTITY_MAX;
+use crate::types::quantities::{checked_quantity, rounded_up};
 use crate::types::{Amount, AssetId, Code, Quantity};
-
-/// The largest quantity that a ledger balance can hold.
-pub(super) const QUANTITY_MAX: u64 = i64::MAX as u64;
 
 /// A material or product, and how it is procured.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -117,45 +117,6 @@ pub struct Operation {
     pub cost_per_hour: Amount,
 }
 
-/// An error that indicates that a quantity does not fit in 63 bits. It names no item, because the caller knows the
-/// item.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Overflow;
-
-impl std::fmt::Display for Overflow {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "a quantity does not fit in 63 bits")
-    }
-}
-
-impl std::error::Error for Overflow {}
-
-impl LotRule {
-    /// Returns the number and size of the orders that cover a positive requirement.
-    ///
-    /// # Errors
-    /// Returns [`Overflow`] if the size does not fit in 63 bits.
-    pub fn orders_for(self, need: Quantity) -> Result<(u64, Quantity), Overflow> {
-        self.orders_up_to(need, Quantity(0))
-    }
-
-    /// Returns the number and size of the orders for a positive requirement, where `fill` is the quantity that would
-    /// raise the stock to its maximum. Plans and replenishment lists all use this rule: `fill` rounded down to the
-    /// multiple, but at least the requirement, rounded up to the minimum and the multiple. A fixed size ignores `fill`.
-    ///
-    /// # Errors
-    /// Returns [`Overflow`] if the size does not fit in 63 bits.
-    pub fn orders_up_to(self, need: Quantity, fill: Quantity) -> Result<(u64, Quantity), Overflow> {
-        let (minimum, multiple) = match self {
-            Self::Fixed(size) => return Ok((need.0.div_ceil(size.0), size)),
-            Self::LotForLot => (0, 1),
-            Self::Multiple { minimum, multiple } => (minimum.0, multiple.0.max(1)),
-        };
-        let least = need.0.max(minimum).max(fill.0 - fill.0 % multiple);
-        Ok((1, Quantity(rounded_up(least.into(), multiple)?)))
-    }
-}
-
 /// The inputs and outputs of one order, which are the same for a planned order and a work order.
 impl Bom {
     /// Returns a line's requirement for an order of this size: the quantity plus attrition, rounded up, plus the setup
@@ -240,17 +201,6 @@ impl Work {
         let worked = self.seconds(order, output).div_ceil(u128::from(calendar.seconds_per_day()));
         u32::try_from(worked + u128::from(self.days)).map_err(|_| Overflow)
     }
-}
-
-fn rounded_up(quantity: u128, multiple: u64) -> Result<u64, Overflow> {
-    if multiple <= 1 {
-        return checked_quantity(quantity);
-    }
-    checked_quantity(quantity.div_ceil(u128::from(multiple)) * u128::from(multiple))
-}
-
-fn checked_quantity(quantity: u128) -> Result<u64, Overflow> {
-    u64::try_from(quantity).ok().filter(|quantity| *quantity <= QUANTITY_MAX).ok_or(Overflow)
 }
 
 /// Adds two quantities, failing if the sum does not fit in 63 bits.

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use super::CHANGES_MAX;
 use super::arithmetic::share;
 use super::layers::{LayerKind, LayersMax, Reference};
-use super::orders::{Input, InputKey, InputValue};
+use super::orders::{Input, InputKey, InputValue, usage};
 use super::state::{StockKey, ValueKey};
 use crate::command::CarryOverValue;
 use crate::event::{Effects, EventBody, Valuation};
@@ -112,7 +112,7 @@ impl Ledger {
         let mut finished = Valuation { quantity: order.done().into(), value: 0 };
         for line in lines.iter().filter(|line| line.issued.0 > 0) {
             let value = share(line.cost, 1, WorkOrder::COST_UNIT);
-            let (used, issued) = order.usage(line, order.done());
+            let (used, issued) = usage(&order, line, order.done());
             let in_progress = if order.left() == 0 { 0 } else { share(value, (issued - used).max(0), issued) };
             let total = Valuation { quantity: line.issued.0.into(), value };
             let key = InputKey { order: order.id, input: Input::Material(line.component) };

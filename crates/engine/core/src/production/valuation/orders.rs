@@ -52,27 +52,18 @@ record! {
     }
 }
 
-impl WorkOrder {
-    /// Returns the stock that the order's product belongs to.
-    pub(super) const fn stock_key(&self) -> StockKey {
-        StockKey { plant: self.plant, item: self.product }
-    }
-
-    /// Returns the quantity of a component that `units` units of the product use, and the quantity issued. One unit can
-    /// use a fraction of a component, so both results are multiplied by the order's quantity to keep them integers. If
-    /// the order backflushes, the used quantity is first rounded up to a whole number.
-    pub(super) fn usage(&self, line: &Requirement, units: u64) -> (i128, i128) {
-        let (quantity, exact) = (u128::from(self.quantity.0), u128::from(line.required.0) * u128::from(units));
-        let used = if self.backflush { exact.next_multiple_of(quantity) } else { exact };
-        (used as i128, i128::from(line.issued.0) * quantity as i128)
-    }
+/// Returns the stock that the order's product belongs to.
+pub(super) const fn product_key(order: &WorkOrder) -> StockKey {
+    StockKey { plant: order.plant, item: order.product }
 }
 
-impl WorkOrderCompleted {
-    /// Returns the number of good, scrapped and lost units.
-    pub(super) const fn units(&self) -> u64 {
-        self.good.0 + self.scrap.0 + self.loss.0
-    }
+/// Returns the quantity of a component that `units` units of the product use, and the quantity issued. One unit can
+/// use a fraction of a component, so both results are multiplied by the order's quantity to keep them integers. If
+/// the order backflushes, the used quantity is first rounded up to a whole number.
+pub(super) fn usage(order: &WorkOrder, line: &Requirement, units: u64) -> (i128, i128) {
+    let (quantity, exact) = (u128::from(order.quantity.0), u128::from(line.required.0) * u128::from(units));
+    let used = if order.backflush { exact.next_multiple_of(quantity) } else { exact };
+    (used as i128, i128::from(line.issued.0) * quantity as i128)
 }
 
 /// Returns the cost of an operation for the first `units` units of an order: the setup once, and their run time.
@@ -84,7 +75,7 @@ fn work_cost(operation: &Operation, output: Quantity, units: u64) -> i128 {
 
 impl Values {
     pub(super) fn note_progress(&mut self, order: &WorkOrder, cause: StockCause, value: i128) {
-        self.note(order.stock_key(), ValueStage::InProgress, cause, Valuation::of_value(value));
+        self.note(product_key(order), ValueStage::InProgress, cause, Valuation::of_value(value));
     }
 
     fn add_input(&mut self, order: &WorkOrder, input: Input, cause: StockCause, cost: Valuation) {
@@ -115,7 +106,7 @@ impl Values {
         self.push_output(order.id, Layer { kind, reference: Reference { lot, ..Reference::default() }, goods: units });
         if kind == LayerKind::Made {
             self.note_progress(order, StockCause::Made, -units.value);
-            self.receive(order.stock_key(), StockCause::Made, units);
+            self.receive(product_key(order), StockCause::Made, units);
         } else {
             self.note_progress(order, StockCause::Scrapped, -units.value);
         }
@@ -123,8 +114,8 @@ impl Values {
 
     /// Removes and returns the value of a material that the last `units` finished units used.
     pub(super) fn take_material(&mut self, order: &WorkOrder, line: &Requirement, units: u64) -> i128 {
-        let (before, issued) = order.usage(line, order.done() - units);
-        let (after, _) = order.usage(line, order.done());
+        let (before, issued) = usage(order, line, order.done() - units);
+        let (after, _) = usage(order, line, order.done());
         self.take_input(order, Input::Material(line.component), after - before, issued - before)
     }
 
@@ -163,7 +154,7 @@ impl Values {
         let made = after.value - before.value;
         self.note_progress(order, StockCause::Made, -made);
         self.note_progress(order, StockCause::Scrapped, made - cost);
-        self.reprice(order.stock_key(), StockCause::Made, before, after.value);
+        self.reprice(product_key(order), StockCause::Made, before, after.value);
     }
 
     /// Returns material to stock, at the average cost of its issues to the order.
@@ -208,7 +199,7 @@ impl Values {
         }
         self.note_progress(order, StockCause::Made, made.value);
         self.note_progress(order, StockCause::Scrapped, restored - made.value);
-        self.send_back(order.stock_key(), StockCause::Made, Valuation { quantity: good, ..made });
+        self.send_back(product_key(order), StockCause::Made, Valuation { quantity: good, ..made });
         for (key, goods) in undone.by_products.iter().map(|it| without_value(order, it)) {
             self.send_back(key, StockCause::Made, goods);
         }

@@ -57,18 +57,21 @@ impl UndoneLayers {
     }
 }
 
-impl RecordView<'_> {
-    /// Returns the costs that `units` of an event's transfer or trade may have, depending on its accounts.
-    pub(crate) fn costs_of(self, event: Sequence, item: AssetId, units: i128) -> impl Iterator<Item = RecordedCost> {
-        use StockCause::{Moved, Sent, Sold, Traded, Transferred};
-        let own = self.value_changes().filter(move |it| it.item == item && it.change.quantity != 0);
-        own.filter(|it| matches!(it.cause, Moved | Sent | Sold | Traded | Transferred)).map(move |it| RecordedCost {
-            event,
-            plant: it.plant,
-            has_left: it.change.quantity < 0,
-            goods: it.change.scaled_to(units),
-        })
-    }
+/// Returns the costs that `units` of an event's transfer or trade may have, depending on its accounts.
+pub(crate) fn recorded_costs(
+    record: RecordView<'_>,
+    event: Sequence,
+    item: AssetId,
+    units: i128,
+) -> impl Iterator<Item = RecordedCost> {
+    use StockCause::{Moved, Sent, Sold, Traded, Transferred};
+    let own = record.value_changes().filter(move |it| it.item == item && it.change.quantity != 0);
+    own.filter(|it| matches!(it.cause, Moved | Sent | Sold | Traded | Transferred)).map(move |it| RecordedCost {
+        event,
+        plant: it.plant,
+        has_left: it.change.quantity < 0,
+        goods: it.change.scaled_to(units),
+    })
 }
 
 impl RecordedCost {
@@ -175,7 +178,8 @@ impl Ledger {
         }
         let is_priced = self.item(market.base).is_some_and(|item| item.currency == market.quote);
         let record = journal.record(trade.original);
-        let costs: Option<Vec<_>> = record.map(|it| it.view().costs_of(trade.original, market.base, units).collect());
+        let costs: Option<Vec<_>> =
+            record.map(|it| recorded_costs(it.view(), trade.original, market.base, units).collect());
         self.check_cost(trade.terms.buyer, [None, selling], costs.as_deref(), journal)?;
         self.check_cost(trade.terms.buyer, [buying.filter(|_| !is_priced), None], costs.as_deref(), journal)
     }

@@ -30,11 +30,9 @@ impl DeliveryKey {
     }
 }
 
-impl RecordView<'_> {
-    /// Returns whether the record took valued units of an item out of a plant, other than by reversing their receipt.
-    pub(crate) fn is_valued_delivery(self, item: AssetId) -> bool {
-        self.value_changes().any(|it| it.item == item && it.change.quantity < 0) && reversed_in(self).original.is_none()
-    }
+/// Returns whether the record took valued units of an item out of a plant, other than by reversing their receipt.
+pub(crate) fn is_valued_delivery(record: RecordView<'_>, item: AssetId) -> bool {
+    record.value_changes().any(|it| it.item == item && it.change.quantity < 0) && reversed_in(record).original.is_none()
 }
 
 impl Values {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use super::layers::{Layers, LayersMax};
-use super::orders::{Input, InputKey, InputValue};
+use super::orders::{Input, InputKey, InputValue, product_key};
 use super::outputs::OutputPage;
 use super::recorded::{RecordedCost, TracedMovement};
 use super::returns::ReturnedLot;
@@ -348,7 +348,7 @@ impl Ledger {
             let is_valid = (0..=input.total.value).contains(&input.in_progress) && input.total.quantity >= 0;
             ensure!(order.is_some() && is_valid, Piece, 0, "the work in progress of {key:?} is invalid");
             if let Some(order) = order {
-                let in_progress = unexplained.entry((order.stock_key(), ValueStage::InProgress)).or_default();
+                let in_progress = unexplained.entry((product_key(order), ValueStage::InProgress)).or_default();
                 *in_progress += Valuation::of_value(input.in_progress);
             }
         }

@@ -9,6 +9,7 @@ use super::arithmetic::share;
 use super::late_cost::{Journal, LateCost};
 use super::layers::{Layer, Layers, Reference};
 use super::movements::Movement;
+use super::recorded::recorded_costs;
 use super::state::StockKey;
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, SettledTrade, TradeTerms, Valuation};
 use crate::ledger::Ledger;
@@ -86,7 +87,7 @@ impl Ledger {
         if more < 0 {
             let record = journal.and_then(|journal| journal.record(trade.original));
             let costs: Vec<_> =
-                record.iter().flat_map(|it| it.view().costs_of(trade.original, item, back.quantity)).collect();
+                record.iter().flat_map(|it| recorded_costs(it.view(), trade.original, item, back.quantity)).collect();
             self.unmerge_undone(back, [None, selling], &costs, journal);
             self.unmerge_undone(back, [buying.filter(|_| !is_priced), None], &costs, journal);
         }

@@ -13,7 +13,7 @@ use crate::production::records::{Requirement, WorkOrder};
 use crate::production::valuation::arithmetic::{apportion, share};
 use crate::production::valuation::layers::{Layer, LayerKind, Reference};
 use crate::production::valuation::movements::{has_own_price, reversed_in};
-use crate::production::valuation::orders::Input;
+use crate::production::valuation::orders::{Input, product_key};
 use crate::production::valuation::state::{DeliveryKey, StockKey, Values};
 use crate::types::{
     AccountId, AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
@@ -309,7 +309,7 @@ impl Trace<'_> {
             self.follow_order(order, record.sequence);
         }
         // A cost that reaches finished units stays in stock as far as they do.
-        let product = order.stock_key();
+        let product = product_key(order);
         if order.done() > 0 && self.shares().stocks.get(&product).is_none() && !self.stocks.contains_key(&product) {
             self.follow_stock(product, Sequence(record.sequence.0 - 1));
         }

@@ -1,0 +1,169 @@
+//! The feature levels of commands that gained a field or a value after their introduction.
+
+use super::{
+    AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
+    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetReferencePrice, SetRole,
+    SetTradingHours, TradingCalendar, Transaction, UnitFees,
+};
+use crate::rules::{AUCTION_KINDS_SINCE, LEASES_SINCE, SESSIONS_SINCE};
+use crate::types::{AccountState, Over, Phase, Role, TimeInForce};
+
+/// The level from which the ledger assigns any id that is zero, and not only that of a named account.
+const ASSIGNED_IDS_SINCE: u32 = 4;
+
+impl CreateAsset {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.asset.0 == 0 { ASSIGNED_IDS_SINCE } else { 1 }
+    }
+}
+
+impl CreateMarket {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        match self.price_decimals {
+            1.. => 4,
+            0 if self.market.0 == 0 => ASSIGNED_IDS_SINCE,
+            0 => self.phase.since(),
+        }
+    }
+}
+
+impl AmendMarket {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.unit_fees.is_some() { 4 } else { 3 }
+    }
+}
+
+impl SetReferencePrice {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.corrects_first_price { 4 } else { 3 }
+    }
+}
+
+impl SetFeeTier {
+    #[inline]
+    pub(super) fn since(&self) -> u32 {
+        if self.unit_fees == UnitFees::default() { 3 } else { 4 }
+    }
+}
+
+impl DefinePlant {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.plant.0 == 0 { ASSIGNED_IDS_SINCE } else { 1 }
+    }
+}
+
+impl CreateAccount {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        match self.description {
+            Some(_) => 3,
+            None if self.account.0 == 0 => ASSIGNED_IDS_SINCE,
+            None => 1,
+        }
+    }
+}
+
+impl AccountState {
+    #[inline]
+    pub(super) const fn since(self) -> u32 {
+        if matches!(self, Self::DebitsFrozen | Self::CreditsFrozen) { 4 } else { 1 }
+    }
+}
+
+impl SetAccountAsset {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.may_issue.is_some() || self.balance_max.is_some() || self.reset_omitted { 4 } else { 1 }
+    }
+}
+
+impl Transaction {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.force || !self.conditions.is_empty() { 4 } else { 3 }
+    }
+}
+
+impl ReverseTransaction {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.force { 4 } else { 3 }
+    }
+}
+
+impl SetTradingHours {
+    /// The offsets do not count: below level 4 the leader omits them, and the command has its released meaning.
+    #[inline]
+    pub(super) fn since(&self) -> u32 {
+        let has_new_dates = |it: &TradingCalendar| it.last_day.is_some() || !it.one_off_sessions.is_empty();
+        if self.calendar.as_ref().is_some_and(has_new_dates) { 4 } else { 3 }
+    }
+}
+
+impl Phase {
+    #[inline]
+    pub(super) const fn since(self) -> u32 {
+        if matches!(self, Self::Auction) { 2 } else { 1 }
+    }
+}
+
+impl NewOrder {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        match self.time_in_force {
+            TimeInForce::AtTheOpen | TimeInForce::AtTheClose => AUCTION_KINDS_SINCE,
+            TimeInForce::Day | TimeInForce::GoodForAuction => 2,
+            _ => 1,
+        }
+    }
+}
+
+impl EnterOrder {
+    #[inline]
+    pub(super) fn since(&self) -> u32 {
+        // The terms are sorted by tag, so the last one is the newest kind.
+        let terms = match self.terms.as_slice() {
+            [.., OrderTerm::Lease(_)] => LEASES_SINCE,
+            [.., OrderTerm::Protection(_) | OrderTerm::ShortSale(_)] => 4,
+            [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,
+            _ => 2,
+        };
+        self.order.since().max(terms)
+    }
+}
+
+impl CancelSessionAfter {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.lease.is_some() || self.renew_only { LEASES_SINCE } else { 3 }
+    }
+}
+
+impl Disassemble {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.options.is_some() { 4 } else { 2 }
+    }
+}
+
+impl AddToken {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.parent.is_some() { SESSIONS_SINCE } else { 2 }
+    }
+}
+
+impl SetRole {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if matches!(self.role, Role::Controller) {
+            return 4;
+        }
+        if matches!(self.over, Over::Prefix(_)) || self.prefix.is_some() { 3 } else { 2 }
+    }
+}
