@@ -1,7 +1,7 @@
 //! Defaults for replacing an order and reversing a transfer, chosen so that a retry sends an identical command.
 //! [`Client::reprice_order`] and [`Client::refund_transfer`] do each in one call.
 
-use counterfoil_core::types::CommandId;
+use counterfoil_vocabulary::types::CommandId;
 
 use crate::{Client, ClientError, api};
 

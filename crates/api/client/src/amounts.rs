@@ -1,7 +1,7 @@
 //! Converts between decimal text and integer amounts in an asset's smallest unit: 18723 at scale 2 is `187.23`.
 
-use counterfoil_core::decimal::{self, DecimalError};
-use counterfoil_core::production::records::Item;
+use counterfoil_vocabulary::decimal::{self, DecimalError};
+use counterfoil_vocabulary::production::records::Item;
 
 /// The number of decimal places that a standard cost can have beyond its currency's scale.
 pub const FINE_PLACES: u32 = Item::FINE_COST_UNIT.ilog10();

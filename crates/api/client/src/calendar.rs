@@ -12,7 +12,7 @@ mod tests;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use counterfoil_core::command::{TradingCalendar, TradingPeriod};
+use counterfoil_vocabulary::command::{TradingCalendar, TradingPeriod};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;

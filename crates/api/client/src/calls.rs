@@ -13,11 +13,11 @@ use crate::ledgers::check_ledgers;
 use crate::metadata::{RequestMetadata, level_in_environment};
 use crate::recent_rejections::RecentRejections;
 use crate::transport::Transport;
-use counterfoil_core::types::CommandId;
 use counterfoil_net::{Dial, dial_tcp};
 use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_proto::rpc::{self, ApiRequest, Payload as _, Rpc, UnaryRequest};
 use counterfoil_proto::v1 as api;
+use counterfoil_vocabulary::types::CommandId;
 
 /// A client for one cluster. Cloning is cheap, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]

@@ -13,9 +13,9 @@ use tonic::transport::{Channel, Endpoint};
 use crate::error::{ClientError, Refusal};
 use crate::failover::{Concern, FailoverDetector, NewLeader};
 use crate::last_failure::LastFailure;
-use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
+use counterfoil_vocabulary::rules::LEVEL_FIRST;
 
 /// The client endpoints of the cluster that `counterfoil dev` runs.
 pub const DEFAULT_ENDPOINTS: [&str; 3] = ["http://127.0.0.1:7401", "http://127.0.0.1:7402", "http://127.0.0.1:7403"];

@@ -1,8 +1,8 @@
 //! Firms a plan with [`Client::firm_planned_orders`].
 
 use bytes::Bytes;
-use counterfoil_core::types::CommandId;
 use counterfoil_proto::keys;
+use counterfoil_vocabulary::types::CommandId;
 
 use crate::error::required;
 use crate::names::{LookupError, NameOrId, Names};

@@ -4,9 +4,9 @@ use std::hash::{BuildHasher as _, RandomState};
 
 use bytes::Bytes;
 
-use counterfoil_core::types::CommandId;
 use counterfoil_proto::keys;
 pub use counterfoil_proto::keys::id_bytes as id_to_bytes;
+use counterfoil_vocabulary::types::CommandId;
 
 /// Returns a non-zero id with 96 random bits. Every principal may use it, even with `server.strict_command_ids`.
 ///

@@ -1,7 +1,7 @@
 //! Finds and defines items. [`Client::save_item`] and [`Client::edit_item_details`] change single fields.
 
 use bytes::Bytes;
-use counterfoil_core::types::CommandId;
+use counterfoil_vocabulary::types::CommandId;
 use tonic::Code;
 
 use crate::error::required;

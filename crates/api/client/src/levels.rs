@@ -5,10 +5,10 @@ use std::collections::HashMap;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
 use counterfoil_proto::api_level;
 use counterfoil_proto::rpc::{self, Payload as _, Rpc, UnaryRequest as _};
 use counterfoil_proto::shape::UnsupportedField;
+use counterfoil_vocabulary::rules::{LEVEL_FIRST, LEVEL_NEWEST};
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};

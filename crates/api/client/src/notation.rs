@@ -6,7 +6,7 @@ use std::fmt::{self, Display};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use counterfoil_core::decimal::{self, DecimalError};
+use counterfoil_vocabulary::decimal::{self, DecimalError};
 
 use crate::dates::{self, DateError};
 

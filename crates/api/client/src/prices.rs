@@ -1,7 +1,7 @@
 //! Exact prices, which can be per pack or finer than the currency: `6.50`, `0.0042`, `21.00/reel` or `4.20/1000`.
 
-use counterfoil_core::decimal::DecimalError;
-use counterfoil_core::types::{ExactPrice, Price, Quantity};
+use counterfoil_vocabulary::decimal::DecimalError;
+use counterfoil_vocabulary::types::{ExactPrice, Price, Quantity};
 
 use crate::amounts::{self, AmountError, FINE_PLACES};
 use crate::api;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::types::{StockCause, ValueAccount, ValueStage};
+use counterfoil_vocabulary::types::{StockCause, ValueAccount, ValueStage};
 
 use crate::api::command::Body;
 use crate::api::set_lot::Change;
@@ -134,7 +134,7 @@ pub async fn complete_recall(client: &Client, recall: &mut api::GetRecallRespons
 /// # Errors
 /// Returns an error if the request fails.
 pub async fn has_value_in_books(client: &Client) -> Result<bool, ClientError> {
-    client.has_feature_level(counterfoil_core::rules::VALUE_IN_BOOKS_SINCE).await
+    client.has_feature_level(counterfoil_vocabulary::rules::VALUE_IN_BOOKS_SINCE).await
 }
 
 /// Returns the account that a change in value debits and, unless the value only moved within its plant, the account

@@ -2,9 +2,9 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use counterfoil_core::types::CommandId;
 use counterfoil_machine as machine;
 use counterfoil_proto::keys::TOKEN_PREFIX;
+use counterfoil_vocabulary::types::CommandId;
 
 use crate::api::command::Body;
 use crate::{api, id_from_hex, id_to_bytes, id_to_hex, random_id};

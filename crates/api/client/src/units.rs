@@ -1,8 +1,7 @@
 //! Item quantities with an optional unit of measure, such as `3box` or `250 g`.
 
-use counterfoil_core::command::{Conversion, Units};
-use counterfoil_core::production::UnitError;
-use counterfoil_core::types::{Line, Quantity};
+use counterfoil_vocabulary::command::{Conversion, UnitError, Units};
+use counterfoil_vocabulary::types::{Line, Quantity};
 
 use crate::amounts::{self, AmountError};
 use crate::{ClientError, api};

@@ -7,7 +7,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_vocabulary::rules::LEVEL_NEWEST;
 
 /// The request metadata key that declares the API level.
 pub const METADATA: &str = "counterfoil-api-level";

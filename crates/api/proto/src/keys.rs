@@ -7,10 +7,10 @@
 use bytes::Bytes;
 
 use crate::invalid::{Invalid, Reason};
-use counterfoil_core::command::Annotations;
-use counterfoil_core::event::RecordView;
-pub use counterfoil_core::rules::SESSIONS_SINCE;
-use counterfoil_core::types::{CommandId, TextKey};
+use counterfoil_vocabulary::command::Annotations;
+use counterfoil_vocabulary::event::RecordView;
+pub use counterfoil_vocabulary::rules::SESSIONS_SINCE;
+use counterfoil_vocabulary::types::{CommandId, TextKey};
 
 /// The length of a binary id. A text key of this length is its own id.
 const ID_BYTES: usize = size_of::<CommandId>();

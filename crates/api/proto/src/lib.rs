@@ -1,8 +1,7 @@
 //! The wire format: the messages and services that generator/ compiles from proto/, and `convert`, which converts
-//! between them and the core types.
+//! between them and the vocabulary's types.
 //!
-//! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not. This crate
-//! depends on the core crate for its types.
+//! Only the conversion, the gRPC services and the clients use the generated types; lower layers do not.
 
 pub mod api_level;
 pub mod audit;

@@ -6,7 +6,7 @@
 
 use crate::v1::right::Over;
 use crate::v1::{GetCallerResponse, NamePrefix, Right, Role};
-use counterfoil_core::types::AccountName;
+use counterfoil_vocabulary::types::AccountName;
 
 impl GetCallerResponse {
     /// Returns whether the caller has `role` in a scope that satisfies `in_scope`. Every role implies `Reader`.

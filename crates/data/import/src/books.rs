@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use counterfoil_client::{Client, api, dates};
-use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
+use counterfoil_vocabulary::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::existing::{self, ExistingAccount};
 pub use crate::apply::books::prepared::PreparedBooks;

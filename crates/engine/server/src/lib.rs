@@ -30,6 +30,7 @@ mod commands;
 pub mod compat;
 mod conditions;
 pub mod connection;
+pub mod convert;
 mod endings;
 pub mod errors;
 mod feed;

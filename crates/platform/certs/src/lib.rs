@@ -17,8 +17,8 @@ mod tests;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
-use counterfoil_core::types::PrincipalName;
 use counterfoil_net::tls::certificate;
+use counterfoil_vocabulary::types::PrincipalName;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, ServerName};
 

@@ -6,8 +6,8 @@ use crate::report::{Report, Violation};
 use crate::trial_balance;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{AccountId, MarketId, Sequence, Side};
-use counterfoil_proto::convert::state;
 use counterfoil_proto::v1 as api;
+use counterfoil_server::convert::state;
 
 /// Reads, sorted by sequence, that wait for the replay to reach them.
 #[derive(Debug)]

@@ -17,6 +17,7 @@ use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::{AccountId, CommandId, LogIndex, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{Ledger, MemoryHistory};
 use counterfoil_proto::convert;
+use counterfoil_server::convert::state;
 
 /// A ledger that responds immediately, and a client that records its history.
 #[derive(Default)]
@@ -143,9 +144,9 @@ impl World {
         let position = api::Position { term: 1, index: self.index, sequence: self.ledger.sequence().0 };
         api::GetAccountResponse {
             trading_limits: Vec::new(),
-            account: self.ledger.account(id).map(|account| convert::state::account(&self.ledger, account)),
-            balances: self.ledger.balances(id).map(|it| convert::state::balance(&self.ledger, it)).collect(),
-            holds: self.ledger.holds(id).map(|(hold, asset, held)| convert::state::hold(hold, asset, held)).collect(),
+            account: self.ledger.account(id).map(|account| state::account(&self.ledger, account)),
+            balances: self.ledger.balances(id).map(|it| state::balance(&self.ledger, it)).collect(),
+            holds: self.ledger.holds(id).map(|(hold, asset, held)| state::hold(hold, asset, held)).collect(),
             holds_truncated: false,
             position: Some(position),
         }

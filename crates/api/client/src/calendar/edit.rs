@@ -1,7 +1,7 @@
 //! Builds the command that sets or edits a market's calendar, so that a retry is identical.
 
-use counterfoil_core::command::{EarlyClose, EditTradingCalendar, TradingCalendar};
-use counterfoil_core::types::{self, CommandId};
+use counterfoil_vocabulary::command::{EarlyClose, EditTradingCalendar, TradingCalendar};
+use counterfoil_vocabulary::types::{self, CommandId};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time};
 
@@ -55,13 +55,13 @@ impl CalendarEdit {
     }
 
     #[cfg(feature = "api-4")]
-    fn sessions_by_date(&self) -> Vec<counterfoil_core::command::OneOffSession> {
+    fn sessions_by_date(&self) -> Vec<counterfoil_vocabulary::command::OneOffSession> {
         let dated =
             self.one_off_sessions.iter().map(|&(date, open, close)| (day(date), super::schedule::period(open, close)));
         let mut periods: Vec<_> = dated.collect();
         periods.sort_by_key(|(day, period)| (*day, period.open));
         let of_each_date = periods.chunk_by(|one, next| one.0 == next.0);
-        let sessions = of_each_date.map(|all| counterfoil_core::command::OneOffSession {
+        let sessions = of_each_date.map(|all| counterfoil_vocabulary::command::OneOffSession {
             day: all[0].0,
             periods: all.iter().map(|(_, period)| *period).collect(),
         });

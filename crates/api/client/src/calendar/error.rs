@@ -1,6 +1,6 @@
 //! The errors of calendars.
 
-use counterfoil_core::command::{SetMarketSchedule, TradingCalendar};
+use counterfoil_vocabulary::command::{SetMarketSchedule, TradingCalendar};
 use jiff::civil::{Date, DateTime};
 
 /// The reason why trading hours cannot be converted into a schedule.

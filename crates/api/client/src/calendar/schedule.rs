@@ -1,8 +1,7 @@
 //! Runs the ledger's calendar code on the API's messages.
 
-use counterfoil_core::command::{EarlyClose, SetMarketSchedule, TradingCalendar, TradingPeriod};
-use counterfoil_core::trading::InvalidCalendar;
-use counterfoil_core::types::{self, Day, Phase};
+use counterfoil_vocabulary::command::{EarlyClose, InvalidCalendar, SetMarketSchedule, TradingCalendar, TradingPeriod};
+use counterfoil_vocabulary::types::{self, Day, Phase};
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
@@ -63,7 +62,7 @@ pub fn to_core(calendar: &api::TradingCalendar, zone: &TimeZone, last_day: Optio
     for session in &calendar.one_off_sessions {
         let periods = session.periods.iter().map(period).collect();
         let session =
-            session.date.parse().map(|date| counterfoil_core::command::OneOffSession { day: day(date), periods });
+            session.date.parse().map(|date| counterfoil_vocabulary::command::OneOffSession { day: day(date), periods });
         core.one_off_sessions.extend(session);
     }
     core.one_off_sessions.sort_by_key(|session| session.day);

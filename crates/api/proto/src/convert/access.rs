@@ -4,8 +4,6 @@ use bytes::Bytes;
 
 use super::accounting::{check_visible, name_prefix};
 use super::prelude::*;
-use counterfoil_core::access::PrincipalEntry;
-use counterfoil_core::access::records::Token;
 use pb::right::Over as WireOver;
 
 two_way! {
@@ -36,15 +34,6 @@ one_way! {
     TokenAdded { token_id: token, principal_id: principal, principal: name, expires_at, parent_token_id: parent };
     TokenRemoved { token_id: token, principal_id: principal };
     SetAccess as AccessSet { enabled };
-    Token { token_id: id, expires_at } unmapped { parent_token_id };
-
-    Principal as PrincipalEntry { principal_id: principal.id, name: principal.name, suspended: principal.suspended }
-    outgoing {
-        rights: it.roles().map(|right| right.to_wire()).collect(),
-        grandfathered_rights: it.grandfathered_roles().map(|right| right.to_wire()).collect(),
-        tokens: it.tokens().map(ToWire::to_wire).collect(),
-        prefixes: to_prefixes(it).collect(),
-    };
 }
 
 scalars!(String: PrincipalName; |wire, field| principal(wire, field); |it| it.as_str().to_owned());
@@ -103,9 +92,4 @@ fn administrator_is_global(it: &SetRole) -> Validated<()> {
 
 fn is_not_administrator(it: &SetRole) -> Validated<()> {
     forbid(it.role == Role::Administrator, "role", "cannot be administrator for a name prefix")
-}
-
-/// Converts the name prefixes over which a principal was directly granted a role.
-pub fn to_prefixes(entry: &PrincipalEntry) -> impl Iterator<Item = pb::NamePrefix> {
-    entry.prefixes().map(|(id, prefix)| pb::NamePrefix { prefix_id: id.0, name_prefix: prefix.to_string() })
 }

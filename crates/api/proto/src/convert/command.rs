@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 use super::{accounting, keys, lifetime, orders};
-use counterfoil_core::codec::Form as _;
+use counterfoil_vocabulary::codec::Form as _;
 use pb::command::Body as Wire;
 
 /// Validates and converts a command. A lifetime begins at time 0 here; the leader uses [`lifetime::command_at`].
@@ -11,7 +11,7 @@ use pb::command::Body as Wire;
 /// Returns [`Invalid`] for the first invalid field.
 pub fn command(wire: &pb::Command) -> Validated<Command> {
     if lifetime::has_lifetime(wire) {
-        return lifetime::command_at(wire, counterfoil_core::types::Timestamp(0));
+        return lifetime::command_at(wire, counterfoil_vocabulary::types::Timestamp(0));
     }
     let id = keys::command_id(&wire.id, "id")?;
     let wire_body = wire.body.as_ref().ok_or_else(|| Invalid::missing("body"))?;

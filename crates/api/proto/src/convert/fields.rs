@@ -10,11 +10,10 @@ use bytes::Bytes;
 use super::keys::command_id;
 use super::mapping::{FromWire, ToWire, Validated};
 use super::{Invalid, Reason, id_bytes};
-use counterfoil_core::Rejection;
-use counterfoil_core::command::{GatewayAction, Scope};
-use counterfoil_core::event::{LegChange, ReportState};
-use counterfoil_core::trading::PhaseSetter;
-use counterfoil_core::types::*;
+use counterfoil_vocabulary::Rejection;
+use counterfoil_vocabulary::command::{GatewayAction, Scope};
+use counterfoil_vocabulary::event::{LegChange, ReportState};
+use counterfoil_vocabulary::types::*;
 
 /// Implements both directions for each listed type, given the expression for each direction.
 macro_rules! scalars {

@@ -2,7 +2,7 @@
 
 use super::ToWire;
 use crate::v1 as pb;
-use counterfoil_core::figures::{Figure, Rejected};
+use counterfoil_vocabulary::figures::{Figure, Rejected};
 
 /// The event has only the reason. The details are in the result, where they are redacted.
 impl ToWire<i32> for Rejected {

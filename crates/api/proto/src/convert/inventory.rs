@@ -1,7 +1,7 @@
 //! The mappings of stock movements, receipts, disassembly and stock value.
 
 use super::prelude::*;
-use counterfoil_core::production::EXPLOSION_MAX;
+use counterfoil_vocabulary::production::EXPLOSION_MAX;
 
 two_way! {
     |wire, it|

@@ -1,7 +1,6 @@
 //! The mappings of assets, accounts, transfers and the ledger's settings.
 
 use super::prelude::*;
-use counterfoil_core::ledger::records::Asset;
 
 two_way! {
     |wire, it|
@@ -31,7 +30,6 @@ two_way! {
 
 one_way! {
     |it|
-    Asset { asset_id: id, code, scale, kind };
     Posting { account_id: account, asset_id: asset, amount, hold, posted, reserved, number };
     FeatureLevelRaised { feature_level: to, previous_feature_level: from };
     Transferred { transfer_id: id, transfer };

@@ -5,9 +5,9 @@
 use super::Invalid;
 use super::command::command;
 use crate::v1::{self as pb, command::Body};
-use counterfoil_core::digest::hash64;
-use counterfoil_core::types::Timestamp;
-use counterfoil_core::{Command, Encode as _};
+use counterfoil_vocabulary::digest::hash64;
+use counterfoil_vocabulary::types::Timestamp;
+use counterfoil_vocabulary::{Command, Encode as _};
 
 const NANOSECONDS_PER_SECOND: u64 = 1_000_000_000;
 

@@ -1,7 +1,7 @@
 //! The mappings of lots: their movements, expiry and quarantine.
 
 use super::prelude::*;
-use counterfoil_core::production::records::{Lot, LotTerms};
+use counterfoil_vocabulary::production::records::{Lot, LotTerms};
 use pb::set_lot::Change;
 
 two_way! {

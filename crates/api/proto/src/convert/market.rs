@@ -69,7 +69,7 @@ one_way! {
 }
 
 /// Converts settings that are omitted if all their fields are zero.
-pub(super) fn unless_default<W, T: ToWire<W> + Default + PartialEq>(settings: &T) -> Option<W> {
+pub fn unless_default<W, T: ToWire<W> + Default + PartialEq>(settings: &T) -> Option<W> {
     (*settings != T::default()).then(|| settings.to_wire())
 }
 

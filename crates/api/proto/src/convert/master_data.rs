@@ -1,8 +1,8 @@
 //! The mappings of plants, items, bills of materials, stock policies and capacities.
 
 use super::prelude::*;
-use counterfoil_core::production::BomView;
-use counterfoil_core::production::records::ItemDetails;
+use counterfoil_vocabulary::production::BomView;
+use counterfoil_vocabulary::production::records::ItemDetails;
 use pb::lot_rule::Rule;
 
 const ASCENDING: &str = "must be in ascending order, without duplicates";

@@ -1,9 +1,9 @@
-//! Conversion between protobuf messages and core types. The server builds some query responses itself, such as planning
-//! results.
+//! Conversion between protobuf messages and the vocabulary's types. The server converts the ledger's state, and builds
+//! some query responses itself, such as planning results.
 //!
 //! Incoming messages ([`command`], [`request`]) are validated here, once. An error identifies the field path and a
 //! reason ([`Invalid`]). A command that passes is well-formed, although the ledger may still reject it. Outgoing
-//! conversions ([`event`], [`state`], [`result`]) cannot fail. `mapping.rs` explains how to declare a mapping.
+//! conversions ([`event`], [`result`]) cannot fail. `mapping.rs` explains how to declare a mapping.
 
 pub mod access;
 pub mod accounting;
@@ -23,18 +23,18 @@ mod master_data;
 mod orders;
 pub mod planning;
 mod prelude;
-pub mod production_state;
 pub mod request;
 pub mod result;
-pub mod state;
 mod supply;
 #[cfg(test)]
 mod tests;
 pub mod trades;
 mod work_orders;
 
-pub use fields::{list, list_with};
+pub use fields::{list, list_with, unsigned};
 pub use mapping::{FromWire, ToWire};
+pub use market::unless_default;
+pub use orders::order_with_terms;
 
 pub use crate::invalid::{Invalid, Reason};
 pub use crate::keys::{self, id_bytes};
@@ -42,12 +42,12 @@ pub use crate::keys::{self, id_bytes};
 #[cfg(test)]
 mod enum_tests {
     use crate::v1 as pb;
-    use counterfoil_core::trading::PhaseSetter;
-    use counterfoil_core::types::{
-        AccountState, AccountType, AssetKind, AuctionKind, CancelReason, OrderStatus, OverIssue, Phase, PlanState,
-        Role, SelfTradePrevention, Side, Source, StockMoveKind, TimeInForce, WorkOrderChange, WorkOrderState,
+    use counterfoil_vocabulary::types::{
+        AccountState, AccountType, AssetKind, AuctionKind, CancelReason, OrderStatus, OverIssue, Phase, PhaseSetter,
+        PlanState, Role, SelfTradePrevention, Side, Source, StockMoveKind, TimeInForce, WorkOrderChange,
+        WorkOrderState,
     };
-    use counterfoil_core::{Rejection, command::Scope, event::LegChange, event::ReportState};
+    use counterfoil_vocabulary::{Rejection, command::Scope, event::LegChange, event::ReportState};
 
     /// Asserts that a core enum and a protobuf enum have exactly the same variant numbers and names.
     macro_rules! same {
@@ -92,7 +92,7 @@ mod enum_tests {
         same!(WorkOrderChange, pb::WorkOrderChange, "WORK_ORDER_CHANGE");
         same!(Role, pb::Role, "ROLE");
         same!(AccountType, pb::AccountType, "ACCOUNT_TYPE");
-        same!(counterfoil_core::types::ValueAccount, pb::ValueAccount, "VALUE_ACCOUNT");
+        same!(counterfoil_vocabulary::types::ValueAccount, pb::ValueAccount, "VALUE_ACCOUNT");
         same!(LegChange, pb::LegChange, "LEG_CHANGE");
         same!(AuctionKind, pb::AuctionKind, "AUCTION_KIND");
         same!(PhaseSetter, pb::PhaseSetter, "PHASE_SETTER");

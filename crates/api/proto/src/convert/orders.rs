@@ -110,7 +110,12 @@ macro_rules! with_terms {
         }
     }};
 }
-pub(super) use with_terms;
+
+/// Sets the fields of an order that its terms determine.
+#[must_use]
+pub fn order_with_terms(order: pb::Order, terms: &OrderTerms) -> pb::Order {
+    with_terms!(*terms, Order { ..order })
+}
 
 impl ToWire<pb::NewOrder> for EnterOrder {
     fn to_wire(&self) -> pb::NewOrder {

@@ -1,7 +1,7 @@
 //! The mappings of plans and customer orders.
 
 use super::prelude::*;
-use counterfoil_core::production::records::{PlanLine, ProductionPlan};
+use counterfoil_vocabulary::production::records::{PlanLine, ProductionPlan};
 
 two_way! {
     |wire, it|

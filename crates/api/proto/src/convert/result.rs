@@ -11,10 +11,10 @@ use super::event::{position, unsigned};
 use super::figures::figures;
 use super::{ToWire, id_bytes, keys};
 use crate::{Encoded, v1 as pb};
-use counterfoil_core::Rejection;
-use counterfoil_core::event::LotSet;
-use counterfoil_core::reply::{BalanceLeft, CaptureSummary, NewId, OrderSummary, Summary};
-use counterfoil_core::types::Sequence;
+use counterfoil_vocabulary::Rejection;
+use counterfoil_vocabulary::event::LotSet;
+use counterfoil_vocabulary::reply::{BalanceLeft, CaptureSummary, NewId, OrderSummary, Summary};
+use counterfoil_vocabulary::types::Sequence;
 
 /// Builds the result of the command with this binary id or text key.
 #[must_use]
@@ -268,11 +268,11 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use counterfoil_core::command::{LotChange, TradeFees};
-    use counterfoil_core::event::{ReportState, Right, TradeReport, TradeTerms};
-    use counterfoil_core::production::Shortage;
-    use counterfoil_core::production::records::{LotTerms, WorkOrder};
-    use counterfoil_core::types::{
+    use counterfoil_vocabulary::command::{LotChange, TradeFees};
+    use counterfoil_vocabulary::event::{ReportState, Right, TradeReport, TradeTerms};
+    use counterfoil_vocabulary::production::Shortage;
+    use counterfoil_vocabulary::production::records::{LotTerms, WorkOrder};
+    use counterfoil_vocabulary::types::{
         AccountId, Amount, AssetId, BomVersion, CancelReason, Code, CommandId, Day, LogIndex, MarketId, OrderId,
         OrderStatus, Over, OverIssue, PlanId, PlantId, Price, Quantity, Role, Stamp, Term, Timestamp, WorkOrderId,
         WorkOrderState,

@@ -1,7 +1,7 @@
 //! The mappings of purchases and purchase orders.
 
 use super::prelude::*;
-use counterfoil_core::production::records::{Purchase, PurchaseTerms};
+use counterfoil_vocabulary::production::records::{Purchase, PurchaseTerms};
 
 two_way! {
     |wire, it|

@@ -10,8 +10,8 @@ use super::command::command;
 use super::{Invalid, Reason, ToWire};
 use crate::v1 as pb;
 use crate::v1::command::Body as Wire;
-use counterfoil_core::command::{Body, Pricing, TransferMode};
-use counterfoil_core::types::{Amount, Phase, SelfTradePrevention, TimeInForce, Timestamp};
+use counterfoil_vocabulary::command::{Body, Pricing, TransferMode};
+use counterfoil_vocabulary::types::{Amount, Phase, SelfTradePrevention, TimeInForce, Timestamp};
 
 fn id(number: u8) -> Bytes {
     Bytes::copy_from_slice(&[number; 16])

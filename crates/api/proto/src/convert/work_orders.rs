@@ -1,8 +1,8 @@
 //! The mappings of work orders and their materials.
 
 use super::prelude::*;
-use counterfoil_core::production::records::{OrderYield, Requirement, WorkOrder, cost_rounded};
-use counterfoil_core::production::{EXPLOSION_MAX, Shortage};
+use counterfoil_vocabulary::production::records::{OrderYield, Requirement, WorkOrder, cost_rounded};
+use counterfoil_vocabulary::production::{EXPLOSION_MAX, Shortage};
 
 two_way! {
     |wire, it|

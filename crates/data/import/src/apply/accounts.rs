@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, api, derived_id};
-use counterfoil_core::types::{AccountName, CommandId};
+use counterfoil_vocabulary::types::{AccountName, CommandId};
 
 use crate::apply::identity::{nth_number, was_applied};
 use crate::apply::known::{LedgerState, found};

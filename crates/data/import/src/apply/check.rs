@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api;
-use counterfoil_core::command::DefineBom;
+use counterfoil_vocabulary::command::DefineBom;
 
 use crate::apply::identity::Parts;
 use crate::apply::known::LedgerState;

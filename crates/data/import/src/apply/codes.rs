@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_core::types::Code;
+use counterfoil_vocabulary::types::Code;
 
 use crate::base::number;
 use crate::interpret::{BY_NAME, Part, PartKey};

@@ -13,7 +13,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::{Client, api, derived_id, id_to_bytes};
-use counterfoil_core::types::CommandId;
+use counterfoil_vocabulary::types::CommandId;
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::apply::codes;

@@ -3,7 +3,7 @@
 use counterfoil_client::amounts::{self, FINE_PLACES};
 use counterfoil_client::api;
 use counterfoil_client::api::command::Body;
-use counterfoil_core::types::{Line, LongText, Text, UnitName};
+use counterfoil_vocabulary::types::{Line, LongText, Text, UnitName};
 
 use crate::apply::known::LedgerState;
 use crate::apply::suppliers::{Sourcing, Suppliers};

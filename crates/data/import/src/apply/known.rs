@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::{Client, ClientError, api};
-use counterfoil_core::command::{Body, DescribeItem};
+use counterfoil_vocabulary::command::{Body, DescribeItem};
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::base::ImportError;
@@ -54,7 +54,7 @@ impl LedgerState {
         let supports_updates = level >= Body::UpdateItem(Box::default()).since();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let assets = Self::of_assets(client.list(api::ListAssetsRequest::default()).await?);
-        let merges_lots = level < counterfoil_core::rules::UNMERGED_LOTS_SINCE;
+        let merges_lots = level < counterfoil_vocabulary::rules::UNMERGED_LOTS_SINCE;
         Ok(Self { items, plants, supports_details, supports_updates, merges_lots, caller, ..assets })
     }
 

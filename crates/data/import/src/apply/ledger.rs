@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, DerivedIds, amounts, api, dates};
-use counterfoil_core::types::Code;
+use counterfoil_vocabulary::types::Code;
 
 use crate::apply::accounts::NewAccounts;
 use crate::apply::codes::codes;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, api};
-use counterfoil_core::command::DefinePlant;
-use counterfoil_core::types::Code;
+use counterfoil_vocabulary::command::DefinePlant;
+use counterfoil_vocabulary::types::Code;
 
 use crate::apply::accounts::{Directory, NewAccounts, imported};
 use crate::apply::identity::free_number;

@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 
 use counterfoil_client::api;
 use counterfoil_client::units::to_core;
-use counterfoil_core::command::Units;
-use counterfoil_core::production::UnitError;
-use counterfoil_core::types::UnitName;
+use counterfoil_vocabulary::command::{UnitError, Units};
+use counterfoil_vocabulary::types::UnitName;
 
 use crate::apply::identity::{Parts, new_scale};
 use crate::apply::known::LedgerState;

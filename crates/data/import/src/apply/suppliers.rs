@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::api::right::Over;
 use counterfoil_client::{Client, api, prices};
-use counterfoil_core::command::{DescribeItem, Supplier};
-use counterfoil_core::types::Text;
+use counterfoil_vocabulary::command::{DescribeItem, Supplier};
+use counterfoil_vocabulary::types::Text;
 
 use crate::apply::accounts::{self, Directory, NewAccounts};
 use crate::apply::known::LedgerState;

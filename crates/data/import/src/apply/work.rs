@@ -5,7 +5,7 @@
 
 use counterfoil_client::api::command::Body;
 use counterfoil_client::{Client, ClientError, api, id_to_bytes, random_id, rejections};
-use counterfoil_core::types::CommandId;
+use counterfoil_vocabulary::types::CommandId;
 
 use crate::base::{ImportError, retry_id, unrestricted};
 

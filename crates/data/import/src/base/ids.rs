@@ -1,8 +1,8 @@
 //! Deterministic ids, which let a later import find what an earlier import created. The hash inputs must never change.
 
 use counterfoil_client::derived_id;
-use counterfoil_core::types::CommandId;
 use counterfoil_proto::keys;
+use counterfoil_vocabulary::types::CommandId;
 
 /// The bit that is set in every derived id. Ids that users choose rarely have it.
 pub const DERIVED: u32 = 1 << 30;

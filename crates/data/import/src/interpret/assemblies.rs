@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use counterfoil_core::command::DefineBom;
+use counterfoil_vocabulary::command::DefineBom;
 
 use crate::base::{LineRemarks, Question};
 use crate::interpret::conversion::{Rate, in_base_unit};

@@ -1,9 +1,8 @@
 //! Converts a part's quantities between units, such as grams in a bill of materials and kilograms in a stock list.
 
 use counterfoil_client::amounts;
-use counterfoil_core::command::Units;
-use counterfoil_core::production::UnitError;
-use counterfoil_core::types::UnitName;
+use counterfoil_vocabulary::command::{UnitError, Units};
+use counterfoil_vocabulary::types::UnitName;
 
 use crate::interpret::lists::Loss;
 use crate::notation::vocabulary::{DOZENS, folded};

@@ -4,7 +4,7 @@
 //! exactly, without the inference that other files require.
 
 use counterfoil_client::{api, dates};
-use counterfoil_core::types::Code;
+use counterfoil_vocabulary::types::Code;
 
 use crate::base::{ColumnReport, Question, TableReport, lines};
 use crate::interpret::lists::{ExportRow, ItemSettings, List, LotSize, PartRow};

@@ -5,7 +5,7 @@
 //! entry counts on the date that the file shows.
 
 use counterfoil_client::dates;
-use counterfoil_core::types::{Day, Timestamp};
+use counterfoil_vocabulary::types::{Day, Timestamp};
 
 use crate::notation::vocabulary::{self, WORDS};
 

@@ -3,7 +3,7 @@
 //! The decimal separator is inferred from the number itself or from the other numbers in its file. An ambiguous number
 //! is an error, because a wrong guess would be off by a factor of 1,000.
 
-use counterfoil_core::decimal::{self, DecimalError};
+use counterfoil_vocabulary::decimal::{self, DecimalError};
 
 pub const MINUS_SIGNS: [char; 3] = ['-', '−', '–'];
 /// The maximum scale of an asset.

@@ -3,7 +3,7 @@
 use std::collections::{HashMap, HashSet};
 
 use counterfoil_client::{Client, api, dates};
-use counterfoil_core::types::CommandId;
+use counterfoil_vocabulary::types::CommandId;
 
 use crate::base::{ImportError, Question, collect_all, list, listed, unless_open};
 use crate::interpret::books::keys::{Identity, LABEL_KEY, VOUCHER_KEY, next_attempt};

@@ -9,6 +9,7 @@ use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
+use crate::convert::access::{self, to_prefixes};
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
 use crate::query::{AuditQuery, PageQuery, principal_labels};
@@ -17,7 +18,6 @@ use counterfoil_core::Ledger;
 use counterfoil_core::access::PrincipalEntry;
 use counterfoil_core::types::{Over, PrefixId};
 use counterfoil_proto::convert::ToWire;
-use counterfoil_proto::convert::access::to_prefixes;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::HAS_ACCESS_METADATA;
 use counterfoil_proto::v1 as pb;
@@ -66,7 +66,7 @@ impl Access {
 }
 
 fn principal(entry: &PrincipalEntry, ledger: &Ledger) -> pb::Principal {
-    let mut principal: pb::Principal = entry.to_wire();
+    let mut principal = access::principal(entry);
     for (wire, token) in principal.tokens.iter_mut().zip(entry.tokens()) {
         wire.parent_token_id = ledger.access().token_parent(token.id).to_wire();
     }

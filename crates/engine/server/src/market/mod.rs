@@ -34,6 +34,7 @@ use crate::auth::authenticate::Caller;
 use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::auth::redact::redacted;
+use crate::convert::state;
 use crate::errors::ApiError;
 use crate::feed::Feeds;
 use crate::history::History;
@@ -45,7 +46,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Market;
 use counterfoil_core::trading::{BookLevel, BookView};
 use counterfoil_core::types::{MarketId, Side};
-use counterfoil_proto::convert::{request, state};
+use counterfoil_proto::convert::request;
 use counterfoil_proto::v1 as pb;
 
 /// The market data service of one node. Cheap to clone.

@@ -7,13 +7,14 @@ use super::Queries;
 use super::paging::{PageQuery, pin, unpin};
 use super::reference::no_account;
 use super::trail::PostingChain;
+use crate::convert::state;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use counterfoil_core::Ledger;
 use counterfoil_core::accounting::AssetTerms;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, Sequence, Timestamp};
-use counterfoil_proto::convert::{Invalid, request, state};
+use counterfoil_proto::convert::{Invalid, request};
 use counterfoil_proto::v1 as pb;
 
 /// A balance as it is in the state.

@@ -11,6 +11,7 @@ use super::transfers::{command_record, not_found};
 use super::walk::walk;
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
+use crate::convert::state;
 use crate::errors::ApiError;
 use crate::history::{Creation, EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::{FILLS_MAX, LIST_EVENTS_MAX, SCAN_ORDERS_MAX};
@@ -19,7 +20,7 @@ use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Order;
 use counterfoil_core::types::{AccountId, CommandId, MarketId, OrderId, Price, Quantity, Sequence, Side};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::{FromWire, Invalid, Reason, keys, request, state, trades};
+use counterfoil_proto::convert::{FromWire, Invalid, Reason, keys, request, trades};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 

@@ -7,12 +7,13 @@ use super::paging::{Cursor, PageQuery};
 use super::readable::{ReadableAccounts, token_not_readable};
 use crate::auth::authenticate::Caller;
 use crate::auth::fine_prices::would_misread;
+use crate::convert::state;
 use crate::errors::ApiError;
 use crate::limits::HOLDS_MAX;
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, Code};
-use counterfoil_proto::convert::{Invalid, ToWire, request, state};
+use counterfoil_proto::convert::{Invalid, ToWire, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {
@@ -25,8 +26,8 @@ impl Queries {
             Key::Code(code) => code.clone(),
         };
         let find = move |ledger: &Ledger| match key {
-            Key::AssetId(id) => ledger.asset(counterfoil_core::types::AssetId(id)).map(|it| it.to_wire()),
-            Key::Code(code) => Code::new(&code).and_then(|code| ledger.asset_by_code(code)).map(|it| it.to_wire()),
+            Key::AssetId(id) => ledger.asset(counterfoil_core::types::AssetId(id)).map(state::asset),
+            Key::Code(code) => Code::new(&code).and_then(|code| ledger.asset_by_code(code)).map(state::asset),
         };
         let state_read = self.reads.inspect(consistency, find).await?;
         let asset = state_read.value.ok_or(ApiError::NotFound { what: "asset", key: name })?;
@@ -38,7 +39,7 @@ impl Queries {
         let page = PageQuery::of(req.page.as_ref(), "assets", &[])?;
         let list = move |ledger: &Ledger| {
             let (assets, token) = page.slice(ledger.assets());
-            (assets.into_iter().map(|it| it.to_wire()).collect(), token)
+            (assets.into_iter().map(state::asset).collect(), token)
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (assets, next_page_token) = state_read.value;

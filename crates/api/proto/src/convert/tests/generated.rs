@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use counterfoil_core::command::{Body, Command};
-use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
 use counterfoil_rng::Rng;
 use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::session::Session;
+use counterfoil_vocabulary::command::{Body, Command};
+use counterfoil_vocabulary::rules::{LEVEL_FIRST, LEVEL_NEWEST};
 use prost::Message as _;
 
 use crate::convert::ToWire;

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use counterfoil_client::api::right::Over;
 use counterfoil_client::api::{self, AccountType, Rejection, Role};
 use counterfoil_client::{Client, amounts, dates, rejections};
-use counterfoil_core::decimal;
-use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
+use counterfoil_vocabulary::decimal;
+use counterfoil_vocabulary::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;

@@ -4,9 +4,9 @@ use std::collections::{HashMap, HashSet};
 
 use counterfoil_client::api::{self, AccountType};
 use counterfoil_client::{id_to_bytes, random_id};
-use counterfoil_core::types::AccountName;
 use counterfoil_proto::convert::accounting::{name_prefix, new_account_name};
 use counterfoil_proto::convert::command::command;
+use counterfoil_vocabulary::types::AccountName;
 
 use crate::base::{ImportError, LineRemarks, Question, argument, list};
 use crate::interpret::books::account_types::TypeWords;

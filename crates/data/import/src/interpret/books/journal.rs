@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use counterfoil_client::api::AccountType;
-use counterfoil_core::types::Memo;
+use counterfoil_vocabulary::types::Memo;
 
 use crate::base::{ImportError, LineRemarks, Question, lines, listed, ranges, unless_open};
 use crate::interpret::books::amounts::APPROXIMATE_PLACES;

@@ -4,7 +4,7 @@
 //! where N counts identical transactions. A rejection is final for its key, so further attempts start with `import.1:`,
 //! `import.2:` and so on.
 
-use counterfoil_core::types::CommandId;
+use counterfoil_vocabulary::types::CommandId;
 
 use crate::base::ImportError;
 
@@ -67,7 +67,7 @@ impl Identity {
 
 #[cfg(test)]
 mod tests {
-    use counterfoil_core::types::TextKey;
+    use counterfoil_vocabulary::types::TextKey;
 
     use super::*;
 

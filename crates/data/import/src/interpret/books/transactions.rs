@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use counterfoil_client::{DerivedIds, api, dates};
-use counterfoil_core::types::{CommandId, Memo, Text};
 use counterfoil_proto::convert::command::command;
+use counterfoil_vocabulary::types::{CommandId, Memo, Text};
 
 use crate::base::{ImportError, LineRemarks, Question, listed, ranges};
 use crate::interpret::books::amounts::symbol;

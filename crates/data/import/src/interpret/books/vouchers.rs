@@ -2,7 +2,7 @@
 
 use std::collections::HashSet;
 
-use counterfoil_core::command::Transaction;
+use counterfoil_vocabulary::command::Transaction;
 
 use crate::base::{Question, ranges};
 use crate::interpret::books::journal::Entry;

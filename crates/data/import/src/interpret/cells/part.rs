@@ -1,6 +1,6 @@
 //! Collects what a row says about its part: the price, the status, the lead time and the location.
 
-use counterfoil_core::types::LongText;
+use counterfoil_vocabulary::types::LongText;
 
 use super::{Invalid, NUMERIC, PRICE_UNITS, Reader, split_price};
 use crate::base::LineRemarks;

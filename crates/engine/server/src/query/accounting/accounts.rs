@@ -12,6 +12,7 @@ use super::metadata::MetadataFilter;
 use super::reports::unknown_value;
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
+use crate::convert::state;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{LISTED_BALANCES_MAX, PAGE_SIZE_MAX, SCAN_ITEMS_MAX, SEARCH_ACCOUNTS_MAX};
@@ -28,7 +29,7 @@ use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, AccountName, AccountType, Sequence};
 use counterfoil_proto::convert::accounting::name_prefix;
 use counterfoil_proto::convert::request::{self, Consistency};
-use counterfoil_proto::convert::{Invalid, Reason, state};
+use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 

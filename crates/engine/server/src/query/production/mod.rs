@@ -26,11 +26,11 @@ pub use composition::{Content, OrderHistory, ProductFilter, Source, is_exhausted
 pub use makers::possible_makers;
 pub(super) use value::{ReplayCache, total_at};
 
+use crate::convert::production_state::TooLarge;
 use crate::errors::ApiError;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::records::Plant;
 use counterfoil_core::types::{AssetId, PlantId};
-use counterfoil_proto::convert::production_state::TooLarge;
 
 /// Returns the plant, or a `NOT_FOUND` error.
 fn known_plant(ledger: &Ledger, id: PlantId) -> Result<&Plant, ApiError> {

@@ -3,6 +3,7 @@
 use std::ops::Bound;
 
 use super::{known_plant, too_large};
+use crate::convert::production_state::TooLarge;
 use crate::errors::ApiError;
 use crate::limits::SCAN_ITEMS_MAX;
 use crate::query::Queries;
@@ -10,7 +11,6 @@ use crate::query::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{PolicyKey, StockPolicy};
 use counterfoil_core::types::{AccountId, AssetId, PlantId};
-use counterfoil_proto::convert::production_state::TooLarge;
 use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 

@@ -1,6 +1,7 @@
 //! Plants, items and bills of materials.
 
 use super::{known_item, known_plant, name_of, too_large};
+use crate::convert::production_state;
 use crate::errors::ApiError;
 use crate::limits::ITEM_PAGE_BYTES;
 use crate::query::Queries;
@@ -10,7 +11,7 @@ use counterfoil_core::digest::hash64;
 use counterfoil_core::production::GrossNeed;
 use counterfoil_core::production::records::{Item, Plant};
 use counterfoil_core::types::{AssetId, BomVersion, Day, LongText};
-use counterfoil_proto::convert::{Invalid, Reason, ToWire, production_state, request};
+use counterfoil_proto::convert::{Invalid, Reason, ToWire, request};
 use counterfoil_proto::text::search_key;
 use counterfoil_proto::v1 as pb;
 

@@ -5,14 +5,15 @@ use std::collections::BTreeMap;
 use super::stock::{Levels, is_any};
 use super::work_orders::detail;
 use super::{known_plant, reference, too_large};
+use crate::convert::production_state;
+use crate::convert::production_state::TooLarge;
 use crate::errors::ApiError;
 use crate::limits::STATE_ITEMS_MAX;
 use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::production::records::WorkOrder;
 use counterfoil_core::types::{AssetId, PlanId, PlantId, WorkOrderState};
-use counterfoil_proto::convert::production_state::TooLarge;
-use counterfoil_proto::convert::{ToWire, planning, production_state, request};
+use counterfoil_proto::convert::{ToWire, planning, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {

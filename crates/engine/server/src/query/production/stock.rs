@@ -2,6 +2,7 @@
 
 use super::lot_pages::LotPage;
 use super::{known_item, known_plant, too_large};
+use crate::convert::production_state;
 use crate::errors::ApiError;
 use crate::query::Queries;
 use crate::query::paging::{Cursor, PageQuery};
@@ -9,7 +10,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::command::PolicyKey;
 use counterfoil_core::production::records::{Item, Lot};
 use counterfoil_core::types::{AccountId, PlantId};
-use counterfoil_proto::convert::{Invalid, ToWire, production_state, request};
+use counterfoil_proto::convert::{Invalid, ToWire, request};
 use counterfoil_proto::v1 as pb;
 
 impl Queries {

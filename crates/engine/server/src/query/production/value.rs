@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 use self::replay::StockedItem;
 use self::totals::{Period, Totals};
 use super::known_plant;
+use crate::convert::production_state::{self, TooLarge};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{LIST_EVENTS_MAX, VALUE_DAYS_MAX};
@@ -29,7 +30,6 @@ use counterfoil_core::event::Valuation;
 use counterfoil_core::production::records::Item;
 use counterfoil_core::production::{StockValue, UnitCost};
 use counterfoil_core::types::{Amount, AssetId, Day, PlantId, Sequence, StockCause, Timestamp, ValueStage};
-use counterfoil_proto::convert::production_state::{self, TooLarge};
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
 

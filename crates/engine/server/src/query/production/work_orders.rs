@@ -2,6 +2,7 @@
 
 use super::value::{ActualCost, actual_cost};
 use super::{known_plant, too_large};
+use crate::convert::production_state;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::LIST_EVENTS_MAX;
@@ -13,7 +14,7 @@ use counterfoil_core::event::{EventBody, MaterialMoved};
 use counterfoil_core::production::WorkOrderView;
 use counterfoil_core::production::records::{Item, OperationProgress, OrderYield, Requirement, WorkOrder};
 use counterfoil_core::types::{AssetId, Quantity, Sequence, WorkOrderId, WorkOrderState};
-use counterfoil_proto::convert::{ToWire, production_state, request};
+use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use super::{stock_value, too_large};
+use crate::convert::production_state;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use counterfoil_core::event::{EventBody, Valuation};
 use counterfoil_core::production::records::Item;
 use counterfoil_core::types::{Sequence, StockCause, ValueStage, WorkOrderId};
-use counterfoil_proto::convert::production_state;
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 

@@ -1,7 +1,5 @@
 //! Conversion of the current production and inventory state to protobuf.
 
-use super::ToWire;
-use crate::v1 as pb;
 use counterfoil_core::command::{BomLine, StockPolicy};
 use counterfoil_core::event::Valuation;
 use counterfoil_core::ledger::records::Balance;
@@ -11,6 +9,8 @@ use counterfoil_core::production::records::{
 };
 use counterfoil_core::production::{GrossNeed, ItemStock, StockValue};
 use counterfoil_core::types::{AssetId, Day, Quantity, StockCause};
+use counterfoil_proto::convert::ToWire;
+use counterfoil_proto::v1 as pb;
 
 /// A total for this item is too large for its response field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

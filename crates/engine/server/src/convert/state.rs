@@ -2,14 +2,26 @@
 
 use std::ops::RangeInclusive;
 
-use super::accounting::date_text;
-use super::market::unless_default;
-use super::orders::with_terms;
-use super::prelude::*;
 use counterfoil_core::Ledger;
 use counterfoil_core::accounting::AssetTerms;
+use counterfoil_core::command::{OrderTerms, Pricing};
 use counterfoil_core::ledger::Hold;
-use counterfoil_core::ledger::records::{Account, Balance, Market, Order};
+use counterfoil_core::ledger::records::{Account, Asset, Balance, Market, Order};
+use counterfoil_core::types::{AccountType, Amount, AssetId, CancelReason};
+use counterfoil_proto::convert::accounting::date_text;
+use counterfoil_proto::convert::{ToWire, order_with_terms, unless_default, unsigned};
+use counterfoil_proto::v1 as pb;
+
+/// Converts an asset.
+#[must_use]
+pub fn asset(asset: &Asset) -> pb::Asset {
+    pb::Asset {
+        asset_id: asset.id.to_wire(),
+        code: asset.code.to_wire(),
+        scale: asset.scale.to_wire(),
+        kind: asset.kind.to_wire(),
+    }
+}
 
 /// Converts a market of this ledger, without its schedule and calendar.
 #[must_use]
@@ -101,8 +113,7 @@ pub fn balance_with_blocked(balance: &Balance, terms: AssetTerms, blocked: Optio
 #[must_use]
 pub fn order(order: &Order, terms: &OrderTerms, reason: Option<CancelReason>, accepted_at: u64) -> pb::Order {
     use pb::order::Pricing as Wire;
-    with_terms! { *terms, Order {
-        client_order_key: String::new(),
+    let without_terms = pb::Order {
         order_id: order.id.0,
         client_order_id: order.client_order_id.to_wire(),
         account_id: order.account.0,
@@ -128,8 +139,9 @@ pub fn order(order: &Order, terms: &OrderTerms, reason: Option<CancelReason>, ac
         end_reason: reason.to_wire(),
         principal_id: order.entered_by.0,
         waiting: order.waits(),
-        details_unavailable: false,
-    }}
+        ..pb::Order::default()
+    };
+    order_with_terms(without_terms, terms)
 }
 
 /// Converts an open order as it is displayed in the book.
