@@ -167,7 +167,7 @@ fn only_the_store_touches_files() {
         "crates/engine/store/src/",
         "src/cli/",
         "crates/tools/bench/src/",
-        "crates/platform/certs/src/",
+        "crates/tools/certs/src/",
         "crates/tools/chaos/src/",
         "crates/tools/devcluster/src/",
         "crates/tools/replay/src/",
@@ -175,7 +175,7 @@ fn only_the_store_touches_files() {
         "crates/gateways/fix/src/",
         "crates/data/import/src/",
         "crates/api/proto/src/time_zones.rs",
-        "crates/engine/node/src/config",
+        "crates/daemon/node/src/config",
         "crates/platform/net/src/tls",
         "src/main.rs",
     ];
@@ -199,7 +199,7 @@ fn simulated_code_uses_the_machine_abstraction() {
     let allowed = [
         "src/cli/",
         "crates/tools/bench/src/",
-        "crates/platform/certs/src/",
+        "crates/tools/certs/src/",
         "crates/tools/chaos/src/",
         "crates/tools/devcluster/src/",
         "crates/data/export/src/",

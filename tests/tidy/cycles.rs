@@ -11,7 +11,7 @@ const CYCLIC_CRATES: &[&str] = &[
     "crates/api/proto/src/",
     "crates/data/export/src/",
     "crates/engine/core/src/",
-    "crates/engine/node/src/",
+    "crates/daemon/node/src/",
     "crates/engine/replication/src/",
     "crates/engine/server/src/",
     "crates/engine/store/src/",
