@@ -7,19 +7,18 @@ use std::sync::Arc;
 
 use tonic::{Code, Request, Response, Status};
 
-use crate::ChangeLogFilter;
 use crate::archive::ArchiveMonitor;
 use crate::auth::audit::with_audit_subject;
 use crate::auth::authenticate::Caller;
 use crate::build_info;
 use crate::conditions::mark_unready;
+use crate::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::errors::ApiError;
 use crate::forward::Forwarder;
 use crate::ledger_id::LedgerId;
 use crate::limits::LOG_FILTER_BYTES_MAX;
 use crate::limits::ServerConfig;
 use crate::load::Load;
-use crate::metrics::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::reads::Reads;
 use counterfoil_client::conditions::evaluate;
 use counterfoil_core::Ledger;
@@ -38,6 +37,9 @@ use counterfoil_replication::{
     ReplicaMetrics, Role, TermLeader,
 };
 use counterfoil_store::identity::ClusterId;
+
+/// Changes the process's log filter. Returns the new and the previous filter, or a message if the filter is invalid.
+pub type ChangeLogFilter = fn(&str) -> Result<(String, String), String>;
 
 /// The cluster service of one node. Cheap to clone.
 #[derive(Debug, Clone)]

@@ -1,30 +1,24 @@
-//! `CommandService`: executes a single command, a batch or a pipelined session.
+//! Executes a single command or a batch, on this node or on the leader.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::{FutureExt as _, StreamExt as _};
-use tokio::sync::Notify;
-use tonic::{Code, Request, Response, Status, Streaming};
+use tonic::{Code, Request, Response, Status};
 
-use crate::admission::{Deadline, StreamPermit};
+use crate::admission::Deadline;
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::batch::{RequestMeta, batch, level_error, single};
-use crate::cancel_on_disconnect::{ClientId, SilenceDetector, requesting_field};
-use crate::connection::{Activity, Link};
+use crate::cancel_on_disconnect::requesting_field;
 use crate::errors::ApiError;
-use crate::field_check::{SessionFieldCheck, check_fields, known};
+use crate::field_check::check_fields;
 use crate::forward::{Client, Forwarder};
 use crate::limits::ServerConfig;
 use crate::results::ResponseBuilder;
 use crate::sequencer::{Batch, ProductionLock, Sequencer};
-use crate::session::Session;
-use crate::stream::ResponseStream;
 use crate::trace::Tracer;
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::convert::result::WithResults;
-use counterfoil_proto::rpc::Incoming;
 use counterfoil_proto::{Encoded, v1 as pb};
 
 /// The command service of one node. Cheap to clone.
@@ -44,7 +38,7 @@ pub struct Commands {
     pub config: Arc<ServerConfig>,
 }
 
-type RpcResult<M> = Result<Response<Encoded<M>>, Status>;
+pub(crate) type RpcResult<M> = Result<Response<Encoded<M>>, Status>;
 
 impl Commands {
     async fn propose<M: WithResults + Default>(
@@ -134,14 +128,18 @@ impl Commands {
         }
     }
 
-    async fn submit_here(&self, message: pb::SubmitRequest, caller: &Caller) -> RpcResult<pb::SubmitResponse> {
+    pub(crate) async fn submit_here(
+        &self,
+        message: pb::SubmitRequest,
+        caller: &Caller,
+    ) -> RpcResult<pb::SubmitResponse> {
         self.admit(&message.commands, caller).await?;
         self.propose(batch(message.commands, self.config.batch_commands_max, caller, || self.sequencer.now())?, caller)
             .await
     }
 
     /// Returns whether to forward this request: this node is not the leader, and the request was not already forwarded.
-    fn forwards<T>(&self, request: &Request<T>) -> bool {
+    pub(crate) fn forwards<T>(&self, request: &Request<T>) -> bool {
         !self.forwarder.leads() && !Forwarder::is_forwarded(request)
     }
 
@@ -153,7 +151,7 @@ impl Commands {
 
 /// Replaces a leader's validation error if the commands are valid but too new for the cluster. During a rolling
 /// upgrade, an older leader does not know them, and reports a missing body or a malformed id.
-fn explain_older_leader(error: Status, commands: &[pb::Command], caller: &Caller) -> Status {
+pub(crate) fn explain_older_leader(error: Status, commands: &[pb::Command], caller: &Caller) -> Status {
     if error.code() == Code::InvalidArgument {
         level_error(commands, caller).map_or(error, Status::from)
     } else {
@@ -171,101 +169,6 @@ fn check_no_cancel_on_disconnect(commands: &[pb::Command]) -> Result<(), ApiErro
         return Err(Invalid::not_allowed(field, "is allowed only in a session").into());
     }
     Ok(())
-}
-
-#[tonic::async_trait]
-impl pb::command_service_server::CommandService for Commands {
-    type SessionStream = ResponseStream<Encoded<pb::SessionResponse>>;
-
-    async fn execute(&self, request: Request<Incoming<pb::ExecuteRequest>>) -> RpcResult<pb::ExecuteResponse> {
-        let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
-        let time = self.time_left(&request);
-        let message = known(request.into_inner(), &caller, &self.freshness).await?;
-        self.execute_on_leader(message, &caller, forwarded, time).await
-    }
-
-    async fn submit(&self, request: Request<Incoming<pb::SubmitRequest>>) -> RpcResult<pb::SubmitResponse> {
-        let caller = Caller::of(&request)?;
-        let (forwards, mut retries) = (self.forwards(&request), self.forwarder.retries(self.time_left(&request)));
-        let message = known(request.into_inner(), &caller, &self.freshness).await?;
-        if !forwards {
-            // No retry here: it would require a copy of a possibly large batch, and a leadership transfer during the
-            // call is rare.
-            return self.submit_here(message, &caller).await;
-        }
-        loop {
-            let answer = if self.forwarder.leads() {
-                self.submit_here(message.clone(), &caller).await
-            } else if let Err(error) = check_fields(&message.commands, &caller, &self.freshness).await {
-                Err(error.into())
-            } else {
-                let call = async |mut client: Client, request| client.submit(request).await;
-                self.forwarder
-                    .call(message.clone(), &caller, retries.left(), call)
-                    .await
-                    .map(|answer| answer.map(Encoded::from))
-                    .map_err(|error| explain_older_leader(error, &message.commands, &caller))
-            };
-            match answer {
-                Err(refused) => retries.wait_to_retry(refused).await?,
-                answer => return answer,
-            }
-        }
-    }
-
-    async fn session(
-        &self,
-        request: Request<Streaming<Incoming<pb::SessionRequest>>>,
-    ) -> Result<Response<Self::SessionStream>, Status> {
-        let caller = Caller::of(&request)?;
-        let client = ClientId::of(&request).map_err(ApiError::from)?;
-        let permit = StreamPermit::of(&request);
-        let activity = request.extensions().get::<Link>().map(|link| link.activity.clone()).unwrap_or_default();
-        if self.forwards(&request) {
-            return self.pass_on(request.into_inner(), &caller, permit, activity, client).await;
-        }
-        // Catching up once, here, is enough for all of the session's requests, because a session is valid for only one
-        // term.
-        self.freshness.admit_commands(&caller).await?;
-        let session = Session::new(request.into_inner(), self.clone(), caller, activity, client);
-        Ok(Response::new(ResponseStream::new(session.responses(), permit)))
-    }
-}
-
-impl Commands {
-    /// Forwards an entire session to the leader. The leader cannot see whether the client responds, so a session that
-    /// has used cancel on disconnect ends when its client falls silent.
-    async fn pass_on(
-        &self,
-        requests: Streaming<Incoming<pb::SessionRequest>>,
-        caller: &Caller,
-        permit: Option<StreamPermit>,
-        activity: Activity,
-        client: Option<ClientId>,
-    ) -> Result<Response<ResponseStream<Encoded<pb::SessionResponse>>>, Status> {
-        let registered = Arc::new(Notify::new());
-        let silence = registered.clone().notified_owned().then(|()| SilenceDetector::new(activity).silence()).shared();
-        // A request that cannot be decoded ends the session on both sides.
-        let requests =
-            requests.take_while(|request| std::future::ready(request.is_ok())).filter_map(async |it| it.ok());
-        let requests = requests.take_until(silence.clone()).inspect(move |Incoming { request, .. }| {
-            if request.commands.iter().any(|command| requesting_field(command).is_some()) {
-                registered.notify_one();
-            }
-        });
-        let check = SessionFieldCheck::default();
-        let requests = check.clone().requests(requests, caller.clone(), self.freshness.clone());
-        let responses = self.forwarder.session(requests, caller, client).await?.enumerate().map({
-            let check = check.clone();
-            move |(index, response)| response.map(|response| Encoded::from(check.explain(index, response)))
-        });
-        let closed = async move {
-            let error = check.last_error().or_else(|| silence.peek().map(|()| ApiError::SessionClosed));
-            error.map(|error| Err(error.into()))
-        };
-        let responses = responses.chain(futures::stream::once(closed).filter_map(std::future::ready));
-        Ok(Response::new(ResponseStream::new(responses, permit)))
-    }
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::{Sleep, sleep, timeout};
 use tonic::transport::server::Connected;
 
-use crate::load::Pool;
+use crate::pool::Pool;
 use counterfoil_machine::Instant;
 use counterfoil_net::{Listener, Peer};
 

@@ -15,6 +15,7 @@ use tonic_types::{ErrorDetails, StatusExt};
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::Invalid;
+use counterfoil_proto::v1 as pb;
 use counterfoil_replication::{MembershipError, Node, NodeId, ProposeError, ReadError, TransferError};
 
 /// The `domain` of every `ErrorInfo`.
@@ -443,6 +444,17 @@ impl From<TransferError> for ApiError {
             TransferError::TimedOut => Self::DeadlineExceeded,
             TransferError::ShuttingDown => Self::ShuttingDown,
         }
+    }
+}
+
+/// Converts an error to its form in a session's response.
+pub fn session_error(api_error: &ApiError) -> pb::SessionError {
+    pb::SessionError {
+        status: api_error.code() as i32,
+        reason: api_error.reason().to_owned(),
+        message: api_error.to_string(),
+        field: api_error.field().to_owned(),
+        leader: api_error.leader().to_owned(),
     }
 }
 

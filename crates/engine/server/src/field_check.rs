@@ -12,8 +12,7 @@ use tonic::{Code, Request};
 
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
-use crate::errors::ApiError;
-use crate::session::session_error;
+use crate::errors::{ApiError, session_error};
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::rpc::{Incoming, UnknownField};

@@ -16,26 +16,21 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use crate::admission::{CLUSTER_METADATA, Deadline, LEDGER_METADATA};
+use crate::admission::Deadline;
 use crate::auth::audit::AuditedByLeader;
 use crate::auth::authenticate::Caller;
-use crate::cancel_on_disconnect::ClientId;
+use crate::client_id::ClientId;
 use crate::connection::Link;
 use crate::errors::{ApiError, is_deadline, not_leader};
 use crate::ledger_id::LedgerId;
 use crate::limits::ServerConfig;
+use crate::metadata::{CALLER_ADDRESS_METADATA, CLUSTER_METADATA, FORWARDED_METADATA, LEDGER_METADATA};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::rpc::{self, Payload as _, UnaryRequest};
 use counterfoil_proto::v1 as pb;
 use counterfoil_proto::v1::command_service_client::CommandServiceClient;
 use counterfoil_replication::{Leadership, Node, NodeId, Replica};
 use counterfoil_store::identity::ClusterId;
-
-/// The request metadata key that marks a forwarded request.
-pub const FORWARDED_METADATA: &str = "counterfoil-forwarded";
-
-/// The metadata key for the address of an administrative request's caller, which the leader audits.
-pub const CALLER_ADDRESS_METADATA: &str = "counterfoil-caller-address";
 
 /// The metadata key of the node whose status is requested.
 const NODE_METADATA: &str = "counterfoil-node-id";

@@ -3,34 +3,40 @@
 //! Every request passes [`admission`] control and [`auth`], and [`counterfoil_proto::convert`] validates and converts
 //! it. It then follows one of three paths:
 //!
-//! - Commands (`commands`, `session`) go through the [`sequencer`] into the log, and `results` builds their responses.
-//!   A follower sends them to the leader (`forward`).
+//! - Commands (`command_service`, `commands`, `session`) are checked in `batch` and go through the [`sequencer`] into the
+//!   log. `results` builds their responses. A follower sends them to the leader (`forward`).
 //! - Queries (`query`, `market`) read the live state (`reads`) and the journal and index (`history`).
 //! - Streams (`watch`, `market`) are projections of the journal (`feed`).
 //!
 //! `operations` combines queries and commands on behalf of a caller. [`compat`] serves programs for earlier releases.
 //!
-//! `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every error to a
-//! gRPC status, and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
+//! `access_service`, `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every
+//! error to a gRPC status, and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
 //!
 //! This crate may call the replication crate, the store's readers and the core. It spawns no long-lived tasks:
 //! [`Service`] hands the node the futures to run.
 
+mod access_service;
 pub mod admission;
 mod ancestry;
 mod archive;
+mod audit_task;
 pub mod auth;
+mod authorized;
 mod backup;
 mod batch;
 pub mod build_info;
 mod cancel_on_disconnect;
 mod carry_over;
+mod client_id;
 pub mod cluster;
+mod command_service;
 mod commands;
 pub mod compat;
 mod conditions;
 pub mod connection;
 pub mod convert;
+pub mod counters;
 mod endings;
 pub mod errors;
 mod feed;
@@ -46,8 +52,12 @@ pub mod limits;
 pub mod load;
 mod lots;
 mod market;
+mod metadata;
+mod methods;
 pub mod metrics;
 mod operations;
+mod paging;
+mod pool;
 mod position;
 mod progress;
 mod query;
@@ -60,11 +70,14 @@ mod shortcut;
 mod slow_reader;
 mod stream;
 pub mod symbols;
+#[cfg(test)]
+mod test_venue;
 pub mod trace;
 mod watch;
 
 pub use archive::ArchiveMonitor;
 pub use carry_over::CarryOverTask;
+pub use cluster::ChangeLogFilter;
 pub use forward::mark as mark_forwarded;
 pub use history::ColdPool;
 pub use limits::ServerConfig;
@@ -78,12 +91,13 @@ use tonic::service::Routes;
 use tonic_health::server::HealthReporter;
 use tower::Layer as _;
 
+use self::access_service::Access;
 use self::admission::AccessLayer;
 use self::ancestry::Ancestry;
-use self::auth::audit::{Audit, AuditTask};
+use self::audit_task::AuditTask;
+use self::auth::audit::Audit;
 use self::auth::authenticate::Authenticator;
 use self::auth::freshness::Freshness;
-use self::auth::service::Access;
 use self::auth::ticket::Tickets;
 use self::backup::Backups;
 pub use self::backup::restorable_range;
@@ -142,9 +156,6 @@ pub struct Parts {
     /// The credentials for connections from clients, if TLS is enabled.
     pub client_credentials: Option<Credentials>,
 }
-
-/// Changes the process's log filter. Returns the new and the previous filter, or a message if the filter is invalid.
-pub type ChangeLogFilter = fn(&str) -> Result<(String, String), String>;
 
 /// The service of one node, ready to run. Run [`Self::sequencer`], [`Self::health`], [`Self::audit`] and
 /// [`Self::carry_over`] as tasks, and [`Self::server`] with a listener.

@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use crate::auth::quota::QuotaConfig;
-
 /// The limits of the service. Every resource that a client can consume is bounded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ServerConfig {
@@ -321,3 +319,16 @@ pub const QUOTA_PAUSE: Duration = Duration::from_millis(500);
 pub const QUOTA_PAUSE_MAX: Duration = Duration::from_millis(1_500);
 /// The maximum number of ids in each list of an event filter, and in the item filter of a requirements request.
 pub const FILTER_IDS_MAX: usize = 1_000;
+
+/// The limits for each principal. A value of 0 means that only the node-wide limits apply.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct QuotaConfig {
+    /// Concurrent unary calls.
+    pub calls: usize,
+    /// Concurrently open streams.
+    pub streams: usize,
+    /// Commands per second, averaged over one second. Each leg of a transaction counts as a command.
+    pub commands_per_second: u64,
+    /// Other calls and newly opened streams per second.
+    pub reads_per_second: u64,
+}

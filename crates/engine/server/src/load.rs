@@ -5,12 +5,13 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
+use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
+use crate::counters::RequestCounters;
 use crate::history::ColdPool;
 use crate::limits::ServerConfig;
-use crate::metrics::counters::RequestCounters;
+pub use crate::pool::Pool;
 use counterfoil_machine as machine;
 use counterfoil_proto::gateway::WebSocketCounters;
 use counterfoil_store::Disk;
@@ -20,45 +21,6 @@ const DISK_SPACE_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How long a measurement may take before the free disk space is reported as unknown.
 const DISK_SPACE_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// A pool of permits for one resource. Cheap to clone; clones share the permits.
-#[derive(Debug, Clone)]
-pub struct Pool {
-    free: Arc<Semaphore>,
-    size: usize,
-}
-
-impl Pool {
-    /// Creates a pool with `size` permits.
-    #[must_use]
-    pub fn new(size: usize) -> Self {
-        let size = size.min(Semaphore::MAX_PERMITS);
-        Self { free: Arc::new(Semaphore::new(size)), size }
-    }
-
-    /// Acquires `count` permits, held until the result is dropped. Returns `None` if too few are free.
-    #[must_use]
-    pub fn take(&self, count: usize) -> Option<OwnedSemaphorePermit> {
-        self.free.clone().try_acquire_many_owned(u32::try_from(count).ok()?).ok()
-    }
-
-    /// Waits for one permit and acquires it.
-    pub async fn wait(&self) -> Option<OwnedSemaphorePermit> {
-        self.free.clone().acquire_owned().await.ok()
-    }
-
-    /// Returns the total number of permits.
-    #[must_use]
-    pub const fn size(&self) -> usize {
-        self.size
-    }
-
-    /// Returns the number of permits in use.
-    #[must_use]
-    pub fn taken(&self) -> usize {
-        self.size.saturating_sub(self.free.available_permits())
-    }
-}
 
 /// The last measurement of the free space on a node's disk. Cheap to clone; clones share the measurement.
 #[derive(Debug, Clone, Default)]

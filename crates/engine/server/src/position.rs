@@ -14,10 +14,10 @@ use tonic::metadata::{AsciiMetadataValue, MetadataMap};
 use crate::ancestry::{Ancestry, ORIGINAL, shared_sequence};
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
-use crate::progress::first_event;
 use crate::reads::Reads;
 use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
+use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 
@@ -175,6 +175,25 @@ fn parse_entry(entry: &str) -> Option<pb::Timeline> {
     let fork_sequence = fork.parse().ok()?;
     let is_valid = id == ORIGINAL || (!id.is_empty() && id.bytes().all(|digit| digit.is_ascii_hexdigit()));
     is_valid.then(|| pb::Timeline { timeline_id: id.to_owned(), fork_sequence, ..pb::Timeline::default() })
+}
+
+/// Returns the first sequence of a stream requested from `requested`. Zero means after the last event. A lagging node
+/// catches up before it decides that the event does not exist.
+///
+/// # Errors
+/// Returns an error if `requested` is after the next event, or if the node cannot confirm that it is up to date.
+pub async fn first_event(reads: &Reads, requested: Sequence, field: &'static str) -> Result<Sequence, ApiError> {
+    if requested == Sequence(0) {
+        return Ok(reads.last().plus(1));
+    }
+    if requested.0 > reads.last().0.saturating_add(1) {
+        reads.wait_for_consistency(Consistency::Linearizable).await?;
+        let last = reads.last();
+        if requested.0 > last.0.saturating_add(1) {
+            return Err(ApiError::SequenceOutOfRange { field, requested, last });
+        }
+    }
+    Ok(requested)
 }
 
 #[cfg(test)]

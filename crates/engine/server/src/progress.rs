@@ -11,12 +11,10 @@ use crate::errors::ApiError;
 use crate::feed::Feed;
 use crate::limits::{PROGRESS_INTERVAL, STREAM_MESSAGE_BYTES_MAX};
 use crate::position::{LastRecord, StreamStart};
-use crate::reads::Reads;
 use crate::stream::Resume;
 use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_machine::Instant;
-use counterfoil_proto::convert::request::Consistency;
 
 /// An item selected for the stream.
 #[derive(Debug)]
@@ -131,25 +129,6 @@ fn fill<T>(picked: &mut VecDeque<Item<T>>) -> (Vec<T>, Option<Sequence>) {
         items.push(item.value);
     }
     (items, through)
-}
-
-/// Returns the first sequence of a stream requested from `requested`. Zero means after the last event. A lagging node
-/// catches up before it decides that the event does not exist.
-///
-/// # Errors
-/// Returns an error if `requested` is after the next event, or if the node cannot confirm that it is up to date.
-pub async fn first_event(reads: &Reads, requested: Sequence, field: &'static str) -> Result<Sequence, ApiError> {
-    if requested == Sequence(0) {
-        return Ok(reads.last().plus(1));
-    }
-    if requested.0 > reads.last().0.saturating_add(1) {
-        reads.wait_for_consistency(Consistency::Linearizable).await?;
-        let last = reads.last();
-        if requested.0 > last.0.saturating_add(1) {
-            return Err(ApiError::SequenceOutOfRange { field, requested, last });
-        }
-    }
-    Ok(requested)
 }
 
 #[cfg(test)]

@@ -20,10 +20,11 @@ use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
 use crate::batch::{RequestMeta, session_batch};
-use crate::cancel_on_disconnect::{CancelTimers, Changes, ClientId, NodeCommands, Renewal, TimerCommand, submit_own};
+use crate::cancel_on_disconnect::{CancelTimers, Changes, NodeCommands, Renewal, TimerCommand, submit_own};
+use crate::client_id::ClientId;
 use crate::commands::Commands;
 use crate::connection::Activity;
-use crate::errors::{ApiError, of_transport};
+use crate::errors::{ApiError, of_transport, session_error};
 use crate::field_check::refuse_unknown;
 use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
 use crate::sequencer::{Batch, Lane, Part, PendingOutcome, RequestOutcome};
@@ -157,7 +158,8 @@ impl Session {
                 {
                     // Boxed to keep the session's future small.
                     let rejections = Box::pin(self.commands.responses.rejections(parts));
-                    let renewal = Renewal { commands: &self.commands, caller: &self.caller, ended: &mut self.ended };
+                    let renewal =
+                        Renewal { sequencer: &self.commands.sequencer, caller: &self.caller, ended: &mut self.ended };
                     match renewal.during(&mut self.timers, rejections).await {
                         Ok(rejections) => {
                             let releases = self.timers.forget_rejected(&timers, &rejections);
@@ -189,7 +191,7 @@ impl Session {
                 biased;
                 outcome = outcome(self.queued.front_mut()) => self.settle(outcome),
                 () = self.timers.due() => {
-                    let mut renewal = Renewal { commands: &self.commands, caller: &self.caller, ended: &mut self.ended };
+                    let mut renewal = Renewal { sequencer: &self.commands.sequencer, caller: &self.caller, ended: &mut self.ended };
                     renewal.renew(&mut self.timers);
                 }
                 () = end_of(self.paused_until) => self.paused_until = None,
@@ -320,7 +322,7 @@ impl Session {
     fn queue_own(&mut self, commands: NodeCommands) {
         if !commands.commands.is_empty() {
             self.queue();
-            match submit_own(&self.commands, &self.caller, commands, Some(&self.lane)) {
+            match submit_own(&self.commands.sequencer, &self.caller, commands, Some(&self.lane)) {
                 Ok(waiting) => self.queued.push_back(QueuedBatch { waiting, requests: 0 }),
                 Err(_) => self.lane.close(),
             }
@@ -350,7 +352,8 @@ impl Session {
         let answer = match answer {
             Ok(parts) => {
                 let answer = pin!(self.commands.responses.answer(head, &parts, meta, &self.caller));
-                let renewal = Renewal { commands: &self.commands, caller: &self.caller, ended: &mut self.ended };
+                let renewal =
+                    Renewal { sequencer: &self.commands.sequencer, caller: &self.caller, ended: &mut self.ended };
                 renewal.during(&mut self.timers, answer).await
             }
             Err(api_error) => Err(api_error),
@@ -433,17 +436,6 @@ fn take_parts(parts: &mut VecDeque<Part>, mut count: usize) -> Vec<Part> {
         parts.pop_front_if(|part| part.count == 0);
     }
     taken
-}
-
-/// Converts an error to its form in a session's response.
-pub fn session_error(api_error: &ApiError) -> pb::SessionError {
-    pb::SessionError {
-        status: api_error.code() as i32,
-        reason: api_error.reason().to_owned(),
-        message: api_error.to_string(),
-        field: api_error.field().to_owned(),
-        leader: api_error.leader().to_owned(),
-    }
 }
 
 #[cfg(test)]

@@ -8,9 +8,9 @@ use tonic::{Request, Response, Status};
 
 use crate::ancestry::{Ancestry, shared_sequence, timeline_of};
 use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::auth::redact::{RedactedRecord, Viewer, redacted};
+use crate::authorized::{Authorized, authorized_read};
 use crate::errors::ApiError;
 use crate::feed::Feeds;
 use crate::filter::{Filter, filter};

@@ -8,11 +8,12 @@
 //! see [`crate::auth::freshness`].
 
 mod deadline;
-mod methods;
+mod requirements;
 mod stream_permit;
 
+pub use crate::metadata::{CLUSTER_METADATA, LEDGER_METADATA};
+pub use crate::methods::{Kind, Purpose, RPCS, Rpc};
 pub use deadline::Deadline;
-pub use methods::{Kind, Purpose, RPCS, Rpc};
 pub use stream_permit::StreamPermit;
 
 use std::future::Future;
@@ -27,31 +28,24 @@ use tonic::codegen::http;
 use tonic::{Code, Status};
 
 use self::deadline::requested_timeout;
-use self::methods::catch_up;
+use self::requirements::catch_up;
 use self::stream_permit::Permits;
 use crate::auth::audit::{Audit, CallAudit};
 use crate::auth::authenticate::{Authenticator, Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::auth::quota::Quotas;
 use crate::connection::Link;
+use crate::counters::CallGuard;
 use crate::errors::{ApiError, of_transport};
-use crate::forward::{CALLER_ADDRESS_METADATA, FORWARDED_METADATA};
 use crate::ledger_id::LedgerId;
 use crate::limits::{QUOTA_PAUSE, ServerConfig};
 use crate::load::Load;
-use crate::metrics::counters::CallGuard;
+use crate::metadata::{CALLER_ADDRESS_METADATA, FORWARDED_METADATA};
 use crate::slow_reader::SlowReaderWatchdog;
 use crate::trace::{OpenSpan, Tracer};
 use counterfoil_machine::Instant;
 use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_store::identity::ClusterId;
-
-/// The request metadata key for the id of the cluster that the client expects, in hexadecimal.
-pub const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
-
-/// The metadata key for the ledger id. A request that carries it is valid only for that ledger. A request that omits it
-/// gets the id in its response.
-pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
 // A lookup by string would parse the name for every request.
 static CLUSTER_HEADER: http::HeaderName = http::HeaderName::from_static(CLUSTER_METADATA);

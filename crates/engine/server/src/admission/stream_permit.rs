@@ -9,8 +9,8 @@ use tokio_util::sync::CancellationToken;
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::Freshness;
 use crate::connection::{CloseHandle, RequestGuard};
+use crate::counters::StreamGuard;
 use crate::errors::ApiError;
-use crate::metrics::counters::StreamGuard;
 use crate::slow_reader::{SlowReaderWatchdog, WatchdogGuard};
 
 /// A node-wide permit, plus a per-principal permit if quotas are set.

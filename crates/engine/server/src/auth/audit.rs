@@ -8,36 +8,28 @@
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
 
-use tokio::sync::{Notify, watch};
+use tokio::sync::Notify;
 use tonic::body::Body;
 use tonic::codegen::http;
 use tonic::{Code, Response, Status};
 
-use crate::admission::{Purpose, Rpc};
 use crate::auth::authenticate::Caller;
-use crate::commands::Commands;
+use crate::methods::{Purpose, Rpc};
 use counterfoil_core::types::{AuditAct, PrincipalName, Text};
-use counterfoil_machine as machine;
 use counterfoil_net::Peer;
-use counterfoil_proto::convert::ToWire;
-use counterfoil_proto::v1 as pb;
-use counterfoil_replication::{Leadership, NodeId, Principals};
 
 /// The maximum number of distinct buffered entries. Further entries are counted under one overflow entry per action.
 const ENTRIES_MAX: usize = 64;
 
-/// How long entries are buffered before they are submitted.
-const FLUSH_INTERVAL: Duration = Duration::from_secs(1);
-
+/// An action that has not been submitted yet.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct PendingEntry {
-    act: AuditAct,
-    principal: Text,
-    address: Text,
-    what: Text,
-    why: Text,
+pub(crate) struct PendingEntry {
+    pub act: AuditAct,
+    pub principal: Text,
+    pub address: Text,
+    pub what: Text,
+    pub why: Text,
 }
 
 /// The buffer of pending audit entries. Cheap to clone.
@@ -61,7 +53,13 @@ impl Audit {
         self.0.noted.notify_one();
     }
 
-    fn take(&self) -> BTreeMap<PendingEntry, u32> {
+    /// Waits until an entry is buffered.
+    pub(crate) async fn noted(&self) {
+        self.0.noted.notified().await;
+    }
+
+    /// Removes and returns the buffered entries, each with its number of occurrences.
+    pub(crate) fn take(&self) -> BTreeMap<PendingEntry, u32> {
         std::mem::take(&mut *self.0.notes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
@@ -153,67 +151,6 @@ pub fn with_audit_subject<T>(reply: T, what: String) -> Response<T> {
     let mut response = Response::new(reply);
     response.extensions_mut().insert(AuditSubject(what));
     response
-}
-
-/// The task that submits buffered audit entries as commands.
-#[derive(Debug)]
-pub struct AuditTask {
-    /// The buffered entries.
-    pub audit: Audit,
-    /// The command service that executes them.
-    pub commands: Commands,
-    /// This node's view of the principals.
-    pub principals: Principals,
-    /// The current leadership.
-    pub leadership: watch::Receiver<Leadership>,
-    /// This node's id.
-    pub me: NodeId,
-}
-
-impl AuditTask {
-    /// Runs until the replica stops.
-    pub async fn run(mut self) {
-        while self.wait().await {
-            tokio::time::sleep(FLUSH_INTERVAL).await;
-            for (note, count) in self.audit.take() {
-                self.submit(note, count).await;
-            }
-        }
-    }
-
-    /// Waits for a buffered entry. Returns `false` if the replica stops first.
-    async fn wait(&mut self) -> bool {
-        loop {
-            tokio::select! {
-                () = self.audit.0.noted.notified() => return true,
-                changed = self.leadership.changed() => if changed.is_err() {
-                    return false;
-                },
-            }
-        }
-    }
-
-    async fn submit(&self, note: PendingEntry, count: u32) {
-        let caller = Caller::node(self.principals.clone());
-        let PendingEntry { act, principal, address, what, why } = note;
-        let entry =
-            counterfoil_core::command::AddAuditEntry { act, principal, address, what, why, count, node: self.me };
-        let body = pb::command::Body::AddAuditEntry(entry.to_wire());
-        let id = (u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1));
-        let id = id.to_be_bytes().to_vec().into();
-        let message = pb::ExecuteRequest { command: Some(pb::Command { id, linked: false, body: Some(body) }) };
-        // Retries use the same id, so the entry is recorded only once.
-        while let Err(status) =
-            self.commands.execute_on_leader(message.clone(), &caller, false, FLUSH_INTERVAL * 5).await
-        {
-            let retryable = [Code::Unavailable, Code::DeadlineExceeded, Code::ResourceExhausted, Code::Aborted];
-            if !retryable.contains(&status.code()) || self.leadership.has_changed().is_err() {
-                tracing::warn!(%status, ?entry, "failed to write an entry to the audit trail");
-                return;
-            }
-            tokio::time::sleep(FLUSH_INTERVAL).await;
-        }
-    }
 }
 
 #[cfg(test)]

@@ -16,7 +16,7 @@ use crate::auth::quota::Quota;
 use crate::auth::ticket::{self, Tickets};
 use crate::compat::Profile;
 use crate::errors::ApiError;
-use crate::forward::FORWARDED_METADATA;
+use crate::metadata::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};

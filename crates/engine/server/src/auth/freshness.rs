@@ -20,7 +20,7 @@ use tokio::sync::watch;
 use crate::auth::authenticate::{Caller, Permission, depends_on_access_state};
 use crate::errors::ApiError;
 use crate::limits::UNCONFIRMED_DENIALS_MAX;
-use crate::load::Pool;
+use crate::pool::Pool;
 use crate::reads::Reads;
 use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::Sequence;

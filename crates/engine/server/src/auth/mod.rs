@@ -1,19 +1,17 @@
 //! Authentication, authorization, response redaction, per-principal quotas and the audit trail.
 //!
 //! [`authenticate`] identifies the caller. `permissions` lists the permission that each request requires, and
-//! `authorized` checks it. `redact` removes what the caller may not read from responses. [`quota`] limits each
-//! principal's load. `audit` records actions that are not commands. `service` implements `AccessService`.
+//! `crate::authorized` checks it. `redact` removes what the caller may not read from responses. [`quota`] limits each
+//! principal's load. `audit` records actions that are not commands.
 //! [`freshness`] makes these decisions hold on a node that lags.
 //! [`ticket`] issues and verifies stream tickets.
 
 pub(crate) mod audit;
 pub mod authenticate;
-pub(crate) mod authorized;
 pub mod command_ids;
 pub mod fine_prices;
 pub mod freshness;
 pub(crate) mod permissions;
 pub mod quota;
 pub(crate) mod redact;
-pub(crate) mod service;
 pub mod ticket;

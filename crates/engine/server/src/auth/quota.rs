@@ -8,21 +8,9 @@ use std::time::Duration;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::errors::ApiError;
+pub use crate::limits::QuotaConfig;
 use counterfoil_core::types::PrincipalName;
 use counterfoil_machine::Instant;
-
-/// The limits for each principal. A value of 0 means that only the node-wide limits apply.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct QuotaConfig {
-    /// Concurrent unary calls.
-    pub calls: usize,
-    /// Concurrently open streams.
-    pub streams: usize,
-    /// Commands per second, averaged over one second. Each leg of a transaction counts as a command.
-    pub commands_per_second: u64,
-    /// Other calls and newly opened streams per second.
-    pub reads_per_second: u64,
-}
 
 /// The number of tracked principals above which idle ones are evicted.
 const IDLE_MAX: usize = 4_096;

@@ -13,9 +13,9 @@ use std::time::Duration;
 use base64::prelude::{BASE64_URL_SAFE_NO_PAD, Engine as _};
 use tonic::codegen::http;
 
-use crate::admission::{Kind, Purpose, Rpc};
 use crate::auth::authenticate::bearer;
 use crate::errors::ApiError;
+use crate::methods::{Kind, Purpose, Rpc};
 use counterfoil_core::rules::SIGNED_TICKETS_SINCE;
 use counterfoil_core::types::{CommandId, PrincipalName};
 use counterfoil_net::tls::Credentials;
@@ -143,7 +143,7 @@ fn now(principals: &Principals) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::admission::RPCS;
+    use crate::methods::RPCS;
 
     const HASH: [u8; 32] = [7; 32];
     const ISSUED: Duration = Duration::from_secs(1_800_000_000);

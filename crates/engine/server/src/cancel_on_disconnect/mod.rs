@@ -6,7 +6,6 @@
 //!
 //! At feature level 3 a registration is a session timer instead, and at level 2 the account's dead man's switch.
 
-mod client_id;
 mod renewal;
 mod silence;
 #[cfg(test)]
@@ -17,9 +16,9 @@ use std::time::Duration;
 
 use tokio::time::sleep_until;
 
-pub use self::client_id::ClientId;
 pub(crate) use self::renewal::{Renewal, submit_own};
 pub use self::silence::SilenceDetector;
+use crate::client_id::ClientId;
 use crate::connection::Activity;
 use crate::errors::ApiError;
 use crate::limits::SESSION_TIMERS_MAX;

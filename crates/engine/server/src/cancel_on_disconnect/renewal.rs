@@ -5,13 +5,12 @@ use tonic::Status;
 use super::{CancelTimers, NodeCommands};
 use crate::auth::authenticate::Caller;
 use crate::batch::session_batch;
-use crate::commands::Commands;
 use crate::errors::ApiError;
-use crate::sequencer::{Lane, PendingOutcome};
+use crate::sequencer::{Lane, PendingOutcome, Sequencer};
 
 /// The parts of a session that renew its cancel-on-disconnect timers.
 pub(crate) struct Renewal<'a> {
-    pub commands: &'a Commands,
+    pub sequencer: &'a Sequencer,
     pub caller: &'a Caller,
     /// The session's final status.
     pub ended: &'a mut Option<Result<(), Status>>,
@@ -22,7 +21,7 @@ impl Renewal<'_> {
     /// is no longer the leader cannot renew the timers. It ends the session, so that even an idle client learns that it
     /// must reconnect. The loss of a lease ends the session for the same reason.
     pub fn renew(&mut self, timers: &mut CancelTimers) {
-        if timers.has_lost_lease(self.commands.sequencer.since_stall()) {
+        if timers.has_lost_lease(self.sequencer.since_stall()) {
             timers.clear();
             self.ended.get_or_insert(Err(ApiError::SessionClosed.into()));
             return;
@@ -32,11 +31,11 @@ impl Renewal<'_> {
         if renewals.commands.is_empty() {
             return;
         }
-        if let Err(api_error) = self.commands.sequencer.check_serving() {
+        if let Err(api_error) = self.sequencer.check_serving() {
             self.ended.get_or_insert(Err(api_error.into()));
             return;
         }
-        if submit_own(self.commands, self.caller, renewals, None).is_ok() {
+        if submit_own(self.sequencer, self.caller, renewals, None).is_ok() {
             timers.note_submitted(level);
         }
     }
@@ -57,13 +56,13 @@ impl Renewal<'_> {
 
 /// Queues commands that the node sends in the caller's name.
 pub(crate) fn submit_own(
-    service: &Commands,
+    sequencer: &Sequencer,
     caller: &Caller,
     NodeCommands { commands, leases }: NodeCommands,
     lane: Option<&Lane>,
 ) -> Result<PendingOutcome, ApiError> {
     // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
     let caller = caller.prepaid(commands.len());
-    let (batch, _) = session_batch(commands, (&leases, None), usize::MAX, &caller, || service.sequencer.now())?;
-    service.sequencer.submit(batch, lane)
+    let (batch, _) = session_batch(commands, (&leases, None), usize::MAX, &caller, || sequencer.now())?;
+    sequencer.submit(batch, lane)
 }

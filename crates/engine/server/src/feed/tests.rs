@@ -5,7 +5,7 @@ use futures::FutureExt as _;
 use super::dispatcher::UNREAD_EVENTS_MAX;
 use super::*;
 use crate::filter::Filter;
-use crate::market::testing::{LATE_ACCOUNT, MARKETS, TRADERS, Venue};
+use crate::test_venue::{LATE_ACCOUNT, MARKETS, TRADERS, Venue};
 
 struct Node {
     venue: Venue,

@@ -18,7 +18,7 @@ use tokio_util::sync::CancellationToken;
 use super::ReadFault;
 use crate::errors::ApiError;
 use crate::limits::{ARCHIVE_QUEUE_MAX, ARCHIVE_QUEUE_TIMEOUT, CALCULATIONS_MAX};
-use crate::load::Pool;
+use crate::pool::Pool;
 use counterfoil_machine::{self as machine, Instant, Signal};
 use counterfoil_store::{StoreError, archive};
 

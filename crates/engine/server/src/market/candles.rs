@@ -6,7 +6,7 @@ use std::ops::Range;
 use super::minutes::{Minutes, append};
 use super::trading_dates::{self, DAYS_APART_MAX};
 use crate::history::{EventReader, HistoryReader, ReadFault};
-use crate::query::{Cursor, PageQuery};
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;

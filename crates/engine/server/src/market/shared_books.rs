@@ -159,7 +159,7 @@ impl BookChanges {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::market::testing::{MARKETS, Venue};
+    use crate::test_venue::{MARKETS, Venue};
     use counterfoil_replication::AppliedPosition;
 
     async fn next_of(stream: &mut BookChanges) -> Arc<BookChange> {

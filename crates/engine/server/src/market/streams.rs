@@ -9,7 +9,7 @@ use tonic::Status;
 use super::book::{BookChange, BookProjection, OrderChange, RestingOrder};
 use super::shared_books::BookChanges;
 use super::{MarketData, level, no_market};
-use crate::auth::authorized::Authorized;
+use crate::authorized::Authorized;
 use crate::errors::ApiError;
 use crate::filter::Subject;
 use crate::limits::{SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};

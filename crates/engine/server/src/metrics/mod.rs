@@ -3,7 +3,6 @@
 //! Each value is read from its source at scrape time, so no value is stored twice. [`counters`] counts calls and
 //! commands, `exposition` defines the metrics, and `page` encodes them as text.
 
-pub mod counters;
 mod exposition;
 mod page;
 
@@ -24,7 +23,9 @@ pub use self::exposition::{Scrape, render};
 use crate::archive::ArchiveMonitor;
 use crate::cluster::Cluster;
 use crate::connection::{self, Connection};
-use crate::load::{Load, Pool};
+pub use crate::counters;
+use crate::load::Load;
+use crate::pool::Pool;
 use counterfoil_core::Ledger;
 use counterfoil_core::types::{Code, Timestamp};
 use counterfoil_net::Coalescing;

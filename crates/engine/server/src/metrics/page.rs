@@ -7,7 +7,7 @@ use prometheus_client::encoding::{EncodeMetric, MetricEncoder, NoLabelSet};
 use prometheus_client::metrics::MetricType;
 use prometheus_client::registry::{Registry, Unit};
 
-use crate::metrics::counters::{BOUNDS_US, HistogramSnapshot};
+use crate::counters::{BOUNDS_US, HistogramSnapshot};
 
 /// The labels that identify one series of a metric.
 pub type Labels = Vec<(&'static str, String)>;

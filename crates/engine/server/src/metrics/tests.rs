@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use super::*;
-use crate::ServerConfig;
+use crate::limits::ServerConfig;
 use crate::load::DiskSpace;
 use counterfoil_client::conditions::ConditionKind;
 use counterfoil_core::Rejection;

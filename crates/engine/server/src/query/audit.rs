@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::paging::{Cursor, PageQuery};
 use super::walk::page_within;
 use crate::history::{HistoryReader, Keys, ReadFault};
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::Record;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::event::EventBody;

@@ -4,12 +4,12 @@ mod blocked;
 
 use self::blocked::{Holdings, blocked_at};
 use super::Queries;
-use super::paging::{PageQuery, pin, unpin};
 use super::reference::no_account;
 use super::trail::PostingChain;
 use crate::convert::state;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
+use crate::paging::{PageQuery, pin, unpin};
 use counterfoil_core::Ledger;
 use counterfoil_core::accounting::AssetTerms;
 use counterfoil_core::ledger::records::Balance;

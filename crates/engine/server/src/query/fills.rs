@@ -3,11 +3,11 @@
 use std::ops::RangeInclusive;
 
 use super::Queries;
-use super::paging::PageQuery;
 use super::trades::creation;
 use super::walk::page_within;
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, Keys, ReadFault};
+use crate::paging::PageQuery;
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::types::{AccountId, MarketId, Sequence, Side, Timestamp};
 use counterfoil_core::{Ledger, Record};
@@ -88,8 +88,8 @@ fn fill(trade: &SettledTrade, time: Timestamp, account: AccountId) -> pb::Fill {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::market::testing::{MARKETS, TRADERS, Venue};
     use crate::query::walk::all_pages;
+    use crate::test_venue::{MARKETS, TRADERS, Venue};
 
     #[tokio::test]
     async fn the_index_lists_the_same_fills_as_a_scan_with_fewer_reads() {

@@ -2,7 +2,7 @@
 //! index. Each response reflects one position in the history, and reports that position.
 //!
 //! The modules in this directory implement `QueryService` and `TradingService`. Those in `accounting` implement
-//! `AccountingService`, and those in `production` implement `ProductionService`. `paging` and `walk` provide pagination.
+//! `AccountingService`, and those in `production` implement `ProductionService`. `walk` pages through the history.
 
 mod accounting;
 mod audit;
@@ -13,7 +13,6 @@ mod fold;
 mod gateway;
 mod order_states;
 mod orders;
-mod paging;
 mod positions;
 mod postings;
 mod production;
@@ -29,7 +28,6 @@ mod walk;
 pub(crate) use accounting::ReportCache;
 pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
-pub use paging::{Cursor, PageQuery};
 pub(crate) use production::{
     Content, OrderHistory, ProductFilter, Source, components, is_exhausted, name_of, possible_makers,
 };

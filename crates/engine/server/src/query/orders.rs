@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 
 use super::Queries;
 use super::fold::PastOrder;
-use super::paging::{Cursor, PageQuery};
 use super::trades::creation;
 use super::transfers::{command_record, not_found};
 use super::walk::walk;
@@ -15,6 +14,7 @@ use crate::convert::state;
 use crate::errors::ApiError;
 use crate::history::{Creation, EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::{FILLS_MAX, LIST_EVENTS_MAX, SCAN_ORDERS_MAX};
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::command::{CommandKey, OrderRef, OrderTerms, Scope};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Order;
@@ -476,8 +476,8 @@ fn no_order(named: Option<pb::OrderReference>) -> ApiError {
 mod tests {
     use super::*;
     use crate::history::testing::Condition;
-    use crate::market::testing::{MARKETS, TRADERS, Venue};
     use crate::query::ending;
+    use crate::test_venue::{MARKETS, TRADERS, Venue};
     use counterfoil_core::reply::OrderSummary;
     use counterfoil_core::types::CancelReason;
     use pb::command::Body;

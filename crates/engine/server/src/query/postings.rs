@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use super::Queries;
-use super::paging::{Cursor, PageQuery};
 use super::reference::no_account;
 use super::trail::PostingChain;
 use super::transfers::transfer_id;
@@ -18,6 +17,7 @@ use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::history::{Creation, EventReader, HistoryReader, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::event::{EventBody, Posting};
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AssetId, Sequence, Timestamp};

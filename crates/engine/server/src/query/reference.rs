@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use super::Queries;
-use super::paging::{Cursor, PageQuery};
 use super::readable::{ReadableAccounts, token_not_readable};
 use crate::auth::authenticate::Caller;
 use crate::auth::fine_prices::would_misread;
 use crate::convert::state;
 use crate::errors::ApiError;
 use crate::limits::HOLDS_MAX;
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Account;
 use counterfoil_core::types::{AccountId, Code};

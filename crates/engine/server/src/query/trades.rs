@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::Queries;
-use super::paging::PageQuery;
 use super::walk::page_within;
 use crate::errors::ApiError;
 use crate::history::{Creation, EventReader, HistoryReader};
+use crate::paging::PageQuery;
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::types::{AccountId, MarketId, Sequence};
 use counterfoil_core::{Ledger, Record};

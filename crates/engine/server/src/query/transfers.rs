@@ -3,7 +3,6 @@
 use std::ops::RangeInclusive;
 
 use super::Queries;
-use super::paging::{Cursor, PageQuery};
 use super::postings::AccountPostings;
 use super::walk::{page_of_items, page_of_parts, split_after};
 use crate::auth::authenticate::Caller;
@@ -11,6 +10,7 @@ use crate::auth::redact::{Viewer, redact_result};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::PAGE_SIZE_MAX;
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::command::{CommandKey, Scope, TransferMode};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::reply::Summary;
@@ -358,8 +358,8 @@ pub(super) fn not_found(what: &'static str, given: &[u8]) -> ApiError {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::market::testing::{QUOTE, SECOND, Venue};
     use crate::query::walk::all_pages;
+    use crate::test_venue::{QUOTE, SECOND, Venue};
     use counterfoil_core::command::Proposal;
     use counterfoil_proto::convert::command::command;
     use pb::command::Body;

@@ -1,11 +1,11 @@
 //! Trade reports, fee tiers and cancel timers.
 
 use super::Queries;
-use super::paging::{Cursor, PageQuery};
 use super::reference::no_account;
 use super::trades::check_exists;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::command::UnitFees;
 use counterfoil_core::event::{EventBody, TradeReport};

@@ -2,10 +2,10 @@
 
 use std::ops::RangeInclusive;
 
-use super::paging::{Cursor, PageQuery};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, Keys, ReadFault, Scan};
 use crate::limits::LIST_EVENTS_MAX;
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::Record;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::Sequence;
@@ -162,7 +162,7 @@ mod tests {
     use super::*;
     use crate::history::Creation;
     use crate::history::testing::Condition;
-    use crate::market::testing::{LATE_ACCOUNT, TRADERS, Venue};
+    use crate::test_venue::{LATE_ACCOUNT, TRADERS, Venue};
     use counterfoil_core::types::AccountId;
     use counterfoil_proto::v1 as pb;
     use counterfoil_store::index::HistoryKey;

@@ -6,7 +6,7 @@ use super::*;
 use crate::limits::LIST_EVENTS_MAX;
 use crate::market::candle_queries::CandleFeed;
 use crate::market::statistics::{Caches, LiveStatistics, complete_within};
-use crate::market::testing::{MARKETS, Venue};
+use crate::test_venue::{MARKETS, Venue};
 use counterfoil_core::command::TradingPeriod;
 use counterfoil_core::event::SettledTrade;
 

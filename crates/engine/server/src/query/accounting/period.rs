@@ -8,7 +8,7 @@ use std::ops::RangeInclusive;
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, Keys, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
-use crate::query::paging::{Cursor, PageQuery};
+use crate::paging::{Cursor, PageQuery};
 use crate::query::walk::walk;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{Day, Sequence};

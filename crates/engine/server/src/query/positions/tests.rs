@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::history::testing::Condition;
-use crate::market::testing::{MARKETS, QUOTE, TRADERS, Venue};
+use crate::test_venue::{MARKETS, QUOTE, TRADERS, Venue};
 use counterfoil_core::command::TradeFees;
 use counterfoil_core::event::TradeTerms;
 use counterfoil_core::types::{Amount, AssetId, Quantity};

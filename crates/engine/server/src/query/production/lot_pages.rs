@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::query::paging::{Cursor, PageQuery};
+use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::production::records::Lot;
 use counterfoil_core::types::{AccountId, AssetId, Code, Sequence};
 use counterfoil_proto::convert::{Invalid, Reason};

@@ -12,7 +12,7 @@ use crate::auth::redact::Viewer;
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::limits::{PAGE_SIZE_MAX, REPORT_PAGE_BYTES};
-use crate::query::PageQuery;
+use crate::paging::PageQuery;
 use crate::query::accounting::reports::{narrow, posted_at, seek_posted};
 use crate::query::postings::postings;
 use counterfoil_core::ledger::records::Balance;

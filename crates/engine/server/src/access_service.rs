@@ -6,13 +6,14 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
+use crate::authorized::{Authorized, authorized_read};
 use crate::convert::access::{self, to_prefixes};
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
-use crate::query::{AuditQuery, PageQuery, principal_labels};
+use crate::paging::PageQuery;
+use crate::query::{AuditQuery, principal_labels};
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::access::PrincipalEntry;

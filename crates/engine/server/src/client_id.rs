@@ -11,7 +11,7 @@ use counterfoil_proto::keys::parse_hex;
 
 /// A random number that a client sends with each stream of one session.
 #[derive(Debug, Clone, Copy)]
-pub struct ClientId(pub(super) u128);
+pub struct ClientId(pub(crate) u128);
 
 impl ClientId {
     /// Returns a request's client id, if it has one.
@@ -34,7 +34,7 @@ impl ClientId {
 
     /// Returns the client's lease for a `session_id`, or with `None` for `CancelAllAfter`. Nodes of all versions must
     /// derive the same id.
-    pub(super) fn lease(self, session_id: Option<u64>) -> LeaseId {
+    pub(crate) fn lease(self, session_id: Option<u64>) -> LeaseId {
         let mut bytes = self.0.to_bytes();
         session_id.encode(&mut bytes);
         LeaseId::of_client(hash64(&bytes))

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use tonic::Code;
 
-use crate::admission::{Kind, RPCS};
+use crate::methods::{Kind, RPCS};
 use counterfoil_core::Rejection;
 use counterfoil_core::command::Body;
 use counterfoil_core::types::PrincipalId;
