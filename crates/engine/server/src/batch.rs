@@ -1,4 +1,6 @@
 //! Validates the commands of a request and encodes them as a batch.
+//!
+//! Every command passes [`BatchBuilder::admit`], whether it arrives alone, in a batch or in a session.
 
 use bytes::Bytes;
 
@@ -111,17 +113,25 @@ pub fn batch(
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
-    session_batch(wire, (&[], None), commands_max, caller, now)
+    session_batch(wire, SessionTerms::default(), commands_max, caller, now)
 }
 
-/// Like [`batch`], but puts each command under the lease that has its index in `leases`, and makes all of them
-/// conditional on a gateway session's `owner`.
+/// The conditions that a session puts on the commands of a request.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct SessionTerms<'a> {
+    /// The lease of the command with the same index, if any.
+    pub leases: &'a [Option<LeaseId>],
+    /// The owner of a gateway session, on whom every command is conditional.
+    pub owner: Option<OwnerId>,
+}
+
+/// Like [`batch`], for the commands of a session.
 ///
 /// # Errors
 /// Same as [`batch`].
 pub fn session_batch(
     wire: Vec<pb::Command>,
-    (leases, owner): (&[Option<LeaseId>], Option<OwnerId>),
+    terms: SessionTerms<'_>,
     commands_max: usize,
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
@@ -140,47 +150,14 @@ pub fn session_batch(
         return Err(Invalid::new("commands", Reason::TooMany, message).into());
     }
     caller.take(charged)?;
-    let level = caller.access_policy().level;
-    let mut meta =
-        RequestMeta { commands: Vec::with_capacity(wire.len()), by: caller.id(), charged, ..RequestMeta::default() };
-    let mut batch = Batch::of(meta.by, wire.len());
-    let last = wire.len() - 1;
-    let mut chained = false;
-    let mut offsets = 0;
-    let shared_ids = SharedIds::of(caller);
-    for (command_index, item) in wire.into_iter().enumerate() {
-        let in_list = |invalid: Invalid| invalid.within_item("commands", command_index);
-        let mut command = convert(&item, &now, in_list)?;
-        admit_offsets(&mut command, level, &mut offsets)?;
-        imply_issuer(&mut command, level);
-        check_new_name(&command, caller).map_err(in_list)?;
-        check_new_currency(&command, caller).map_err(in_list)?;
-        check_prices(&command, caller)?;
-        check_id(&item.id, &command, shared_ids).map_err(in_list)?;
-        if chained && !command.body.is_linkable() {
-            let message = "cannot be part of a linked chain: only transfers and their posts, voids and reversals can";
-            return Err(in_list(Invalid::not_allowed("body", message)).into());
-        }
-        chained = command.linked;
-        if command.linked && command_index == last {
-            let message = "must not be set on the last command: there is no next command to link to";
-            return Err(in_list(Invalid::not_allowed("linked", message)).into());
-        }
-        if let Some(owner) = owner {
-            command.fence(owner);
-            // A gateway key requires a stored text key, even if the text is its own id.
-            let key = &mut command.annotations.get_or_insert_default().key;
-            if key.is_none() {
-                *key = as_text(&item.id).and_then(TextKey::new);
-            }
-        }
-        check(&command, level, caller)?;
-        if let Some(&Some(lease)) = leases.get(command_index) {
-            command.join_lease(lease);
-        }
-        meta.push(item.id, &command, &mut batch, caller);
+    let count = wire.len();
+    let mut builder = BatchBuilder::new(caller, now, count);
+    for (index, command) in wire.into_iter().enumerate() {
+        let lease = terms.leases.get(index).copied().flatten();
+        let additions = Additions { request_hash: None, owner: terms.owner, lease };
+        builder.admit(command, Position::InList { index, is_last: index + 1 == count }, additions)?;
     }
-    Ok((batch, meta))
+    Ok(builder.finish(charged))
 }
 
 /// Validates the single command of an `Execute` request, or of the operation whose request has `request_hash`.
@@ -194,26 +171,135 @@ pub fn single(
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
-    let mut command = convert(&wire, now, |invalid| invalid.within("command"))?;
-    if request_hash.is_some() {
-        command.annotations.get_or_insert_default().request_hash = request_hash;
-    }
-    admit_offsets(&mut command, caller.access_policy().level, &mut 0)?;
-    imply_issuer(&mut command, caller.access_policy().level);
-    check_new_name(&command, caller).map_err(|invalid| invalid.within("command"))?;
-    check_new_currency(&command, caller).map_err(|invalid| invalid.within("command"))?;
-    check_prices(&command, caller)?;
-    check_id(&wire.id, &command, SharedIds::of(caller)).map_err(|invalid| invalid.within("command"))?;
-    if command.linked {
-        return Err(Invalid::not_allowed("command.linked", "must not be set: there is no next command").into());
-    }
-    check(&command, caller.access_policy().level, caller)?;
     let charged = rate_limit_cost(&wire);
+    let mut builder = BatchBuilder::new(caller, now, 1);
+    builder.admit(wire, Position::Only, Additions { request_hash, ..Additions::default() })?;
+    // A batch is charged before its commands are validated, but a single command only if it is valid.
     caller.take(charged)?;
-    let mut meta = RequestMeta { by: caller.id(), charged, ..RequestMeta::default() };
-    let mut batch = Batch::of(meta.by, 1);
-    meta.push(wire.id, &command, &mut batch, caller);
-    Ok((batch, meta))
+    Ok(builder.finish(charged))
+}
+
+/// A command's position in its request.
+#[derive(Debug, Clone, Copy)]
+enum Position {
+    /// The field `command`.
+    Only,
+    /// An item of the list `commands`.
+    InList { index: usize, is_last: bool },
+}
+
+impl Position {
+    /// Adds the command's path to an error.
+    fn locate(self, invalid: Invalid) -> Invalid {
+        match self {
+            Self::Only => invalid.within("command"),
+            Self::InList { index, .. } => invalid.within_item("commands", index),
+        }
+    }
+}
+
+/// The values that the server adds to a client's command.
+#[derive(Debug, Clone, Copy, Default)]
+struct Additions {
+    /// The hash of the request of the operation that sends the command.
+    request_hash: Option<u64>,
+    /// See [`SessionTerms::owner`].
+    owner: Option<OwnerId>,
+    /// The lease that the command joins.
+    lease: Option<LeaseId>,
+}
+
+/// Collects the commands of one request.
+struct BatchBuilder<'a, N> {
+    caller: &'a Caller,
+    /// Returns cluster time.
+    now: N,
+    /// The cluster's feature level.
+    level: u32,
+    shared_ids: SharedIds,
+    /// The number of time zone offsets in the commands so far.
+    offsets: usize,
+    /// Whether the previous command is linked to the next.
+    is_in_chain: bool,
+    batch: Batch,
+    meta: RequestMeta,
+}
+
+impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
+    fn new(caller: &'a Caller, now: N, count: usize) -> Self {
+        let by = caller.id();
+        Self {
+            caller,
+            now,
+            level: caller.access_policy().level,
+            shared_ids: SharedIds::of(caller),
+            offsets: 0,
+            is_in_chain: false,
+            batch: Batch::of(by, count),
+            meta: RequestMeta { commands: Vec::with_capacity(count), by, ..RequestMeta::default() },
+        }
+    }
+
+    /// Converts a command, checks it and adds it to the batch. The order of the checks decides which error a client gets.
+    #[inline]
+    fn admit(&mut self, wire: pb::Command, position: Position, additions: Additions) -> Result<(), ApiError> {
+        let caller = self.caller;
+        let locate = |invalid| position.locate(invalid);
+        let mut command = convert(&wire, &self.now, locate)?;
+        if additions.request_hash.is_some() {
+            command.annotations.get_or_insert_default().request_hash = additions.request_hash;
+        }
+        admit_offsets(&mut command, self.level, &mut self.offsets)?;
+        imply_issuer(&mut command, self.level);
+        check_new_name(&command, caller).map_err(locate)?;
+        check_new_currency(&command, caller).map_err(locate)?;
+        check_prices(&command, caller)?;
+        check_id(&wire.id, &command, self.shared_ids).map_err(locate)?;
+        check_link(&command, position, self.is_in_chain).map_err(locate)?;
+        self.is_in_chain = command.linked;
+        if let Some(owner) = additions.owner {
+            fence(&mut command, owner, &wire.id);
+        }
+        check(&command, self.level, caller)?;
+        if let Some(lease) = additions.lease {
+            command.join_lease(lease);
+        }
+        self.meta.push(wire.id, &command, &mut self.batch, caller);
+        Ok(())
+    }
+
+    /// Returns the batch and the data for its response. `charged` is the request's cost to the caller's rate limit.
+    fn finish(self, charged: usize) -> (Batch, RequestMeta) {
+        (self.batch, RequestMeta { charged, ..self.meta })
+    }
+}
+
+/// Refuses a command that cannot continue the open chain, and a link to a command that does not exist.
+#[inline]
+fn check_link(command: &Command, position: Position, is_in_chain: bool) -> Result<(), Invalid> {
+    if is_in_chain && !command.body.is_linkable() {
+        let message = "cannot be part of a linked chain: only transfers and their posts, voids and reversals can";
+        return Err(Invalid::not_allowed("body", message));
+    }
+    if !command.linked {
+        return Ok(());
+    }
+    let message = match position {
+        Position::InList { is_last: false, .. } => return Ok(()),
+        Position::InList { .. } => "must not be set on the last command: there is no next command to link to",
+        Position::Only => "must not be set: there is no next command",
+    };
+    Err(Invalid::not_allowed("linked", message))
+}
+
+/// Makes a command conditional on a gateway session's owner. `id` is the command's id as the client sent it.
+fn fence(command: &mut Command, owner: OwnerId, id: &[u8]) {
+    command.fence(owner);
+    // A gateway key requires a stored text key, even if the text is its own id.
+    let key = &mut command.annotations.get_or_insert_default().key;
+    if key.is_none() {
+        *key = as_text(id).and_then(TextKey::new);
+    }
 }
 
 /// Converts a command. `now` returns cluster time, and `locate` adds the command's path to an error.

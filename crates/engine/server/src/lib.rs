@@ -92,7 +92,7 @@ use tonic_health::server::HealthReporter;
 use tower::Layer as _;
 
 use self::access_service::Access;
-use self::admission::AccessLayer;
+use self::admission::{AccessLayer, AccessParts};
 use self::ancestry::Ancestry;
 use self::audit_task::AuditTask;
 use self::auth::audit::Audit;
@@ -335,9 +335,18 @@ impl Service {
             has_strict_command_ids: config.strict_command_ids,
             has_strict_currencies: config.strict_currencies,
         };
-        let (this, auth_parts) = ((cluster, ledger.clone()), (authenticator, freshness, audit.audit.clone()));
-        let access =
-            AccessLayer::new(this, auth_parts, (&config, load.clone(), tracer), stopping.clone(), watchdog.clone());
+        let access = AccessLayer::new(AccessParts {
+            cluster,
+            ledger: ledger.clone(),
+            authenticator,
+            freshness,
+            audit: audit.audit.clone(),
+            config: &config,
+            load: load.clone(),
+            tracer,
+            stopping: stopping.clone(),
+            watchdog: watchdog.clone(),
+        });
         let server = Server {
             routes,
             access,

@@ -19,7 +19,7 @@ use futures::{FutureExt as _, Stream};
 use tonic::{Code, Status, Streaming};
 
 use crate::auth::authenticate::Caller;
-use crate::batch::{RequestMeta, session_batch};
+use crate::batch::{RequestMeta, SessionTerms, session_batch};
 use crate::cancel_on_disconnect::{CancelTimers, Changes, NodeCommands, Renewal, TimerCommand, submit_own};
 use crate::client_id::ClientId;
 use crate::commands::Commands;
@@ -286,7 +286,8 @@ impl Session {
             let changes = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
             let now = || self.commands.sequencer.now();
             let owner = FromWire::from_wire(&request.gateway_owner, "gateway_owner")?;
-            Ok((session_batch(request.commands, (&changes.leases, owner), commands_max, &self.caller, now)?, changes))
+            let terms = SessionTerms { leases: &changes.leases, owner };
+            Ok((session_batch(request.commands, terms, commands_max, &self.caller, now)?, changes))
         });
         let (meta, timers, answer) = match validated {
             Ok(((batch, meta), Changes { timers, grants, releases, .. })) => {

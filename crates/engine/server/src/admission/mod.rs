@@ -76,16 +76,37 @@ pub struct AccessLayer {
     gate: Arc<Gate>,
 }
 
+/// The dependencies of an [`AccessLayer`].
+#[derive(Debug)]
+pub struct AccessParts<'a> {
+    /// The id of the cluster that the layer serves.
+    pub cluster: ClusterId,
+    /// The id of its ledger.
+    pub ledger: LedgerId,
+    /// Identifies callers.
+    pub authenticator: Authenticator,
+    /// Catches up with the leader before a decision.
+    pub freshness: Freshness,
+    /// Buffers the audit entries of calls.
+    pub audit: Audit,
+    /// The server's limits.
+    pub config: &'a ServerConfig,
+    /// The request counters and permit pools.
+    pub load: Load,
+    /// Traces calls.
+    pub tracer: Tracer,
+    /// Ends the streams when it is cancelled.
+    pub stopping: CancellationToken,
+    /// Checks the streams for slow readers.
+    pub watchdog: SlowReaderWatchdog,
+}
+
 impl AccessLayer {
-    /// Creates the layer for this ledger. `stopping` ends its streams, and `watchdog` checks them for slow readers.
+    /// Creates the layer.
     #[must_use]
-    pub fn new(
-        (cluster, ledger): (ClusterId, LedgerId),
-        (authenticator, freshness, audit): (Authenticator, Freshness, Audit),
-        (config, load, tracer): (&ServerConfig, Load, Tracer),
-        stopping: CancellationToken,
-        watchdog: SlowReaderWatchdog,
-    ) -> Self {
+    pub fn new(parts: AccessParts<'_>) -> Self {
+        let AccessParts { cluster, ledger, authenticator, freshness, audit, config, load, tracer, stopping, watchdog } =
+            parts;
         let gate = Gate {
             cluster: format!("{:032x}", cluster.0),
             ledger,

@@ -4,7 +4,7 @@ use tonic::Status;
 
 use super::{CancelTimers, NodeCommands};
 use crate::auth::authenticate::Caller;
-use crate::batch::session_batch;
+use crate::batch::{SessionTerms, session_batch};
 use crate::errors::ApiError;
 use crate::sequencer::{Lane, PendingOutcome, Sequencer};
 
@@ -63,6 +63,7 @@ pub(crate) fn submit_own(
 ) -> Result<PendingOutcome, ApiError> {
     // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
     let caller = caller.prepaid(commands.len());
-    let (batch, _) = session_batch(commands, (&leases, None), usize::MAX, &caller, || sequencer.now())?;
+    let terms = SessionTerms { leases: &leases, owner: None };
+    let (batch, _) = session_batch(commands, terms, usize::MAX, &caller, || sequencer.now())?;
     sequencer.submit(batch, lane)
 }
