@@ -3,6 +3,10 @@
 
 #![cfg(not(feature = "api-5"))]
 
+// The programs name a few types by the core's paths. The client does not depend on the core, which only re-exports those
+// types. `tests/released/mod.rs` compiles the same programs against the core itself.
+extern crate counterfoil_vocabulary as counterfoil_core;
+
 #[path = "../../../../tests/released/rust_client.rs"]
 mod level_2;
 #[path = "../../../../tests/released/86b1b5a/rust_client.rs"]
