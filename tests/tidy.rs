@@ -1,7 +1,8 @@
 //! Source rules that the compiler does not check: the purity of the core, which code may access files or spawn threads,
-//! import cycles, and the maximum file length. Each rule states its reason. The crates' manifests enforce the layering.
+//! import cycles, the layers of crates, and the maximum file length. Each rule states its reason.
 
 mod cycles;
+mod layers;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -9,7 +10,7 @@ use std::path::{Path, PathBuf};
 use counterfoil::proto::schema;
 use counterfoil::proto::v1::Command;
 
-/// Names that the core must not use, because it must be deterministic.
+/// Names that the vocabulary and the core must not use, because they must be deterministic.
 const IMPURE: &[&str] = &[
     "tokio",
     "tonic",

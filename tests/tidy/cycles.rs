@@ -6,14 +6,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{expect_none, sources};
 
-/// The crates that have import cycles. Do not add to this list.
+/// The crates whose top-level modules have no import cycle, although the files within one of them may.
+const LAYERED_CRATES: &[&str] = &["crates/api/vocabulary/src/", "crates/engine/server/src/"];
+
+/// The other crates that have import cycles. Do not add to this list.
 const CYCLIC_CRATES: &[&str] = &[
     "crates/api/proto/src/",
+    "crates/daemon/node/src/",
     "crates/data/export/src/",
     "crates/engine/core/src/",
-    "crates/daemon/node/src/",
     "crates/engine/replication/src/",
-    "crates/engine/server/src/",
     "crates/engine/store/src/",
     "crates/gateways/fix/src/",
     "crates/gateways/http/src/",
@@ -108,6 +110,11 @@ fn search(graph: &mut Graph, trail: &[&str], module: &str) -> Option<String> {
     graph.remove(module)?.iter().find_map(|next| search(graph, &trail, next))
 }
 
+fn cycle_in(mut graph: Graph) -> Option<String> {
+    let starts: Vec<String> = graph.keys().cloned().collect();
+    starts.iter().find_map(|module| search(&mut graph, &[], module))
+}
+
 /// Returns one import cycle of a crate, given the path below `src/` and the code of each file.
 fn find_cycle(files: &[(&str, &str)]) -> Option<String> {
     let modules: Modules = files.iter().map(|(file, code)| (module_of(file), paths_in(code))).collect();
@@ -118,8 +125,45 @@ fn find_cycle(files: &[(&str, &str)]) -> Option<String> {
             graph.entry(name_at(from, depth)).or_default().insert(name_at(&to, depth));
         }
     }
-    let starts: Vec<String> = graph.keys().cloned().collect();
-    starts.iter().find_map(|module| search(&mut graph, &[], module))
+    cycle_in(graph)
+}
+
+/// Returns the top-level module that defines the item at `path`, or `None` for an item of another crate. An item that the
+/// crate's root re-exports belongs to the module that it comes from, and one that the root defines belongs to `self`.
+fn top_level_owner<'a>(
+    modules: &Modules<'a>,
+    root_imports: &[Path<'a>],
+    from: &[&'a str],
+    path: &[&'a str],
+) -> Option<&'a str> {
+    if let Some(module) = resolve(modules, from, path).first() {
+        return Some(module);
+    }
+    let name = path.iter().find(|name| !matches!(**name, "crate" | "self" | "super"))?;
+    match root_imports.iter().find(|import| import.last() == Some(name)) {
+        Some(import) => resolve(modules, &[], import).first().copied(),
+        None => Some("self"),
+    }
+}
+
+/// Returns the paths of a file's `use` declarations.
+fn imports_in(code: &str) -> Vec<Path<'_>> {
+    let declarations = code.split(';').filter_map(|statement| statement.split_once("use "));
+    declarations.flat_map(|(_, tree)| paths_in(tree)).collect()
+}
+
+/// Like [`find_cycle`], but only for cycles between top-level modules.
+fn find_top_level_cycle(files: &[(&str, &str)]) -> Option<String> {
+    let modules: Modules = files.iter().map(|(file, code)| (module_of(file), paths_in(code))).collect();
+    let (_, root) = files.iter().find(|(file, _)| *file == "lib.rs").expect("a library has a root");
+    let root_imports = imports_in(root);
+    let mut graph = Graph::new();
+    for (from, paths) in &modules {
+        let own = from.first().copied().unwrap_or("self");
+        let owners = paths.iter().filter_map(|path| top_level_owner(&modules, &root_imports, from, path));
+        graph.entry(own.to_owned()).or_default().extend(owners.filter(|owner| *owner != own).map(str::to_owned));
+    }
+    cycle_in(graph)
 }
 
 #[test]
@@ -134,7 +178,9 @@ fn modules_have_no_import_cycles() {
     }
     let mut problems = Vec::new();
     for (directory, files) in crates {
-        match (find_cycle(&files), CYCLIC_CRATES.contains(&directory)) {
+        let is_layered = LAYERED_CRATES.contains(&directory);
+        let cycle = if is_layered { find_top_level_cycle(&files) } else { find_cycle(&files) };
+        match (cycle, CYCLIC_CRATES.contains(&directory)) {
             (Some(cycle), false) => problems.push(format!("{directory}: {cycle}")),
             (None, true) => problems.push(format!("{directory} has no cycle: remove it from CYCLIC_CRATES")),
             _ => {}
@@ -172,4 +218,19 @@ fn cycles_are_found_between_files_directories_and_parents() {
     assert_eq!(cycle("crate::a::run()").as_deref(), Some("a -> b -> a"));
     assert_eq!(cycle("use super::y;").as_deref(), Some("b::x -> b::y -> b::x"));
     assert_eq!(cycle("use super::Shared;").as_deref(), Some("b::self -> b::x -> b::self"));
+}
+
+#[test]
+fn top_level_cycles_follow_the_roots_exports_and_ignore_inner_cycles() {
+    let cycle = |code| {
+        let root = "pub use a::A;\npub use other::{types, Foreign};\npub struct Own;";
+        let a = "use crate::b::B;";
+        find_top_level_cycle(&[("lib.rs", root), ("a.rs", a), ("b/mod.rs", "x::run()"), ("b/x.rs", code)])
+    };
+    assert_eq!(cycle("use super::B;"), None);
+    assert_eq!(cycle("use crate::{Foreign, types::Id};"), None);
+    assert_eq!(cycle("use crate::a::A;").as_deref(), Some("a -> b -> a"));
+    assert_eq!(cycle("use super::super::a::A;").as_deref(), Some("a -> b -> a"));
+    assert_eq!(cycle("use crate::A;").as_deref(), Some("a -> b -> a"));
+    assert_eq!(cycle("use crate::Own;").as_deref(), Some("a -> b -> self -> a"));
 }

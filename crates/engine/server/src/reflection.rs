@@ -65,7 +65,7 @@ macro_rules! service {
             use pb::server_reflection_response::MessageResponse as Reply;
             use tonic_reflection::pb::$version as pb;
 
-            use super::*;
+            use crate::reflection::*;
 
             fn reply(reflection: &Reflection, query: Option<Query>) -> Result<Reply, Status> {
                 let file = match query.ok_or_else(|| Status::invalid_argument("the request is empty"))? {
