@@ -44,7 +44,7 @@ pub(crate) fn split(text: &str) -> Option<(&str, &str)> {
     (!number.trim().is_empty()).then_some((number, unit.trim()))
 }
 
-/// Converts an item's units from their API representation to the core type, which implements conversions.
+/// Converts an item's units from their API representation to the vocabulary's type, which implements conversions.
 ///
 /// # Errors
 /// Returns [`ClientError::Protocol`] if the units are invalid.

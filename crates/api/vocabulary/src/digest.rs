@@ -2,7 +2,7 @@
 //!
 //! The hashes are not cryptographic. They detect faults, such as a diverged replica or a flipped bit, but not forgery.
 //! The mixing function is the 64 × 64 → 128-bit folded multiply of the wyhash family. It is implemented here because
-//! the core has no dependencies and the hash values are part of the file format.
+//! the vocabulary has no dependencies and the hash values are part of the file format.
 
 /// The constants that the hashes mix in. The core's hash tables use them too.
 pub const SECRETS: [u64; 4] =

@@ -1,5 +1,7 @@
 //! The traits that convert a value to and from protobuf, and the macros that implement them from a list of fields.
 //!
+//! A *core type* is the type that the ledger uses for a message. The vocabulary defines it.
+//!
 //! A mapping names a message and, after `as`, the core type if its name differs. Each field is written as
 //! `wire_name: core_name = validator(arguments)`. The core name is omitted if it is the same, and the validator is
 //! omitted if the rule of the field's type applies. `fields.rs` has those rules and the shared validators.
@@ -94,7 +96,7 @@ macro_rules! two_way {
     };
 }
 
-/// Declares the mappings of events and state, which are only sent. A core name may be a path, such as `left.debit`.
+/// Declares the mappings of events and records, which are only sent. A core name may be a path, such as `left.debit`.
 macro_rules! one_way {
     (|$it:ident| $(
         $message:ident $(as $core:ty)? { $($field:ident $(: $($name:ident).+)?),* $(,)? }
