@@ -1,7 +1,8 @@
 //! Source rules that the compiler does not check: the purity of the core, which code may access files or spawn threads,
-//! import cycles, and the maximum file length. Each rule states its reason. The crates' manifests enforce the layering.
+//! import cycles, the layers of crates, and the maximum file length. Each rule states its reason.
 
 mod cycles;
+mod layers;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -9,7 +10,7 @@ use std::path::{Path, PathBuf};
 use counterfoil::proto::schema;
 use counterfoil::proto::v1::Command;
 
-/// Names that the core must not use, because it must be deterministic.
+/// Names that the vocabulary and the core must not use, because they must be deterministic.
 const IMPURE: &[&str] = &[
     "tokio",
     "tonic",
@@ -143,9 +144,9 @@ fn expect_none(rule: &str, problems: &[String]) {
 }
 
 #[test]
-fn the_core_is_pure() {
+fn the_vocabulary_and_the_core_are_pure() {
     let mut problems = Vec::new();
-    for source in sources(&["crates/engine/core/src"]) {
+    for source in sources(&["crates/api/vocabulary/src", "crates/engine/core/src"]) {
         let may = |word| IMPURE_FILES.iter().any(|&(path, what, _)| path == source.path && what == word);
         for &word in IMPURE.iter().filter(|word| !may(**word)) {
             for line in lines_with(&source.code, word) {
@@ -153,7 +154,10 @@ fn the_core_is_pure() {
             }
         }
     }
-    expect_none("The core must not use clocks, randomness, I/O, async, floats or hash order:", &problems);
+    expect_none(
+        "The vocabulary and the core must not use clocks, randomness, I/O, async, floats or hash order:",
+        &problems,
+    );
 }
 
 #[test]
@@ -164,7 +168,7 @@ fn only_the_store_touches_files() {
         "crates/engine/store/src/",
         "src/cli/",
         "crates/tools/bench/src/",
-        "crates/platform/certs/src/",
+        "crates/tools/certs/src/",
         "crates/tools/chaos/src/",
         "crates/tools/devcluster/src/",
         "crates/tools/replay/src/",
@@ -172,7 +176,7 @@ fn only_the_store_touches_files() {
         "crates/gateways/fix/src/",
         "crates/data/import/src/",
         "crates/api/proto/src/time_zones.rs",
-        "crates/engine/node/src/config",
+        "crates/daemon/node/src/config",
         "crates/platform/net/src/tls",
         "src/main.rs",
     ];
@@ -196,7 +200,7 @@ fn simulated_code_uses_the_machine_abstraction() {
     let allowed = [
         "src/cli/",
         "crates/tools/bench/src/",
-        "crates/platform/certs/src/",
+        "crates/tools/certs/src/",
         "crates/tools/chaos/src/",
         "crates/tools/devcluster/src/",
         "crates/data/export/src/",
