@@ -101,7 +101,8 @@ impl Pair {
     pub fn propose(&mut self, time: Timestamp, commands: Vec<Command>) {
         self.prepare();
         let (outcomes, first) = self.bench.propose_by(self.model.caller, time, commands.clone());
-        let mut records = self.bench.records[first..].to_vec().into_iter();
+        let records: Vec<Record> = self.bench.records[first..].to_vec();
+        let mut records = records.into_iter();
         for events in self.model.pass_time(time) {
             let record = records.next().expect("the core must process the due deadline");
             assert_eq!((record.origin, bodies(&record)), (None, events), "due at {time}");
