@@ -333,12 +333,11 @@ fn returns_and_late_prices_match_reference_model() {
     total.demand(400, [LATE_PRICE_OF_DELIVERY]);
 }
 
-/// These sequences have rare cases. A transaction (2995) and a chain (7239) are rejected because of goods that they have
-/// put in quarantine themselves. A refund is undone after its hold was increased (4697). A hold is refunded after the upgrade,
-/// and was refunded between its captures before it (5464).
+/// These sequences have rare cases. A refund is undone after its hold was increased (4697). A hold is refunded after the
+/// upgrade, and was refunded between its captures before it (5464).
 #[test]
-fn rare_undos_and_quarantines_match_reference_model() {
-    for seed in [2995, 4697, 5464, 7239] {
+fn rare_undos_match_reference_model() {
+    for seed in [4697, 5464] {
         let coverage = run(seed, Features { deliveries: true, accounting: true, ..Features::default() });
         assert_eq!(coverage.count(AVOIDED), 0, "seed {seed} may no longer reach its case");
     }

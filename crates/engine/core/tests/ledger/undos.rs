@@ -29,10 +29,10 @@ impl History {
         Self { pair: Pair::at_level(level), names: Names::default() }
     }
 
-    /// Returns the command's rejection, if any.
+    /// Proposes the commands of a line together. Returns the last one's rejection, if any.
     fn run(&mut self, line: &str) -> Option<Rejection> {
-        let command = parse::command(line.trim(), &mut self.names, Timestamp(1)).unwrap();
-        self.pair.propose(Timestamp(1), vec![command]);
+        let commands = line.split(';').map(|it| parse::command(it.trim(), &mut self.names, Timestamp(1)).unwrap());
+        self.pair.propose(Timestamp(1), commands.collect());
         match &self.pair.bench.records.last().unwrap().events[0].body {
             EventBody::Rejected(rejected) => Some(rejected.reason),
             _ => None,
@@ -93,6 +93,20 @@ fn the_model_agrees_with_the_transcripts_of_interchangeable_lots() {
             assert_eq!(rejected == transcript.matches(" rejected ").count(), level == LEVEL_NEWEST, "{transcript}");
         }
     }
+}
+
+/// The customer's balance is negative, so only its unreturned delivery makes the goods a possible return.
+#[test]
+fn a_transaction_and_a_chain_cannot_pass_on_goods_that_they_put_in_quarantine() {
+    let mut history = History::new(LEVEL_NEWEST);
+    let setup = "\
+asset USD 2; asset GLUE 0 material; account customer issuer; account works issuer; account shelf; account yard
+item GLUE buy tracked; plant WEST production works scrap works adjustment works at shelf yard
+receive shelf 5 GLUE from customer lot A; lot GLUE B expires 17000; transfer shelf customer 2 GLUE";
+    setup.split([';', '\n']).for_each(|line| assert_eq!(history.run(line), None));
+    let rejection = Some(Rejection::InsufficientAvailable);
+    assert_eq!(history.run("transaction customer yard 2 GLUE and yard shelf 2 GLUE"), rejection);
+    assert_eq!(history.run("linked transfer customer yard 2 GLUE; transfer yard shelf 2 GLUE"), rejection);
 }
 
 #[test]
