@@ -1,5 +1,5 @@
 //! A cluster's health, for `counterfoil top`, the web console and the readiness report: the nodes'
-//! [conditions](crate::conditions), and what only a comparison of several statuses shows.
+//! [`conditions`], and what only a comparison of several statuses shows.
 //!
 //! The caller collects the nodes' statuses. [`Observation::findings`] evaluates them without I/O or a clock.
 

@@ -1,6 +1,6 @@
 //! Suppliers' list prices and the prices of ordered purchases.
 //!
-//! A [`Price`] holds most of them. The rest, such as prices per pack, are stored separately as [`ExactPrice`]s.
+//! A `Price` holds most of them. The rest, such as prices per pack, are stored separately as [`ExactPrice`]s.
 
 use crate::command::SupplierPrice;
 use crate::ledger::Ledger;

@@ -1,6 +1,6 @@
 //! Admission control: the layer that every RPC passes through.
 //!
-//! The layer looks the RPC up in [`RPCS`] (`methods`) and refuses unlisted ones. It authenticates the caller, checks
+//! The layer looks the RPC up in [`RPCS`] and refuses unlisted ones. It authenticates the caller, checks
 //! its API level and the permission that the RPC requires, applies concurrency and rate limits, enforces the
 //! [`Deadline`] (`deadline`) and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`]
 //! (`stream_permit`). Permissions that depend on a request's content are checked by its handler: see [`crate::auth`].
