@@ -8,13 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::codec::record;
 use crate::command::{Body, Command, CommandKey, GatewayAction, UpdateGatewaySession};
-use crate::event::{Effects, EventBody, GatewaySessionUpdated, Outcome};
+use crate::context::Context;
+use crate::event::{EventBody, GatewaySessionUpdated, Outcome};
 use crate::figures::Figure;
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
-use crate::state::History;
 use crate::types::{OwnerId, PrincipalId, Sequence, Text, Timestamp};
 
 /// The maximum number of sessions of one principal.
@@ -75,11 +75,7 @@ impl GatewaySessions {
 
 /// Returns the outcome of a command whose gateway key was used in another account. A mass cancel is exempt, because one
 /// request becomes a command for each account.
-pub(crate) fn reused_key(
-    key: &CommandKey,
-    command: &Command,
-    history: &HistoryView<'_, impl History>,
-) -> Option<Outcome> {
+pub(crate) fn reused_key(key: &CommandKey, command: &Command, history: HistoryView<'_>) -> Option<Outcome> {
     let used = history.find(key).filter(|_| !matches!(command.body, Body::MassCancel(_)))?;
     Some(Outcome::IdReused { sequence: used.sequence })
 }
@@ -92,23 +88,23 @@ impl Ledger {
     }
 
     /// Rejects a command unless `owner` owns one of the caller's sessions.
-    pub(crate) fn check_owner(&self, owner: OwnerId) -> Result<(), Rejection> {
-        let of_owner = (self.caller, owner, Sequence(0))..=(self.caller, owner, Sequence(u64::MAX));
+    pub(crate) fn check_owner(&self, owner: OwnerId, cx: &Context<'_>) -> Result<(), Rejection> {
+        let of_owner = (cx.caller, owner, Sequence(0))..=(cx.caller, owner, Sequence(u64::MAX));
         self.gateway_sessions.owned.range(of_owner).next().map(drop).ok_or(Rejection::Fenced)
     }
 
     pub(crate) fn update_gateway_session(
         &mut self,
         update: &UpdateGatewaySession,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let principal = match update.principal {
             Some(name) => self.access.by_name(name).ok_or(Rejection::UnknownPrincipal)?.principal.id,
-            None => self.caller,
+            None => cx.caller,
         };
         let before = match self.gateway_session(principal, update.name.as_str()) {
             Some(session) => session.clone(),
-            None if update.action == GatewayAction::Claim => self.new_gateway_session(principal, &update.name)?,
+            None if update.action == GatewayAction::Claim => self.new_gateway_session(principal, &update.name, cx)?,
             None => return Err(Rejection::UnknownGatewaySession),
         };
         let saved_at = Some(self.next_sequence());
@@ -122,13 +118,18 @@ impl Ledger {
         let updated = GatewaySessionUpdated { update: update.clone(), principal, owner: session.owner };
         self.put_pieces(PieceKey::GatewaySession(session.id), Some(&session));
         self.gateway_sessions.insert(session);
-        self.emit(EventBody::GatewaySessionUpdated(Box::new(updated)), effects);
+        self.emit(EventBody::GatewaySessionUpdated(Box::new(updated)), cx);
         Ok(())
     }
 
-    fn new_gateway_session(&self, principal: PrincipalId, name: &Text) -> Result<GatewaySession, Rejection> {
+    fn new_gateway_session(
+        &self,
+        principal: PrincipalId,
+        name: &Text,
+        cx: &Context<'_>,
+    ) -> Result<GatewaySession, Rejection> {
         if self.gateway_sessions.by_principal.get(&principal).is_some_and(|sessions| sessions.len() >= SESSIONS_MAX) {
-            return Err(self.explain(Rejection::GatewaySessionsAboveMax, [Figure::MaximumCount(SESSIONS_MAX as u64)]));
+            return Err(cx.explain(Rejection::GatewaySessionsAboveMax, [Figure::MaximumCount(SESSIONS_MAX as u64)]));
         }
         let id = self.next_sequence();
         Ok(GatewaySession { id, principal, name: name.clone(), owner: None, contested_at: None, saved_at: None })

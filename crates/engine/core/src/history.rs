@@ -107,20 +107,39 @@ impl From<RecordArchived> for Rejection {
     }
 }
 
-/// The history that the commands of one proposal see. Lookups that take `effects` include the proposal's earlier
-/// commands.
-#[derive(Debug)]
-pub(crate) struct HistoryView<'a, H> {
-    history: &'a mut H,
+/// The history while the commands of one proposal are applied.
+pub(crate) struct ProposalHistory<'a> {
+    history: &'a mut dyn History,
     horizons: Horizons,
     attached: &'a [Record],
 }
 
-impl<'a, H: History> HistoryView<'a, H> {
-    pub const fn new(history: &'a mut H, horizons: Horizons, attached: &'a [Record]) -> Self {
+impl<'a> ProposalHistory<'a> {
+    pub const fn new(history: &'a mut dyn History, horizons: Horizons, attached: &'a [Record]) -> Self {
         Self { history, horizons, attached }
     }
 
+    #[inline]
+    pub fn view(&self) -> HistoryView<'_> {
+        HistoryView { history: self.history, horizons: self.horizons, attached: self.attached }
+    }
+
+    #[inline]
+    pub fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
+        self.history.remember(key, used);
+    }
+}
+
+/// The history that the commands of one proposal see. Lookups that take `effects` include the proposal's earlier
+/// commands.
+#[derive(Clone, Copy)]
+pub(crate) struct HistoryView<'a> {
+    history: &'a dyn History,
+    horizons: Horizons,
+    attached: &'a [Record],
+}
+
+impl HistoryView<'_> {
     /// Returns the command that uses this key.
     #[inline]
     pub fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
@@ -130,11 +149,6 @@ impl<'a, H: History> HistoryView<'a, H> {
     #[inline]
     pub fn prefetch(&self, key: &CommandKey) {
         self.history.prefetch(key);
-    }
-
-    #[inline]
-    pub fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
-        self.history.remember(key, used);
     }
 
     /// Returns the caller of the command whose record starts at this event, unless the record is archived.

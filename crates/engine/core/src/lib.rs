@@ -10,6 +10,7 @@ pub mod archive;
 pub mod attachments;
 mod capture;
 pub mod command;
+mod context;
 pub mod event;
 pub mod gateway;
 pub mod history;
@@ -27,6 +28,7 @@ mod volume_summary;
 pub use capture::Revision;
 pub use codec::{Decode, DecodeError, Encode, Input, Output, Reader};
 pub use command::Command;
+pub use context::Application;
 pub use counterfoil_vocabulary::{
     codec, decimal, digest, figures, newtype, numbered, record, rejection, reply, tagged, types,
 };

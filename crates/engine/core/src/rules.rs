@@ -3,22 +3,23 @@
 pub use counterfoil_vocabulary::rules::*;
 
 use crate::codec::{Decode as _, Reader};
-use crate::event::{Effects, EventBody, FeatureLevelRaised};
+use crate::context::Context;
+use crate::event::{EventBody, FeatureLevelRaised};
 use crate::ledger::Ledger;
 use crate::ledger::records::Header;
 use crate::state::{RecordKey, Table};
-use crate::types::{Sequence, Stamp};
+use crate::types::Sequence;
 
 impl Ledger {
     /// Switches to a new feature level and emits an event. A ledger that has no events yet switches without emitting
     /// one, because the old rules never applied to it.
-    pub(crate) fn raise_level(&mut self, to: u32, stamp: Stamp, effects: &mut Effects) {
+    pub(crate) fn raise_level(&mut self, to: u32, cx: &mut Context<'_>) {
         let from = std::mem::replace(&mut self.header.feature_level, to);
         if self.sequence() > Sequence(0) {
-            self.begin_record(stamp, None, effects);
-            self.emit(EventBody::FeatureLevelRaised(FeatureLevelRaised { from, to }), effects);
+            self.begin_record(None, cx);
+            self.emit(EventBody::FeatureLevelRaised(FeatureLevelRaised { from, to }), cx);
             if (from + 1..=to).contains(&Rule::StockValued.since()) {
-                self.begin_valuation(stamp, effects);
+                self.begin_valuation(cx);
             }
             if (from + 1..=to).contains(&Rule::Positions.since()) {
                 self.begin_positions();

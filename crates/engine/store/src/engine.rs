@@ -302,7 +302,7 @@ impl Engine {
         StoreError::check_level(proposal.level)?;
         let time = if injected_bugs::is_active(Bug::OwnClock) { local_clock_time() } else { proposal.time };
         let stamp = Stamp { term: position.term, index: position.index, time };
-        let Some(stamp) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
+        let Some(application) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
         if proposal.archive.is_some() {
             self.readers.follow(&self.ledger);
             let (archived, horizons) = (self.ledger.volumes().last().map_or(0, |it| it.last.0), self.ledger.horizons());
@@ -311,7 +311,7 @@ impl Engine {
         }
         // Write the records of expirations to the journal in batches: no client waits for these records, and they may
         // not all fit in memory.
-        while self.ledger.end_due(stamp, effects) {
+        while self.ledger.end_due(&application, effects) {
             self.journal.append_all(effects.records());
             let full = self.index.index_guard().note(effects);
             full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));
@@ -321,7 +321,7 @@ impl Engine {
             self.bound_backlog()?;
         }
         let mut history = StoredHistory { index: self.index.index_guard(), journal: &self.journal };
-        self.ledger.apply_commands(stamp, &proposal, &fingerprints, &mut history, effects);
+        self.ledger.apply_commands(application, &proposal, &fingerprints, &mut history, effects);
         let mut index_guard = history.index;
         index_guard.check()?;
         assert_eq!(effects.outcomes.len(), proposal.commands.len(), "every command must have one outcome");

@@ -1,13 +1,11 @@
 //! The permissions that depend on account names or on the legs of a transaction.
 
 use super::PrincipalEntry;
-use crate::accounting::TransactionTotals;
-use crate::accounting::amount_to_reverse;
+use crate::accounting::{TransactionTotals, amount_to_reverse};
 use crate::command::{AccountRef, Body, PostTransaction, ReverseTransaction, VoidTransaction};
-use crate::event::{Effects, Right};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::Right;
 use crate::ledger::Ledger;
-use crate::state::History;
 use crate::types::{AccountId, AccountName, Amount, CommandId, Over, Role};
 
 /// The principal that sent a command, or `None` if it is anonymous.
@@ -16,13 +14,7 @@ type Caller<'a> = Option<&'a PrincipalEntry>;
 impl Ledger {
     /// Returns the first permission that the caller is missing for a command that creates or describes an account, or
     /// that concerns a transaction.
-    pub(super) fn missing_for_accounting(
-        &self,
-        caller: Caller<'_>,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Right> {
+    pub(super) fn missing_for_accounting(&self, caller: Caller<'_>, body: &Body, cx: &Context<'_>) -> Option<Right> {
         let missing = |role, over| Some(Right { role, over }).filter(|it| !caller.is_some_and(|by| by.may(*it, self)));
         match body {
             // An operator of a prefix may not choose the new account's id. Otherwise it could claim ids that others
@@ -44,22 +36,20 @@ impl Ledger {
                     // Only a role over a single account requires looking up the name.
                     AccountRef::Name(name) => {
                         let by_name = self.missing_by_name(caller, Role::Trader, name)?;
-                        self.resolve(&leg.debit).map_or(Some(by_name), |id| self.missing_as_payer(caller, id, id))
+                        self.resolve(&leg.debit, cx).map_or(Some(by_name), |id| self.missing_as_payer(caller, id, id))
                     }
                 })
             }
             Body::PostTransaction(PostTransaction { transaction, .. })
             | Body::VoidTransaction(VoidTransaction { transaction }) => {
-                self.missing_for_hold(caller, *transaction, history, effects, |debit, credit| {
+                self.missing_for_hold(caller, *transaction, cx, |debit, credit| {
                     missing(Role::Trader, Over::Account(credit)).and(self.missing_as_payer(caller, debit, credit))
                 })
             }
-            Body::IncreaseTransaction(it) => {
-                self.missing_for_hold(caller, it.transaction, history, effects, |debit, credit| {
-                    self.missing_as_payer(caller, debit, credit)
-                })
-            }
-            Body::ReverseTransaction(reverse) => self.missing_for_reversal(caller, reverse, history, effects),
+            Body::IncreaseTransaction(it) => self.missing_for_hold(caller, it.transaction, cx, |debit, credit| {
+                self.missing_as_payer(caller, debit, credit)
+            }),
+            Body::ReverseTransaction(reverse) => self.missing_for_reversal(caller, reverse, cx),
             _ => missing(Role::Operator, Over::Everything),
         }
     }
@@ -81,8 +71,7 @@ impl Ledger {
         &self,
         caller: Caller<'_>,
         id: CommandId,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
         missing: impl Fn(AccountId, AccountId) -> Option<Right>,
     ) -> Option<Right> {
         let mut legs = self.pending_legs(id);
@@ -91,7 +80,7 @@ impl Ledger {
         }
         // Check the legs of an ended transaction too. Otherwise any trader could resend the command that captured the
         // transaction, and read that command's original result.
-        match self.visible_totals(id, history, effects) {
+        match self.visible_totals(id, cx) {
             None => self.missing_over_owner(caller, Role::Trader, None),
             Some(totals) => totals.legs().iter().find_map(|leg| missing(leg.latest.debit, leg.latest.credit)),
         }
@@ -104,10 +93,9 @@ impl Ledger {
         &self,
         caller: Caller<'_>,
         reverse: &ReverseTransaction,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Option<Right> {
-        let Some(totals) = self.visible_totals(reverse.original, history, effects) else {
+        let Some(totals) = self.visible_totals(reverse.original, cx) else {
             return self.missing_over_owner(caller, Role::Trader, None);
         };
         let moves_nothing = totals.legs().iter().all(|leg| amount_to_reverse(reverse, leg) == Amount(0));
@@ -117,12 +105,7 @@ impl Ledger {
 
     /// Returns a transaction's totals, or `None` if it is unknown or archived. A new command on such a transaction is
     /// rejected, whatever permissions its caller has.
-    pub(super) fn visible_totals(
-        &self,
-        id: CommandId,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<TransactionTotals> {
-        self.transaction_totals(id, history, effects).ok().filter(|totals| !totals.legs().is_empty())
+    pub(super) fn visible_totals(&self, id: CommandId, cx: &Context<'_>) -> Option<TransactionTotals> {
+        self.transaction_totals(id, cx).ok().filter(|totals| !totals.legs().is_empty())
     }
 }

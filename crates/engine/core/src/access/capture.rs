@@ -2,10 +2,10 @@
 
 use super::PrincipalEntry;
 use crate::command::Body;
-use crate::event::{Effects, Right};
-use crate::history::{HistoryView, RecordArchived};
+use crate::context::Context;
+use crate::event::Right;
+use crate::history::RecordArchived;
 use crate::ledger::Ledger;
-use crate::state::History;
 use crate::types::{MarketId, Over, Role, Side};
 
 impl Ledger {
@@ -16,8 +16,7 @@ impl Ledger {
         &self,
         caller: Option<&PrincipalEntry>,
         body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Option<Right> {
         let missing = |role, over| Some(Right { role, over }).filter(|it| !caller.is_some_and(|by| by.may(*it, self)));
         let trader = |account| missing(Role::Trader, Over::Account(account));
@@ -43,7 +42,7 @@ impl Ledger {
             Body::WithdrawTrade(it) => {
                 operator_of(&|| self.open_report(it.report).is_some_and(|it| operator(it.terms.market).is_none()))
             }
-            Body::CancelTrade(it) => operator_of(&|| match history.trade(it.trade, effects) {
+            Body::CancelTrade(it) => operator_of(&|| match cx.history().trade(it.trade, cx.effects) {
                 Ok(trade) => trade.is_some_and(|it| operator(it.terms.market).is_none()),
                 // The trade's market is unknown, so let the command pass. It is then rejected in the same way for every
                 // archived event, which does not reveal whether the event was a trade.

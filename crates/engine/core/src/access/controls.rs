@@ -6,11 +6,10 @@
 
 use super::PrincipalEntry;
 use crate::command::{AccountRef, Body, Receipt, SetAccountAsset, Transaction};
-use crate::event::{Effects, Right};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::Right;
 use crate::ledger::Ledger;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{AccountId, AccountName, AccountType, Amount, AssetId, AssetKind, Over, Role};
 
 /// The denial for an account that the caller may be unable to read.
@@ -34,13 +33,7 @@ fn stocked_asset(body: &Body) -> Option<AssetId> {
 }
 
 impl Ledger {
-    pub(super) fn missing_for_controls(
-        &self,
-        caller: &PrincipalEntry,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Right> {
+    pub(super) fn missing_for_controls(&self, caller: &PrincipalEntry, body: &Body, cx: &Context<'_>) -> Option<Right> {
         if !self.has(Rule::SeparateIssuers) {
             return None;
         }
@@ -53,7 +46,7 @@ impl Ledger {
             }
             Body::Transaction(new) => self.missing_for_options(caller, new),
             Body::ReverseTransaction(reverse) if reverse.force => {
-                let totals = self.visible_totals(reverse.original, history, effects)?;
+                let totals = self.visible_totals(reverse.original, cx)?;
                 let mut accounts = totals.legs().iter().flat_map(|leg| [leg.latest.debit, leg.latest.credit]);
                 accounts.any(|account| !self.is_controller(caller, account)).then_some(CONTROLLER)
             }
@@ -73,8 +66,8 @@ impl Ledger {
 
     /// Returns the prefixes to which an account that the caller has just opened is local, unless the caller may create
     /// money. They are those whose balances the caller can spend anyway, or else the widest one that it operates.
-    pub(crate) fn confining_books(&self, name: &AccountName) -> Option<Vec<AccountName>> {
-        let caller = self.access.principal(self.caller).filter(|_| self.header.access_enabled)?;
+    pub(crate) fn confining_books(&self, name: &AccountName, cx: &Context<'_>) -> Option<Vec<AccountName>> {
+        let caller = self.access.principal(cx.caller).filter(|_| self.header.access_enabled)?;
         let operates_all = caller.may(Right { role: Role::Operator, over: Over::Everything }, self);
         if operates_all
             || caller.may_by_name(Role::Controller, name, self)
@@ -101,9 +94,9 @@ impl Ledger {
         books
     }
 
-    pub(crate) fn caller_may_trade(&self, account: AccountId) -> bool {
+    pub(crate) fn caller_may_trade(&self, account: AccountId, cx: &Context<'_>) -> bool {
         let right = Right { role: Role::Trader, over: Over::Account(account) };
-        !self.header.access_enabled || self.access.principal(self.caller).is_some_and(|it| it.may(right, self))
+        !self.header.access_enabled || self.access.principal(cx.caller).is_some_and(|it| it.may(right, self))
     }
 
     fn missing_to_grant_credit(&self, caller: &PrincipalEntry, over: Over) -> Option<Right> {

@@ -11,14 +11,14 @@ use crate::codec::Encode as _;
 use crate::command::{
     AddToken, Body, CommandKey, IncreaseTransaction, PostTransaction, Scope, SetAuctionRules, VoidTransaction,
 };
-use crate::event::{CommandDenied, Effects, EventBody, Origin, Outcome, Right};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::{CommandDenied, EventBody, Origin, Outcome, Right};
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::{History, HistoryEntry, Table};
-use crate::types::{AccountId, Over, PrincipalId, Role, Sequence, Stamp};
+use crate::state::{HistoryEntry, Table};
+use crate::types::{AccountId, Over, PrincipalId, Role, Sequence};
 
 /// Returns the key under which a denied command is stored. The key is in [`Scope::Admin`], where ordinary keys have
 /// account zero, so the account field is free to hold a set top bit, the caller's id, and 31 bits of the command's
@@ -44,19 +44,13 @@ impl Ledger {
     /// Checks whether the command's id was used before. Returns the outcome (a duplicate or a reused id) if it was, or
     /// `None` if the command must be treated as new.
     #[inline]
-    pub(crate) fn prior_outcome(
-        &self,
-        origin: &Origin,
-        is_permitted: bool,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Outcome> {
+    pub(crate) fn prior_outcome(&self, origin: &Origin, is_permitted: bool, cx: &Context<'_>) -> Option<Outcome> {
         if self.may_have_denials(origin)
-            && let Some(denial) = history.find(&private_key(origin))
+            && let Some(denial) = cx.history().find(&private_key(origin))
         {
             return Some(repeated(origin, denial));
         }
-        let Some(used) = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))
+        let Some(used) = cx.history().find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))
         else {
             let is_taken = self.horizons().keys > Sequence(0) && is_permitted && self.is_id_of_live_object(&origin.key);
             return is_taken.then_some(Outcome::IdReused { sequence: Sequence(0) });
@@ -71,7 +65,7 @@ impl Ledger {
         // caller used the id, the command is treated as new, so the response does not reveal that the id is in use.
         // The sender of an archived command is unknown, so its retry is treated as new too.
         let is_own =
-            used.fingerprint == origin.fingerprint && history.sender(used.sequence, effects) == Some(origin.by);
+            used.fingerprint == origin.fingerprint && cx.history().sender(used.sequence, cx.effects) == Some(origin.by);
         is_own.then(|| repeated(origin, used))
     }
 
@@ -102,16 +96,15 @@ impl Ledger {
         outcome: Outcome,
         by: PrincipalId,
         body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Outcome {
         let Outcome::Duplicate { sequence } = outcome else { return outcome };
         if !self.header.access_enabled || self.horizons().records == Sequence(0) {
             return outcome;
         }
-        let is_hidden = |id| self.visible_totals(id, history, effects).is_none();
+        let is_hidden = |id| self.visible_totals(id, cx).is_none();
         let (role, is_unverified) = match body {
-            Body::CancelTrade(it) => (Role::Operator, history.is_archived(it.trade)),
+            Body::CancelTrade(it) => (Role::Operator, cx.history().is_archived(it.trade)),
             Body::ReverseTransaction(it) => (Role::Trader, is_hidden(it.original)),
             Body::PostTransaction(PostTransaction { transaction: id, .. })
             | Body::VoidTransaction(VoidTransaction { transaction: id })
@@ -123,7 +116,7 @@ impl Ledger {
         let may_anywhere = |caller: &PrincipalEntry| caller.may(Right { role, over: Over::Everything }, self);
         let is_withheld = is_unverified
             && !self.access.principal(by).is_some_and(may_anywhere)
-            && history.sender(sequence, effects) != Some(by);
+            && cx.history().sender(sequence, cx.effects) != Some(by);
         if is_withheld { Outcome::IdReused { sequence } } else { outcome }
     }
 
@@ -141,15 +134,7 @@ impl Ledger {
     /// Rejects a new command because its caller does not have the permission `missing`. If `missing` is `None`, this
     /// command is permitted, but another command of its linked chain is not.
     #[cold]
-    pub(crate) fn deny(
-        &mut self,
-        stamp: Stamp,
-        body: &Body,
-        mut origin: Origin,
-        missing: Option<Right>,
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
+    pub(crate) fn deny(&mut self, body: &Body, mut origin: Origin, missing: Option<Right>, cx: &mut Context<'_>) {
         let is_private = self.has(Rule::PrivateDenials);
         if is_private {
             origin.key = private_key(&origin);
@@ -158,15 +143,15 @@ impl Ledger {
                 self.touch(Table::Principal, slot);
             }
         }
-        let record = self.begin_record(stamp, Some(origin), effects);
-        self.reject(if missing.is_some() { Rejection::NotAllowed } else { Rejection::LinkedChainFailed }, effects);
+        let record = self.begin_record(Some(origin), cx);
+        self.reject(if missing.is_some() { Rejection::NotAllowed } else { Rejection::LinkedChainFailed }, cx);
         if let Some(right) = missing {
-            self.emit(EventBody::RightMissing(right), effects);
+            self.emit(EventBody::RightMissing(right), cx);
             if is_private {
-                self.emit(EventBody::CommandDenied(Box::new(attempt(body))), effects);
+                self.emit(EventBody::CommandDenied(Box::new(attempt(body))), cx);
             }
         }
-        self.remember(origin, record, history, effects);
+        self.remember(origin, record, cx);
     }
 }
 

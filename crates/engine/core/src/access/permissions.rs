@@ -4,11 +4,10 @@ use super::PrincipalEntry;
 use crate::command::{
     Body, BuyPurchase, IssueStock, MoveStock, NewOrder, Receipt, ReceivePurchase, ReceiveStock, Transfer,
 };
-use crate::event::{Effects, Right};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::Right;
 use crate::ledger::Ledger;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, WorkOrderId};
 
 /// A permission that a command requires.
@@ -53,19 +52,13 @@ const fn operator(of: Over) -> RequiredPermissions {
 
 impl Ledger {
     /// Returns the first permission that the caller is missing for a command, or `None` if the command is allowed.
-    pub(crate) fn missing_permission(
-        &self,
-        by: PrincipalId,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Right> {
+    pub(crate) fn missing_permission(&self, by: PrincipalId, body: &Body, cx: &Context<'_>) -> Option<Right> {
         let caller = self.access.principal(by);
         self.required(body).into_iter().flatten().find_map(|required| match required {
-            Required::Accounting => self.missing_for_accounting(caller, body, history, effects),
+            Required::Accounting => self.missing_for_accounting(caller, body, cx),
             // The command's first permission has denied an anonymous caller.
-            Required::Controls => self.missing_for_controls(caller?, body, history, effects),
-            Required::Capture => self.missing_for_capture(caller, body, history, effects),
+            Required::Controls => self.missing_for_controls(caller?, body, cx),
+            Required::Capture => self.missing_for_capture(caller, body, cx),
             Required::TokenOwner => {
                 let right = Right { role: Role::Administrator, over: Over::Everything };
                 let is_allowed = caller.is_some_and(|it| it.may(right, self) || self.is_for_own_session(it, body));

@@ -3,7 +3,8 @@
 use super::records::{Grant, Principal};
 use super::{Access, PrincipalEntry};
 use crate::command::{SetAccess, SetRole, SuspendPrincipal};
-use crate::event::{AccessSet, Effects, EventBody, PrincipalSuspended, Right, RoleSet};
+use crate::context::Context;
+use crate::event::{AccessSet, EventBody, PrincipalSuspended, Right, RoleSet};
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
 use crate::rejection::Rejection;
 use crate::state::Table;
@@ -38,7 +39,7 @@ impl Access {
 }
 
 impl Ledger {
-    pub(crate) fn set_role(&mut self, set: &SetRole, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_role(&mut self, set: &SetRole, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let SetRole { principal: name, role, granted, .. } = *set;
         let over = set.prefix.as_ref().map_or(set.over, |prefix| Over::Prefix(self.access.prefix_id(prefix)));
         let existing = self.access.principals.slot(name);
@@ -68,7 +69,7 @@ impl Ledger {
             return Err(Rejection::NobodyAdministers);
         }
         let prefix = if let Over::Prefix(id) = over { self.access.prefix(id).cloned() } else { None };
-        self.emit(EventBody::RoleSet(Box::new(RoleSet { principal, name, role, over, granted, prefix })), effects);
+        self.emit(EventBody::RoleSet(Box::new(RoleSet { principal, name, role, over, granted, prefix })), cx);
         Ok(())
     }
 
@@ -148,7 +149,7 @@ impl Ledger {
     pub(crate) fn suspend_principal(
         &mut self,
         suspend: &SuspendPrincipal,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.require_principal(suspend.principal)?;
         let before = std::mem::replace(&mut self.access.principals[slot].principal.suspended, suspend.suspended);
@@ -166,24 +167,24 @@ impl Ledger {
             left = count - open.len() as u32;
         }
         for &slot in &open {
-            self.cancel_resting(slot, CancelReason::PrincipalSuspended, effects);
+            self.cancel_resting(slot, CancelReason::PrincipalSuspended, cx);
         }
         let (suspended, cancelled) = (suspend.suspended, open.len() as u32);
         let payload = PrincipalSuspended { principal, name: suspend.principal, suspended, cancelled, left };
-        self.emit(EventBody::PrincipalSuspended(Box::new(payload)), effects);
+        self.emit(EventBody::PrincipalSuspended(Box::new(payload)), cx);
         if suspended {
-            self.end_sessions(slot, effects);
+            self.end_sessions(slot, cx);
         }
         Ok(())
     }
 
     /// Enables or disables access control. Enabling it requires an active administrator.
-    pub(crate) fn set_access(&mut self, set: &SetAccess, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_access(&mut self, set: &SetAccess, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if set.enabled && !self.has_administrator() {
             return Err(Rejection::NobodyAdministers);
         }
         self.header.access_enabled = set.enabled;
-        self.emit(EventBody::AccessSet(AccessSet { enabled: set.enabled }), effects);
+        self.emit(EventBody::AccessSet(AccessSet { enabled: set.enabled }), cx);
         Ok(())
     }
 }

@@ -4,7 +4,8 @@ use super::PrincipalEntry;
 use super::records::{Token, TokenSession};
 use super::roles::ROLES_MAX;
 use crate::command::{AddToken, Body, RemoveToken};
-use crate::event::{Effects, EventBody, TokenAdded, TokenRemoved};
+use crate::context::Context;
+use crate::event::{EventBody, TokenAdded, TokenRemoved};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
@@ -27,7 +28,7 @@ impl Ledger {
         is_own && !caller.is_suspended()
     }
 
-    pub(crate) fn add_token(&mut self, id: CommandId, new: &AddToken, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn add_token(&mut self, id: CommandId, new: &AddToken, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.require_principal(new.principal)?;
         if let Some(at) = new.expires_at {
             self.check_future(at)?;
@@ -60,8 +61,8 @@ impl Ledger {
         }
         self.access.changed.insert(principal);
         let payload = TokenAdded { token: id, principal, name: new.principal, expires_at, parent: new.parent };
-        self.emit(EventBody::TokenAdded(Box::new(payload)), effects);
-        displaced.into_iter().for_each(|session| self.delete_token(session, effects));
+        self.emit(EventBody::TokenAdded(Box::new(payload)), cx);
+        displaced.into_iter().for_each(|session| self.delete_token(session, cx));
         Ok(())
     }
 
@@ -94,21 +95,21 @@ impl Ledger {
         if expired.is_empty() && sessions.len() >= AddToken::SESSIONS_MAX { vec![sessions[0].id] } else { expired }
     }
 
-    pub(crate) fn remove_token(&mut self, remove: &RemoveToken, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn remove_token(&mut self, remove: &RemoveToken, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let at = *self.access.token_slots.get(&remove.token).ok_or(Rejection::UnknownToken)?;
         let entry = &self.access.principals[self.access.tokens[at].principal.0 - 1];
         let sessions = self.sessions_of(entry, Some(remove.token));
-        self.delete_token(remove.token, effects);
+        self.delete_token(remove.token, cx);
         for session in sessions {
-            self.delete_token(session.id, effects);
+            self.delete_token(session.id, cx);
         }
         Ok(())
     }
 
     /// Ends all sessions of a principal.
-    pub(super) fn end_sessions(&mut self, principal: Slot, effects: &mut Effects) {
+    pub(super) fn end_sessions(&mut self, principal: Slot, cx: &mut Context<'_>) {
         for session in self.sessions_of(&self.access.principals[principal], None) {
-            self.delete_token(session.id, effects);
+            self.delete_token(session.id, cx);
         }
     }
 
@@ -119,9 +120,9 @@ impl Ledger {
         }
     }
 
-    fn delete_token(&mut self, token: CommandId, effects: &mut Effects) {
+    fn delete_token(&mut self, token: CommandId, cx: &mut Context<'_>) {
         let principal = self.forget_token(token);
-        self.emit(EventBody::TokenRemoved(TokenRemoved { token, principal }), effects);
+        self.emit(EventBody::TokenRemoved(TokenRemoved { token, principal }), cx);
     }
 
     fn forget_token(&mut self, token: CommandId) -> PrincipalId {

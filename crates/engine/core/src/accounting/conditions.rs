@@ -1,25 +1,30 @@
 //! The conditions of a transaction: expected versions, and bounds on the resulting balances.
 
 use crate::command::BalanceCondition;
+use crate::context::Context;
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 
 impl Ledger {
     /// Checks the part of a condition that applies before the first leg.
-    pub(super) fn check_version(&self, condition: &BalanceCondition) -> Result<(), Rejection> {
+    pub(super) fn check_version(&self, condition: &BalanceCondition, cx: &Context<'_>) -> Result<(), Rejection> {
         let BalanceCondition { account, asset, version, .. } = *condition;
         self.known_account(account)?;
         self.known_asset(asset)?;
         let postings = self.balance(account, asset).map_or(0, |balance| balance.postings);
         if version.is_some_and(|version| version != postings) {
-            return Err(self.explain_for(Rejection::BalanceVersionDiffers, account, asset, []));
+            return Err(self.explain_for(Rejection::BalanceVersionDiffers, account, asset, [], cx));
         }
         Ok(())
     }
 
     /// Checks the part of a condition that applies after the last leg.
-    pub(super) fn check_resulting_balance(&self, condition: &BalanceCondition) -> Result<(), Rejection> {
+    pub(super) fn check_resulting_balance(
+        &self,
+        condition: &BalanceCondition,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
         let BalanceCondition { account, asset, .. } = *condition;
         let posted = self.balance(account, asset).map_or(0, |balance| balance.posted.0);
         let bounded = [
@@ -31,7 +36,7 @@ impl Ledger {
             let above = max.filter(|max| amount > max.0).map(|max| Figure::Maximum(max.0.into()));
             if let Some(bound) = below.or(above) {
                 let figures = [Figure::Requested(amount.into()), bound];
-                return Err(self.explain_for(Rejection::BalanceConditionFailed, account, asset, figures));
+                return Err(self.explain_for(Rejection::BalanceConditionFailed, account, asset, figures, cx));
             }
         }
         Ok(())

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 
 use super::TransactionTotals;
 use crate::codec::record;
-use crate::event::{Effects, EventBody, LegChange, LegChanged};
-use crate::history::{CHANGES_MAX, HistoryView, Original, RecordArchived, Topic};
+use crate::context::Context;
+use crate::event::{EventBody, LegChange, LegChanged};
+use crate::history::{CHANGES_MAX, Original, RecordArchived, Topic};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{Amount, CommandId, Sequence};
 
 record! {
@@ -53,29 +53,26 @@ impl Ledger {
     pub(crate) fn transaction_totals(
         &self,
         id: CommandId,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<TransactionTotals, RecordArchived> {
-        let totals = history.totals(id, effects)?;
-        if !totals.legs().is_empty() || !self.outlives_its_key(id, history, effects) {
+        let totals = cx.history().totals(id, cx.effects)?;
+        if !totals.legs().is_empty() || !self.outlives_its_key(id, cx) {
             return Ok(totals);
         }
         match self.early_refunds.by_hold.get(&id).map(|it| it.reversed.as_deref()) {
-            None => history.totals_of_old_hold(id, &[], effects),
-            Some(Some(reversed)) => history.totals_of_old_hold(id, reversed, effects),
+            None => cx.history().totals_of_old_hold(id, &[], cx.effects),
+            Some(Some(reversed)) => cx.history().totals_of_old_hold(id, reversed, cx.effects),
             Some(None) => Ok(totals),
         }
     }
 
     /// Returns whether an id that names no known transaction is that of a hold which changed after the key horizon.
-    pub(crate) fn outlives_its_key(
-        &self,
-        id: CommandId,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> bool {
+    pub(crate) fn outlives_its_key(&self, id: CommandId, cx: &Context<'_>) -> bool {
         self.has(Rule::HoldsAgeFromChange)
-            && history.last_change_of_old_hold(id, effects).is_some_and(|change| change > self.early_refunds.kept_since)
+            && cx
+                .history()
+                .last_change_of_old_hold(id, cx.effects)
+                .is_some_and(|change| change > self.early_refunds.kept_since)
     }
 
     /// Keeps the totals of a transaction's reversals, in the order of its legs, if it is an open hold.
@@ -121,8 +118,7 @@ impl Ledger {
     pub(super) fn refunded_before(
         &self,
         (sequence, capture): (Sequence, &LegChanged),
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<Amount, RecordArchived> {
         let follows_capture = capture.amount > Amount(0) && capture.posted > capture.amount;
         if capture.refunded > Amount(0) || !follows_capture || !self.is_item(capture.asset) {
@@ -132,13 +128,13 @@ impl Ledger {
         if let Some(kept) = kept.filter(|it| self.level_4_after() < sequence && sequence < it.until) {
             return Ok(kept.totals[usize::from(capture.leg) - 1]);
         }
-        let entered = history.entered(Original::Transaction(capture.transaction), effects);
+        let entered = cx.history().entered(Original::Transaction(capture.transaction), cx.effects);
         let since = entered.unwrap_or(self.horizons().keys);
         if since > self.level_4_after() {
             return Ok(capture.refunded);
         }
         let topic = Topic::ReversalsOfTransaction(capture.transaction);
-        let Some(refund) = history.last_between(topic, since, sequence, effects) else {
+        let Some(refund) = cx.history().last_between(topic, since, sequence, cx.effects) else {
             // The key horizon may hide a refund.
             return if entered.is_none() && sequence <= self.level_4_after() {
                 Err(RecordArchived)
@@ -149,7 +145,7 @@ impl Ledger {
         if refund > self.level_4_after() {
             return Ok(capture.refunded);
         }
-        history.read_indexed(refund, effects, |record| {
+        cx.history().read_indexed(refund, cx.effects, |record| {
             let total = record.bodies().find_map(|body| match body {
                 EventBody::LegReversed(it) if it.leg == capture.leg => Some(it.reversed),
                 _ => None,
@@ -163,8 +159,7 @@ impl Ledger {
         &self,
         leg: &LegChanged,
         refund: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<bool, Rejection> {
         if refund > self.level_4_after() || !self.is_item(leg.asset) {
             return Ok(false);
@@ -176,8 +171,8 @@ impl Ledger {
         };
         let (topic, mut before) = (Topic::ChangesOfTransaction(leg.transaction), Sequence(u64::MAX));
         for _ in 0..CHANGES_MAX {
-            let Some(change) = history.last_between(topic, refund, before, effects) else { return Ok(false) };
-            if history.read_indexed(change, effects, |record| record.bodies().any(is_capture))? {
+            let Some(change) = cx.history().last_between(topic, refund, before, cx.effects) else { return Ok(false) };
+            if cx.history().read_indexed(change, cx.effects, |record| record.bodies().any(is_capture))? {
                 return Ok(true);
             }
             before = change;

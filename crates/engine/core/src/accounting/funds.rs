@@ -14,6 +14,7 @@
 use crate::capture::BalanceKey;
 use crate::codec::record;
 use crate::command::SetAccountAsset;
+use crate::context::Context;
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -116,17 +117,25 @@ impl Ledger {
         payee: Option<Slot>,
         asset: Slot,
         amount: i64,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         if self.accounts[owner].is_debit_normal && self.has(Rule::SeparateIssuers) {
-            self.check_debit_entry(owner, payee, asset, amount)
+            self.check_debit_entry(owner, payee, asset, amount, cx)
         } else {
-            self.check_spend(owner, asset, amount)
+            self.check_spend(owner, asset, amount, cx)
         }
     }
 
     /// Checks a debit of an asset or expense account. A debit balance is how such an account holds an asset, so a
     /// restriction applies to it. The accounts of earlier feature levels, which are issuers, keep those that they have.
-    fn check_debit_entry(&self, owner: Slot, payee: Option<Slot>, asset: Slot, amount: i64) -> Result<(), Rejection> {
+    fn check_debit_entry(
+        &self,
+        owner: Slot,
+        payee: Option<Slot>,
+        asset: Slot,
+        amount: i64,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
         let entry = &self.accounts[owner];
         let id = self.assets[asset].id;
         if entry.account.restricted {
@@ -145,7 +154,7 @@ impl Ledger {
         } else {
             let enters_plant = payee.is_some_and(|payee| self.plant_at(self.accounts[payee].account.id).is_some());
             let is_supplier = enters_plant && self.is_supplier(entry.account.id, id);
-            self.check_spend_as(owner, asset, amount, entry.account.issuer || is_supplier)
+            self.check_spend_as(owner, asset, amount, entry.account.issuer || is_supplier, cx)
         }
     }
 
@@ -174,17 +183,23 @@ impl Ledger {
         account: AccountId,
         asset: AssetId,
         limit: Amount,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let available = self.balance(account, asset).map_or(0, |balance| balance.available().0);
         if available < -limit.0 {
             let figures = [Figure::Available(available.into()), Figure::CreditLimit(limit.0.into())];
-            return Err(self.explain_for(Rejection::InsufficientAvailable, account, asset, figures));
+            return Err(self.explain_for(Rejection::InsufficientAvailable, account, asset, figures, cx));
         }
         Ok(())
     }
 
     /// Rejects another type for an asset or expense account while it has a debit balance that only its own type allows.
-    pub(super) fn check_debit_balances(&self, owner: Slot, new: Option<AccountType>) -> Result<(), Rejection> {
+    pub(super) fn check_debit_balances(
+        &self,
+        owner: Slot,
+        new: Option<AccountType>,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
         let loses_right = |asset| match new {
             Some(AccountType::Asset) => false,
@@ -194,6 +209,6 @@ impl Ledger {
         self.balances(account.id)
             .filter(|it| loses_right(it.asset))
             .filter(|it| !self.asset_terms(account.id, it.asset).may_issue.unwrap_or(account.issuer))
-            .try_for_each(|it| self.check_credit_in_use(account.id, it.asset, it.credit_limit))
+            .try_for_each(|it| self.check_credit_in_use(account.id, it.asset, it.credit_limit, cx))
     }
 }

@@ -4,6 +4,7 @@
 //! no lots and has no limit in stock commands, like an issuer. A *supplier* keeps its lots, and may go below zero in the
 //! materials and products that it sends to a plant. Neither can sell what it does not have.
 
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
@@ -59,7 +60,13 @@ impl Ledger {
     }
 
     /// Like [`Self::check_spend`], for a stock command or a work order.
-    pub(crate) fn check_supply(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
-        self.check_spend_as(owner, asset, amount, self.accounts[owner].issues_goods())
+    pub(crate) fn check_supply(
+        &self,
+        owner: Slot,
+        asset: Slot,
+        amount: i64,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        self.check_spend_as(owner, asset, amount, self.accounts[owner].issues_goods(), cx)
     }
 }

@@ -7,7 +7,8 @@ use std::ops::Bound;
 
 use crate::codec::record;
 use crate::command::{AccountDescription, AccountRef, DescribeAccount};
-use crate::event::{AccountDescribed, Effects, EventBody};
+use crate::context::Context;
+use crate::event::{AccountDescribed, EventBody};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::persist::restore_error;
@@ -81,24 +82,24 @@ impl Names {
 }
 
 impl Ledger {
-    pub(crate) fn describe_account(&mut self, set: &DescribeAccount, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn describe_account(&mut self, set: &DescribeAccount, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         let entry = &self.accounts[slot];
         let current = entry.profile().map(|profile| &profile.description);
-        let description = self.changed_description(current, entry.account.issuer, &set.description)?;
+        let description = self.changed_description(current, entry.account.issuer, &set.description, cx)?;
         let grouping = current.map_or((&None, None), |current| (&current.name, current.kind));
         if grouping != (&description.name, description.kind) {
-            self.check_chart_is_open(slot)?;
+            self.check_chart_is_open(slot, cx)?;
         }
         if entry.is_debit_normal && grouping.1 != description.kind {
-            self.check_debit_balances(slot, description.kind)?;
+            self.check_debit_balances(slot, description.kind, cx)?;
         }
         if grouping.0.is_some() && grouping.1 != description.kind && self.has(Rule::TypeChangesNoted) {
             let event = self.next_sequence();
             self.names.last_type_change = Some(event);
             self.put_pieces(PieceKey::LastTypeChange(0), Some(&event));
         }
-        self.set_description(slot, description, effects);
+        self.set_description(slot, description, cx);
         Ok(())
     }
 
@@ -114,15 +115,16 @@ impl Ledger {
         current: Option<&AccountDescription>,
         is_issuer: bool,
         changes: &AccountDescription,
+        cx: &Context<'_>,
     ) -> Result<AccountDescription, Rejection> {
         let empty = AccountDescription::default();
         let current = current.unwrap_or(&empty);
         match (&current.name, &changes.name) {
             (Some(name), Some(new)) if name != new => {
-                return Err(self.explain_name(Rejection::AccountAlreadyNamed, name));
+                return Err(self.explain_name(Rejection::AccountAlreadyNamed, name, cx));
             }
             (None, Some(new)) if self.slot_by_name(new).is_some() => {
-                return Err(self.explain_name(Rejection::AccountNameTaken, new));
+                return Err(self.explain_name(Rejection::AccountNameTaken, new, cx));
             }
             _ => {}
         }
@@ -140,7 +142,7 @@ impl Ledger {
     }
 
     /// Stores a description that [`Self::changed_description`] returned.
-    pub(crate) fn set_description(&mut self, slot: Slot, description: AccountDescription, effects: &mut Effects) {
+    pub(crate) fn set_description(&mut self, slot: Slot, description: AccountDescription, cx: &mut Context<'_>) {
         let (account, described_at) = (self.accounts[slot].account.id, self.next_sequence());
         let mut named_at = self.accounts[slot].profile().map_or(Sequence(0), |profile| profile.named_at);
         if let Some(name) = description.name.as_ref().filter(|_| named_at == Sequence(0)) {
@@ -149,7 +151,7 @@ impl Ledger {
         }
         let profile = Profile { description: description.clone(), named_at, described_at };
         self.put_profile(slot, profile);
-        self.emit(EventBody::AccountDescribed(Box::new(AccountDescribed { account, description })), effects);
+        self.emit(EventBody::AccountDescribed(Box::new(AccountDescribed { account, description })), cx);
     }
 
     pub(crate) fn set_profile(&mut self, slot: Slot, profile: Profile, first_piece: Slot) {
@@ -210,22 +212,22 @@ impl Ledger {
     }
 
     /// Returns the number of the account that a leg refers to. A number is returned whether or not the account exists.
-    pub(crate) fn resolve(&self, account: &AccountRef) -> Result<AccountId, Rejection> {
+    pub(crate) fn resolve(&self, account: &AccountRef, cx: &Context<'_>) -> Result<AccountId, Rejection> {
         match account {
             AccountRef::Id(id) => Ok(*id),
             AccountRef::Name(name) => match self.account_by_name(name) {
                 Some(account) => Ok(account.id),
-                None => Err(self.explain_name(Rejection::UnknownAccount, name)),
+                None => Err(self.explain_name(Rejection::UnknownAccount, name, cx)),
             },
         }
     }
 
     /// Explains a rejection with the account that has a name, or with the name if no account has it.
     #[cold]
-    fn explain_name(&self, reason: Rejection, name: &AccountName) -> Rejection {
+    fn explain_name(&self, reason: Rejection, name: &AccountName, cx: &Context<'_>) -> Rejection {
         match self.account_by_name(name) {
-            Some(account) => self.explain(reason, [Figure::Account(account.id)]),
-            None => self.explain(reason, [Figure::UnknownName(name.clone())]),
+            Some(account) => cx.explain(reason, [Figure::Account(account.id)]),
+            None => cx.explain(reason, [Figure::UnknownName(name.clone())]),
         }
     }
 

@@ -4,7 +4,8 @@
 //! which it is recorded, so it never falls into a closed period.
 
 use crate::command::{ClosePeriod, Command};
-use crate::event::{Effects, EventBody, PeriodClosed};
+use crate::context::Context;
+use crate::event::{EventBody, PeriodClosed};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -20,18 +21,18 @@ fn short_day(day: Day) -> u16 {
 }
 
 impl Ledger {
-    pub(crate) fn close_period(&mut self, close: &ClosePeriod, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn close_period(&mut self, close: &ClosePeriod, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if close.through >= Some(Day::of(self.header.time)) {
             return Err(Rejection::PeriodNotEnded);
         }
         if close.through < self.header.closed_through && !close.reopen {
-            return Err(self.period_closed());
+            return Err(self.period_closed(cx));
         }
         self.header.closed_through = close.through;
         if self.has(Rule::ClosedChart) {
             self.close_chart();
         }
-        self.emit(EventBody::PeriodClosed(PeriodClosed { through: close.through }), effects);
+        self.emit(EventBody::PeriodClosed(PeriodClosed { through: close.through }), cx);
         Ok(())
     }
 
@@ -44,19 +45,19 @@ impl Ledger {
 
     /// Rejects a command whose effective date is in a closed period.
     #[inline]
-    pub(crate) fn check_effective_date(&self, command: &Command) -> Result<(), Rejection> {
+    pub(crate) fn check_effective_date(&self, command: &Command, cx: &Context<'_>) -> Result<(), Rejection> {
         match command.annotations.as_ref().and_then(|annotations| annotations.effective_date) {
-            Some(day) if Some(day) <= self.header.closed_through => Err(self.period_closed()),
+            Some(day) if Some(day) <= self.header.closed_through => Err(self.period_closed(cx)),
             _ => Ok(()),
         }
     }
 
     /// Rejects a change of an account's name or type, by which reports group, if a closed period can include the account.
     /// An account that was opened after the closing has no entries in it.
-    pub(super) fn check_chart_is_open(&self, account: Slot) -> Result<(), Rejection> {
+    pub(super) fn check_chart_is_open(&self, account: Slot, cx: &Context<'_>) -> Result<(), Rejection> {
         let is_older = self.names.accounts_at_close.is_none_or(|count| account < count);
         let is_closed = self.header.closed_through.is_some() && is_older && self.has(Rule::ClosedChart);
-        if is_closed && self.may_have_closed_entry(account) { Err(self.period_closed()) } else { Ok(()) }
+        if is_closed && self.may_have_closed_entry(account) { Err(self.period_closed(cx)) } else { Ok(()) }
     }
 
     /// Returns whether an account from before the last closing can have an entry in a closed period.
@@ -74,11 +75,11 @@ impl Ledger {
 
     /// Notes the accounts of the current record, if its command is backdated.
     #[cold]
-    pub(crate) fn note_effective_date(&mut self, date: Day, effects: &Effects) {
+    pub(crate) fn note_effective_date(&mut self, date: Day, cx: &Context<'_>) {
         if date >= Day::of(self.header.time) || !self.has(Rule::NarrowGuards) {
             return;
         }
-        let record = effects.last_record().expect("the command has a record");
+        let record = cx.effects.last_record().expect("the command has a record");
         for posting in record.postings().iter().filter(|it| it.amount != Amount(0)) {
             self.lower_earliest_day(self.known_account(posting.account).expect("a balance has an owner"), date);
         }
@@ -93,8 +94,8 @@ impl Ledger {
     }
 
     #[cold]
-    fn period_closed(&self) -> Rejection {
-        self.explain(Rejection::PeriodClosed, self.header.closed_through.map(Figure::ClosedThrough))
+    fn period_closed(&self, cx: &Context<'_>) -> Rejection {
+        cx.explain(Rejection::PeriodClosed, self.header.closed_through.map(Figure::ClosedThrough))
     }
 
     /// Returns the last day of the closed periods, if any period is closed.

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use super::totals::LegTotals;
 use crate::attachments::follows_capture;
-use crate::event::{Effects, EventBody, LegChange, RecordView};
-use crate::history::{CHANGES_MAX, HistoryView, Original, Topic};
+use crate::context::Context;
+use crate::event::{EventBody, LegChange, RecordView};
+use crate::history::{CHANGES_MAX, Original, Topic};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{Day, Sequence};
 
 /// What a leg has posted or reversed after a reversal's date.
@@ -61,34 +61,27 @@ impl Ledger {
         legs: &[LegTotals],
         date: Day,
         latest: Option<Day>,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let restored_on = legs.iter().filter_map(|leg| leg.restored_on).max();
         let mut is_early = self.has(Rule::WholeTransactions) && latest.max(restored_on) > Some(date);
         // A hold's other captures matter even if these are early enough: an earlier refund may have relied on these too.
         let is_hold = legs.iter().any(|leg| leg.latest.change != LegChange::Posted);
         if self.has(Rule::NarrowGuards) && (is_early || is_hold) {
-            is_early = self.precedes_its_amounts(legs, date, history, effects).unwrap_or(is_early);
+            is_early = self.precedes_its_amounts(legs, date, cx).unwrap_or(is_early);
         }
         if is_early { Err(Rejection::ReversalBeforeOriginal) } else { Ok(()) }
     }
 
     /// Returns whether a reversal on `date` would take more than stands on that day or a later one. Returns `None` if a record
     /// cannot be read, or if a refund is from below feature level 4, which did not check its date.
-    fn precedes_its_amounts(
-        &self,
-        legs: &[LegTotals],
-        date: Day,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<bool> {
+    fn precedes_its_amounts(&self, legs: &[LegTotals], date: Day, cx: &Context<'_>) -> Option<bool> {
         let Some(first) = legs.first() else { return Some(false) };
         let id = first.latest.transaction;
         let original = Original::Transaction(id);
         let unchanged = |leg: &LegTotals| (leg.latest.leg, LaterChanges { leg: *leg, by_day: BTreeMap::new() });
         let mut later: BTreeMap<u16, LaterChanges> = legs.iter().map(unchanged).collect();
-        let captures = history.read_changes(original, effects, |record| {
+        let captures = cx.history().read_changes(original, cx.effects, |record| {
             add_changes(&mut later, record, date);
             !follows_capture(record)
         });
@@ -97,17 +90,18 @@ impl Ledger {
         if later.values().all(|it| it.by_day.is_empty() && it.leg.restored_on <= Some(date)) {
             return Some(false);
         }
-        let entered = history.entered(original, effects)?;
+        let entered = cx.history().entered(original, cx.effects)?;
         let mut before = Sequence(u64::MAX);
         for _ in 0..CHANGES_MAX {
-            let Some(reversal) = history.last_between(Topic::ReversalsOfTransaction(id), entered, before, effects)
+            let Some(reversal) =
+                cx.history().last_between(Topic::ReversalsOfTransaction(id), entered, before, cx.effects)
             else {
                 return Some(later.values().any(LaterChanges::is_overdrawn));
             };
             if reversal <= self.level_4_after() {
                 return None;
             }
-            history.read_indexed(reversal, effects, |record| add_changes(&mut later, record, date)).ok()?;
+            cx.history().read_indexed(reversal, cx.effects, |record| add_changes(&mut later, record, date)).ok()?;
             before = reversal;
         }
         None

@@ -3,14 +3,14 @@
 use super::totals::{LegTotals, TransactionTotals};
 use super::transactions::{STEPS_MAX, check_amounts, immediate};
 use crate::command::ReverseTransaction;
-use crate::event::{DeliverySource, Effects, EventBody, LegChange, LegChanged, LegReversed, UndoneDelivery};
+use crate::context::Context;
+use crate::event::{DeliverySource, EventBody, LegChange, LegChanged, LegReversed, UndoneDelivery};
 use crate::figures::Figure;
-use crate::history::{HistoryView, Original};
+use crate::history::Original;
 use crate::ledger::{Ledger, UndoTrail};
 use crate::production::{DemandChange, Journal};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::trading::Inflow;
 use crate::types::{Amount, AssetId, CommandId, Day, Quantity};
 
@@ -22,32 +22,31 @@ impl Ledger {
         id: CommandId,
         reverse: &ReverseTransaction,
         date: Option<Day>,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let totals = self.transaction_totals(reverse.original, history, effects)?;
+        let totals = self.transaction_totals(reverse.original, cx)?;
         let legs: Vec<&LegTotals> = totals.legs().iter().rev().collect();
         // A reversal cannot take over the id of the old hold that it reverses.
         if legs.is_empty() || id == reverse.original {
             return Err(Rejection::UnknownTransaction);
         }
-        check_amounts(self, &reverse.amounts, legs.len())?;
+        check_amounts(&reverse.amounts, legs.len(), cx)?;
         if legs.iter().all(|leg| leg.reversible() == Amount(0)) {
             return Err(Rejection::ReversalAboveTransfer);
         }
-        let (trails, latest) = self.trails_of_legs(reverse, &legs, history, effects)?;
+        let (trails, latest) = self.trails_of_legs(reverse, &legs, cx)?;
         let date = date.unwrap_or(Day::of(self.time()));
         let taken = legs.iter().filter(|leg| amount_to_reverse(reverse, leg) > Amount(0));
         let taken: Vec<_> =
             taken.map(|leg| leg.after_reversal(amount_to_reverse(reverse, leg).min(leg.reversible()))).collect();
-        self.check_reversal_date(&taken, date, latest, history, effects)?;
-        let restored = self.restored_legs(id, reverse, &legs, (latest, date), history, effects)?;
+        self.check_reversal_date(&taken, date, latest, cx)?;
+        let restored = self.restored_legs(id, reverse, &legs, (latest, date), cx)?;
         let demand: Vec<_> =
             legs.iter().zip(&trails).map(|(leg, trail)| self.demand_of_leg(reverse, leg, trail)).collect();
         self.check_undone_demand(demand.iter().flatten())?;
         let mut overdrawn = Vec::new();
         let mut undone_demand = Vec::new();
-        let reversed = self.atomically(legs.len(), STEPS_MAX, effects, |ledger, index, effects| {
+        let reversed = self.atomically(legs.len(), STEPS_MAX, cx, |ledger, index, cx| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) =
                 (legs[index].latest, amount_to_reverse(reverse, legs[index]));
             if amount > legs[index].reversible() {
@@ -56,40 +55,42 @@ impl Ledger {
                     Figure::Requested(amount.0.into()),
                     Figure::Maximum(legs[index].reversible().0.into()),
                 ];
-                return Err(ledger.explain_for(Rejection::ReversalAboveTransfer, credit, asset, figures));
+                return Err(ledger.explain_for(Rejection::ReversalAboveTransfer, credit, asset, figures, cx));
             }
             let event = immediate(id, leg, [credit, debit], asset, amount, reverse.force);
             // A leg that returns nothing must not block the others, even if one of its accounts has been closed.
             if amount == Amount(0) {
-                ledger.emit(EventBody::LegChanged(event), effects);
+                ledger.emit(EventBody::LegChanged(event), cx);
                 return Ok(());
             }
             let route = ledger.route(credit, debit, asset, reverse.force)?;
-            ledger.check_no_earlier_return((credit, asset), &trails[index].lots, history, effects)?;
-            let funds = ledger.check_undo([route.debtor, route.creditor], route.asset, amount.0, &trails[index]);
-            match funds.and_then(|()| ledger.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0)) {
+            ledger.check_no_earlier_return((credit, asset), &trails[index].lots, cx)?;
+            let funds = ledger.check_undo([route.debtor, route.creditor], route.asset, amount.0, &trails[index], cx);
+            match funds
+                .and_then(|()| ledger.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0, cx))
+            {
                 Err(failure) if reverse.force => {
                     overdrawn.push(ledger.overdraw(failure, route.debtor, route.asset, amount.0)?)
                 }
                 checked => checked?,
             }
             if !reverse.force {
-                ledger.check_inflow(debit, asset, amount.0.into(), Inflow::HoldOrReversal)?;
+                ledger.check_inflow(debit, asset, amount.0.into(), Inflow::HoldOrReversal, cx)?;
             }
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
-            ledger.post_undo(balances, amount.0, &trails[index], effects);
+            ledger.post_undo(balances, amount.0, &trails[index], cx);
             undone_demand.extend(demand[index].map(|change| (ledger.next_sequence(), change)));
-            ledger.emit(EventBody::LegChanged(event), effects);
+            ledger.emit(EventBody::LegChanged(event), cx);
             Ok(())
         });
-        reversed.map_err(|failure| self.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
+        reversed.map_err(|failure| cx.blame_leg(legs[failure.index].latest.leg, failure.reason))?;
         overdrawn.into_iter().for_each(|balance| self.note_overdraft(balance));
         let raised = legs.iter().map(|leg| leg.after_reversal(amount_to_reverse(reverse, leg)));
         // Released programs take the reversed transaction from the last event. No capture follows an undone refund, so
         // its payment's earlier totals do not matter.
-        self.emit_reversed(&restored, &restored, effects);
-        self.emit_reversed(&legs.iter().map(|leg| **leg).collect::<Vec<_>>(), &raised.collect::<Vec<_>>(), effects);
-        self.reverse_demand(undone_demand, effects);
+        self.emit_reversed(&restored, &restored, cx);
+        self.emit_reversed(&legs.iter().map(|leg| **leg).collect::<Vec<_>>(), &raised.collect::<Vec<_>>(), cx);
+        self.reverse_demand(undone_demand, cx);
         Ok(())
     }
 
@@ -104,7 +105,7 @@ impl Ledger {
     }
 
     /// Reports the new totals of a transaction's legs, which are given last leg first.
-    fn emit_reversed(&mut self, before: &[LegTotals], legs: &[LegTotals], effects: &mut Effects) {
+    fn emit_reversed(&mut self, before: &[LegTotals], legs: &[LegTotals], cx: &mut Context<'_>) {
         let Some(last) = legs.first() else { return };
         if last.latest.change != LegChange::Posted {
             let totals = [before, legs].map(|legs| legs.iter().rev().map(|leg| leg.reversed).collect());
@@ -114,7 +115,7 @@ impl Ledger {
             let LegChanged { transaction: original, leg, debit, credit, asset, .. } = latest;
             self.emit(
                 EventBody::LegReversed(LegReversed { original, leg, debit, credit, asset, reversed, restored_on }),
-                effects,
+                cx,
             );
         }
     }
@@ -127,13 +128,12 @@ impl Ledger {
         undo: &ReverseTransaction,
         legs: &[&LegTotals],
         (refunded_on, undone_on): (Option<Day>, Day),
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<Vec<LegTotals>, Rejection> {
         if !self.has(Rule::UndoneReversals) || legs[0].latest.change != LegChange::Posted {
             return Ok(Vec::new());
         }
-        let Some([now, after_refund]) = self.refunded_payment(undo.original, history, effects)? else {
+        let Some([now, after_refund]) = self.refunded_payment(undo.original, cx)? else {
             return Ok(Vec::new());
         };
         // The command takes over the id of an old hold, which is then forgotten.
@@ -141,9 +141,10 @@ impl Ledger {
             return Ok(Vec::new());
         }
         if now.has_direction_of(&legs[0].latest) {
-            return self.repeated_refund(undo, legs, &now, undone_on, history, effects);
+            return self.repeated_refund(undo, legs, &now, undone_on, cx);
         }
-        let entered = history.entered(Original::Transaction(undo.original), effects).expect("the refund has legs");
+        let entered =
+            cx.history().entered(Original::Transaction(undo.original), cx.effects).expect("the refund has legs");
         let mut restored = Vec::new();
         for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
             let amount = amount_to_reverse(undo, refund).min(refund.reversible());
@@ -151,7 +152,7 @@ impl Ledger {
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             // A later capture of an item has reused the numbers of the refunded units.
             let is_renumbered = now.reversed.0 - amount.0 < self.refunded_at_last_capture(&now.latest).0
-                || amount > Amount(0) && self.has_capture_after_old_refund(&now.latest, entered, history, effects)?;
+                || amount > Amount(0) && self.has_capture_after_old_refund(&now.latest, entered, cx)?;
             if amount > Amount(0) && (is_renumbered || !is_last && self.moves_lots(refund)) {
                 // The payment's total cannot name the restored units, so the refund goes on counting, as a transfer's does.
                 return if self.has(Rule::NarrowGuards) { Ok(Vec::new()) } else { Err(Rejection::LaterReversalStands) };
@@ -173,8 +174,7 @@ impl Ledger {
         legs: &[&LegTotals],
         payment: &TransactionTotals,
         date: Day,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<Vec<LegTotals>, Rejection> {
         let mut raised = Vec::new();
         let mut taken = Vec::new();
@@ -187,7 +187,7 @@ impl Ledger {
             raised.push(paid.after_reversal(amount));
             taken.extend((amount > Amount(0)).then_some(paid.after_reversal(amount)));
         }
-        self.check_reversal_date(&taken, date, None, history, effects)?;
+        self.check_reversal_date(&taken, date, None, cx)?;
         Ok(raised)
     }
 
@@ -196,21 +196,21 @@ impl Ledger {
     fn refunded_payment(
         &self,
         refund: CommandId,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<Option<[TransactionTotals; 2]>, Rejection> {
-        let entered = history.entered(Original::Transaction(refund), effects).expect("the transaction has legs");
-        history.read_indexed(entered, effects, |record| {
+        let entered =
+            cx.history().entered(Original::Transaction(refund), cx.effects).expect("the transaction has legs");
+        cx.history().read_indexed(entered, cx.effects, |record| {
             // Each reversal in a chain names the payment too, so a command changes the totals of at most two transactions.
             let Some(payment) = record.reversed_transactions().last() else { return Ok(None) };
             if record.reversed_transactions().count() > 1 && !self.has(Rule::NarrowGuards) {
                 return Err(Rejection::UndoIsFinal);
             }
-            let is_id_reused = history.entered(Original::Transaction(payment), effects) >= Some(entered);
+            let is_id_reused = cx.history().entered(Original::Transaction(payment), cx.effects) >= Some(entered);
             if is_id_reused {
                 return Ok(None);
             }
-            let now = self.transaction_totals(payment, history, effects)?;
+            let now = self.transaction_totals(payment, cx)?;
             let mut after_refund = now.clone();
             record.bodies().for_each(|body| after_refund.apply(body));
             Ok(Some([now, after_refund]))
@@ -238,8 +238,7 @@ impl Ledger {
         &self,
         reverse: &ReverseTransaction,
         legs: &[&LegTotals],
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<(Vec<UndoTrail>, Option<Day>), Rejection> {
         let trail_of =
             |leg: &&LegTotals| UndoTrail::of_last(units(amount_to_reverse(reverse, leg)), units(leg.reversible()));
@@ -252,7 +251,7 @@ impl Ledger {
         let mut oldest_read = None;
         // The legs with a capture whose units cannot be numbered.
         let mut is_unknown = vec![false; legs.len()];
-        let read = history.read_changes(original, effects, |record| {
+        let read = cx.history().read_changes(original, cx.effects, |record| {
             oldest_read = Some(Day::of(record.stamp.time));
             let date = record.effective_date();
             for (sequence, body, _) in record.events() {
@@ -265,7 +264,7 @@ impl Ledger {
                     if trail.is_complete() || is_unknown[index] {
                         continue;
                     }
-                    let Ok(refunded) = self.refunded_before((sequence, it), history, effects) else {
+                    let Ok(refunded) = self.refunded_before((sequence, it), cx) else {
                         is_unknown[index] = true;
                         latest = latest.max(Some(date));
                         continue;
@@ -280,7 +279,7 @@ impl Ledger {
             trails.iter().all(UndoTrail::is_complete)
         });
         // The date of a capture that has left the key window is unknown, so its refund cannot precede the next change.
-        if read.is_err() && history.entered(original, effects).is_none() {
+        if read.is_err() && cx.history().entered(original, cx.effects).is_none() {
             latest = latest.max(oldest_read);
         }
         // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
@@ -290,7 +289,7 @@ impl Ledger {
                 return Err(Rejection::HistoryArchived);
             }
         }
-        let journal = Journal::new(history, effects);
+        let journal = Journal::new(cx.history(), cx.effects);
         for (LegChanged { debit, credit, asset, .. }, trail) in legs.iter().map(|leg| leg.latest).zip(&trails) {
             self.check_cost_of_reversal([credit, debit], asset, trail.costs(), &journal)?;
         }

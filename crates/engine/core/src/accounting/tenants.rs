@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
 use crate::command::CreateAccount;
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
@@ -84,10 +85,10 @@ fn is_in(name: &AccountName, books: &Books) -> bool {
 
 impl Ledger {
     /// Makes a new account local if it can go below zero, and its creator may not create money.
-    pub(crate) fn note_local_account(&mut self, id: AccountId, new: &CreateAccount) {
+    pub(crate) fn note_local_account(&mut self, id: AccountId, new: &CreateAccount, cx: &Context<'_>) {
         if (new.issuer || new.is_debit_normal())
             && self.has(Rule::SeparateIssuers)
-            && let Some(books) = self.account_name(id).and_then(|name| self.confining_books(name))
+            && let Some(books) = self.account_name(id).and_then(|name| self.confining_books(name, cx))
         {
             self.put_pieces(PieceKey::LocalAccount(id), Some(&books));
             self.local_accounts.insert(id, &books);
@@ -102,20 +103,27 @@ impl Ledger {
         payee: Option<Slot>,
         asset: Slot,
         amount: i64,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         if self.local_accounts.ids.is_empty() || amount <= 0 {
             return Ok(());
         }
         self.check_local_payer(payer, asset, amount)?;
-        if self.is_covered(payer, payee, asset, amount.into()) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
+        if self.is_covered(payer, payee, asset, amount.into(), cx) { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
     /// Rejects using material that its location's books do not cover. A release reserves material without this check, so it
     /// applies even if nothing is `unreserved`.
     #[inline]
-    pub(crate) fn check_consumption(&self, location: Slot, asset: Slot, unreserved: u64) -> Result<(), Rejection> {
+    pub(crate) fn check_consumption(
+        &self,
+        location: Slot,
+        asset: Slot,
+        unreserved: u64,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
         let is_covered =
-            self.local_accounts.ids.is_empty() || self.is_covered(location, None, asset, unreserved.into());
+            self.local_accounts.ids.is_empty() || self.is_covered(location, None, asset, unreserved.into(), cx);
         if is_covered { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
@@ -137,14 +145,14 @@ impl Ledger {
     }
 
     #[cold]
-    fn is_covered(&self, payer: Slot, payee: Option<Slot>, asset: Slot, amount: i128) -> bool {
+    fn is_covered(&self, payer: Slot, payee: Option<Slot>, asset: Slot, amount: i128, cx: &Context<'_>) -> bool {
         let Some(name) = self.name_in(payer) else { return true };
         let payee = payee.and_then(|payee| self.name_in(payee));
         name.prefixes()
             .filter_map(|prefix| self.local_accounts.by_prefix.get(&prefix))
             .flat_map(BTreeMap::keys)
             .filter(|books| !payee.is_some_and(|it| is_in(it, books)))
-            .all(|books| self.books_can_pay(books, self.accounts[payer].account.id, asset, amount))
+            .all(|books| self.books_can_pay(books, self.accounts[payer].account.id, asset, amount, cx))
     }
 
     /// Rejects new terms that withdraw credit which the account's books have paid out through their other accounts.
@@ -154,20 +162,24 @@ impl Ledger {
         asset: Slot,
         limit: i64,
         may_issue: Option<bool>,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let terms = CreditTerms { limit, may_issue };
         let account = self.accounts[owner].account.id;
         let withdrawn =
-            self.granted_funds(account, account, asset, 0) - self.funds_under(terms, owner, account, asset, 0);
+            self.granted_funds(account, account, asset, 0, cx) - self.funds_under(terms, owner, account, asset, 0, cx);
         // Books that are overdrawn already can still lose their credit.
-        if withdrawn > 0 && !self.is_covered(owner, None, asset, withdrawn) && self.is_covered(owner, None, asset, 0) {
+        if withdrawn > 0
+            && !self.is_covered(owner, None, asset, withdrawn, cx)
+            && self.is_covered(owner, None, asset, 0, cx)
+        {
             return Err(Rejection::PrefixNotFunded);
         }
         Ok(())
     }
 
     /// Money that is held for a payee within the books stays in them. Such holds are read only if they are needed.
-    fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i128) -> bool {
+    fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i128, cx: &Context<'_>) -> bool {
         let mut reads = 0..ACCOUNTS_MAX;
         let with_holds = |id| {
             let entry = self.accounts.find(id).expect("accounts are never removed");
@@ -175,10 +187,10 @@ impl Ledger {
             let holds = slots.map(|(slot, _)| &self.pendings.entries[slot].pending);
             let is_inside = |id| self.account_name(id).is_some_and(|name| is_in(name, books));
             let internal = holds.filter(|it| it.asset == self.assets[asset].id && is_inside(it.credit));
-            self.granted_funds(id, payer, asset, internal.map(|it| i128::from(it.amount.0)).sum())
+            self.granted_funds(id, payer, asset, internal.map(|it| i128::from(it.amount.0)).sum(), cx)
         };
-        self.funds_reach(books, payer, asset, amount, |id| self.granted_funds(id, payer, asset, 0))
-            || self.funds_reach(books, payer, asset, amount, with_holds)
+        self.funds_reach(books, payer, asset, amount, cx, |id| self.granted_funds(id, payer, asset, 0, cx))
+            || self.funds_reach(books, payer, asset, amount, cx, with_holds)
     }
 
     fn funds_reach(
@@ -187,6 +199,7 @@ impl Ledger {
         payer: AccountId,
         asset: Slot,
         amount: i128,
+        cx: &Context<'_>,
         mut funds_of: impl FnMut(AccountId) -> i128,
     ) -> bool {
         let local: BTreeSet<AccountId> = self.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
@@ -196,7 +209,7 @@ impl Ledger {
         }
         let mut funds: i128 = local.iter().map(|id| funds_of(*id)).sum();
         // The money that those accounts have created may be in the shared accounts.
-        funds += foreign.iter().map(|id| self.granted_funds(*id, payer, asset, 0).min(0)).sum::<i128>();
+        funds += foreign.iter().map(|id| self.granted_funds(*id, payer, asset, 0, cx).min(0)).sum::<i128>();
         let named = books.iter().flat_map(|prefix| {
             self.named_accounts((Bound::Included(prefix), Bound::Unbounded))
                 .take_while(|(name, _)| name.is_within(prefix))
@@ -214,7 +227,14 @@ impl Ledger {
 
     /// Returns a balance's available amount plus the credit that was granted by someone who may create money. Unused
     /// credit counts only if the caller could draw it now, and frozen funds do not count.
-    fn granted_funds(&self, account: AccountId, payer: AccountId, asset: Slot, held_inside: i128) -> i128 {
+    fn granted_funds(
+        &self,
+        account: AccountId,
+        payer: AccountId,
+        asset: Slot,
+        held_inside: i128,
+        cx: &Context<'_>,
+    ) -> i128 {
         let id = self.assets[asset].id;
         let limit = self.balance(account, id).map_or(0, |it| it.credit_limit.0);
         let terms = CreditTerms { limit, may_issue: self.asset_terms(account, id).may_issue };
@@ -224,10 +244,19 @@ impl Ledger {
             payer,
             asset,
             held_inside,
+            cx,
         )
     }
 
-    fn funds_under(&self, terms: CreditTerms, owner: Slot, payer: AccountId, asset: Slot, held_inside: i128) -> i128 {
+    fn funds_under(
+        &self,
+        terms: CreditTerms,
+        owner: Slot,
+        payer: AccountId,
+        asset: Slot,
+        held_inside: i128,
+        cx: &Context<'_>,
+    ) -> i128 {
         /// Exceeds any amount plus an asset's whole debt.
         const UNLIMITED: i128 = 1 << 64;
         let CreditTerms { limit, may_issue } = terms;
@@ -243,7 +272,7 @@ impl Ledger {
             return funds.min(0);
         }
         let can_draw = (!entry.is_debit_normal || self.check_allowed(owner, id).is_ok())
-            && (account == payer || self.caller_may_trade(account));
+            && (account == payer || self.caller_may_trade(account, cx));
         if can_draw { funds } else { funds.min(available.max(0)) }
     }
 }

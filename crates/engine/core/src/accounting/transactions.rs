@@ -2,7 +2,8 @@
 
 use crate::capture::BalanceKey;
 use crate::command::{Leg, Transaction};
-use crate::event::{Effects, EventBody, LegChange, LegChanged};
+use crate::context::Context;
+use crate::event::{EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
 use crate::ledger::records::Pending;
 use crate::ledger::{Ledger, PartFailure};
@@ -36,23 +37,23 @@ impl Ledger {
         &mut self,
         id: CommandId,
         new: &Transaction,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         if !(1..=Transaction::LEGS_MAX).contains(&new.legs.len()) {
             return Err(Rejection::Overflow);
         }
-        new.conditions.iter().try_for_each(|condition| self.check_version(condition))?;
+        new.conditions.iter().try_for_each(|condition| self.check_version(condition, cx))?;
         let mut deferred = Deferred::default();
         let legs = new.legs.len();
-        let applied = self.atomically(legs + 1, STEPS_MAX, effects, |ledger, index, effects| {
+        let applied = self.atomically(legs + 1, STEPS_MAX, cx, |ledger, index, cx| {
             if index < legs {
-                ledger.create_leg(id, new, index, &mut deferred, effects)
+                ledger.create_leg(id, new, index, &mut deferred, cx)
             } else {
-                new.conditions.iter().try_for_each(|condition| ledger.check_resulting_balance(condition))
+                new.conditions.iter().try_for_each(|condition| ledger.check_resulting_balance(condition, cx))
             }
         });
         if let Err(PartFailure { index, reason }) = applied {
-            return Err(if index < legs { self.blame_leg(index as u16 + 1, reason) } else { reason });
+            return Err(if index < legs { cx.blame_leg(index as u16 + 1, reason) } else { reason });
         }
         if new.pending {
             // The id may have belonged to a hold that has left the key window.
@@ -70,22 +71,22 @@ impl Ledger {
         new: &Transaction,
         index: usize,
         deferred: &mut Deferred,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let leg = &new.legs[index];
         let number = index as u16 + 1;
-        let (debit, credit) = self.resolve_leg(&new.legs, index)?;
+        let (debit, credit) = self.resolve_leg(&new.legs, index, cx)?;
         let route = self.route(debit, credit, leg.asset, new.force)?;
         let amount = self.amount_of(leg, debit);
         if !new.pending {
-            let funds = self.check_funds(route, amount);
+            let funds = self.check_funds(route, amount, cx);
             if !new.force {
                 funds?;
-                self.check_position(credit, leg.asset, amount.0.into())?;
+                self.check_position(credit, leg.asset, amount.0.into(), cx)?;
             } else if let Err(failure) = funds {
                 deferred.overdrawn.push(self.overdraw(failure, route.debtor, route.asset, amount.0)?);
             }
-            self.post_leg(route, immediate(id, number, [debit, credit], leg.asset, amount, new.force), effects);
+            self.post_leg(route, immediate(id, number, [debit, credit], leg.asset, amount, new.force), cx);
             return Ok(());
         }
         let pending = Pending {
@@ -101,9 +102,9 @@ impl Ledger {
             leg: number,
             posted: Amount(0),
         };
-        self.reserve(route, amount, effects)?;
-        self.check_room(&pending, deferred.held.iter().map(|(_, leg)| leg))?;
-        self.emit_leg(&pending, LegChange::Held, amount, effects);
+        self.reserve(route, amount, cx)?;
+        self.check_room(&pending, deferred.held.iter().map(|(_, leg)| leg), cx)?;
+        self.emit_leg(&pending, LegChange::Held, amount, cx);
         deferred.held.push((route.debtor, pending));
         Ok(())
     }
@@ -113,16 +114,11 @@ impl Ledger {
     pub(super) fn apply_legs(
         &mut self,
         legs: usize,
-        effects: &mut Effects,
-        apply: impl FnMut(&mut Self, usize, &mut Effects) -> Result<(), Rejection>,
+        cx: &mut Context<'_>,
+        apply: impl FnMut(&mut Self, usize, &mut Context<'_>) -> Result<(), Rejection>,
     ) -> Result<(), Rejection> {
-        let applied = self.atomically(legs, STEPS_MAX, effects, apply);
-        applied.map_err(|PartFailure { index, reason }| self.blame_leg(index as u16 + 1, reason))
-    }
-
-    pub(super) fn blame_leg(&mut self, leg: u16, reason: Rejection) -> Rejection {
-        self.rejected_leg = Some(leg);
-        reason
+        let applied = self.atomically(legs, STEPS_MAX, cx, apply);
+        applied.map_err(|PartFailure { index, reason }| cx.blame_leg(index as u16 + 1, reason))
     }
 
     /// Checks that an asset may move between two accounts. A forced leg passes a freeze of debits, because lifting that for
@@ -152,28 +148,28 @@ impl Ledger {
     }
 
     /// Checks that the debit account can spend or reserve an amount. A zero amount is always allowed.
-    fn check_funds(&self, route: Route, Amount(amount): Amount) -> Result<(), Rejection> {
+    fn check_funds(&self, route: Route, Amount(amount): Amount, cx: &Context<'_>) -> Result<(), Rejection> {
         match amount {
             ..0 => Err(Rejection::Overflow),
             0 => Ok(()),
             _ => {
-                self.check_payment(route.debtor, Some(route.creditor), route.asset, amount)?;
-                self.check_outflow(route.debtor, Some(route.creditor), route.asset, amount)
+                self.check_payment(route.debtor, Some(route.creditor), route.asset, amount, cx)?;
+                self.check_outflow(route.debtor, Some(route.creditor), route.asset, amount, cx)
             }
         }
     }
 
-    fn post_leg(&mut self, route: Route, event: LegChanged, effects: &mut Effects) {
-        self.move_amount(route, event.amount, Amount(0), effects);
-        self.emit(EventBody::LegChanged(event), effects);
+    fn post_leg(&mut self, route: Route, event: LegChanged, cx: &mut Context<'_>) {
+        self.move_amount(route, event.amount, Amount(0), cx);
+        self.emit(EventBody::LegChanged(event), cx);
     }
 
     /// Reserves an amount in the debit account.
-    pub(super) fn reserve(&mut self, route: Route, amount: Amount, effects: &mut Effects) -> Result<(), Rejection> {
-        self.check_funds(route, amount)?;
+    pub(super) fn reserve(&mut self, route: Route, amount: Amount, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        self.check_funds(route, amount, cx)?;
         if amount > Amount(0) {
             let balance = self.balance_slot(route.debtor, route.asset);
-            self.post(balance, 0, amount.0, effects);
+            self.post(balance, 0, amount.0, cx);
         }
         Ok(())
     }
@@ -184,21 +180,22 @@ impl Ledger {
         &self,
         new: &Pending,
         earlier: impl Iterator<Item = &'a Pending>,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         if new.amount == Amount(0) || self.balance_max(new.credit, new.asset).is_none() {
             return Ok(());
         }
         let alike = earlier.filter(|leg| leg.credit == new.credit && leg.asset == new.asset);
         let held: i128 = alike.map(|leg| i128::from(leg.amount.0)).sum();
-        self.check_inflow(new.credit, new.asset, held + i128::from(new.amount.0), Inflow::HoldOrReversal)
+        self.check_inflow(new.credit, new.asset, held + i128::from(new.amount.0), Inflow::HoldOrReversal, cx)
     }
 
     /// Moves an amount, and lowers the debit account's reservation by `released`. Does nothing if `amount` is zero.
-    pub(super) fn move_amount(&mut self, route: Route, amount: Amount, released: Amount, effects: &mut Effects) {
+    pub(super) fn move_amount(&mut self, route: Route, amount: Amount, released: Amount, cx: &mut Context<'_>) {
         if amount > Amount(0) {
             let [debit, credit] = [route.debtor, route.creditor].map(|owner| self.balance_slot(owner, route.asset));
-            self.post(debit, -amount.0, -released.0, effects);
-            self.post(credit, amount.0, 0, effects);
+            self.post(debit, -amount.0, -released.0, cx);
+            self.post(credit, amount.0, 0, cx);
         }
     }
 
@@ -211,9 +208,9 @@ impl Ledger {
 }
 
 /// Checks that a list has either no amounts or a non-negative amount for each leg.
-pub(super) fn check_amounts(ledger: &Ledger, amounts: &[Amount], legs: usize) -> Result<(), Rejection> {
+pub(super) fn check_amounts(amounts: &[Amount], legs: usize, cx: &Context<'_>) -> Result<(), Rejection> {
     if !amounts.is_empty() && amounts.len() != legs {
-        return Err(ledger.explain(Rejection::LegCountDiffers, [Figure::LegCount(legs as u64)]));
+        return Err(cx.explain(Rejection::LegCountDiffers, [Figure::LegCount(legs as u64)]));
     }
     if amounts.iter().any(|amount| *amount < Amount(0)) { Err(Rejection::Overflow) } else { Ok(()) }
 }

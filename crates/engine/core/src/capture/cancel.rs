@@ -6,33 +6,27 @@ use super::cancellations::{BookPosition, Cancellation};
 use super::postings::{Movement, Movements};
 use super::{BalanceKey, CaptureKey};
 use crate::command::{CancelTrade, Correction};
-use crate::event::{Effects, EventBody, SettledTrade, TradeCancelled, TradeTerms};
+use crate::context::Context;
+use crate::event::{EventBody, SettledTrade, TradeCancelled, TradeTerms};
 use crate::figures::Figure;
-use crate::history::{HistoryView, RecordArchived};
+use crate::history::RecordArchived;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::table::Slot;
-use crate::trading::PriceRevision;
-use crate::trading::fee_refunds;
+use crate::trading::{PriceRevision, fee_refunds};
 use crate::types::{AccountState, Price, Quantity, Sequence};
 
 impl Ledger {
     /// Cancels or corrects a trade. Frozen accounts, restrictions and limits do not prevent it, because an operator
     /// often freezes an account before cancelling its trades.
     #[cold]
-    pub(crate) fn cancel_trade(
-        &mut self,
-        cancel: &CancelTrade,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let mut trade = history.trade(cancel.trade, effects)?.ok_or(Rejection::UnknownTrade)?;
+    pub(crate) fn cancel_trade(&mut self, cancel: &CancelTrade, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        let mut trade = cx.history().trade(cancel.trade, cx.effects)?.ok_or(Rejection::UnknownTrade)?;
         if let Some((at, correction)) = self.trade_cancellation(trade.id) {
             let figures = [Figure::CancelledAt(at)].into_iter().chain(correction.map(Figure::ReplacedBy));
-            return Err(self.explain(Rejection::TradeCancelled, figures));
+            return Err(cx.explain(Rejection::TradeCancelled, figures));
         }
         let is_closed = |id| self.account(id).is_some_and(|account| account.state == AccountState::Closed);
         if is_closed(trade.terms.buyer) || is_closed(trade.terms.seller) {
@@ -40,16 +34,16 @@ impl Ledger {
         }
         let market = self.markets.slot(trade.terms.market).ok_or(Rejection::UnknownMarket)?;
         let correct = |new: Correction| {
-            self.check_price_is_understood(market, new.price)?;
-            let trade = self.with_other_fills(&self.markets[market], trade, history, effects)?;
-            let first = history.trade(trade.original, effects).ok().flatten();
-            self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new)
+            self.check_price_is_understood(market, new.price, cx)?;
+            let trade = self.with_other_fills(&self.markets[market], trade, cx)?;
+            let first = cx.history().trade(trade.original, cx.effects).ok().flatten();
+            self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new, cx)
         };
         let corrected = cancel.correction.map(correct).transpose()?;
-        let demand = self.demand_of_trade(&trade, corrected.as_ref(), |version| history.trade(version, effects))?;
+        let demand =
+            self.demand_of_trade(&trade, corrected.as_ref(), |version| cx.history().trade(version, cx.effects))?;
         if corrected.is_none() && trade.is_from_book() && trade.terms.has_bounds() {
-            trade.terms.fees =
-                fee_refunds(&self.with_other_fills(&self.markets[market], trade, history, effects)?.terms);
+            trade.terms.fees = fee_refunds(&self.with_other_fills(&self.markets[market], trade, cx)?.terms);
             trade.terms.check_range()?;
         }
         let (reversal, settlement) = self.reversal_and_settlement(market, &trade.terms, corrected.as_ref());
@@ -57,34 +51,34 @@ impl Ledger {
         let buyer = self.accounts.slot(trade.terms.buyer).expect("accounts are never removed");
         let reservation =
             Movement { owner: buyer, asset: self.markets[market].quote, amount: -reserved.max(0), hold: 0 };
-        let returned = self.lots_of_reversal(&trade, &reversal, history, effects)?;
+        let returned = self.lots_of_reversal(&trade, &reversal, cx)?;
         let overdrawn =
-            self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft)?;
+            self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft, cx)?;
         let kept = corrected.map_or(Quantity(0), |terms| terms.quantity);
-        self.check_goods_not_returned(&trade, kept, history, effects)?;
+        self.check_goods_not_returned(&trade, kept, cx)?;
         self.check_undone_demand(&demand)?;
-        returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false))?;
+        returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false, cx))?;
 
-        let was_first = self.gave_first_price(market, &trade, history, effects);
-        let position = self.book_position(&trade, corrected.map(|terms| terms.price), history, effects);
-        let newest = position.map(|it| self.newest_trade_after(market, &it, history, effects));
+        let was_first = self.gave_first_price(market, &trade, cx);
+        let position = self.book_position(&trade, corrected.map(|terms| terms.price), cx);
+        let newest = position.map(|it| self.newest_trade_after(market, &it, cx));
         let last_price = newest.map_or(self.markets[market].market.last_price, |(_, price)| price);
         let mut cancellation = Cancellation { at: self.next_sequence(), correction: None, position };
         let traded =
             self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.markets[market].base);
         self.position_movements(&[reversal, settlement].concat(), traded);
         returned.iter().for_each(|it| self.queue_recorded_lots(it.account, it.asset, &it.lots));
-        self.post_movements(reversal, effects);
+        self.post_movements(reversal, cx);
         self.revise_orders(&trade, corrected.as_ref());
-        self.revise_fees(market, &trade, corrected.as_ref(), effects);
+        self.revise_fees(market, &trade, corrected.as_ref(), cx);
         let movement = self.next_sequence();
-        self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), effects);
+        self.emit(EventBody::TradeCancelled(Box::new(TradeCancelled { trade, last_price })), cx);
         if let Some(terms) = corrected {
             let is_indexed = self.has(Rule::CompoundKeys);
             let correction = SettledTrade { id: self.next_sequence(), terms, corrects: trade.id, is_indexed, ..trade };
             cancellation.correction = Some(correction.id);
-            self.post_movements(settlement, effects);
-            self.emit(EventBody::TradeSettled(Box::new(correction)), effects);
+            self.post_movements(settlement, cx);
+            self.emit(EventBody::TradeSettled(Box::new(correction)), cx);
         }
         self.capture.cancellations.insert(trade.id, cancellation);
         self.put_pieces(PieceKey::Capture(CaptureKey::Cancellation(trade.id)), Some(&cancellation));
@@ -95,10 +89,10 @@ impl Ledger {
         if let Some((newest, _)) = newest.filter(|_| corrected.is_none_or(|new| new.price != trade.terms.price)) {
             let (original, old_price, new_price) = (trade.original, trade.terms.price, corrected.map(|it| it.price));
             let revision = PriceRevision { original, old_price, new_price, newest, last_price };
-            self.revise_prices(market, &revision, history, effects);
+            self.revise_prices(market, &revision, cx);
         }
         self.revise_opening(market, &trade, corrected.map(|new| new.price), was_first);
-        self.revise_demand(&demand, (movement, cancellation.correction), effects);
+        self.revise_demand(&demand, (movement, cancellation.correction), cx);
         Ok(())
     }
 
@@ -122,7 +116,12 @@ impl Ledger {
     }
 
     /// Checks that each account can afford the net effect of the movements. Returns the balances that they overdraw.
-    fn check_affordable(&self, movements: &[Movement], allow_overdraft: bool) -> Result<Vec<BalanceKey>, Rejection> {
+    fn check_affordable(
+        &self,
+        movements: &[Movement],
+        allow_overdraft: bool,
+        cx: &Context<'_>,
+    ) -> Result<Vec<BalanceKey>, Rejection> {
         let debit = |movement: &Movement| i128::from((-movement.amount).max(0));
         for Movement { asset, .. } in movements {
             // Check the worst case, in which every debit increases the asset's debt. The debt must not overflow even
@@ -141,8 +140,8 @@ impl Ledger {
             let net: i128 = own.map(|it| if tracks_lots { debit(it) } else { (-it.amount).into() }).sum();
             let required = i64::try_from(net.max(0)).map_err(|_| Rejection::Overflow)?;
             match self
-                .check_spend(owner, asset, required)
-                .and_then(|()| self.check_outflow(owner, None, asset, required))
+                .check_spend(owner, asset, required, cx)
+                .and_then(|()| self.check_outflow(owner, None, asset, required, cx))
             {
                 Err(Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
                     if allow_overdraft && !tracks_lots =>
@@ -152,7 +151,7 @@ impl Ledger {
                 }
                 Err(Rejection::PrefixNotFunded) => return Err(Rejection::ProceedsSpent),
                 Err(Rejection::InsufficientAvailable) => {
-                    return Err(self.explanation.restate(Rejection::ProceedsSpent));
+                    return Err(cx.explanation.restate(Rejection::ProceedsSpent));
                 }
                 other => other?,
             }
@@ -170,15 +169,9 @@ impl Ledger {
 
     /// Returns a trade's position among its market's trades, or `None` for a reported trade. `price` is the price of
     /// the trade's correction, if there is one.
-    fn book_position(
-        &self,
-        trade: &SettledTrade,
-        price: Option<Price>,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<BookPosition> {
+    fn book_position(&self, trade: &SettledTrade, price: Option<Price>, cx: &Context<'_>) -> Option<BookPosition> {
         let (market, original) = (trade.terms.market, trade.original);
-        let trade_before = |before| self.trade_event_before(market, before, history, effects);
+        let trade_before = |before| self.trade_event_before(market, before, cx);
         trade.is_from_book().then(|| {
             let (previous, newest) = (trade_before(original), trade_before(self.next_sequence()));
             BookPosition { market, original, previous, newest, price }
@@ -188,19 +181,13 @@ impl Ledger {
     /// Returns the event and the price of the market's newest trade once the trade at `position` is cancelled or
     /// corrected. The event is zero if no trade remains. If the market's newest trade is cancelled and the newest
     /// remaining trade is archived, the price is unknown, and the market has no last price until it trades again.
-    fn newest_trade_after(
-        &self,
-        market: Slot,
-        position: &BookPosition,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> (Sequence, Option<Price>) {
+    fn newest_trade_after(&self, market: Slot, position: &BookPosition, cx: &Context<'_>) -> (Sequence, Option<Price>) {
         let cancellations = &self.capture.cancellations;
         let last = cancellations.newest_remaining(position);
         if last == position.original {
             return (last, position.price);
         }
-        let price = cancellations.corrected_price(last).or_else(|| match history.trade(last, effects) {
+        let price = cancellations.corrected_price(last).or_else(|| match cx.history().trade(last, cx.effects) {
             Ok(trade) => trade.map(|trade| trade.terms.price),
             // The newest remaining trade is archived. If it is newer than the affected trade, it set the current last
             // price, which stays. Otherwise its price is unknown.

@@ -7,10 +7,8 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use crate::codec::record;
-use crate::event::Effects;
-use crate::history::HistoryView;
+use crate::context::Context;
 use crate::ledger::Ledger;
-use crate::state::History;
 use crate::types::{MarketId, Price, Sequence};
 
 record! {
@@ -112,26 +110,14 @@ impl Ledger {
 
     /// Returns a market's last `Trade` event before `before`, whether or not the trade stands. Zero means that there is
     /// none, or that it is archived.
-    pub(crate) fn trade_event_before(
-        &self,
-        market: MarketId,
-        before: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Sequence {
-        let event = history.book_trade_event_before(market, before, effects);
+    pub(crate) fn trade_event_before(&self, market: MarketId, before: Sequence, cx: &Context<'_>) -> Sequence {
+        let event = cx.history().book_trade_event_before(market, before, cx.effects);
         self.capture.cancellations.trade_event_until(event.unwrap_or_default())
     }
 
     /// Like [`Self::trade_event_before`], but skips the trades that were cancelled and not replaced.
-    pub(crate) fn standing_trade_before(
-        &self,
-        market: MarketId,
-        before: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Sequence {
-        self.capture.cancellations.standing_until(market, self.trade_event_before(market, before, history, effects))
+    pub(crate) fn standing_trade_before(&self, market: MarketId, before: Sequence, cx: &Context<'_>) -> Sequence {
+        self.capture.cancellations.standing_until(market, self.trade_event_before(market, before, cx))
     }
 
     /// Returns the current price of a `Trade` event that has the price `executed`, or `None` if the trade was cancelled

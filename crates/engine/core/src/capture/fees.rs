@@ -6,12 +6,12 @@
 
 use super::postings::notional;
 use crate::command::{Correction, FeeRates, TradeFees};
+use crate::context::Context;
 use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeRates, TradeTerms, TradeUnitFees};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::trading::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, MarketEntry, Party};
-use crate::trading::{allows_fees_of, new_order_fees};
+use crate::trading::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, MarketEntry, Party, allows_fees_of, new_order_fees};
 use crate::types::{AccountId, Amount, MarketId, Quantity, Side};
 
 /// Returns `amount × numerator / denominator`, rounded up. `denominator` must be positive.
@@ -103,6 +103,7 @@ impl Ledger {
         trade: &SettledTrade,
         first: Option<TradeTerms>,
         new: Correction,
+        cx: &Context<'_>,
     ) -> Result<TradeTerms, Rejection> {
         let price = new.price.unwrap_or(trade.terms.price);
         let quantity = new.quantity.unwrap_or(trade.terms.quantity);
@@ -110,7 +111,7 @@ impl Ledger {
         // A corrected price must be a multiple of the tick size, because it may become the market's last price, from
         // which auction and stop prices are derived.
         if trade.is_from_book() && new.price.is_some_and(|price| !price.0.is_multiple_of(market.market.tick.0)) {
-            return Err(self.price_not_on_tick(&market.market, price));
+            return Err(self.price_not_on_tick(&market.market, price, cx));
         }
         let reprices = self.has(Rule::CorrectionsRepriced);
         // A correction that changes nothing brings the fees up to date with the orders' other fills.

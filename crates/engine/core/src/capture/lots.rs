@@ -1,6 +1,7 @@
 //! The lots that the cancellation or correction of a trade takes back.
 
 use super::postings::Movements;
+use crate::context::Context;
 use crate::event::{Effects, LotMove, RecordView, SettledTrade, TradeTerms};
 use crate::history::HistoryView;
 use crate::ledger::{Ledger, UndoTrail};
@@ -8,7 +9,6 @@ use crate::production::lots::LotPortion;
 use crate::production::{Journal, is_valued_delivery};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{AccountId, AssetId, Quantity, Sequence};
 
 /// The maximum number of a trade's corrections that are read to find its lots.
@@ -28,14 +28,13 @@ impl Ledger {
         &self,
         original: Sequence,
         (account, asset): (AccountId, AssetId),
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Option<Vec<LotPortion>> {
         let versions = std::iter::successors(Some(original), |id| self.trade_cancellation(*id)?.1);
-        let trade = history.trade(versions.skip(1).last()?, effects).ok()??;
+        let trade = cx.history().trade(versions.skip(1).last()?, cx.effects).ok()??;
         let is_own = |lot: &LotMove| (lot.to, lot.asset) == (account, asset);
         self.market(trade.terms.market).filter(|market| market.base == asset)?;
-        let mut lots = goods_of(&trade, trade.terms.quantity.0, is_own, history, effects).ok()?;
+        let mut lots = goods_of(&trade, trade.terms.quantity.0, is_own, cx.history(), cx.effects).ok()?;
         lots.reverse();
         Some(lots)
     }
@@ -45,8 +44,7 @@ impl Ledger {
         &self,
         trade: &SettledTrade,
         kept: Quantity,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let TradeTerms { market, buyer, seller, quantity, .. } = trade.terms;
         if kept >= quantity {
@@ -55,9 +53,10 @@ impl Ledger {
         let item = self.market(market).expect("markets are never removed").base;
         let undone = (quantity.0 - kept.0).into();
         self.check_not_returned(trade.original, buyer, item, undone)?;
-        self.check_cost_of_trade(trade, undone, &Journal::new(history, effects))?;
+        self.check_cost_of_trade(trade, undone, &Journal::new(cx.history(), cx.effects))?;
         let checked = self.check_still_delivered(&[trade.original], None, [buyer, seller], item, undone);
-        let was_valued = || history.read_record(trade.original, effects, |record| is_valued_delivery(record, item));
+        let was_valued =
+            || cx.history().read_record(trade.original, cx.effects, |record| is_valued_delivery(record, item));
         if checked.is_err() && matches!(was_valued(), Ok(Some(true))) { checked } else { Ok(()) }
     }
 
@@ -66,8 +65,7 @@ impl Ledger {
         &self,
         trade: &SettledTrade,
         reversal: &Movements,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<Vec<ReturnedLots>, Rejection> {
         let mut returned: Vec<ReturnedLots> = Vec::new();
         let debits = reversal.iter().filter(|it| it.amount < 0 && self.balances.tracks_lots(it.asset));
@@ -78,11 +76,11 @@ impl Ledger {
             }
             let is_own = |lot: &LotMove| (lot.to, lot.asset) == (account, asset);
             let lots = if self.market(trade.terms.market).is_some_and(|market| market.base == asset) {
-                goods_of(trade, debit.amount.unsigned_abs(), is_own, history, effects)?
+                goods_of(trade, debit.amount.unsigned_abs(), is_own, cx.history(), cx.effects)?
             } else {
-                payment_of(trade, is_own, history, effects)?
+                payment_of(trade, is_own, cx.history(), cx.effects)?
             };
-            self.check_no_earlier_return((account, asset), &lots, history, effects)?;
+            self.check_no_earlier_return((account, asset), &lots, cx)?;
             returned.push(ReturnedLots { account, asset, lots });
         }
         Ok(returned)
@@ -94,7 +92,7 @@ fn goods_of(
     trade: &SettledTrade,
     quantity: u64,
     is_own: impl Fn(&LotMove) -> bool,
-    history: &HistoryView<'_, impl History>,
+    history: HistoryView<'_>,
     effects: &Effects,
 ) -> Result<Vec<LotPortion>, Rejection> {
     let (mut trail, mut id) = (UndoTrail::of_last(quantity, trade.terms.quantity.0), trade.id);
@@ -117,7 +115,7 @@ fn goods_of(
 fn payment_of(
     trade: &SettledTrade,
     is_own: impl Fn(&LotMove) -> bool,
-    history: &HistoryView<'_, impl History>,
+    history: HistoryView<'_>,
     effects: &Effects,
 ) -> Result<Vec<LotPortion>, Rejection> {
     let read = |record: RecordView<'_>| {

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::event::{Effects, Posting, TradeTerms};
+use crate::context::Context;
+use crate::event::{Posting, TradeTerms};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::table::Slot;
@@ -97,11 +98,11 @@ impl Ledger {
 
     /// Posts movements that the positions already include. Debits go first, because lot tracking and the overflow bounds
     /// on balances both rely on that order.
-    pub(super) fn post_movements(&mut self, mut movements: Movements, effects: &mut Effects) {
+    pub(super) fn post_movements(&mut self, mut movements: Movements, cx: &mut Context<'_>) {
         movements.sort_by_key(|movement| movement.amount >= 0);
         for Movement { owner, asset, amount, hold } in movements.into_iter().filter(|it| it.amount != 0) {
             let balance = self.balance_slot(owner, asset);
-            self.post_without_position(balance, amount, hold, effects);
+            self.post_without_position(balance, amount, hold, cx);
         }
     }
 }

@@ -6,7 +6,8 @@
 use super::fees::trade_fees;
 use super::postings::notional;
 use crate::command::{ConfirmTrade, ReportTrade, WithdrawTrade};
-use crate::event::{Effects, EventBody, FeeBasis, ReportState, SettledTrade, TradeReport, TradeTerms};
+use crate::context::Context;
+use crate::event::{EventBody, FeeBasis, ReportState, SettledTrade, TradeReport, TradeTerms};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -20,7 +21,7 @@ pub const REPORTS_MAX: usize = 1 << 16;
 
 impl Ledger {
     #[cold]
-    pub(crate) fn report_trade(&mut self, new: &ReportTrade, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn report_trade(&mut self, new: &ReportTrade, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ReportTrade { market, buyer, seller, price, quantity, reporter, settles_at, fees } = *new;
         let entry = self.market_for_reports(market)?;
         if buyer == seller {
@@ -41,63 +42,63 @@ impl Ledger {
         let state = if reporter.is_some() { ReportState::Unconfirmed } else { ReportState::Confirmed };
         let (id, reported_at) = (self.next_sequence(), self.header.time);
         let report = TradeReport { id, state, terms, reporter, reported_at, settles_at };
-        report.agreed_sides().try_for_each(|side| self.check_agreement(&terms, side))?;
+        report.agreed_sides().try_for_each(|side| self.check_agreement(&terms, side, cx))?;
 
-        report.agreed_sides().for_each(|side| self.change_reservation(&terms, side, 1, effects));
-        self.advance_report(&report, effects);
+        report.agreed_sides().for_each(|side| self.change_reservation(&terms, side, 1, cx));
+        self.advance_report(&report, cx);
         Ok(())
     }
 
     #[cold]
-    pub(crate) fn confirm_trade(&mut self, confirm: &ConfirmTrade, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn confirm_trade(&mut self, confirm: &ConfirmTrade, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let (report, side) = self.own_unconfirmed_report(confirm.report, confirm.account)?;
         if report.reporter == Some(side) {
             let other = if side == Side::Buy { report.terms.seller } else { report.terms.buyer };
-            return Err(self.explain(Rejection::ReportNotUnconfirmed, [Figure::WaitingFor(other)]));
+            return Err(cx.explain(Rejection::ReportNotUnconfirmed, [Figure::WaitingFor(other)]));
         }
         let terms = &report.terms;
         self.market_for_reports(terms.market)?;
         self.check_both_active(terms.buyer, terms.seller)?;
-        self.check_agreement(terms, side)?;
+        self.check_agreement(terms, side, cx)?;
 
         self.remove_report(&report);
-        self.change_reservation(terms, side, 1, effects);
-        self.advance_report(&TradeReport { state: ReportState::Confirmed, ..report }, effects);
+        self.change_reservation(terms, side, 1, cx);
+        self.advance_report(&TradeReport { state: ReportState::Confirmed, ..report }, cx);
         Ok(())
     }
 
     /// Ends a report. This also works for frozen accounts, because a reservation can always be released.
     #[cold]
-    pub(crate) fn withdraw_trade(&mut self, withdraw: &WithdrawTrade, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn withdraw_trade(&mut self, withdraw: &WithdrawTrade, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let report = match withdraw.account {
             AccountId(0) => *self.open_report(withdraw.report).ok_or(Rejection::UnknownReport)?,
             account => self.own_unconfirmed_report(withdraw.report, account)?.0,
         };
-        self.end_report(&report, ReportState::Withdrawn, effects);
+        self.end_report(&report, ReportState::Withdrawn, cx);
         Ok(())
     }
 
     /// Expires or settles a report whose deadline has come.
     #[cold]
-    pub(crate) fn report_due(&mut self, id: Sequence, effects: &mut Effects) {
+    pub(crate) fn report_due(&mut self, id: Sequence, cx: &mut Context<'_>) {
         let report = *self.open_report(id).expect("a report's deadline is removed when the report ends");
         if report.state == ReportState::Unconfirmed {
-            self.end_report(&report, ReportState::Expired, effects);
+            self.end_report(&report, ReportState::Expired, cx);
         } else if self.check_both_active(report.terms.buyer, report.terms.seller).is_err() {
-            self.end_report(&report, ReportState::Failed, effects);
+            self.end_report(&report, ReportState::Failed, cx);
         } else {
             self.remove_report(&report);
-            self.settle_report(&report, effects);
+            self.settle_report(&report, cx);
         }
     }
 
     /// Ends the unconfirmed reports of a market that is being delisted. If there are too many for one record, the
     /// remaining reports stay open until they expire, but can no longer be confirmed.
-    pub(crate) fn end_unconfirmed_reports(&mut self, market: MarketId, effects: &mut Effects) {
+    pub(crate) fn end_unconfirmed_reports(&mut self, market: MarketId, cx: &mut Context<'_>) {
         let ids = self.capture.reports.unconfirmed_in(market).take(REPORTS_MAX);
         let reports: Vec<TradeReport> = ids.filter_map(|id| self.open_report(id).copied()).collect();
         for report in &reports {
-            self.end_report(report, ReportState::Failed, effects);
+            self.end_report(report, ReportState::Failed, cx);
         }
     }
 
@@ -107,13 +108,13 @@ impl Ledger {
         account: AccountId,
         asset: AssetId,
         mut missing: u64,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let holds = self.report_holds(account).filter(|(_, held, _)| *held == asset);
         let mut holds: Vec<_> = holds.map(|(report, _, amount)| (*report, amount)).collect();
         while let Some((report, amount)) = holds.pop().filter(|_| missing > 0) {
             missing = missing.saturating_sub(amount.0.unsigned_abs());
-            self.end_report(&report, ReportState::Failed, effects);
+            self.end_report(&report, ReportState::Failed, cx);
         }
     }
 
@@ -141,39 +142,39 @@ impl Ledger {
     }
 
     /// Checks that one side may receive its part of a trade, and can reserve what it gives.
-    fn check_agreement(&self, terms: &TradeTerms, side: Side) -> Result<(), Rejection> {
+    fn check_agreement(&self, terms: &TradeTerms, side: Side, cx: &Context<'_>) -> Result<(), Rejection> {
         let part = self.part(terms, side);
         if self.capture.reports.agreed_count(part.account) >= REPORTS_MAX {
-            return Err(self.explain(Rejection::ReportsAboveMax, [Figure::MaximumCount(REPORTS_MAX as u64)]));
+            return Err(cx.explain(Rejection::ReportsAboveMax, [Figure::MaximumCount(REPORTS_MAX as u64)]));
         }
         let owner = self.known_account(part.account)?;
         self.check_allowed(owner, part.received)?;
-        self.check_position(part.account, part.received, part.receives.into())?;
-        self.check_spend(owner, self.known_asset(part.given)?, part.gives)?;
-        self.check_outflow(owner, None, self.known_asset(part.given)?, part.gives)
+        self.check_position(part.account, part.received, part.receives.into(), cx)?;
+        self.check_spend(owner, self.known_asset(part.given)?, part.gives, cx)?;
+        self.check_outflow(owner, None, self.known_asset(part.given)?, part.gives, cx)
     }
 
     /// Reserves the amount that one side must pay or deliver if `sign` is 1, and releases that amount if `sign` is -1.
-    fn change_reservation(&mut self, terms: &TradeTerms, side: Side, sign: i64, effects: &mut Effects) {
+    fn change_reservation(&mut self, terms: &TradeTerms, side: Side, sign: i64, cx: &mut Context<'_>) {
         let [by_seller, by_buyer, ..] = self.movements(terms);
         let given = if side == Side::Buy { by_buyer } else { by_seller };
         if given.amount != 0 {
             let balance = self.balance_slot(given.owner, given.asset);
-            self.post(balance, 0, -given.amount * sign, effects);
+            self.post(balance, 0, -given.amount * sign, cx);
         }
     }
 
     /// Emits a report to which a side has just agreed, and either settles it or stores it as open.
-    fn advance_report(&mut self, report: &TradeReport, effects: &mut Effects) {
-        self.emit(EventBody::TradeReported(Box::new(*report)), effects);
+    fn advance_report(&mut self, report: &TradeReport, cx: &mut Context<'_>) {
+        self.emit(EventBody::TradeReported(Box::new(*report)), cx);
         if report.state == ReportState::Confirmed && report.settles_at.is_none() {
-            self.settle_report(report, effects);
+            self.settle_report(report, cx);
         } else {
             self.add_report(report);
         }
     }
 
-    fn settle_report(&mut self, report: &TradeReport, effects: &mut Effects) {
+    fn settle_report(&mut self, report: &TradeReport, cx: &mut Context<'_>) {
         let mut movements = self.movements(&report.terms);
         for given in &mut movements[..2] {
             given.hold = given.amount;
@@ -181,7 +182,7 @@ impl Ledger {
         let market = self.markets.slot(report.terms.market).expect("markets are never removed");
         let traded = self.position_reported_trade(market, &report.terms).then_some(self.markets[market].base);
         self.position_movements(&movements, traded);
-        self.post_movements(movements, effects);
+        self.post_movements(movements, cx);
         let id = self.next_sequence();
         let trade = SettledTrade {
             id,
@@ -195,14 +196,14 @@ impl Ledger {
             taker_side: None,
             is_indexed: self.has(Rule::CompoundKeys),
         };
-        self.emit(EventBody::TradeSettled(Box::new(trade)), effects);
-        self.emit(EventBody::TradeReported(Box::new(TradeReport { state: ReportState::Settled, ..*report })), effects);
+        self.emit(EventBody::TradeSettled(Box::new(trade)), cx);
+        self.emit(EventBody::TradeReported(Box::new(TradeReport { state: ReportState::Settled, ..*report })), cx);
     }
 
     /// Ends an open report without a trade, and releases its reservations.
-    fn end_report(&mut self, report: &TradeReport, state: ReportState, effects: &mut Effects) {
+    fn end_report(&mut self, report: &TradeReport, state: ReportState, cx: &mut Context<'_>) {
         self.remove_report(report);
-        report.agreed_sides().for_each(|side| self.change_reservation(&report.terms, side, -1, effects));
-        self.emit(EventBody::TradeReported(Box::new(TradeReport { state, ..*report })), effects);
+        report.agreed_sides().for_each(|side| self.change_reservation(&report.terms, side, -1, cx));
+        self.emit(EventBody::TradeReported(Box::new(TradeReport { state, ..*report })), cx);
     }
 }

@@ -8,11 +8,11 @@ use super::slots::{Keyed, List};
 use crate::accounting::{Profile, ProfileEntry};
 use crate::capture::BalanceKey;
 use crate::command::{Body, CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
-use crate::event::{Effects, EventBody, Outcome, RecordView};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::{EventBody, Outcome, RecordView};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::trading::ACCOUNT_ORDERS;
 use crate::types::{AccountId, AccountState, Amount, AssetId, CancelReason, Sequence};
@@ -84,12 +84,12 @@ impl Keyed for Asset {
 }
 
 impl Ledger {
-    pub(super) fn create_asset(&mut self, new: &CreateAsset, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(super) fn create_asset(&mut self, new: &CreateAsset, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let new = CreateAsset { asset: self.assets.id_or_unused(new.asset.0, AssetId), ..*new };
         let asset = Asset { id: new.asset, code: new.code, scale: new.scale, kind: new.kind };
         let slot = self.add_asset(asset)?;
         self.touch(Table::Asset, slot);
-        self.emit(EventBody::AssetCreated(new), effects);
+        self.emit(EventBody::AssetCreated(new), cx);
         Ok(())
     }
 
@@ -108,11 +108,11 @@ impl Ledger {
         Ok(slot)
     }
 
-    pub(super) fn create_account(&mut self, new: &CreateAccount, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(super) fn create_account(&mut self, new: &CreateAccount, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if self.accounts.slot(new.account).is_some() {
             return Err(Rejection::AccountExists);
         }
-        let describe = |description| self.changed_description(None, new.issuer, description);
+        let describe = |description| self.changed_description(None, new.issuer, description, cx);
         let description = new.description.as_deref().map(describe).transpose()?;
         let id = if new.account == AccountId(0) { self.unused_account_id() } else { new.account };
         let slot = self.accounts.push(AccountEntry::new(Account {
@@ -125,10 +125,10 @@ impl Ledger {
             earliest_day: self.opening_day(),
         }));
         self.touch_new(Table::Account, slot);
-        self.emit(EventBody::AccountCreated(CreateAccount { account: id, description: None, ..*new }), effects);
+        self.emit(EventBody::AccountCreated(CreateAccount { account: id, description: None, ..*new }), cx);
         if let Some(description) = description {
-            self.set_description(slot, description, effects);
-            self.note_local_account(id, new);
+            self.set_description(slot, description, cx);
+            self.note_local_account(id, new, cx);
         }
         Ok(())
     }
@@ -136,19 +136,13 @@ impl Ledger {
     /// Refuses a retry that opens an asset or expense account with another `issuer` flag. The fingerprint omits that flag,
     /// because feature level 3 sets it.
     #[cold]
-    pub(super) fn compare_issuer_flag(
-        &self,
-        outcome: Outcome,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Outcome {
+    pub(super) fn compare_issuer_flag(&self, outcome: Outcome, body: &Body, cx: &Context<'_>) -> Outcome {
         let (Outcome::Duplicate { sequence }, Body::CreateAccount(new)) = (outcome, body) else { return outcome };
         let differs = |record: RecordView<'_>| {
             record.bodies().any(|body| matches!(body, EventBody::AccountCreated(it) if it.issuer != new.issuer))
         };
         let is_explicit = self.has(Rule::SeparateIssuers) && sequence > self.level_4_after();
-        if is_explicit && history.read_record(sequence, effects, differs) == Ok(Some(true)) {
+        if is_explicit && cx.history().read_record(sequence, cx.effects, differs) == Ok(Some(true)) {
             Outcome::IdReused { sequence }
         } else {
             outcome
@@ -169,7 +163,7 @@ impl Ledger {
     /// Changes an account's state. Freezing cancels the account's open orders, because they could no longer trade. A
     /// resting order therefore never belongs to a frozen account. Pending transfers remain and can still be voided or
     /// expire, but they can be posted only while neither account is frozen on its side.
-    pub(super) fn set_account_state(&mut self, set: &SetAccountState, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(super) fn set_account_state(&mut self, set: &SetAccountState, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
         if self.accounts[slot].account.state == AccountState::Closed {
             return Err(Rejection::AccountClosed);
@@ -180,7 +174,7 @@ impl Ledger {
         match set.state {
             AccountState::Active => {}
             AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen => {
-                self.cancel_all(slot, CancelReason::AccountFrozen, effects);
+                self.cancel_all(slot, CancelReason::AccountFrozen, cx);
             }
             AccountState::Closed => {
                 let mut balances = self.accounts[slot].balances.iter(&self.balances.of_account);
@@ -209,14 +203,14 @@ impl Ledger {
             (_, requested) => requested,
         };
         self.accounts[slot].account.state = state;
-        self.emit(EventBody::AccountStateSet(SetAccountState { state, ..*set }), effects);
+        self.emit(EventBody::AccountStateSet(SetAccountState { state, ..*set }), cx);
         Ok(())
     }
 
     /// Sets an account's terms for an asset. Disallowing an asset blocks new incoming amounts, as if it had never been
     /// allowed, but orders that were already accepted still settle. A credit limit cannot be lowered below the credit in
     /// use.
-    pub(super) fn set_account_asset(&mut self, set: &SetAccountAsset, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(super) fn set_account_asset(&mut self, set: &SetAccountAsset, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
         let asset = self.known_asset(set.asset)?;
         let Account { state, restricted, .. } = self.accounts[owner].account;
@@ -234,14 +228,14 @@ impl Ledger {
         let terms = self.requested_terms(set);
         let keeps_credit = self.has(Rule::SeparateIssuers) && self.is_limited_to(owner, set.asset, set.credit_limit);
         if !keeps_credit && !self.accounts[owner].is_unlimited(terms.may_issue, set.credit_limit) {
-            self.check_credit_in_use(set.account, set.asset, set.credit_limit)?;
+            self.check_credit_in_use(set.account, set.asset, set.credit_limit, cx)?;
         }
-        self.check_credit_of_books(owner, asset, set.credit_limit.0, terms.may_issue)?;
+        self.check_credit_of_books(owner, asset, set.credit_limit.0, terms.may_issue, cx)?;
         let slot = self.balance_slot(owner, asset);
         self.touch(Table::Balance, slot);
         self.balances.set_terms(slot, set.allowed, set.credit_limit);
         self.set_asset_terms(BalanceKey { account: set.account, asset: set.asset }, terms);
-        self.emit(EventBody::AccountAssetSet(set.clone()), effects);
+        self.emit(EventBody::AccountAssetSet(set.clone()), cx);
         Ok(())
     }
 
@@ -300,8 +294,8 @@ impl Ledger {
 
     /// Checks that an account may spend or reserve `amount`. See [`super::balances`].
     #[inline]
-    pub(crate) fn check_spend(&self, owner: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
-        self.check_spend_as(owner, asset, amount, self.accounts[owner].account.issuer)
+    pub(crate) fn check_spend(&self, owner: Slot, asset: Slot, amount: i64, cx: &Context<'_>) -> Result<(), Rejection> {
+        self.check_spend_as(owner, asset, amount, self.accounts[owner].account.issuer, cx)
     }
 
     /// Like [`Self::check_spend`]. `is_issuer` lifts the limit, unless the balance's terms withhold the right to issue.
@@ -311,10 +305,11 @@ impl Ledger {
         asset: Slot,
         amount: i64,
         is_issuer: bool,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let account = &self.accounts[owner].account;
         let balance = self.find_balance_slot((account.id, self.assets[asset].id));
-        let explain = |reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, false);
+        let explain = |reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, false, cx);
         self.balances.check_spend(balance, asset, amount, is_issuer).map_err(explain)?;
         match balance {
             Some(slot) if self.balances.entries[slot].tracks_lots => self.check_usable(slot, amount).map_err(explain),

@@ -17,7 +17,8 @@
 
 use super::Ledger;
 use super::slots::{Keyed, KeyedTable, Links};
-use crate::event::{Effects, Posting};
+use crate::context::Context;
+use crate::event::Posting;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::{HashSeed, Slot};
@@ -254,19 +255,19 @@ impl Balances {
 impl Ledger {
     /// Changes a balance, and adds the posting to the next emitted event.
     #[inline]
-    pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
+    pub(crate) fn post(&mut self, balance: Slot, amount: i64, hold: i64, cx: &mut Context<'_>) {
         if amount != 0 && self.positions.is_valued(self.balances.entries[balance].asset) {
             self.transfer_position(balance, amount.into());
         }
-        self.post_without_position(balance, amount, hold, effects);
+        self.post_without_position(balance, amount, hold, cx);
     }
 
     /// Like [`Self::post`], for the base asset of a trade that the account's position already includes.
     #[inline]
-    pub(crate) fn post_without_position(&mut self, balance: Slot, amount: i64, hold: i64, effects: &mut Effects) {
+    pub(crate) fn post_without_position(&mut self, balance: Slot, amount: i64, hold: i64, cx: &mut Context<'_>) {
         self.touch(Table::Balance, balance);
         let posting = self.balances.post(balance, amount, hold, self.next_sequence());
-        effects.push_posting(posting);
+        cx.effects.push_posting(posting);
         if amount != 0 && self.balances.entries[balance].tracks_lots {
             self.move_lots(balance, &posting);
         }

@@ -9,15 +9,15 @@ use super::Ledger;
 use super::pendings::PendingEntry;
 use super::slots::Neighbours;
 use crate::command::Command;
-use crate::event::{Effects, EffectsMark, Origin};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::{EffectsMark, Origin};
 use crate::production::records::Lot;
 use crate::production::{Allocation, OriginChange, ReceiverKey};
 use crate::rejection::Rejection;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::trading::Position;
-use crate::types::{CommandId, Quantity, Stamp};
+use crate::types::{CommandId, Quantity};
 
 /// The maximum number of undo log entries per linked chain. A chain needs a limit because it is applied, reported and
 /// rolled back as a unit. Inventory lots account for most entries, because one transfer can move thousands of lots. A
@@ -139,55 +139,42 @@ impl Undo {
 impl Ledger {
     /// Applies a linked chain. The chain fails if any command is rejected. It also fails if it repeats an id, or if
     /// some but not all of its commands were applied before, because such a chain is not a retry of an earlier chain.
-    pub(super) fn apply_chain(
-        &mut self,
-        stamp: Stamp,
-        chain: &[Command],
-        origins: &[Origin],
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
-        let missing_permission = |(command, origin): (&Command, &Origin)| {
-            self.missing_permission_if_enabled(origin.by, &command.body, history, effects)
-        };
+    pub(super) fn apply_chain(&mut self, chain: &[Command], origins: &[Origin], cx: &mut Context<'_>) {
+        let missing_permission =
+            |(command, origin): (&Command, &Origin)| self.missing_permission_if_enabled(origin.by, &command.body, cx);
         let denied = chain.iter().zip(origins).map(missing_permission).enumerate().find(|(_, right)| right.is_some());
         if let Some((denied, missing)) = denied {
             for (index, (command, origin)) in chain.iter().zip(origins).enumerate() {
-                match self.prior_outcome(origin, false, history, effects) {
-                    Some(prior_outcome) => effects.outcomes.push(prior_outcome),
-                    None => {
-                        self.deny(stamp, &command.body, *origin, missing.filter(|_| index == denied), history, effects)
-                    }
+                match self.prior_outcome(origin, false, cx) {
+                    Some(prior_outcome) => cx.effects.outcomes.push(prior_outcome),
+                    None => self.deny(&command.body, *origin, missing.filter(|_| index == denied), cx),
                 }
             }
             return;
         }
-        if !are_distinct(origins)
-            || origins.iter().any(|origin| self.prior_outcome(origin, true, history, effects).is_some())
-        {
-            return self.reject_chain(stamp, origins, None, history, effects);
+        if !are_distinct(origins) || origins.iter().any(|origin| self.prior_outcome(origin, true, cx).is_some()) {
+            return self.reject_chain(origins, None, cx);
         }
         // A rollback discards all values that are not stored.
         self.store_values();
-        let records = effects.record_count() as u32..;
-        let applied = self.atomically(chain.len(), STEPS_MAX, effects, |ledger, index, effects| {
+        let records = cx.effects.record_count() as u32..;
+        let applied = self.atomically(chain.len(), STEPS_MAX, cx, |ledger, index, cx| {
             let (command, origin) = (&chain[index], origins[index]);
-            ledger.begin_record(stamp, Some(origin), effects);
-            ledger.caller = origin.by;
-            ledger.explanation.clear();
+            ledger.begin_record(Some(origin), cx);
+            cx.begin_command(origin.by);
             // Request validation rejects other kinds of command in a chain, because they cannot be rolled back.
             if !command.body.is_linkable() {
                 return Err(Rejection::LinkedChainFailed);
             }
-            ledger.execute(command, history, effects).map(|()| ledger.finish_command(command, history, effects))
+            ledger.execute(command, cx).map(|()| ledger.finish_command(command, cx))
         });
         if let Err(failure) = applied {
             self.production.values.roll_back();
-            return self.reject_chain(stamp, origins, Some(failure), history, effects);
+            return self.reject_chain(origins, Some(failure), cx);
         }
         self.store_values();
         for (origin, record) in origins.iter().zip(records) {
-            self.remember(*origin, record, history, effects);
+            self.remember(*origin, record, cx);
         }
     }
 
@@ -197,20 +184,20 @@ impl Ledger {
         &mut self,
         parts: usize,
         steps_max: usize,
-        effects: &mut Effects,
-        mut apply: impl FnMut(&mut Self, usize, &mut Effects) -> Result<(), Rejection>,
+        cx: &mut Context<'_>,
+        mut apply: impl FnMut(&mut Self, usize, &mut Context<'_>) -> Result<(), Rejection>,
     ) -> Result<(), PartFailure> {
-        let (mark, sequence) = (effects.mark(), self.header.sequence);
+        let (mark, sequence) = (cx.effects.mark(), self.header.sequence);
         self.undo.active = true;
         let applied = (0..parts).try_for_each(|index| {
-            let applied = apply(self, index, effects);
+            let applied = apply(self, index, cx);
             let applied = self.undo.rejection.take().map_or(applied, Err);
             let bounded = if self.undo.steps.len() <= steps_max { Ok(()) } else { Err(Rejection::LotsAboveMax) };
             applied.and(bounded).map_err(|reason| PartFailure { index, reason })
         });
         self.undo.active = false;
         if applied.is_err() {
-            self.roll_back(&mark, effects);
+            self.roll_back(&mark, cx);
             self.header.sequence = sequence;
         }
         self.undo.steps.clear();
@@ -221,33 +208,26 @@ impl Ledger {
 
     /// Rejects a chain. Commands that were applied before return their original results. The command identified by
     /// `cause` is rejected with its own reason, and the others with `LinkedChainFailed`.
-    fn reject_chain(
-        &mut self,
-        stamp: Stamp,
-        origins: &[Origin],
-        cause: Option<PartFailure>,
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
+    fn reject_chain(&mut self, origins: &[Origin], cause: Option<PartFailure>, cx: &mut Context<'_>) {
         for (index, origin) in origins.iter().enumerate() {
-            if let Some(prior_outcome) = self.prior_outcome(origin, true, history, effects) {
-                effects.outcomes.push(prior_outcome);
+            if let Some(prior_outcome) = self.prior_outcome(origin, true, cx) {
+                cx.effects.outcomes.push(prior_outcome);
                 continue;
             }
             let own = cause.filter(|cause| cause.index == index);
-            let record = self.begin_record(stamp, Some(*origin), effects);
-            self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), effects);
-            self.remember(*origin, record, history, effects);
+            let record = self.begin_record(Some(*origin), cx);
+            self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), cx);
+            self.remember(*origin, record, cx);
         }
     }
 
-    fn roll_back(&mut self, mark: &EffectsMark, effects: &mut Effects) {
-        for posting in effects.postings_since(mark).iter().rev() {
+    fn roll_back(&mut self, mark: &EffectsMark, cx: &mut Context<'_>) {
+        for posting in cx.effects.postings_since(mark).iter().rev() {
             let key = (posting.account, posting.asset);
             let slot = self.balances.entries.slot(key).expect("every posting has a balance");
             self.balances.roll_back(slot, posting);
         }
-        effects.rewind(mark);
+        cx.effects.rewind(mark);
         while let Some((slot, before)) = self.undo.positions.pop() {
             self.touch(Table::Position, slot);
             match before {

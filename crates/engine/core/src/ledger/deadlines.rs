@@ -1,10 +1,10 @@
 //! Deadlines: the expiry of orders, pending transfers and lots, and scheduled market changes.
 
 use super::Ledger;
+use crate::context::{Application, Context};
 use crate::event::Effects;
 use crate::types::{
-    AccountId, AssetId, CancelReason, Code, CommandId, LeaseId, MarketId, OrderId, Sequence, SessionId, Stamp,
-    Timestamp,
+    AccountId, AssetId, CancelReason, Code, CommandId, LeaseId, MarketId, OrderId, Sequence, SessionId, Timestamp,
 };
 
 /// An action that is due at a given time. Deadlines with the same time are processed in this type's sort order.
@@ -61,58 +61,59 @@ impl Ledger {
     /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.
     /// Unfinished bulk cancellations and auctions, and reached stop orders, come first. Processes at most a few
     /// thousand per call, and returns whether more may be due.
-    pub fn end_due(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
+    pub fn end_due(&mut self, application: &Application, effects: &mut Effects) -> bool {
+        let cx = &mut Context::new(application, effects);
         for _ in 0..DEADLINES_PER_STEP {
             // Return after each record of a bulk cancellation or an uncrossing. Such a record can be large, so the
             // caller needs the chance to drain `effects`.
             if self.has_bulk_cancellation() {
-                self.continue_bulk_cancellation(stamp, effects);
+                self.continue_bulk_cancellation(cx);
                 return true;
             }
             if let Some(market) = self.uncrossing.first().copied() {
-                self.continue_uncrossing(market, stamp, effects);
+                self.continue_uncrossing(market, cx);
                 return true;
             }
-            if self.enter_next_reached(stamp, effects) {
+            if self.enter_next_reached(cx) {
                 continue;
             }
-            let Some(&deadline) = self.deadlines.first().filter(|deadline| deadline.at <= stamp.time) else {
+            let Some(&deadline) = self.deadlines.first().filter(|deadline| deadline.at <= cx.stamp.time) else {
                 return false;
             };
             if self.defer_expiry() {
                 continue;
             }
-            self.begin_record(stamp, None, effects);
+            self.begin_record(None, cx);
             match deadline.due {
-                Due::Phase(market) => self.change_as_scheduled(market, deadline.at, effects),
-                Due::RandomEnd(market) | Due::Auction(market) => self.end_timed_auction(market, deadline.at, effects),
+                Due::Phase(market) => self.change_as_scheduled(market, deadline.at, cx),
+                Due::RandomEnd(market) | Due::Auction(market) => self.end_timed_auction(market, deadline.at, cx),
                 Due::Order(id) => {
                     let slot = self.orders.slot(id).expect("an order's deadline is removed when the order ends");
-                    self.cancel_resting(slot, CancelReason::Expired, effects);
+                    self.cancel_resting(slot, CancelReason::Expired, cx);
                 }
-                Due::Pending(id) => self.expire_pending(id, effects),
-                Due::OrdersOf(account) => self.cancel_on_timer_expiry(account, effects),
-                Due::Lot(asset, number) => self.expire_lot(asset, number, effects),
-                Due::Session(account, session) => self.cancel_on_session_expiry(account, session, effects),
-                Due::Report(id) => self.report_due(id, effects),
-                Due::Lease(account, lease) => self.lease_due(account, lease, effects),
+                Due::Pending(id) => self.expire_pending(id, cx),
+                Due::OrdersOf(account) => self.cancel_on_timer_expiry(account, cx),
+                Due::Lot(asset, number) => self.expire_lot(asset, number, cx),
+                Due::Session(account, session) => self.cancel_on_session_expiry(account, session, cx),
+                Due::Report(id) => self.report_due(id, cx),
+                Due::Lease(account, lease) => self.lease_due(account, lease, cx),
             }
-            self.finish_record(None, effects);
+            self.finish_record(cx);
         }
-        self.next_deadline().is_some_and(|next| next <= stamp.time)
+        self.next_deadline().is_some_and(|next| next <= cx.stamp.time)
     }
 
     /// Writes the next record of an uncrossing.
     #[cold]
-    fn continue_uncrossing(&mut self, market: MarketId, stamp: Stamp, effects: &mut Effects) {
-        let (mark, before) = (effects.mark(), self.sequence());
-        self.begin_record(stamp, None, effects);
-        self.uncross(market, effects);
-        self.finish_record(None, effects);
+    fn continue_uncrossing(&mut self, market: MarketId, cx: &mut Context<'_>) {
+        let (mark, before) = (cx.effects.mark(), self.sequence());
+        self.begin_record(None, cx);
+        self.uncross(market, cx);
+        self.finish_record(cx);
         // Discard the record if it has no events, because a record must not be empty. This happens if commands have
         // cancelled all remaining orders since the previous record of the uncrossing.
         if self.sequence() == before {
-            effects.rewind(&mark);
+            cx.effects.rewind(&mark);
         }
     }
 }

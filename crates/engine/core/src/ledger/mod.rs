@@ -33,7 +33,6 @@ use accounts::AccountEntry;
 use balances::Balances;
 use chain::Undo;
 use changes::Changes;
-use explain::Explanation;
 use pendings::Pendings;
 use pieces::Pieces;
 use prefetch::PrefetchPipeline;
@@ -45,20 +44,21 @@ use crate::access::Access;
 use crate::accounting::{EarlyRefunds, LocalAccounts, Names};
 use crate::capture::Capture;
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal};
+use crate::context::{Application, Context};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::gateway::{GatewaySessions, reused_key};
-use crate::history::HistoryView;
+use crate::history::ProposalHistory;
 use crate::injected_bugs::{self, Bug};
-use crate::production::{Production, ValueHistory};
+use crate::production::Production;
 use crate::rejection::Rejection;
 use crate::rules::{LEVEL_FIRST, Rule};
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
 use crate::trading::{
     Indications, Limits, MarketEntry, MarketPositions, Orders, PeakSearches, Positions, ReachedStop, Schedule,
-    SearchBudget, TradingTerms,
+    TradingTerms,
 };
-use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Term, Timestamp};
+use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
 
 pub(crate) use chain::PartFailure;
 pub(crate) use deadlines::{Deadline, Due};
@@ -90,18 +90,6 @@ pub struct Ledger {
     pieces: Pieces,
     pub(crate) production: Production,
     pub(crate) access: Access,
-    /// The caller of the command that is being applied.
-    pub(crate) caller: PrincipalId,
-    /// The number of the leg that caused the current command to be rejected.
-    pub(crate) rejected_leg: Option<u16>,
-    pub(crate) explanation: Explanation,
-    /// Whether the current command is one of [`Proposal::coarse`].
-    pub(crate) is_coarse: bool,
-    /// The Raft term of the proposal that is being applied.
-    pub(crate) term: Term,
-    /// Whether that proposal [follows a stall](Proposal::follows_stall).
-    pub(crate) follows_stall: bool,
-    pub(crate) search_budget: SearchBudget,
     pub(crate) indications: Indications,
     pub(crate) deadlines: BTreeSet<Deadline>,
     /// Orders whose stop price was reached but that have not been triggered yet.
@@ -163,13 +151,6 @@ impl Ledger {
             pieces: Pieces::new(seed),
             production: Production::new(seed),
             access: Access::new(seed),
-            caller: PrincipalId(0),
-            rejected_leg: None,
-            explanation: Explanation::default(),
-            is_coarse: false,
-            term: Term(0),
-            follows_stall: false,
-            search_budget: SearchBudget::default(),
             indications: Indications::default(),
             deadlines: BTreeSet::new(),
             reached: BTreeSet::new(),
@@ -212,18 +193,18 @@ impl Ledger {
         history: &mut impl History,
         effects: &mut Effects,
     ) {
-        if let Some(stamp) = self.begin(stamp, proposal, effects) {
-            while self.end_due(stamp, effects) {}
-            self.apply_commands(stamp, proposal, fingerprints, history, effects);
+        if let Some(application) = self.begin(stamp, proposal, effects) {
+            while self.end_due(&application, effects) {}
+            self.apply_commands(application, proposal, fingerprints, history, effects);
         }
     }
 
     /// Runs the first step of [`Self::apply_fingerprinted`]. A caller can run the steps separately to drain `effects`
     /// between them, which matters because a million orders may expire at once.
     ///
-    /// Returns the stamp for the remaining steps, or `None` if the proposal is void. Call [`Self::end_due`] until
+    /// Returns the application for the remaining steps, or `None` if the proposal is void. Call [`Self::end_due`] until
     /// nothing is due, and then [`Self::apply_commands`].
-    pub fn begin(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> Option<Stamp> {
+    pub fn begin(&mut self, stamp: Stamp, proposal: &Proposal, effects: &mut Effects) -> Option<Application> {
         if let Some(ticket) = proposal.ticket {
             let last = self.header.ticket.map(|last| (last.term, last.ticket));
             if !ticket.follows(stamp.term, last) && !injected_bugs::is_active(Bug::TicketUnchecked) {
@@ -234,21 +215,20 @@ impl Ledger {
         }
         let stamp = Stamp { time: stamp.time.max(self.header.time), ..stamp };
         self.header.time = stamp.time;
-        self.term = stamp.term;
-        self.follows_stall = proposal.follows_stall;
-        self.search_budget = SearchBudget::default();
+        let application = Application::new(stamp, proposal.follows_stall);
+        let cx = &mut Context::new(&application, effects);
         self.touch(Table::Header, 0);
         // An archive step has no record of its own, so a replay of the journal could not tell its term.
         if proposal.archive.is_none() {
-            self.extend_leases_after_election(stamp, effects);
+            self.extend_leases_after_election(cx);
         }
         if let Some(level) = proposal.level.filter(|level| *level > self.header.feature_level) {
-            self.raise_level(level, stamp, effects);
+            self.raise_level(level, cx);
         }
         if let Some(step) = &proposal.archive {
             self.apply_archive_step(step);
         }
-        Some(stamp)
+        Some(application)
     }
 
     /// Applies the commands of a started proposal. Call it once no more deadlines are due.
@@ -257,23 +237,24 @@ impl Ledger {
     /// Panics if there are fewer fingerprints than commands.
     pub fn apply_commands(
         &mut self,
-        stamp: Stamp,
+        application: Application,
         proposal: &Proposal,
         fingerprints: &[u64],
-        history: &mut impl History,
+        history: &mut dyn History,
         effects: &mut Effects,
     ) {
-        let view = &mut HistoryView::new(history, self.horizons(), &proposal.attached);
-        self.production.resolved.clone_from(&proposal.resolved);
-        self.resume_peak_searches(view, effects);
+        let cx = &mut Context::new(&application, effects);
+        cx.history = Some(ProposalHistory::new(history, self.horizons(), &proposal.attached));
+        cx.resolved = proposal.resolved.as_deref();
+        self.resume_peak_searches(cx);
         let mut index = 0;
         let mut callers = Callers::new(&proposal.callers);
         while let Some(first) = proposal.commands.get(index) {
-            self.advance_prefetch(&proposal.commands, index, view);
-            self.is_coarse = proposal.coarse.binary_search(&(index as u32)).is_ok();
+            self.advance_prefetch(&proposal.commands, index, cx);
+            cx.is_coarse = proposal.coarse.binary_search(&(index as u32)).is_ok();
             if !first.linked {
                 let origin = self.origin_of(first, fingerprints[index], callers.next());
-                self.apply_command(stamp, first, origin, view, effects);
+                self.apply_command(first, origin, cx);
                 index += 1;
                 continue;
             }
@@ -284,7 +265,7 @@ impl Ledger {
             let origin =
                 |(command, fingerprint): (&Command, &u64)| self.origin_of(command, *fingerprint, callers.next());
             let origins: Vec<Origin> = origins.map(origin).collect();
-            self.apply_chain(stamp, chain, &origins, view, effects);
+            self.apply_chain(chain, &origins, cx);
             index += chain.len();
         }
         self.store_values();
@@ -315,118 +296,97 @@ impl Ledger {
         Origin { key: command.key(), fingerprint, by, has_compound_keys: self.has(Rule::CompoundKeys) }
     }
 
-    fn apply_command(
-        &mut self,
-        stamp: Stamp,
-        command: &Command,
-        origin: Origin,
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
-        let missing_permission = self.missing_permission_if_enabled(origin.by, &command.body, history, effects);
-        if let Some(prior_outcome) = self.prior_outcome(&origin, missing_permission.is_none(), history, effects) {
-            let prior_outcome = self.compare_issuer_flag(prior_outcome, &command.body, history, effects);
-            let outcome = self.withhold_unverified(prior_outcome, origin.by, &command.body, history, effects);
-            effects.outcomes.push(outcome);
+    fn apply_command(&mut self, command: &Command, origin: Origin, cx: &mut Context<'_>) {
+        let missing_permission = self.missing_permission_if_enabled(origin.by, &command.body, cx);
+        if let Some(prior_outcome) = self.prior_outcome(&origin, missing_permission.is_none(), cx) {
+            let prior_outcome = self.compare_issuer_flag(prior_outcome, &command.body, cx);
+            let outcome = self.withhold_unverified(prior_outcome, origin.by, &command.body, cx);
+            cx.effects.outcomes.push(outcome);
             return;
         }
         if missing_permission.is_some() {
-            return self.deny(stamp, &command.body, origin, missing_permission, history, effects);
+            return self.deny(&command.body, origin, missing_permission, cx);
         }
         // Only a hold can be the retry of a hold, so no other command pays for this lookup.
-        if matches!(&command.body, Body::Transaction(new) if new.pending)
-            && self.outlives_its_key(command.id, history, effects)
-        {
-            return effects.outcomes.push(Outcome::IdReused { sequence: Sequence(0) });
+        if matches!(&command.body, Body::Transaction(new) if new.pending) && self.outlives_its_key(command.id, cx) {
+            return cx.effects.outcomes.push(Outcome::IdReused { sequence: Sequence(0) });
         }
         let gateway_key = origin.gateway_key(command.annotations.as_deref());
-        if let Some(outcome) = gateway_key.and_then(|key| reused_key(&key, command, history)) {
-            effects.outcomes.push(outcome);
+        if let Some(outcome) = gateway_key.and_then(|key| reused_key(&key, command, cx.history())) {
+            cx.effects.outcomes.push(outcome);
             return;
         }
-        let record = self.begin_record(stamp, Some(origin), effects);
-        self.caller = origin.by;
-        self.explanation.clear();
+        let record = self.begin_record(Some(origin), cx);
+        cx.begin_command(origin.by);
         // If stop orders that an earlier command reached are still waiting to be triggered, trigger none here, because
         // their events do not belong in this command's record.
         let is_busy = self.has_reached_stops();
-        match self.execute(command, history, effects) {
+        match self.execute(command, cx) {
             Ok(()) => {
                 if !is_busy && self.has_reached_stops() {
-                    self.trigger_reached_stops(effects);
+                    self.trigger_reached_stops(cx);
                 }
-                self.finish_command(command, history, effects);
+                self.finish_command(command, cx);
                 if let Some(key) = gateway_key {
-                    let sequence = effects.sequence_of(record);
-                    history.remember(key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
+                    let sequence = cx.effects.sequence_of(record);
+                    cx.history_mut().remember(key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
                 }
             }
             Err(reason) => {
-                self.reject(reason, effects);
-                if let Some(leg) = self.rejected_leg.take() {
-                    self.emit(EventBody::LegRejected(leg), effects);
+                self.reject(reason, cx);
+                if let Some(leg) = cx.rejected_leg.take() {
+                    self.emit(EventBody::LegRejected(leg), cx);
                 }
-                self.emit_missing_materials(&command.body, reason, effects);
-                self.emit_resolution(effects);
+                self.emit_missing_materials(&command.body, reason, cx);
+                self.emit_resolution(cx);
             }
         }
-        self.remember(origin, record, history, effects);
+        self.remember(origin, record, cx);
     }
 
     /// Emits the events that end the record of an accepted command.
     #[inline]
-    fn finish_command(&mut self, command: &Command, history: &dyn ValueHistory, effects: &mut Effects) {
-        self.finish_record(Some(history), effects);
+    fn finish_command(&mut self, command: &Command, cx: &mut Context<'_>) {
+        self.finish_record(cx);
         if let Some(annotations) = &command.annotations
             && let Some(recorded) = annotations.recorded()
         {
             if let Some(date) = annotations.effective_date {
-                self.note_effective_date(date, effects);
+                self.note_effective_date(date, cx);
             }
-            self.emit(EventBody::Annotated(recorded), effects);
+            self.emit(EventBody::Annotated(recorded), cx);
         }
     }
 
     /// Emits the events that result from the current record's movements of goods: consumed demand, blocked stock and
-    /// changes in value. It also runs for records that no command produced, such as expiries, which have no `history`.
+    /// changes in value. It also runs for records that no command produced, such as expiries, which have no history.
     #[inline]
-    pub(crate) fn finish_record(&mut self, history: Option<&dyn ValueHistory>, effects: &mut Effects) {
-        self.consume_delivered_demand(effects);
+    pub(crate) fn finish_record(&mut self, cx: &mut Context<'_>) {
+        self.consume_delivered_demand(cx);
         if self.has_locations() {
-            self.emit_blocked_stock(effects);
-            self.emit_stock_valued(history, effects);
+            self.emit_blocked_stock(cx);
+            self.emit_stock_valued(cx);
         }
     }
 
-    fn execute(
-        &mut self,
-        command: &Command,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    fn execute(&mut self, command: &Command, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if let Some(owner) = command.annotations.as_ref().and_then(|annotations| annotations.owner) {
-            self.check_owner(owner)?;
+            self.check_owner(owner, cx)?;
         }
-        self.check_effective_date(command)?;
-        self.dispatch(command, history, effects)
+        self.check_effective_date(command, cx)?;
+        self.dispatch(command, cx)
     }
 
     #[allow(clippy::unnecessary_wraps, reason = "every command's handler returns a result")]
-    fn add_audit_entry(&mut self, entry: &AddAuditEntry, effects: &mut Effects) -> Result<(), Rejection> {
-        self.emit(EventBody::AuditEntryAdded(Box::new(entry.clone())), effects);
+    fn add_audit_entry(&mut self, entry: &AddAuditEntry, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        self.emit(EventBody::AuditEntryAdded(Box::new(entry.clone())), cx);
         Ok(())
     }
 
     /// Returns the permission that the caller is missing for a command, if access control is enabled.
     #[inline]
-    fn missing_permission_if_enabled(
-        &self,
-        by: PrincipalId,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Right> {
-        if self.header.access_enabled { self.missing_permission(by, body, history, effects) } else { None }
+    fn missing_permission_if_enabled(&self, by: PrincipalId, body: &Body, cx: &Context<'_>) -> Option<Right> {
+        if self.header.access_enabled { self.missing_permission(by, body, cx) } else { None }
     }
 
     /// Returns the sequence of the next event.
@@ -437,29 +397,23 @@ impl Ledger {
 
     /// Emits an event, with the postings made since the previous event.
     #[inline]
-    pub(crate) fn emit(&mut self, body: EventBody, effects: &mut Effects) {
+    pub(crate) fn emit(&mut self, body: EventBody, cx: &mut Context<'_>) {
         self.header.sequence = self.next_sequence();
-        effects.push_event(body);
+        cx.effects.push_event(body);
         if self.production.transit.have_moved() {
-            self.emit_lot_moves(effects);
+            self.emit_lot_moves(cx);
         }
     }
 
     #[inline]
-    pub(crate) fn begin_record(&self, stamp: Stamp, origin: Option<Origin>, effects: &mut Effects) -> u32 {
-        effects.begin_record(self.next_sequence(), stamp, origin)
+    pub(crate) fn begin_record(&self, origin: Option<Origin>, cx: &mut Context<'_>) -> u32 {
+        cx.effects.begin_record(self.next_sequence(), cx.stamp, origin)
     }
 
-    pub(crate) fn remember(
-        &self,
-        origin: Origin,
-        record: u32,
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
-        let sequence = effects.sequence_of(record);
-        history.remember(origin.key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
-        effects.outcomes.push(Outcome::Applied { record });
+    pub(crate) fn remember(&self, origin: Origin, record: u32, cx: &mut Context<'_>) {
+        let sequence = cx.effects.sequence_of(record);
+        cx.history_mut().remember(origin.key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
+        cx.effects.outcomes.push(Outcome::Applied { record });
     }
 }
 

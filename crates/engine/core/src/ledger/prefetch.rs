@@ -17,8 +17,8 @@ use super::Ledger;
 use super::records::Order;
 use super::slots::{Keyed, KeyedTable};
 use crate::command::{Body, BuyPurchase, Command, NewOrder, OrderRef, Pricing};
-use crate::history::HistoryView;
-use crate::state::{History, Table};
+use crate::context::Context;
+use crate::state::Table;
 use crate::table::{Hash, Slot};
 use crate::trading::book::BookSide;
 use crate::types::{AccountId, AssetId, CommandId, MarketId, Side};
@@ -97,12 +97,7 @@ fn slot_among<T: Keyed>(hints: [Option<Slot>; 2], rows: &KeyedTable<T>, key: T::
 
 impl Ledger {
     /// Advances the pipeline before the command at index `current` runs. Later commands move on by one stage.
-    pub(super) fn advance_prefetch(
-        &mut self,
-        commands: &[Command],
-        current: usize,
-        history: &HistoryView<'_, impl History>,
-    ) {
+    pub(super) fn advance_prefetch(&mut self, commands: &[Command], current: usize, cx: &Context<'_>) {
         self.pipeline.current = current;
         // A linked chain runs as a unit, so `current` can jump past commands that never entered the pipeline. Skip
         // those commands.
@@ -112,7 +107,7 @@ impl Ledger {
             let next = self.pipeline.next;
             self.pipeline.next += 1;
             if let Some(command) = commands.get(next) {
-                history.prefetch(&command.key());
+                cx.history().prefetch(&command.key());
             }
             if !is_large {
                 continue;

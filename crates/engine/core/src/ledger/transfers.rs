@@ -4,15 +4,13 @@ use super::pendings::PendingEntry;
 use super::records::Pending;
 use super::{Ledger, UndoTrail};
 use crate::command::{CommandKey, PostPending, ReverseTransfer, Transfer, TransferMode, VoidPending};
-use crate::event::{
-    Effects, EventBody, LegChange, PendingEnded, PendingPosted, Reversible, TransferReversed, Transferred,
-};
+use crate::context::Context;
+use crate::event::{EventBody, LegChange, PendingEnded, PendingPosted, Reversible, TransferReversed, Transferred};
 use crate::figures::Figure;
-use crate::history::{HistoryView, Original};
+use crate::history::Original;
 use crate::production::Journal;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::table::Slot;
 use crate::trading::Inflow;
 use crate::types::{Amount, CommandId, Sequence, Timestamp};
@@ -22,9 +20,9 @@ impl Ledger {
         &mut self,
         id: CommandId,
         transfer: &Transfer,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        self.apply_transfer(id, transfer, None, effects)
+        self.apply_transfer(id, transfer, None, cx)
     }
 
     /// Applies a transfer. A reversal has the units that it takes back in `undone`. Position limits do not apply to it,
@@ -35,7 +33,7 @@ impl Ledger {
         id: CommandId,
         transfer: &Transfer,
         undone: Option<&UndoTrail>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let amount = transfer.amount.0;
         if amount < 1 {
@@ -52,32 +50,32 @@ impl Ledger {
             self.check_future(at)?;
         }
         match undone {
-            Some(trail) => self.check_undo([debtor, creditor], asset, amount, trail)?,
-            None => self.check_payment(debtor, Some(creditor), asset, amount)?,
+            Some(trail) => self.check_undo([debtor, creditor], asset, amount, trail, cx)?,
+            None => self.check_payment(debtor, Some(creditor), asset, amount, cx)?,
         }
-        self.check_outflow(debtor, Some(creditor), asset, amount)?;
+        self.check_outflow(debtor, Some(creditor), asset, amount, cx)?;
         let is_new = transfer.mode == TransferMode::Immediate && undone.is_none();
         let inflow = if is_new { Inflow::New } else { Inflow::HoldOrReversal };
-        self.check_inflow(transfer.credit, transfer.asset, amount.into(), inflow)?;
+        self.check_inflow(transfer.credit, transfer.asset, amount.into(), inflow, cx)?;
 
-        self.post_transfer(asset, effects, |ledger, effects| {
+        self.post_transfer(asset, cx, |ledger, cx| {
             let debit = ledger.balance_slot(debtor, asset);
             match transfer.mode {
                 TransferMode::Immediate => {
                     let credit = ledger.balance_slot(creditor, asset);
                     if let Some(trail) = undone {
-                        ledger.post_undo([debit, credit], amount, trail, effects);
+                        ledger.post_undo([debit, credit], amount, trail, cx);
                     } else {
-                        ledger.post(debit, -amount, 0, effects);
-                        ledger.post(credit, amount, 0, effects);
+                        ledger.post(debit, -amount, 0, cx);
+                        ledger.post(credit, amount, 0, cx);
                     }
                 }
                 TransferMode::Pending { expires_at } => {
-                    ledger.post(debit, 0, amount, effects);
+                    ledger.post(debit, 0, amount, cx);
                     ledger.add_pending(debtor, ledger.pending_of(id, transfer, expires_at));
                 }
             }
-            ledger.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone() }), effects);
+            ledger.emit(EventBody::Transferred(Transferred { id, transfer: transfer.clone() }), cx);
         })
     }
 
@@ -86,15 +84,15 @@ impl Ledger {
     fn post_transfer(
         &mut self,
         asset: Slot,
-        effects: &mut Effects,
-        post: impl Fn(&mut Self, &mut Effects),
+        cx: &mut Context<'_>,
+        post: impl Fn(&mut Self, &mut Context<'_>),
     ) -> Result<(), Rejection> {
         if !self.balances.tracks_lots(asset) || self.undo.is_active() {
-            post(self, effects);
+            post(self, cx);
             return Ok(());
         }
-        let posted = self.atomically(1, usize::MAX, effects, |ledger, _, effects| {
-            post(ledger, effects);
+        let posted = self.atomically(1, usize::MAX, cx, |ledger, _, cx| {
+            post(ledger, cx);
             Ok(())
         });
         posted.map_err(|failure| failure.reason)
@@ -107,11 +105,10 @@ impl Ledger {
         &mut self,
         id: CommandId,
         reverse: &ReverseTransfer,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let (original, back) = (reverse.original, &reverse.transfer);
-        let found = history.reversible(original, effects)?;
+        let found = cx.history().reversible(original, cx.effects)?;
         // If the accounts or the asset do not match the original transfer, reject as for an unknown id, so that callers
         // cannot probe for other accounts' transfers.
         let found = found.filter(|it| (it.credit, it.debit, it.asset) == (back.debit, back.credit, back.asset));
@@ -122,23 +119,23 @@ impl Ledger {
                 Figure::Requested(back.amount.0.into()),
                 Figure::Maximum(found.amount.0.into()),
             ];
-            return Err(self.explain_for(Rejection::ReversalAboveTransfer, back.debit, back.asset, figures));
+            return Err(self.explain_for(Rejection::ReversalAboveTransfer, back.debit, back.asset, figures, cx));
         }
-        let trail = self.trail_of_transfer(reverse, found, history, effects)?;
-        self.check_no_earlier_return((back.debit, back.asset), &trail.lots, history, effects)?;
+        let trail = self.trail_of_transfer(reverse, found, cx)?;
+        self.check_no_earlier_return((back.debit, back.asset), &trail.lots, cx)?;
         self.check_cost_of_reversal(
             [back.debit, back.credit],
             back.asset,
             trail.costs(),
-            &Journal::new(history, effects),
+            &Journal::new(cx.history(), cx.effects),
         )?;
         let demand = self.demand_of_reversal([back.debit, back.credit], back.asset, trail.delivery);
         self.check_undone_demand(&demand)?;
         let movement = self.next_sequence();
-        self.apply_transfer(id, back, Some(&trail), effects)?;
+        self.apply_transfer(id, back, Some(&trail), cx)?;
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
-        self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), effects);
-        self.reverse_demand(demand.map(|change| (movement, change)), effects);
+        self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), cx);
+        self.reverse_demand(demand.map(|change| (movement, change)), cx);
         Ok(())
     }
 
@@ -147,8 +144,7 @@ impl Ledger {
         &self,
         reverse: &ReverseTransfer,
         left: Reversible,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<UndoTrail, Rejection> {
         let asset = self.known_asset(left.asset)?;
         let mut trail = UndoTrail::of_last(reverse.transfer.amount.0.unsigned_abs(), left.amount.0.unsigned_abs());
@@ -157,7 +153,7 @@ impl Ledger {
         if !self.has(Rule::UndoReplaysRecord) || !has_cost {
             return Ok(trail);
         }
-        let read = history.read_changes(Original::Transfer(reverse.original), effects, |record| {
+        let read = cx.history().read_changes(Original::Transfer(reverse.original), cx.effects, |record| {
             for (sequence, body, postings) in record.events() {
                 if let Some(settled) = body.reversible(reverse.original, postings) {
                     trail.add(record, sequence, 0..settled.amount.0.unsigned_abs(), |_| true);
@@ -174,13 +170,8 @@ impl Ledger {
 
     /// Posts a pending transfer. Neither side may be frozen, and the credit account must be allowed to hold the
     /// asset. These conditions are checked at the time of posting, even though they held when the amount was reserved.
-    pub(super) fn post_pending(
-        &mut self,
-        post: &PostPending,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let slot = self.find_pending(post.transfer, history)?;
+    pub(super) fn post_pending(&mut self, post: &PostPending, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        let slot = self.find_pending(post.transfer, cx)?;
         let pending = self.pendings.entries[slot].pending;
         let amount = post.amount.unwrap_or(pending.amount);
         if amount > pending.amount {
@@ -189,7 +180,7 @@ impl Ledger {
                 Figure::Requested(amount.0.into()),
                 Figure::Maximum(pending.amount.0.into()),
             ];
-            return Err(self.explain_for(Rejection::AmountExceedsPending, pending.debit, pending.asset, figures));
+            return Err(self.explain_for(Rejection::AmountExceedsPending, pending.debit, pending.asset, figures, cx));
         }
         if amount < Amount(1) {
             return Err(Rejection::Overflow);
@@ -198,37 +189,32 @@ impl Ledger {
         let creditor = self.payee(pending.credit)?;
         self.check_allowed(creditor, pending.asset)?;
         let asset = self.known_asset(pending.asset)?;
-        self.check_inflow(pending.credit, pending.asset, amount.0.into(), Inflow::Capture)?;
+        self.check_inflow(pending.credit, pending.asset, amount.0.into(), Inflow::Capture, cx)?;
         let debit = self.balance_slot(debtor, asset);
         self.check_lot_span(debit, amount.0)?;
 
         let (code, user_data) = if self.has(Rule::CompoundKeys) { (pending.code, pending.user_data) } else { (0, 0) };
-        self.post_transfer(asset, effects, |ledger, effects| {
+        self.post_transfer(asset, cx, |ledger, cx| {
             ledger.remove_pending(slot);
             let credit = ledger.balance_slot(creditor, asset);
-            ledger.post(debit, -amount.0, -pending.amount.0, effects);
-            ledger.post(credit, amount.0, 0, effects);
+            ledger.post(debit, -amount.0, -pending.amount.0, cx);
+            ledger.post(credit, amount.0, 0, cx);
             let posted = PendingPosted { transfer: pending.id, amount, code, user_data };
-            ledger.emit(EventBody::PendingPosted(posted), effects);
+            ledger.emit(EventBody::PendingPosted(posted), cx);
         })
     }
 
     /// Voids a pending transfer. This also works for frozen accounts, because a reservation can always be released.
-    pub(super) fn void_pending(
-        &mut self,
-        void: &VoidPending,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
-        let slot = self.find_pending(void.transfer, history)?;
-        let ended = self.release_pending(slot, effects);
-        self.emit(EventBody::PendingVoided(ended), effects);
+    pub(super) fn void_pending(&mut self, void: &VoidPending, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        let slot = self.find_pending(void.transfer, cx)?;
+        let ended = self.release_pending(slot, cx);
+        self.emit(EventBody::PendingVoided(ended), cx);
         Ok(())
     }
 
     /// Voids an account's pending transfers and transactions that hold an asset, newest first, until at least `missing`
     /// has been released. A transaction is voided with all its legs.
-    pub(crate) fn void_newest(&mut self, debtor: Slot, asset: Slot, missing: u64, effects: &mut Effects) {
+    pub(crate) fn void_newest(&mut self, debtor: Slot, asset: Slot, missing: u64, cx: &mut Context<'_>) {
         let balance = self.balance_slot(debtor, asset);
         let reserved = |ledger: &Self| ledger.balances.entries[balance].balance.reserved.0;
         let (before, asset) = (reserved(self), self.assets[asset].id);
@@ -243,21 +229,21 @@ impl Ledger {
             match self.pendings.entries.get(slot).map(|entry| entry.pending) {
                 // This leg was already released, when the loop voided its transaction because of a later leg.
                 None => {}
-                Some(leg) if leg.is_leg() => self.release_transaction(leg.id, LegChange::Voided, effects),
+                Some(leg) if leg.is_leg() => self.release_transaction(leg.id, LegChange::Voided, cx),
                 Some(_) => {
-                    let ended = self.release_pending(slot, effects);
-                    self.emit(EventBody::PendingVoided(ended), effects);
+                    let ended = self.release_pending(slot, cx);
+                    self.emit(EventBody::PendingVoided(ended), cx);
                 }
             }
         }
     }
 
-    pub(super) fn expire_pending(&mut self, id: CommandId, effects: &mut Effects) {
+    pub(super) fn expire_pending(&mut self, id: CommandId, cx: &mut Context<'_>) {
         let Some(slot) = self.pendings.slot(id) else {
-            return self.release_transaction(id, LegChange::Expired, effects);
+            return self.release_transaction(id, LegChange::Expired, cx);
         };
-        let ended = self.release_pending(slot, effects);
-        self.emit(EventBody::PendingExpired(ended), effects);
+        let ended = self.release_pending(slot, cx);
+        self.emit(EventBody::PendingExpired(ended), cx);
     }
 
     /// Rejects a time that is not in the future.
@@ -281,20 +267,20 @@ impl Ledger {
         }
     }
 
-    fn find_pending(&self, id: CommandId, history: &HistoryView<'_, impl History>) -> Result<Slot, Rejection> {
+    fn find_pending(&self, id: CommandId, cx: &Context<'_>) -> Result<Slot, Rejection> {
         if let Some(slot) = self.pendings.slot(id) {
             return Ok(slot);
         }
         let key = CommandKey::transfer(id);
-        let existed_before = history.find(&key).is_some() || self.undo.ended_pending(id);
+        let existed_before = cx.history().find(&key).is_some() || self.undo.ended_pending(id);
         Err(if existed_before { Rejection::TransferNotPending } else { Rejection::UnknownTransfer })
     }
 
-    fn release_pending(&mut self, slot: Slot, effects: &mut Effects) -> PendingEnded {
+    fn release_pending(&mut self, slot: Slot, cx: &mut Context<'_>) -> PendingEnded {
         let PendingEntry { pending, debtor, .. } = self.remove_pending(slot);
         let asset = self.assets.slot(pending.asset).expect("assets are never removed");
         let balance = self.balance_slot(debtor, asset);
-        self.post(balance, 0, -pending.amount.0, effects);
+        self.post(balance, 0, -pending.amount.0, cx);
         PendingEnded { transfer: pending.id, amount: pending.amount }
     }
 }

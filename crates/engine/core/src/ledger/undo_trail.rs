@@ -7,7 +7,8 @@
 use std::ops::Range;
 
 use super::Ledger;
-use crate::event::{Effects, LotMove, RecordView, UndoneDelivery};
+use crate::context::Context;
+use crate::event::{LotMove, RecordView, UndoneDelivery};
 use crate::production::lots::LotPortion;
 use crate::production::{RecordedCost, is_valued_delivery, recorded_costs, undone_delivery};
 use crate::rejection::Rejection;
@@ -107,6 +108,7 @@ impl Ledger {
         asset: Slot,
         amount: i64,
         trail: &UndoTrail,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let accounts = [owner, receiver].map(|slot| self.accounts[slot].account.id);
         let item = self.assets[asset].id;
@@ -114,8 +116,8 @@ impl Ledger {
         if trail.is_complete() && !trail.has_other_movement {
             self.check_still_delivered(&trail.events, trail.transaction, accounts, item, amount.into())?;
         }
-        self.check_recorded_lots(accounts[0], item, &trail.lots, false)?;
-        self.check_payment(owner, None, asset, amount)
+        self.check_recorded_lots(accounts[0], item, &trail.lots, false, cx)?;
+        self.check_payment(owner, None, asset, amount, cx)
     }
 
     /// Posts a reversal that [`Self::check_undo`] has accepted: its quantity, its lots and its cost in positions.
@@ -125,7 +127,7 @@ impl Ledger {
         [debit, credit]: [Slot; 2],
         amount: i64,
         trail: &UndoTrail,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let sender = self.balances.entries[debit].balance;
         self.queue_recorded_lots(sender.account, sender.asset, &trail.lots);
@@ -134,7 +136,7 @@ impl Ledger {
         }
         for (balance, change) in [(debit, -amount), (credit, amount)] {
             self.position_reversal(balance, change, trail.source);
-            self.post_without_position(balance, change, 0, effects);
+            self.post_without_position(balance, change, 0, cx);
         }
     }
 }

@@ -10,7 +10,8 @@ use super::{BrokenInvariant, HEADER_SLOT, Ledger, ensure};
 use crate::archive::{AcceptedLoss, ArchiveStep, EventRange, Fork, Horizons, Timeline, Volume};
 use crate::codec::record;
 use crate::command::SetKeyWindow;
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::Sequence;
@@ -83,9 +84,9 @@ impl Ledger {
     }
 
     #[allow(clippy::unnecessary_wraps, reason = "every command's handler returns a result")]
-    pub(super) fn set_key_window(&mut self, set: SetKeyWindow, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(super) fn set_key_window(&mut self, set: SetKeyWindow, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.set_retention(Retention { key_window: set.seconds, ..self.archive.retention });
-        self.emit(EventBody::KeyWindowSet(set), effects);
+        self.emit(EventBody::KeyWindowSet(set), cx);
         Ok(())
     }
 

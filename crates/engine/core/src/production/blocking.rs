@@ -20,7 +20,8 @@ use std::collections::BTreeSet;
 use super::origins::{OrderLot, OriginChange, OriginKey};
 use super::records::{LotTerms, Requirement, WorkOrder};
 use crate::command::{LotChange, ReleaseIssuedLot};
-use crate::event::{BlockedBalance, BlockedStock, Effects, EventBody, LotSet, Posting};
+use crate::context::Context;
+use crate::event::{BlockedBalance, BlockedStock, EventBody, LotSet, Posting};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -124,7 +125,7 @@ impl Ledger {
     }
 
     /// Quarantines a lot that the preceding event added units to.
-    pub(super) fn quarantine(&mut self, asset: AssetId, number: Code, cause: Cause, effects: &mut Effects) {
+    pub(super) fn quarantine(&mut self, asset: AssetId, number: Code, cause: Cause, cx: &mut Context<'_>) {
         let before = self.production.lots.terms.of(asset, number);
         if before.quarantined {
             return;
@@ -133,21 +134,21 @@ impl Ledger {
         // An asset's first blocked lot suspends the credit of all locations. `LotMerged` keeps its released behaviour.
         let suspends_credit = !self.has_blocked_lots(asset) && cause != Cause::LotMerged;
         if cause == Cause::SourceBlocked || suspends_credit && !self.undo.is_active() {
-            self.put_terms(terms, effects);
+            self.put_terms(terms, cx);
         } else {
             // Unlike `put_terms`, `store_terms` releases no reservations. Reservations cannot be released during
             // matching or in a transfer. None depends on a new lot, unless it was made on credit.
             self.store_terms(terms);
             self.undo.origin_changed(OriginChange::Quarantined(before));
-            if suspends_credit && let Err(reason) = self.check_no_credit_reserved(asset) {
+            if suspends_credit && let Err(reason) = self.check_no_credit_reserved(asset, cx) {
                 self.undo.reject(reason);
             }
         }
-        self.emit(EventBody::LotSet(Box::new(LotSet { terms, change: cause.change() })), effects);
+        self.emit(EventBody::LotSet(Box::new(LotSet { terms, change: cause.change() })), cx);
     }
 
     /// Rejects blocking a lot while a location's reservations exceed its usable stock, because the lot could settle them.
-    fn check_no_credit_reserved(&self, asset: AssetId) -> Result<(), Rejection> {
+    fn check_no_credit_reserved(&self, asset: AssetId, cx: &Context<'_>) -> Result<(), Rejection> {
         self.locations_holding(asset).try_for_each(|location| {
             let reserved = self.balance(location, asset).map_or(0, |balance| balance.reserved.0);
             let available = self.unreserved(location, asset);
@@ -155,7 +156,7 @@ impl Ledger {
                 return Ok(());
             }
             let figures = [Figure::Available(available), Figure::Reserved(reserved.into()), Figure::Quarantined(true)];
-            Err(self.explain_for(Rejection::LotBlocked, location, asset, figures))
+            Err(self.explain_for(Rejection::LotBlocked, location, asset, figures, cx))
         })
     }
 
@@ -237,7 +238,7 @@ impl Ledger {
     pub(crate) fn release_issued_lot(
         &mut self,
         release: &ReleaseIssuedLot,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let ReleaseIssuedLot { work_order, asset, lot: number, .. } = *release;
         let slot = self.find_work_order(work_order)?;
@@ -246,22 +247,22 @@ impl Ledger {
             return Err(Rejection::LotNotIssued);
         }
         self.put_origin_flag(OriginKey::Released(lot), true);
-        self.emit(EventBody::IssuedLotReleased(Box::new(*release)), effects);
+        self.emit(EventBody::IssuedLotReleased(Box::new(*release)), cx);
         Ok(())
     }
 
     /// Reports the blocked stock in the balances that the current record changed. Each location has its own
     /// event, so that access control can show it to that location's readers alone.
     #[inline]
-    pub(crate) fn emit_blocked_stock(&mut self, effects: &mut Effects) {
+    pub(crate) fn emit_blocked_stock(&mut self, cx: &mut Context<'_>) {
         if self.production.lots.terms.has_any_blocked() && self.has(Rule::BlocksPropagate) {
-            self.report_blocked_stock(effects);
+            self.report_blocked_stock(cx);
         }
     }
 
     #[cold]
-    fn report_blocked_stock(&mut self, effects: &mut Effects) {
-        let Some(record) = effects.last_record() else { return };
+    fn report_blocked_stock(&mut self, cx: &mut Context<'_>) {
+        let Some(record) = cx.effects.last_record() else { return };
         let changed = record.postings().iter().map(|posting| (posting.account, posting.asset));
         let terms = &self.production.lots.terms;
         let changed: BTreeSet<(AccountId, AssetId)> =
@@ -272,7 +273,7 @@ impl Ledger {
         };
         let balances: Vec<BlockedBalance> = changed.into_iter().filter_map(blocked).collect();
         for balances in balances.chunk_by(|one, next| one.account == next.account) {
-            self.emit(EventBody::BlockedStock(BlockedStock { balances: balances.to_vec() }), effects);
+            self.emit(EventBody::BlockedStock(BlockedStock { balances: balances.to_vec() }), cx);
         }
     }
 }

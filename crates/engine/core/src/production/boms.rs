@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::items::fits;
 use super::records::{Bom, BomPart, Part};
 use crate::command::{BomLine, ByProduct, DefineBom, Operation};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
@@ -85,7 +86,7 @@ fn check_shape(new: &DefineBom) -> Result<(), Rejection> {
 }
 
 impl Ledger {
-    pub(crate) fn define_bom(&mut self, new: &DefineBom, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn define_bom(&mut self, new: &DefineBom, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.add_bom(new)?;
         self.touch(Table::Bom, slot);
         let end = self.production.bom_parts.len() as Slot;
@@ -93,7 +94,7 @@ impl Ledger {
             self.touch(Table::BomPart, part);
         }
         self.header.planning_changed = self.next_sequence();
-        self.emit(EventBody::BomDefined(Box::new(new.clone())), effects);
+        self.emit(EventBody::BomDefined(Box::new(new.clone())), cx);
         Ok(())
     }
 

@@ -17,7 +17,8 @@ use super::records::{Requirement, WorkOrder};
 use super::release::sum_of;
 use super::work_orders::ACTIVE_STATES;
 use crate::command::{ByProduct, CompleteWorkOrder, CreateWorkOrder, ReportOperation};
-use crate::event::{Effects, EventBody, OperationReported, WorkOrderCompleted};
+use crate::context::Context;
+use crate::event::{EventBody, OperationReported, WorkOrderCompleted};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -30,11 +31,7 @@ impl Ledger {
     /// Reports progress on an operation. An operation cannot report more units than have passed the previous operation.
     /// Spoilt units always yield their by-products. They also consume their materials if the order backflushes (issues
     /// materials automatically).
-    pub(crate) fn report_operation(
-        &mut self,
-        report: &ReportOperation,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn report_operation(&mut self, report: &ReportOperation, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(report.work_order)?;
         let mut order = self.reportable_order(slot)?;
         let orders = &self.production.work_orders;
@@ -53,9 +50,9 @@ impl Ledger {
         self.production.values.check_room_for_output(order.id)?;
         let mut lines = self.lines_of(slot);
         let spoilt = order.done() + report.scrap.0;
-        let issues = if order.backflush { self.backflush(&order, &lines, spoilt)? } else { Vec::new() };
+        let issues = if order.backflush { self.backflush(&order, &lines, spoilt, cx)? } else { Vec::new() };
         let by_products = self.yield_of(slot, report.scrap.0)?;
-        self.check_by_products(&order, Quantity(0), 0, &by_products, &issues)?;
+        self.check_by_products(&order, Quantity(0), 0, &by_products, &issues, cx)?;
         let provenance = self.provenance_of_output(slot, by_products.iter().map(|it| it.asset))?;
         order.cost = sum_of_costs(order.cost, &issues)?;
 
@@ -65,16 +62,16 @@ impl Ledger {
         self.touch(Table::WorkOrderPart, part);
         order.lost.0 += report.scrap.0;
         order.state = WorkOrderState::InProgress;
-        self.debit_materials(&order, &mut lines, &issues, effects);
-        self.with_provenance(provenance, |ledger| ledger.debit_by_products(&order, &by_products, effects));
-        self.credit_materials(&order, &issues, effects);
-        self.credit_by_products(&order, &by_products, effects);
+        self.debit_materials(&order, &mut lines, &issues, cx);
+        self.with_provenance(provenance, |ledger| ledger.debit_by_products(&order, &by_products, cx));
+        self.credit_materials(&order, &issues, cx);
+        self.credit_by_products(&order, &by_products, cx);
         self.put_lines(slot, &lines);
-        self.finish(slot, &mut order, effects);
+        self.finish(slot, &mut order, cx);
         let ReportOperation { operation, good, scrap, .. } = *report;
         let materials = issues.into_iter().map(|issue| issue.moved).collect();
         let reported = OperationReported { order, operation, good, scrap, materials, by_products };
-        self.emit(EventBody::OperationReported(Box::new(reported)), effects);
+        self.emit(EventBody::OperationReported(Box::new(reported)), cx);
         Ok(())
     }
 
@@ -83,17 +80,17 @@ impl Ledger {
     pub(crate) fn complete_work_order(
         &mut self,
         complete: &CompleteWorkOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(complete.work_order)?;
         let mut order = self.reportable_order(slot)?;
-        let units = self.check_units(slot, &order, complete)?;
+        let units = self.check_units(slot, &order, complete, cx)?;
         let mut lines = self.lines_of(slot);
         let done = order.done() + units;
-        let issues = if order.backflush { self.backflush(&order, &lines, done)? } else { Vec::new() };
+        let issues = if order.backflush { self.backflush(&order, &lines, done, cx)? } else { Vec::new() };
         let by_products = self.yield_of(slot, units)?;
-        let made = self.check_made(&order, complete)?;
-        self.check_by_products(&order, complete.good, made, &by_products, &issues)?;
+        let made = self.check_made(&order, complete, cx)?;
+        self.check_by_products(&order, complete.good, made, &by_products, &issues, cx)?;
         let stocked = (complete.good > Quantity(0)).then_some(order.product).into_iter();
         let provenance = self.provenance_of_output(slot, stocked.chain(by_products.iter().map(|it| it.asset)))?;
         order.cost = sum_of_costs(order.cost, &issues)?;
@@ -102,21 +99,21 @@ impl Ledger {
         order.scrapped.0 += complete.scrap.0;
         order.lost.0 += complete.loss.0;
         order.state = WorkOrderState::InProgress;
-        self.debit_materials(&order, &mut lines, &issues, effects);
+        self.debit_materials(&order, &mut lines, &issues, cx);
         self.with_provenance(provenance, |ledger| {
-            ledger.debit_made(&order, complete, effects);
-            ledger.debit_by_products(&order, &by_products, effects);
+            ledger.debit_made(&order, complete, cx);
+            ledger.debit_by_products(&order, &by_products, cx);
         });
-        self.credit_materials(&order, &issues, effects);
-        self.credit_made(&order, complete, effects);
-        self.credit_by_products(&order, &by_products, effects);
+        self.credit_materials(&order, &issues, cx);
+        self.credit_made(&order, complete, cx);
+        self.credit_by_products(&order, &by_products, cx);
         self.put_lines(slot, &lines);
         self.forget_consumed_lots(&order, &lines);
-        self.finish(slot, &mut order, effects);
+        self.finish(slot, &mut order, cx);
         let CompleteWorkOrder { good, scrap, loss, lot, .. } = *complete;
         let materials = issues.into_iter().map(|issue| issue.moved).collect();
         let completed = WorkOrderCompleted { order, good, scrap, loss, lot, materials, by_products };
-        self.emit(EventBody::WorkOrderCompleted(Box::new(completed)), effects);
+        self.emit(EventBody::WorkOrderCompleted(Box::new(completed)), cx);
         Ok(())
     }
 
@@ -139,14 +136,20 @@ impl Ledger {
     /// Returns the number of units that the command reports as good, scrapped or lost. The number must be positive. It
     /// must not exceed the units that the order may still make, or the units that have passed the last operation and
     /// have not been reported as good, scrapped or lost yet.
-    fn check_units(&self, slot: Slot, order: &WorkOrder, complete: &CompleteWorkOrder) -> Result<u64, Rejection> {
+    fn check_units(
+        &self,
+        slot: Slot,
+        order: &WorkOrder,
+        complete: &CompleteWorkOrder,
+        cx: &Context<'_>,
+    ) -> Result<u64, Rejection> {
         let CompleteWorkOrder { good, scrap, loss, .. } = *complete;
         let units = good.0.checked_add(scrap.0).and_then(|sum| sum.checked_add(loss.0));
         let units = units.filter(|&units| units > 0).ok_or(Rejection::Overflow)?;
         let maximum = self.units_max(order) - order.done();
         if units > maximum {
             let figures = [Figure::Requested(units.into()), Figure::Maximum(maximum.into())];
-            return Err(self.explain_for(Rejection::QuantityAboveOrder, order.location, order.product, figures));
+            return Err(self.explain_for(Rejection::QuantityAboveOrder, order.location, order.product, figures, cx));
         }
         let orders = &self.production.work_orders;
         let operations = &orders.entries[slot].operations;
@@ -169,14 +172,20 @@ impl Ledger {
 
     /// Returns the material issues for a backflush. For each component, the issue brings the total issued quantity up
     /// to the share of the requirement that `done` units of the order consume.
-    fn backflush(&self, order: &WorkOrder, lines: &[Requirement], done: u64) -> Result<Vec<Issue>, Rejection> {
+    fn backflush(
+        &self,
+        order: &WorkOrder,
+        lines: &[Requirement],
+        done: u64,
+        cx: &Context<'_>,
+    ) -> Result<Vec<Issue>, Rejection> {
         let mut issues = Vec::new();
         for (index, line) in lines.iter().enumerate() {
             let share = u128::from(line.required.0) * u128::from(done);
             let due = share.div_ceil(u128::from(order.quantity.0));
             let due = u64::try_from(due).map_err(|_| Rejection::Overflow)?;
             if due > line.issued.0 {
-                issues.push(self.check_issue(order, line, index, due - line.issued.0, None)?);
+                issues.push(self.check_issue(order, line, index, due - line.issued.0, None, cx)?);
             }
         }
         self.check_lot_count(order, &issues)?;
@@ -211,7 +220,7 @@ impl Ledger {
     }
 
     /// Validates the product's postings and returns the number of units made.
-    fn check_made(&self, order: &WorkOrder, complete: &CompleteWorkOrder) -> Result<u64, Rejection> {
+    fn check_made(&self, order: &WorkOrder, complete: &CompleteWorkOrder, cx: &Context<'_>) -> Result<u64, Rejection> {
         let production = self.active_account(self.production_of(order))?;
         let output = self.active_account(order.output)?;
         let scrap = self.active_account(self.scrap_of(order))?;
@@ -222,8 +231,8 @@ impl Ledger {
         self.check_tracked(order.product, complete.lot)?;
         self.production.values.check_room_for_output(order.id)?;
         let made = complete.good.0 + complete.scrap.0;
-        self.check_supply(production, self.known_asset(order.product)?, made as i64)?;
-        self.check_position(order.output, order.product, complete.good.0.into())?;
+        self.check_supply(production, self.known_asset(order.product)?, made as i64, cx)?;
+        self.check_position(order.output, order.product, complete.good.0.into(), cx)?;
         Ok(made)
     }
 
@@ -236,6 +245,7 @@ impl Ledger {
         made: u64,
         by_products: &[ByProduct],
         issues: &[Issue],
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         if by_products.is_empty() {
             return Ok(());
@@ -253,45 +263,50 @@ impl Ledger {
             let amount = by_product.quantity.0.checked_add(consumed).and_then(|sum| sum.checked_add(made));
             let amount = amount.and_then(|sum| i64::try_from(sum).ok());
             let asset = self.known_asset(by_product.asset)?;
-            self.check_supply(production, asset, amount.ok_or(Rejection::Overflow)?)?;
+            self.check_supply(production, asset, amount.ok_or(Rejection::Overflow)?, cx)?;
             let good = if by_product.asset == order.product { good.0 } else { 0 };
-            self.check_position(order.output, by_product.asset, i128::from(by_product.quantity.0) + i128::from(good))?;
+            self.check_position(
+                order.output,
+                by_product.asset,
+                i128::from(by_product.quantity.0) + i128::from(good),
+                cx,
+            )?;
         }
         Ok(())
     }
 
-    fn debit_made(&mut self, order: &WorkOrder, complete: &CompleteWorkOrder, effects: &mut Effects) {
+    fn debit_made(&mut self, order: &WorkOrder, complete: &CompleteWorkOrder, cx: &mut Context<'_>) {
         let production = self.production_of(order);
         let made = complete.good.0 + complete.scrap.0;
         if made > 0 {
             self.production.transit.name(order.product, complete.lot);
-            self.post_goods(production, order.product, -(made as i64), effects);
+            self.post_goods(production, order.product, -(made as i64), cx);
         }
     }
 
-    fn credit_made(&mut self, order: &WorkOrder, complete: &CompleteWorkOrder, effects: &mut Effects) {
+    fn credit_made(&mut self, order: &WorkOrder, complete: &CompleteWorkOrder, cx: &mut Context<'_>) {
         let scrap = self.scrap_of(order);
-        self.post_goods(order.output, order.product, complete.good.0 as i64, effects);
-        self.post_goods(scrap, order.product, complete.scrap.0 as i64, effects);
+        self.post_goods(order.output, order.product, complete.good.0 as i64, cx);
+        self.post_goods(scrap, order.product, complete.scrap.0 as i64, cx);
     }
 
-    fn debit_by_products(&mut self, order: &WorkOrder, by_products: &[ByProduct], effects: &mut Effects) {
+    fn debit_by_products(&mut self, order: &WorkOrder, by_products: &[ByProduct], cx: &mut Context<'_>) {
         let production = self.production_of(order);
         for by_product in by_products {
-            self.post_goods(production, by_product.asset, -(by_product.quantity.0 as i64), effects);
+            self.post_goods(production, by_product.asset, -(by_product.quantity.0 as i64), cx);
         }
     }
 
-    fn credit_by_products(&mut self, order: &WorkOrder, by_products: &[ByProduct], effects: &mut Effects) {
+    fn credit_by_products(&mut self, order: &WorkOrder, by_products: &[ByProduct], cx: &mut Context<'_>) {
         for by_product in by_products {
-            self.post_goods(order.output, by_product.asset, by_product.quantity.0 as i64, effects);
+            self.post_goods(order.output, by_product.asset, by_product.quantity.0 as i64, cx);
         }
     }
 
-    pub(super) fn post_goods(&mut self, account: AccountId, asset: AssetId, amount: i64, effects: &mut Effects) {
+    pub(super) fn post_goods(&mut self, account: AccountId, asset: AssetId, amount: i64, cx: &mut Context<'_>) {
         if amount != 0 {
             let balance = self.balance_of(account, asset);
-            self.post(balance, amount, 0, effects);
+            self.post(balance, amount, 0, cx);
         }
     }
 
@@ -301,10 +316,10 @@ impl Ledger {
     }
 
     /// Stores the order. If nothing is left to make, marks it completed and frees its reservations.
-    pub(super) fn finish(&mut self, slot: Slot, order: &mut WorkOrder, effects: &mut Effects) {
+    pub(super) fn finish(&mut self, slot: Slot, order: &mut WorkOrder, cx: &mut Context<'_>) {
         if order.left() == 0 {
             order.state = WorkOrderState::Completed;
-            self.release_materials(slot, effects);
+            self.release_materials(slot, cx);
         }
         self.put_order(slot, *order);
     }

@@ -6,7 +6,8 @@
 
 use super::records::{CustomerOrder, PlanLine, ProductionPlan};
 use crate::command::{PlaceCustomerOrder, SetPlanLines};
-use crate::event::{CustomerOrderPlaced, Effects, EventBody};
+use crate::context::Context;
+use crate::event::{CustomerOrderPlaced, EventBody};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
@@ -16,7 +17,7 @@ impl Ledger {
     pub(crate) fn place_customer_order(
         &mut self,
         order: &PlaceCustomerOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         self.known_plant(order.plant)?;
         self.active_account(order.customer)?;
@@ -55,7 +56,7 @@ impl Ledger {
         self.touch(Table::CustomerOrder, slot);
         let (customer, lines) = (order.customer, order.lines.clone());
         let placed = CustomerOrderPlaced { plan, customer, lines };
-        self.emit(EventBody::CustomerOrderPlaced(Box::new(placed)), effects);
+        self.emit(EventBody::CustomerOrderPlaced(Box::new(placed)), cx);
         Ok(())
     }
 

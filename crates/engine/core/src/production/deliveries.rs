@@ -18,9 +18,8 @@ use std::collections::BTreeMap;
 use super::allocations::{ReceiverKey, Shipment};
 use super::records::PlanLine;
 use super::undone_demand::is_reversal;
-use crate::event::{
-    DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, LegChange, Posting, RecordView,
-};
+use crate::context::Context;
+use crate::event::{DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, Posting, RecordView};
 use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -97,10 +96,10 @@ impl Ledger {
     /// Counts the goods that the current record moved out of plants as deliveries against open demand lines. Emits an
     /// event if any demand was consumed.
     #[inline]
-    pub(crate) fn consume_delivered_demand(&mut self, effects: &mut Effects) {
+    pub(crate) fn consume_delivered_demand(&mut self, cx: &mut Context<'_>) {
         let has_demand = !self.production.plans.open_demand.is_empty() || !self.production.allocations.is_empty();
         if has_demand && self.has(Rule::DeliveriesConsumeDemand) {
-            self.deliver(effects);
+            self.deliver(cx);
         }
     }
 
@@ -110,8 +109,8 @@ impl Ledger {
     }
 
     #[cold]
-    fn deliver(&mut self, effects: &mut Effects) {
-        let Some(record) = effects.last_record() else { return };
+    fn deliver(&mut self, cx: &mut Context<'_>) {
+        let Some(record) = cx.effects.last_record() else { return };
         let mut consumed = Consumed::new();
         if !self.has(Rule::UndoRestoresDemand) {
             consumed.lines_max = DemandDelivered::LINES_MAX;
@@ -124,33 +123,25 @@ impl Ledger {
                 let left = receivers.into_iter().map(fill).sum();
                 self.consume_demand(of, None, left, &mut consumed);
             }
-            self.emit_demand(
-                true,
-                DemandDelivered { lines: consumed.lines, movement: Sequence(0), undone: None },
-                effects,
-            );
+            self.emit_demand(true, DemandDelivered { lines: consumed.lines, movement: Sequence(0), undone: None }, cx);
         } else if !is_reversal(record) {
             let movements =
                 movements(record).map(|(event, source, postings)| (event, self.shipments_of(source, postings)));
             for (movement, shipments) in movements.filter(|it| !it.1.is_empty()).collect::<Vec<_>>() {
                 shipments.into_iter().for_each(|shipment| self.ship(shipment, movement, &mut consumed));
-                self.emit_demand(
-                    true,
-                    DemandDelivered { lines: consumed.take_lines(), movement, undone: None },
-                    effects,
-                );
+                self.emit_demand(true, DemandDelivered { lines: consumed.take_lines(), movement, undone: None }, cx);
             }
         }
     }
 
     /// Reports demand that was delivered or restored, unless there is nothing to report.
-    pub(super) fn emit_demand(&mut self, delivers: bool, demand: DemandDelivered, effects: &mut Effects) {
+    pub(super) fn emit_demand(&mut self, delivers: bool, demand: DemandDelivered, cx: &mut Context<'_>) {
         let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
         let DemandDelivered { lines, movement, mut undone } = demand;
         let without_lines = (lines.is_empty() && undone.is_some()).then_some(&lines[..]);
         for lines in lines.chunks(DemandDelivered::LINES_MAX).chain(without_lines) {
             let part = DemandDelivered { lines: lines.to_vec(), movement, undone: undone.take() };
-            self.emit(event(Box::new(part)), effects);
+            self.emit(event(Box::new(part)), cx);
         }
     }
 

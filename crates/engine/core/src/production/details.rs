@@ -3,7 +3,8 @@
 use super::records::{Item, ItemDetails};
 use super::work_orders::can_be_ordered;
 use crate::command::{DescribeItem, Supplier};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
@@ -38,7 +39,7 @@ impl Ledger {
 
     /// Finishes a `DescribeItem` command after its details have been stored: sets the item's standard cost, if the
     /// command has one, and emits the event.
-    pub(super) fn finish_description(&mut self, slot: Slot, describe: DescribeItem, effects: &mut Effects) {
+    pub(super) fn finish_description(&mut self, slot: Slot, describe: DescribeItem, cx: &mut Context<'_>) {
         if let Some(cost) = describe.fine_cost {
             let (whole, part) = (cost / Item::FINE_COST_UNIT, cost % Item::FINE_COST_UNIT);
             let rounds_up = part >= Item::FINE_COST_UNIT / 2;
@@ -50,7 +51,7 @@ impl Ledger {
         if describe.substitutes.is_some() || describe.suppliers.is_some() {
             self.header.planning_changed = self.next_sequence();
         }
-        self.emit(EventBody::ItemDescribed(Box::new(describe)), effects);
+        self.emit(EventBody::ItemDescribed(Box::new(describe)), cx);
     }
 
     pub(super) fn check_details(&self, asset: AssetId, details: &ItemDetails) -> Result<(), Rejection> {

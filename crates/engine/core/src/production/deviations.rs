@@ -9,18 +9,15 @@ use super::records::{Deviation, Requirement, WorkOrder};
 use super::release::OrderParts;
 use super::work_orders::{ACTIVE_STATES, can_be_ordered};
 use crate::command::{ChangeMaterials, MaterialChange, Substitute, Substitution};
-use crate::event::{Effects, EventBody, MaterialsChanged};
+use crate::context::Context;
+use crate::event::{EventBody, MaterialsChanged};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{AssetId, Quantity, WorkOrderId};
 
 impl Ledger {
-    pub(crate) fn change_materials(
-        &mut self,
-        change: &ChangeMaterials,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn change_materials(&mut self, change: &ChangeMaterials, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ChangeMaterials { work_order, component, change } = *change;
         let slot = self.find_work_order(work_order)?;
         let mut order = self.workable(slot, &ACTIVE_STATES)?;
@@ -54,9 +51,9 @@ impl Ledger {
 
         self.remember_change(slot, component, change);
         self.put_deviations(work_order, deviations);
-        self.replace_parts(slot, &mut order, &lines, &yields, effects);
+        self.replace_parts(slot, &mut order, &lines, &yields, cx);
         self.put_order(slot, order);
-        self.emit(EventBody::MaterialsChanged(Box::new(MaterialsChanged { order, component, change, lines })), effects);
+        self.emit(EventBody::MaterialsChanged(Box::new(MaterialsChanged { order, component, change, lines })), cx);
         Ok(())
     }
 

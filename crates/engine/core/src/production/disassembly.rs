@@ -12,6 +12,7 @@ use super::EXPLOSION_MAX;
 use super::blocking::{Provenance, finished_share};
 use super::origins::{Content, OrderItem};
 use crate::command::{Disassemble, LotResolution, Material, MaterialChange, RecoveredPart};
+use crate::context::{Application, Context};
 use crate::event::{Effects, EventBody, StockMoved};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -45,30 +46,30 @@ fn raise(parts: &mut Parts, item: AssetId, quantity: u64) {
 impl Ledger {
     /// Moves the product into production and the recovered parts out of it. Parts of a blocked lot are quarantined,
     /// unless the command releases them.
-    pub(crate) fn disassemble(&mut self, disassemble: &Disassemble, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn disassemble(&mut self, disassemble: &Disassemble, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if let Some(reason) = disassemble.release_reason {
-            self.take_apart(disassemble, Provenance::Clean, effects)?;
-            self.emit(EventBody::PartsReleased(reason), effects);
+            self.take_apart(disassemble, Provenance::Clean, cx)?;
+            self.emit(EventBody::PartsReleased(reason), cx);
             return Ok(());
         }
         let Disassemble { location, product, .. } = *disassemble;
-        let lot = self.resolution(effects).and_then(|resolution| resolution.lot).or(product.lot);
+        let lot = self.resolution(cx).and_then(|resolution| resolution.lot).or(product.lot);
         let is_blocked = self.has(Rule::BlocksPropagate) && self.is_blocked(location, product.component, lot);
-        self.take_apart(disassemble, if is_blocked { Provenance::Blocked } else { Provenance::Unknown }, effects)
+        self.take_apart(disassemble, if is_blocked { Provenance::Blocked } else { Provenance::Unknown }, cx)
     }
 
     fn take_apart(
         &mut self,
         sent: &Disassemble,
         provenance: Provenance,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let resolution = self.resolution(effects);
+        let resolution = self.resolution(cx);
         let disassemble = resolution.map_or_else(|| sent.clone(), |resolution| sent.resolved(resolution));
         let has_draws = resolution.is_some_and(|resolution| !resolution.draws.is_empty());
-        let moves = self.check_disassembly(&disassemble, has_draws)?;
+        let moves = self.check_disassembly(&disassemble, has_draws, cx)?;
         let expiries = match resolution {
-            Some(resolution) => self.check_resolution(&disassemble, resolution)?,
+            Some(resolution) => self.check_resolution(&disassemble, resolution, cx)?,
             None => BTreeMap::new(),
         };
         if provenance == Provenance::Blocked && !disassemble.recovered.iter().all(|part| self.can_be_quarantined(part))
@@ -80,12 +81,12 @@ impl Ledger {
             let asset = moved.asset;
             let expires = expiries.get(&(asset, moved.lot));
             let lot = moved.lot.unwrap_or_else(|| Code::numbered(self.next_sequence()));
-            self.with_provenance(provenance, |ledger| ledger.put_goods(moved, effects));
+            self.with_provenance(provenance, |ledger| ledger.put_goods(moved, cx));
             if let Some(&day) = expires {
-                self.set_receipt_expiry(asset, lot, day, effects);
+                self.set_receipt_expiry(asset, lot, day, cx);
             }
         }
-        self.emit_resolution(effects);
+        self.emit_resolution(cx);
         Ok(())
     }
 
@@ -94,6 +95,7 @@ impl Ledger {
         &self,
         disassemble: &Disassemble,
         resolution: &LotResolution,
+        cx: &Context<'_>,
     ) -> Result<BTreeMap<(AssetId, Option<Code>), Day>, Rejection> {
         if let Some(reason) = resolution.rejection {
             return Err(reason);
@@ -114,7 +116,7 @@ impl Ledger {
                 if self.lot_terms(material.component, lot).expires.is_some_and(|own| own <= day) {
                     continue;
                 }
-                self.check_receipt_expiry(material.component, lot, day)?;
+                self.check_receipt_expiry(material.component, lot, day, cx)?;
             }
             expiries.insert((material.component, material.lot), day);
         }
@@ -133,11 +135,19 @@ impl Ledger {
     /// Returns the reason why a disassembly cannot take its products, whatever parts it recovers.
     #[must_use]
     pub fn product_rejection(&self, disassemble: &Disassemble) -> Option<Rejection> {
-        self.check_disassembly(&Disassemble { recovered: Vec::new(), ..disassemble.clone() }, false).err()
+        let application = Application::outside_log(self.time());
+        let mut effects = Effects::default();
+        let cx = Context::new(&application, &mut effects);
+        self.check_disassembly(&Disassemble { recovered: Vec::new(), ..disassemble.clone() }, false, &cx).err()
     }
 
     /// Validates a disassembly and returns its movements.
-    fn check_disassembly(&self, disassemble: &Disassemble, has_draws: bool) -> Result<Vec<StockMoved>, Rejection> {
+    fn check_disassembly(
+        &self,
+        disassemble: &Disassemble,
+        has_draws: bool,
+        cx: &Context<'_>,
+    ) -> Result<Vec<StockMoved>, Rejection> {
         let Disassemble { location, product, ref recovered, .. } = *disassemble;
         let production = self.plant_of(location)?.production;
         if recovered.len() > EXPLOSION_MAX {
@@ -165,7 +175,7 @@ impl Ledger {
                 return Err(Rejection::ComponentTwice);
             }
             add(&mut totals, moved.asset, moved.quantity.0);
-            self.check_move(&StockMoved { quantity: Quantity(totals[&moved.asset]), ..*moved })?;
+            self.check_move(&StockMoved { quantity: Quantity(totals[&moved.asset]), ..*moved }, cx)?;
         }
         if self.has(Rule::DisassemblyBounded) && !has_draws && !recovered.is_empty() {
             self.check_built_in(product, recovered)?;

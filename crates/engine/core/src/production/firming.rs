@@ -12,7 +12,8 @@
 use super::records::{Firming, ProductionPlan, Purchase};
 use super::work_orders::can_be_ordered;
 use crate::command::{CreateWorkOrder, FirmPlan, OrderToFirm};
-use crate::event::{Effects, EventBody, OrderPeg, PlanFirmed};
+use crate::context::Context;
+use crate::event::{EventBody, OrderPeg, PlanFirmed};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
@@ -32,7 +33,7 @@ impl Ledger {
         &mut self,
         command: CommandId,
         firm: &FirmPlan,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.known_plan(firm.plan)?;
         let mut plan = self.production.plans.entries[slot].plan;
@@ -59,9 +60,9 @@ impl Ledger {
             match checked {
                 ValidatedOrder::Make(new, bom) => {
                     let order = self.draft_work_order(command, &new, bom, Some(plan.id));
-                    self.add_work_order(order, bom, effects);
+                    self.add_work_order(order, bom, cx);
                 }
-                ValidatedOrder::Buy => self.plan_purchase(to_buy(PurchaseId(id.0), &plan, firm, order), effects),
+                ValidatedOrder::Buy => self.plan_purchase(to_buy(PurchaseId(id.0), &plan, firm, order), cx),
             }
         }
         let last = self.next_sequence();
@@ -77,7 +78,7 @@ impl Ledger {
         let (computed_at, location, output) = (firm.computed_at, firm.location, firm.output);
         let orders = firm.orders.len() as u32;
         let firmed = PlanFirmed { plan, computed_at, location, output, orders, pegs };
-        self.emit(EventBody::PlanFirmed(Box::new(firmed)), effects);
+        self.emit(EventBody::PlanFirmed(Box::new(firmed)), cx);
         Ok(())
     }
 

@@ -2,7 +2,8 @@
 
 use super::records::Item;
 use crate::command::{DefineItem, DescribeItem, UpdateItem};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
@@ -42,7 +43,7 @@ impl Keyed for ItemEntry {
 }
 
 impl Ledger {
-    pub(crate) fn define_item(&mut self, new: &DefineItem, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn define_item(&mut self, new: &DefineItem, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let asset = self.known_asset(new.asset)?;
         self.known_asset(new.currency)?;
         let item = Item::from(new);
@@ -65,13 +66,13 @@ impl Ledger {
         self.update_usage(|usage, ledger| usage.add_item(ledger, slot));
         self.touch(Table::Item, slot);
         self.header.planning_changed = self.next_sequence();
-        self.emit(EventBody::ItemDefined(new.clone()), effects);
+        self.emit(EventBody::ItemDefined(new.clone()), cx);
         Ok(())
     }
 
     /// Changes the given fields. It also emits the events of `DefineItem` and `DescribeItem` for the changes, so that
     /// clients which predate `UpdateItem` still learn the item's new state.
-    pub(crate) fn update_item(&mut self, update: &UpdateItem, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn update_item(&mut self, update: &UpdateItem, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let asset = update.describe.asset;
         let slot = self.known_item(asset)?;
         let before = self.production.items[slot].item;
@@ -99,7 +100,7 @@ impl Ledger {
 
         self.put_details(asset, details);
         if !update.older_form {
-            self.emit(EventBody::ItemUpdated(Box::new(update.clone())), effects);
+            self.emit(EventBody::ItemUpdated(Box::new(update.clone())), cx);
         }
         let mut describe = update.describe.clone();
         if item != before {
@@ -107,13 +108,13 @@ impl Ledger {
             self.update_usage(|usage, ledger| usage.add_item(ledger, slot));
             self.touch(Table::Item, slot);
             self.header.planning_changed = self.next_sequence();
-            self.emit(EventBody::ItemDefined(definition), effects);
+            self.emit(EventBody::ItemDefined(definition), cx);
             // `ItemDefined` has only the rounded cost, so the description event after it repeats the exact cost.
             let kept = u64::try_from(item.fine_cost()).ok().filter(|_| cost_remainder != 0);
             describe.fine_cost = describe.fine_cost.or(kept);
         }
         if update.older_form || describe != (DescribeItem { asset, ..DescribeItem::default() }) {
-            self.finish_description(slot, describe, effects);
+            self.finish_description(slot, describe, cx);
         }
         Ok(())
     }

@@ -17,7 +17,8 @@ use super::blocking::Cause;
 use super::expired_lots::ExpiredLots;
 use super::records::{Lot, LotTerms};
 use crate::command::{LotChange, SetLot};
-use crate::event::{Effects, EventBody, LotExpired, LotSet};
+use crate::context::Context;
+use crate::event::{EventBody, LotExpired, LotSet};
 use crate::ledger::slots::Slab;
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
@@ -92,15 +93,15 @@ impl Terms {
 }
 
 impl Ledger {
-    pub(crate) fn set_lot(&mut self, set: &SetLot, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_lot(&mut self, set: &SetLot, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let SetLot { asset, lot, change } = *set;
         self.known_asset(asset)?;
         self.check_tracked(asset, Some(lot))?;
-        self.change_lot(asset, lot, change, effects);
+        self.change_lot(asset, lot, change, cx);
         Ok(())
     }
 
-    fn change_lot(&mut self, asset: AssetId, number: Code, change: LotChange, effects: &mut Effects) {
+    fn change_lot(&mut self, asset: AssetId, number: Code, change: LotChange, cx: &mut Context<'_>) {
         let before = self.production.lots.terms.of(asset, number);
         let mut terms = before;
         match change {
@@ -117,17 +118,23 @@ impl Ledger {
         // Changing the date must not make an expired lot usable, so the lot is quarantined until it is released.
         let is_revived = before.expired && !terms.is_blocked() && self.has(Rule::BlocksPropagate);
         terms.quarantined |= is_revived;
-        self.put_terms(terms, effects);
-        self.emit(EventBody::LotSet(Box::new(LotSet { terms, change })), effects);
+        self.put_terms(terms, cx);
+        self.emit(EventBody::LotSet(Box::new(LotSet { terms, change })), cx);
         if is_revived {
-            self.emit(EventBody::LotSet(Box::new(LotSet { terms, change: Cause::ExpiryChanged.change() })), effects);
+            self.emit(EventBody::LotSet(Box::new(LotSet { terms, change: Cause::ExpiryChanged.change() })), cx);
         }
     }
 
     /// Rejects a receipt whose expiry date differs from the date that the lot already has. If the lot has no date yet,
     /// rejects the receipt if an account or a work order already holds units of the lot, because the date would also
     /// apply to those units, which may belong to another plant.
-    pub(super) fn check_receipt_expiry(&self, asset: AssetId, number: Code, day: Day) -> Result<(), Rejection> {
+    pub(super) fn check_receipt_expiry(
+        &self,
+        asset: AssetId,
+        number: Code,
+        day: Day,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
         self.check_tracked(asset, Some(number))?;
         let production = &self.production;
         let is_held = || {
@@ -137,19 +144,19 @@ impl Ledger {
                 || production.origins.is_undone(asset, number)
         };
         let differs = production.lots.terms.of(asset, number).expires.map_or_else(is_held, |known| known != day);
-        if differs { Err(self.explain_lot(Rejection::LotExpiryDiffers, asset, Some(number))) } else { Ok(()) }
+        if differs { Err(self.explain_lot(Rejection::LotExpiryDiffers, asset, Some(number), cx)) } else { Ok(()) }
     }
 
     /// Sets the expiry date of a received lot. [`Self::check_receipt_expiry`] must have accepted it.
-    pub(super) fn set_receipt_expiry(&mut self, asset: AssetId, number: Code, day: Day, effects: &mut Effects) {
-        self.change_lot(asset, number, LotChange::Expires(Some(day)), effects);
+    pub(super) fn set_receipt_expiry(&mut self, asset: AssetId, number: Code, day: Day, cx: &mut Context<'_>) {
+        self.change_lot(asset, number, LotChange::Expires(Some(day)), cx);
     }
 
     /// Marks a lot as expired after its last day has ended.
-    pub(crate) fn expire_lot(&mut self, asset: AssetId, number: Code, effects: &mut Effects) {
+    pub(crate) fn expire_lot(&mut self, asset: AssetId, number: Code, cx: &mut Context<'_>) {
         let terms = LotTerms { expired: true, ..self.production.lots.terms.of(asset, number) };
-        self.put_terms(terms, effects);
-        self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), effects);
+        self.put_terms(terms, cx);
+        self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), cx);
     }
 
     /// Clears the expired flag of each lot whose last day has not ended. Called after the ledger's time has been set
@@ -166,7 +173,7 @@ impl Ledger {
     }
 
     /// Stores a lot's terms. If the lot becomes blocked, releases the reservations that depend on it.
-    pub(super) fn put_terms(&mut self, terms: LotTerms, effects: &mut Effects) {
+    pub(super) fn put_terms(&mut self, terms: LotTerms, cx: &mut Context<'_>) {
         let LotTerms { asset, number, .. } = terms;
         let before = self.production.lots.terms.of(asset, number);
         self.store_terms(terms);
@@ -176,7 +183,7 @@ impl Ledger {
         if terms.is_blocked() && !before.is_blocked() {
             self.distrust_suppliers_of(asset, number);
             for location in self.locations_affected_by(asset, number) {
-                self.release_blocked_reservations(location, asset, effects);
+                self.release_blocked_reservations(location, asset, cx);
             }
         }
     }
@@ -230,19 +237,19 @@ impl Ledger {
 
     /// Applies lot blocking to an account that has just become a location: for each asset that has a blocked lot,
     /// releases the reservations that depend on blocked stock or on credit.
-    pub(super) fn block_stock_in(&mut self, location: AccountId, effects: &mut Effects) {
+    pub(super) fn block_stock_in(&mut self, location: AccountId, cx: &mut Context<'_>) {
         let assets = self.balances(location).map(|balance| balance.asset);
         for asset in assets.filter(|asset| self.has_blocked_lots(*asset)).collect::<BTreeSet<_>>() {
-            self.release_blocked_reservations(location, asset, effects);
+            self.release_blocked_reservations(location, asset, cx);
         }
     }
 
     /// Releases the reservations in a location that exceed its unblocked stock.
-    fn release_blocked_reservations(&mut self, location: AccountId, asset: AssetId, effects: &mut Effects) {
+    fn release_blocked_reservations(&mut self, location: AccountId, asset: AssetId, cx: &mut Context<'_>) {
         let missing = -self.unreserved(location, asset);
         if missing > 0 {
             // The shortfall is at most the reserved amount, which fits in 63 bits.
-            self.release_reservations(location, asset, i64::try_from(missing).unwrap_or(i64::MAX), effects);
+            self.release_reservations(location, asset, i64::try_from(missing).unwrap_or(i64::MAX), cx);
         }
     }
 
@@ -331,6 +338,8 @@ impl Ledger {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::context::Application;
+    use crate::event::Effects;
     use crate::fixture::{BOLT, Exchange};
 
     #[test]
@@ -339,7 +348,8 @@ mod tests {
         let lots = [("OLD", 10), ("NEW", 30)].map(|(number, day)| (Code::new(number).expect("valid code"), Day(day)));
         for (number, day) in lots {
             let terms = LotTerms { expires: Some(day), ..LotTerms::none(BOLT, number) };
-            exchange.ledger.put_terms(terms, &mut Effects::default());
+            let application = Application::outside_log(exchange.ledger.time());
+            exchange.ledger.put_terms(terms, &mut Context::new(&application, &mut Effects::default()));
         }
         assert_eq!(exchange.wait_until(Day(400).end().0).len(), 2, "both lots expire");
         exchange.ledger.rewind_time(Day(20).end());

@@ -19,7 +19,8 @@ use super::blocking::{Cause, Provenance};
 use super::materials::Issue;
 use super::origins::SupplierLot;
 use super::records::{Lot, LotTerms, WorkOrder};
-use crate::event::{Effects, EventBody, LotMove, LotsMoved, Posting};
+use crate::context::Context;
+use crate::event::{EventBody, LotMove, LotsMoved, Posting};
 use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
@@ -302,7 +303,7 @@ impl Ledger {
 
     /// Emits the lot movements of the preceding event, and the quarantines that they cause.
     #[cold]
-    pub(crate) fn emit_lot_moves(&mut self, effects: &mut Effects) {
+    pub(crate) fn emit_lot_moves(&mut self, cx: &mut Context<'_>) {
         let lots = &mut self.production.transit;
         assert!(lots.in_transit.is_empty(), "every debited lot is credited in the same event");
         lots.named.clear();
@@ -311,13 +312,13 @@ impl Ledger {
         let moves = std::mem::take(&mut lots.moves);
         let mut to_quarantine = std::mem::take(&mut lots.to_quarantine);
         let is_transfer = || {
-            let event = effects.last_record().and_then(|record| record.bodies().next_back());
+            let event = cx.effects.last_record().and_then(|record| record.bodies().next_back());
             event.is_some_and(|it| it.settled_transfer().or(it.transaction()).is_some())
         };
         to_quarantine.retain(|(.., cause)| *cause != Cause::FromCustomer || is_transfer());
-        self.emit(EventBody::LotsMoved(LotsMoved { moves }), effects);
+        self.emit(EventBody::LotsMoved(LotsMoved { moves }), cx);
         for (asset, number, cause) in to_quarantine {
-            self.quarantine(asset, number, cause, effects);
+            self.quarantine(asset, number, cause, cx);
         }
     }
 
@@ -328,6 +329,7 @@ impl Ledger {
         asset: AssetId,
         number: Option<Code>,
         quantity: u64,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let Some(number) = number else {
             return Ok(());
@@ -338,7 +340,7 @@ impl Ledger {
         let in_stock = lot.map_or(0, |slot| self.production.lots.entries()[slot].quantity.0);
         if in_stock < quantity {
             let figures = [Figure::Lot(number), Figure::Required(quantity.into()), Figure::Available(in_stock.into())];
-            return Err(self.explain_for(Rejection::LotTooSmall, account, asset, figures));
+            return Err(self.explain_for(Rejection::LotTooSmall, account, asset, figures, cx));
         }
         Ok(())
     }

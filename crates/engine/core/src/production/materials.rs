@@ -7,7 +7,8 @@ use super::items::fits;
 use super::records::{Item, Requirement, WorkOrder, cost_rounded};
 use super::work_orders::ACTIVE_STATES;
 use crate::command::{IssueMaterials, Material, ReturnMaterials};
-use crate::event::{Effects, EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned};
+use crate::context::Context;
+use crate::event::{EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -28,26 +29,26 @@ pub struct Issue {
 }
 
 impl Ledger {
-    pub(crate) fn issue_materials(&mut self, issue: &IssueMaterials, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn issue_materials(&mut self, issue: &IssueMaterials, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(issue.work_order)?;
         let is_late_allowed = self.has(Rule::IssueAfterCompletion);
         let mut order =
             if is_late_allowed { self.reportable_order(slot) } else { self.workable(slot, &ACTIVE_STATES) }?;
         let mut lines = self.lines_of(slot);
-        let issues = self.requested_issues(&order, &lines, &issue.materials)?;
+        let issues = self.requested_issues(&order, &lines, &issue.materials, cx)?;
         self.check_lot_count(&order, &issues)?;
         order.cost = sum_of_costs(order.cost, &issues)?;
         if order.state == WorkOrderState::Released {
             order.state = WorkOrderState::InProgress;
         }
 
-        self.debit_materials(&order, &mut lines, &issues, effects);
-        self.credit_materials(&order, &issues, effects);
+        self.debit_materials(&order, &mut lines, &issues, cx);
+        self.credit_materials(&order, &issues, cx);
         self.remember_unconsumed_lots(&order);
         self.put_lines(slot, &lines);
         self.put_order(slot, order);
         let materials = issues.into_iter().map(|issue| issue.moved).collect();
-        self.emit(EventBody::MaterialsIssued(Box::new(MaterialsIssued { order, materials })), effects);
+        self.emit(EventBody::MaterialsIssued(Box::new(MaterialsIssued { order, materials })), cx);
         Ok(())
     }
 
@@ -58,11 +59,12 @@ impl Ledger {
         order: &WorkOrder,
         lines: &[Requirement],
         requested: &[Material],
+        cx: &Context<'_>,
     ) -> Result<Vec<Issue>, Rejection> {
         if requested.is_empty() {
             let outstanding = lines.iter().enumerate().filter(|(_, line)| line.outstanding() > 0);
             let issues =
-                outstanding.map(|(index, line)| self.check_issue(order, line, index, line.outstanding(), None));
+                outstanding.map(|(index, line)| self.check_issue(order, line, index, line.outstanding(), None, cx));
             return issues.collect();
         }
         let mut issues: Vec<Issue> = Vec::with_capacity(requested.len().min(lines.len()));
@@ -72,7 +74,7 @@ impl Ledger {
             if issues.iter().any(|issue| issue.index == index) {
                 return Err(Rejection::ComponentTwice);
             }
-            issues.push(self.check_issue(order, &lines[index], index, material.quantity.0, material.lot)?);
+            issues.push(self.check_issue(order, &lines[index], index, material.quantity.0, material.lot, cx)?);
         }
         Ok(issues)
     }
@@ -85,6 +87,7 @@ impl Ledger {
         index: usize,
         quantity: u64,
         lot: Option<Code>,
+        cx: &Context<'_>,
     ) -> Result<Issue, Rejection> {
         let issued = line.issued.0.checked_add(quantity).map(Quantity);
         if quantity == 0 || !issued.is_some_and(fits) {
@@ -93,7 +96,7 @@ impl Ledger {
         let over = quantity.saturating_sub(line.outstanding());
         if over > 0 && order.over_issue == OverIssue::Refuse {
             let figures = [Figure::Requested(quantity.into()), Figure::Maximum(line.outstanding().into())];
-            return Err(self.explain_for(Rejection::OverIssue, order.location, line.component, figures));
+            return Err(self.explain_for(Rejection::OverIssue, order.location, line.component, figures, cx));
         }
         let component = line.component;
         let sender = self.active_account(order.location)?;
@@ -101,11 +104,11 @@ impl Ledger {
         self.check_allowed(production, component)?;
         let held = quantity.min(line.reserved.0);
         let asset = self.known_asset(component)?;
-        self.check_spend(sender, asset, (quantity - held) as i64)?;
-        self.check_consumption(sender, asset, quantity - held)?;
-        self.check_lot(order.location, component, lot, quantity)?;
+        self.check_spend(sender, asset, (quantity - held) as i64, cx)?;
+        self.check_consumption(sender, asset, quantity - held, cx)?;
+        self.check_lot(order.location, component, lot, quantity, cx)?;
         if self.is_blocked(order.location, component, lot) {
-            return Err(self.explain_lot(Rejection::LotBlocked, component, lot));
+            return Err(self.explain_lot(Rejection::LotBlocked, component, lot, cx));
         }
         let cost = self.standard_cost(component, quantity).ok_or(Rejection::Overflow)?;
         let moved = MaterialMoved { component, quantity: Quantity(quantity), over: Quantity(over), lot, cost };
@@ -119,12 +122,12 @@ impl Ledger {
         order: &WorkOrder,
         lines: &mut [Requirement],
         issues: &[Issue],
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         for Issue { index, moved, held } in issues {
             self.production.transit.name(moved.component, moved.lot);
             let balance = self.balance_of(order.location, moved.component);
-            self.post(balance, -(moved.quantity.0 as i64), -(*held as i64), effects);
+            self.post(balance, -(moved.quantity.0 as i64), -(*held as i64), cx);
             let line = &mut lines[*index];
             line.issued.0 += moved.quantity.0;
             line.reserved.0 -= held;
@@ -133,11 +136,11 @@ impl Ledger {
     }
 
     /// Credits the debited materials to the production account.
-    pub(super) fn credit_materials(&mut self, order: &WorkOrder, issues: &[Issue], effects: &mut Effects) {
+    pub(super) fn credit_materials(&mut self, order: &WorkOrder, issues: &[Issue], cx: &mut Context<'_>) {
         let production = self.production_of(order);
         for Issue { moved, .. } in issues {
             let balance = self.balance_of(production, moved.component);
-            self.post(balance, moved.quantity.0 as i64, 0, effects);
+            self.post(balance, moved.quantity.0 as i64, 0, cx);
             self.remember_lots(order, production, moved.component);
         }
     }
@@ -147,7 +150,7 @@ impl Ledger {
     pub(crate) fn return_materials(
         &mut self,
         return_command: &ReturnMaterials,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let Material { component, quantity, lot } = return_command.material;
         let slot = self.find_work_order(return_command.work_order)?;
@@ -160,15 +163,15 @@ impl Ledger {
         }
         if quantity > line.issued {
             let figures = [Figure::Requested(quantity.0.into()), Figure::Maximum(line.issued.0.into())];
-            return Err(self.explain_for(Rejection::ReturnAboveIssued, order.location, component, figures));
+            return Err(self.explain_for(Rejection::ReturnAboveIssued, order.location, component, figures, cx));
         }
         let production = self.active_account(self.production_of(&order))?;
         let receiver = self.active_account(order.location)?;
         self.check_allowed(receiver, component)?;
         let asset = self.known_asset(component)?;
         let amount = quantity.0 as i64;
-        self.check_supply(production, asset, amount)?;
-        let lot = self.resolved_lot(lot, effects)?;
+        self.check_supply(production, asset, amount, cx)?;
+        let lot = self.resolved_lot(lot, cx)?;
         let lots = self.lots_to_return(slot, component, lot, quantity)?;
 
         let (kept, issued) = (i128::from(line.issued.0 - quantity.0), i128::from(line.issued.0));
@@ -179,13 +182,13 @@ impl Ledger {
         self.return_lots(slot, &lots);
         let debit = self.balance_slot(production, asset);
         let credit = self.balance_slot(receiver, asset);
-        self.post(debit, -amount, 0, effects);
-        self.post(credit, amount, 0, effects);
+        self.post(debit, -amount, 0, cx);
+        self.post(credit, amount, 0, cx);
         self.put_lines(slot, &lines);
         self.put_order(slot, order);
         let material = MaterialMoved { component, quantity, over: Quantity(0), lot, cost };
-        self.emit(EventBody::MaterialsReturned(Box::new(MaterialsReturned { order, material })), effects);
-        self.emit_resolution(effects);
+        self.emit(EventBody::MaterialsReturned(Box::new(MaterialsReturned { order, material })), cx);
+        self.emit_resolution(cx);
         Ok(())
     }
 

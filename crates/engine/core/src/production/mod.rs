@@ -62,7 +62,7 @@ mod write_off;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use crate::command::{Capacity, PolicyKey, ResolvedCommand, StockPolicy, WorkCentreKey};
+use crate::command::{Capacity, PolicyKey, StockPolicy, WorkCentreKey};
 use crate::ledger::slots::KeyedTable;
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
@@ -101,7 +101,7 @@ pub use requirements::{
 };
 pub use substitution::ProposedSubstitute;
 pub use usage::ItemCursor;
-pub(crate) use valuation::{Journal, RecordedCost, ValueHistory, is_valued_delivery, recorded_costs};
+pub(crate) use valuation::{Journal, RecordedCost, is_valued_delivery, recorded_costs};
 pub use valuation::{TotalKey, ValueKey};
 pub use value::{MovingAverage, StockValue, UnitCost};
 
@@ -126,8 +126,6 @@ pub(crate) struct Production {
     groups: Groups,
     usage: Usage,
     search: RefCell<SearchIndex>,
-    /// The resolved command of the proposal that is being applied. It is not stored.
-    pub(crate) resolved: Option<Box<ResolvedCommand>>,
     // These are stored as pieces (`ledger/pieces.rs`).
     pub(crate) details: BTreeMap<AssetId, ItemDetails>,
     pub(crate) policies: BTreeMap<PolicyKey, StockPolicy>,
@@ -158,7 +156,6 @@ impl Production {
             groups: Groups::default(),
             usage: Usage::default(),
             search: RefCell::default(),
-            resolved: None,
             details: BTreeMap::new(),
             policies: BTreeMap::new(),
             capacities: BTreeMap::new(),

@@ -10,7 +10,8 @@ use super::deliveries::{DemandGroup, DemandKey, OpenDemand};
 use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
 use crate::command::{ClosePlan, CreatePlan, DemandLine, SetPlanLines};
-use crate::event::{Effects, EventBody, PlanClosed, PlanCreated};
+use crate::context::Context;
+use crate::event::{EventBody, PlanClosed, PlanCreated};
 use crate::ledger::Ledger;
 use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
@@ -101,7 +102,7 @@ impl Ledger {
         slot
     }
 
-    pub(crate) fn create_plan(&mut self, new: &CreatePlan, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn create_plan(&mut self, new: &CreatePlan, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_plant(new.plant)?;
         let plan = ProductionPlan {
             id: PlanId(self.next_sequence().0),
@@ -114,11 +115,11 @@ impl Ledger {
         };
         let slot = self.add_plan(plan);
         self.touch(Table::Plan, slot);
-        self.emit(EventBody::PlanCreated(Box::new(PlanCreated { plan })), effects);
+        self.emit(EventBody::PlanCreated(Box::new(PlanCreated { plan })), cx);
         Ok(())
     }
 
-    pub(crate) fn set_plan_lines(&mut self, set: &SetPlanLines, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_plan_lines(&mut self, set: &SetPlanLines, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_plan(set.plan)?;
         self.check_plan_lines(slot, set)?;
 
@@ -165,7 +166,7 @@ impl Ledger {
             self.header.planning_changed = changed;
         }
         self.touch(Table::Plan, slot);
-        self.emit(EventBody::PlanLinesSet(Box::new(set.clone())), effects);
+        self.emit(EventBody::PlanLinesSet(Box::new(set.clone())), cx);
         Ok(())
     }
 
@@ -214,7 +215,7 @@ impl Ledger {
         if works { Ok(()) } else { Err(Rejection::NotAWorkingDay) }
     }
 
-    pub(crate) fn close_plan(&mut self, close: &ClosePlan, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn close_plan(&mut self, close: &ClosePlan, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_plan(close.plan)?;
         self.end_allocated_lines(slot, &self.production.plans.entries[slot].lines.keys().copied().collect());
         let lines: Vec<Slot> = self.production.plans.entries[slot].lines.values().copied().collect();
@@ -233,7 +234,7 @@ impl Ledger {
         if entry.plan.state == PlanState::Firmed {
             self.header.planning_changed = self.next_sequence();
         }
-        self.emit(EventBody::PlanClosed(Box::new(PlanClosed { plan: entry.plan })), effects);
+        self.emit(EventBody::PlanClosed(Box::new(PlanClosed { plan: entry.plan })), cx);
         Ok(())
     }
 

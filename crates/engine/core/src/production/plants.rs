@@ -2,7 +2,8 @@
 
 use super::records::{Calendar, Plant};
 use crate::command::{DefinePlant, SetCalendar};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
@@ -30,7 +31,7 @@ impl Keyed for PlantEntry {
 impl Ledger {
     /// Creates or redefines a plant. A redefinition can change the name and accounts and add locations, but cannot
     /// remove a location. Names must be unique, because users refer to plants by name.
-    pub(crate) fn define_plant(&mut self, new: &DefinePlant, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn define_plant(&mut self, new: &DefinePlant, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let new = DefinePlant { plant: self.production.plants.id_or_unused(new.plant.0, PlantId), ..new.clone() };
         let offset_accounts = [new.production, new.scrap, new.adjustment];
         for account in offset_accounts {
@@ -71,9 +72,9 @@ impl Ledger {
         self.touch(Table::Plant, slot);
         self.touch(Table::Calendar, slot);
         self.note_new_locations(&added);
-        self.emit(EventBody::PlantDefined(new), effects);
+        self.emit(EventBody::PlantDefined(new), cx);
         for location in added {
-            self.block_stock_in(location, effects);
+            self.block_stock_in(location, cx);
         }
         Ok(())
     }
@@ -116,7 +117,7 @@ impl Ledger {
     }
 
     /// Sets a plant's calendar. It affects only future calculations.
-    pub(crate) fn set_calendar(&mut self, set: &SetCalendar, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_calendar(&mut self, set: &SetCalendar, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_plant(set.plant)?;
         let SetCalendar { plant, weekdays, seconds_per_day, .. } = *set;
         let calendar = Calendar { plant, weekdays, holidays: set.holidays.clone(), seconds_per_day };
@@ -126,7 +127,7 @@ impl Ledger {
         self.production.plants[slot].calendar = calendar;
         self.touch(Table::Calendar, slot);
         self.header.planning_changed = self.next_sequence();
-        self.emit(EventBody::CalendarSet(set.clone()), effects);
+        self.emit(EventBody::CalendarSet(set.clone()), cx);
         Ok(())
     }
 

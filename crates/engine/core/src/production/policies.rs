@@ -8,14 +8,15 @@ use std::ops::RangeBounds;
 
 use super::records::{Item, Purchase};
 use crate::command::{PolicyKey, SetStockPolicy, StockPolicy};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, AssetId, LotRule, PlantId, Quantity};
 
 impl Ledger {
-    pub(crate) fn set_stock_policy(&mut self, set: &SetStockPolicy, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_stock_policy(&mut self, set: &SetStockPolicy, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.check_policy(set.key, &set.policy.unwrap_or_default())?;
 
         match set.policy {
@@ -27,7 +28,7 @@ impl Ledger {
         }
         self.put_pieces(PieceKey::Policy(set.key), set.policy.as_ref());
         self.header.planning_changed = self.next_sequence();
-        self.emit(EventBody::StockPolicySet(Box::new(*set)), effects);
+        self.emit(EventBody::StockPolicySet(Box::new(*set)), cx);
         Ok(())
     }
 

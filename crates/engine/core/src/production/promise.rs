@@ -67,8 +67,7 @@ impl RequirementsInput {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{Body, PlaceCustomerOrder, PlacePurchaseOrder, PurchaseOrderLine};
-    use crate::command::{DemandLine, IssueStock};
+    use crate::command::{Body, DemandLine, IssueStock, PlaceCustomerOrder, PlacePurchaseOrder, PurchaseOrderLine};
     use crate::fixture::{ANN, BOB};
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, code};
     use crate::types::{PlanLineId, Price};

@@ -12,9 +12,8 @@ use super::work_orders::can_be_ordered;
 use crate::command::{
     ConfirmPurchase, OrderRef, PlacePricedOrder, PlacePurchaseOrder, PurchaseOrderLine, ReturnPurchase,
 };
-use crate::event::{
-    Effects, EventBody, PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned, StockMoved,
-};
+use crate::context::Context;
+use crate::event::{EventBody, PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned, StockMoved};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
@@ -29,7 +28,7 @@ impl Ledger {
     pub(crate) fn place_priced_order(
         &mut self,
         PlacePricedOrder { order, prices, .. }: &PlacePricedOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         if prices.len() != order.lines.len() || !prices.iter().flatten().all(|price| price.is_valid()) {
             return Err(Rejection::Overflow);
@@ -50,7 +49,7 @@ impl Ledger {
         }
 
         for (index, (line, planned)) in order.lines.iter().zip(slots).enumerate() {
-            self.order_purchase(order, line, prices.get(index).copied().flatten(), planned, effects);
+            self.order_purchase(order, line, prices.get(index).copied().flatten(), planned, cx);
         }
         Ok(())
     }
@@ -91,7 +90,7 @@ impl Ledger {
         line: &PurchaseOrderLine,
         exact: Option<ExactPrice>,
         planned: Option<Slot>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let (item, quantity, due, location) = (line.item, line.quantity, line.due, order.location);
         let today = Day::of(self.header.time);
@@ -126,11 +125,11 @@ impl Ledger {
             returned: Quantity(0),
         };
         self.put_ordered(slot, purchase, terms);
-        self.emit(EventBody::PurchaseOrdered(Box::new(PurchaseOrdered { purchase, terms })), effects);
+        self.emit(EventBody::PurchaseOrdered(Box::new(PurchaseOrdered { purchase, terms })), cx);
         if let Some(price) = exact.filter(|price| price.as_price(scale).is_none()) {
             self.put_pieces(PieceKey::PurchasePrice(purchase.id), Some(&price));
             self.production.exact_prices.insert(purchase.id, price);
-            self.emit(EventBody::PurchasePriced(PurchasePriced { purchase: purchase.id, price }), effects);
+            self.emit(EventBody::PurchasePriced(PurchasePriced { purchase: purchase.id, price }), cx);
         }
     }
 
@@ -150,7 +149,7 @@ impl Ledger {
     pub(crate) fn confirm_purchase(
         &mut self,
         confirm: &ConfirmPurchase,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let (slot, mut purchase, mut terms) = self.ordered_purchase(confirm.purchase)?;
         if !can_be_ordered(confirm.quantity) {
@@ -161,7 +160,7 @@ impl Ledger {
         purchase.release = purchase.release.min(confirm.due);
         terms.confirmed = true;
         self.put_ordered(slot, purchase, terms);
-        self.emit(EventBody::PurchaseConfirmed(Box::new(PurchaseConfirmed { purchase, terms })), effects);
+        self.emit(EventBody::PurchaseConfirmed(Box::new(PurchaseConfirmed { purchase, terms })), cx);
         Ok(())
     }
 
@@ -169,13 +168,19 @@ impl Ledger {
     pub(crate) fn return_purchase(
         &mut self,
         return_command: &ReturnPurchase,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let (slot, mut purchase, mut terms) = self.ordered_purchase(return_command.purchase)?;
         if return_command.quantity > purchase.received {
             let figures =
                 [Figure::Requested(return_command.quantity.0.into()), Figure::Maximum(purchase.received.0.into())];
-            return Err(self.explain_for(Rejection::ReturnAboveReceived, purchase.location, purchase.item, figures));
+            return Err(self.explain_for(
+                Rejection::ReturnAboveReceived,
+                purchase.location,
+                purchase.item,
+                figures,
+                cx,
+            ));
         }
         let returned = terms.returned.0.checked_add(return_command.quantity.0).map(Quantity);
         terms.returned = returned.filter(|&sum| fits(sum)).ok_or(Rejection::Overflow)?;
@@ -188,10 +193,10 @@ impl Ledger {
                 asset: purchase.item,
                 quantity: return_command.quantity,
                 counted: None,
-                lot: self.resolved_lot(return_command.lot, effects)?,
+                lot: self.resolved_lot(return_command.lot, cx)?,
                 reason: Some(return_command.reason),
             },
-            effects,
+            cx,
         )?;
 
         let outstanding = purchase.outstanding();
@@ -202,8 +207,8 @@ impl Ledger {
         self.put_ordered(slot, purchase, terms);
         let ReturnPurchase { quantity, replace, .. } = *return_command;
         let returned = PurchaseReturned { purchase, terms, quantity, replace };
-        self.emit(EventBody::PurchaseReturned(Box::new(returned)), effects);
-        self.emit_resolution(effects);
+        self.emit(EventBody::PurchaseReturned(Box::new(returned)), cx);
+        self.emit_resolution(cx);
         Ok(())
     }
 }

@@ -9,15 +9,15 @@ use std::collections::BTreeMap;
 use super::items::fits;
 use super::records::{Purchase, PurchaseTerms};
 use crate::command::{BuyPurchase, ClosePurchase, LinkPurchase, NewOrder, OrderRef, ReceivePurchase, ReceiveStock};
-use crate::event::{Effects, EventBody, PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived};
+use crate::context::Context;
+use crate::event::{EventBody, PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived};
 use crate::figures::Figure;
-use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::records::Order;
 use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CommandId, ExactPrice, MarketId, PurchaseId, Quantity, Side};
 
@@ -45,9 +45,9 @@ impl Purchases {
 }
 
 impl Ledger {
-    pub(super) fn plan_purchase(&mut self, purchase: Purchase, effects: &mut Effects) {
+    pub(super) fn plan_purchase(&mut self, purchase: Purchase, cx: &mut Context<'_>) {
         self.add_purchase(purchase);
-        self.emit(EventBody::PurchasePlanned(Box::new(PurchasePlanned { purchase })), effects);
+        self.emit(EventBody::PurchasePlanned(Box::new(PurchasePlanned { purchase })), cx);
     }
 
     pub(super) fn add_purchase(&mut self, purchase: Purchase) -> Slot {
@@ -76,7 +76,7 @@ impl Ledger {
         &mut self,
         receive: &ReceivePurchase,
         allow_excess: bool,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.known_purchase(receive.purchase)?;
         let mut purchase = self.production.purchases.entries[slot];
@@ -86,24 +86,24 @@ impl Ledger {
         let limit = u128::from(purchase.quantity.0) * u128::from(100 + Purchase::EXCESS_PERCENT_MAX) / 100;
         if !allow_excess && u128::from(purchase.received.0) > limit {
             let figures = [Figure::Requested(purchase.received.0.into()), Figure::Maximum(limit.cast_signed())];
-            return Err(self.explain_for(Rejection::ReceiptAboveOrder, purchase.location, purchase.item, figures));
+            return Err(self.explain_for(Rejection::ReceiptAboveOrder, purchase.location, purchase.item, figures, cx));
         }
         if let Some(receipt) = receive.receipt {
             let (location, asset, quantity) = (purchase.location, purchase.item, receive.quantity);
             let (from, lot) = (receipt.from, receipt.lot);
-            self.receive_purchased(&ReceiveStock { location, asset, quantity, from, lot }, effects)?;
+            self.receive_purchased(&ReceiveStock { location, asset, quantity, from, lot }, cx)?;
         }
 
-        self.put_received(slot, purchase, receive.quantity, effects);
+        self.put_received(slot, purchase, receive.quantity, cx);
         Ok(())
     }
 
-    pub(crate) fn close_purchase(&mut self, close: &ClosePurchase, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn close_purchase(&mut self, close: &ClosePurchase, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_purchase(close.purchase)?;
         let purchase = self.production.purchases.entries[slot];
         self.forget_purchase(slot);
         self.touch(Table::Purchase, slot);
-        self.emit(EventBody::PurchaseClosed(Box::new(PurchaseClosed { purchase })), effects);
+        self.emit(EventBody::PurchaseClosed(Box::new(PurchaseClosed { purchase })), cx);
         Ok(())
     }
 
@@ -114,8 +114,7 @@ impl Ledger {
         &mut self,
         id: CommandId,
         buy: &BuyPurchase,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.known_purchase(buy.purchase)?;
         self.check_not_ordered(slot)?;
@@ -123,28 +122,23 @@ impl Ledger {
         self.check_buys(slot, *account, *market, *side)?;
         self.check_unlinked(slot, Some(id))?;
         let Purchase { location, order: before, .. } = self.production.purchases.entries[slot];
-        if before.is_some_and(|order| self.find_open(location, OrderRef::ClientOrderId(order), history).is_ok()) {
+        if before.is_some_and(|order| self.find_open(location, OrderRef::ClientOrderId(order), cx).is_ok()) {
             return Err(Rejection::PurchaseLinked);
         }
-        self.new_order(id, &buy.order, Some(slot), effects)
+        self.new_order(id, &buy.order, Some(slot), cx)
     }
 
-    pub(crate) fn link_purchase(
-        &mut self,
-        link: &LinkPurchase,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn link_purchase(&mut self, link: &LinkPurchase, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_purchase(link.purchase)?;
         self.check_not_ordered(slot)?;
         self.check_unlinked(slot, link.order)?;
         if let Some(id) = link.order {
             let location = self.production.purchases.entries[slot].location;
-            let at = self.find_open(location, OrderRef::ClientOrderId(id), history)?;
+            let at = self.find_open(location, OrderRef::ClientOrderId(id), cx)?;
             let Order { account, market, side, .. } = self.orders.entries[at].order;
             self.check_buys(slot, account, market, side)?;
         }
-        self.set_link(slot, link.order, effects);
+        self.set_link(slot, link.order, cx);
         Ok(())
     }
 
@@ -165,7 +159,7 @@ impl Ledger {
     }
 
     /// Links a purchase to an order, or unlinks it if `order` is `None`.
-    pub(crate) fn set_link(&mut self, slot: Slot, order: Option<CommandId>, effects: &mut Effects) {
+    pub(crate) fn set_link(&mut self, slot: Slot, order: Option<CommandId>, cx: &mut Context<'_>) {
         let purchases = &mut self.production.purchases;
         let mut purchase = purchases.entries[slot];
         let key = |order| (purchase.location, order);
@@ -174,7 +168,7 @@ impl Ledger {
         purchase.order = order;
         purchases.entries[slot] = purchase;
         self.touch(Table::Purchase, slot);
-        self.emit(EventBody::PurchaseLinked(Box::new(PurchaseLinked { purchase })), effects);
+        self.emit(EventBody::PurchaseLinked(Box::new(PurchaseLinked { purchase })), cx);
     }
 
     /// Records the trade that was just emitted as a receipt if the buyer's order is linked to a planned purchase.
@@ -184,7 +178,7 @@ impl Ledger {
         (buyer, order): (AccountId, CommandId),
         asset: AssetId,
         quantity: Quantity,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> bool {
         let purchases = &self.production.purchases;
         let Some(&slot) = purchases.by_order.get(&(buyer, order)) else {
@@ -196,16 +190,16 @@ impl Ledger {
         }
         // No overflow: the received quantity is below the total, and a trade's quantity fits in 63 bits.
         purchase.received.0 += quantity.0;
-        self.put_received(slot, purchase, quantity, effects);
+        self.put_received(slot, purchase, quantity, cx);
         true
     }
 
-    fn put_received(&mut self, slot: Slot, purchase: Purchase, quantity: Quantity, effects: &mut Effects) {
+    fn put_received(&mut self, slot: Slot, purchase: Purchase, quantity: Quantity, cx: &mut Context<'_>) {
         self.put_purchase(slot, purchase);
         if purchase.outstanding() == 0 && !self.production.purchases.terms.contains_key(&slot) {
             self.forget_purchase(slot);
         }
-        self.emit(EventBody::PurchaseReceived(Box::new(PurchaseReceived { purchase, quantity })), effects);
+        self.emit(EventBody::PurchaseReceived(Box::new(PurchaseReceived { purchase, quantity })), cx);
     }
 
     fn forget_purchase(&mut self, slot: Slot) {

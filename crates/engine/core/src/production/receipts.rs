@@ -1,22 +1,16 @@
 //! Receipts, which may have an expiry date, a price or, for returned goods, a reference to their original delivery.
 
 use crate::command::{Receipt, ReceiptTerms, ReceiveGoods};
-use crate::event::{Effects, EventBody};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 
 impl Ledger {
     /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
     /// original delivery from that event.
-    pub(crate) fn receive_goods(
-        &mut self,
-        receive: &ReceiveGoods,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn receive_goods(&mut self, receive: &ReceiveGoods, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ReceiptTerms { expires, price, allow_excess, delivery } = receive.terms;
         let (asset, quantity, lot) = match &receive.receipt {
             Receipt::Stock(stock) => (stock.asset, stock.quantity, stock.lot),
@@ -34,26 +28,26 @@ impl Ledger {
         }
         let expiry = expires.map(|day| lot.map(|lot| (lot, day)).ok_or(Rejection::Overflow)).transpose()?;
         if let Some((lot, day)) = expiry {
-            self.check_receipt_expiry(asset, lot, day)?;
+            self.check_receipt_expiry(asset, lot, day, cx)?;
         }
         match (&receive.receipt, delivery) {
-            (Receipt::Stock(stock), Some(delivery)) => self.receive_return(stock, delivery, history, effects)?,
+            (Receipt::Stock(stock), Some(delivery)) => self.receive_return(stock, delivery, cx)?,
             // Goods with a price were bought.
             (Receipt::Stock(stock), None) if price.is_some() => {
-                self.receive_purchased(stock, effects)?;
-                self.note_repurchase(stock, history, effects);
+                self.receive_purchased(stock, cx)?;
+                self.note_repurchase(stock, cx);
             }
-            (Receipt::Stock(stock), None) => self.receive_possible_return(stock, history, effects)?,
+            (Receipt::Stock(stock), None) => self.receive_possible_return(stock, cx)?,
             (Receipt::Purchase(_), Some(_)) => return Err(Rejection::UnknownDelivery),
             (Receipt::Purchase(purchase), None) => {
-                self.receive_against_purchase(purchase, allow_excess || !self.has(Rule::PurchaseChecks), effects)?;
+                self.receive_against_purchase(purchase, allow_excess || !self.has(Rule::PurchaseChecks), cx)?;
             }
         }
         if let Some((lot, day)) = expiry {
-            self.set_receipt_expiry(asset, lot, day, effects);
+            self.set_receipt_expiry(asset, lot, day, cx);
         }
         if !receive.older_form {
-            self.emit(EventBody::ReceiptTermsSet(Box::new(receive.terms)), effects);
+            self.emit(EventBody::ReceiptTermsSet(Box::new(receive.terms)), cx);
         }
         Ok(())
     }

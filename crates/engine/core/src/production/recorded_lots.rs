@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::lots::{LOTS_TAKEN_MAX, LotPortion};
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -21,6 +22,7 @@ impl Ledger {
         asset: AssetId,
         lots: &[LotPortion],
         may_be_blocked: bool,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let replaced = self.with_replacements(account, asset, lots);
         let lots = replaced.as_deref().unwrap_or(lots);
@@ -33,9 +35,9 @@ impl Ledger {
         let mut totals = BTreeMap::new();
         lots.iter().for_each(|part| *totals.entry(part.number).or_insert(0) += part.quantity);
         for (number, quantity) in totals {
-            self.check_lot(account, asset, Some(number), quantity)?;
+            self.check_lot(account, asset, Some(number), quantity, cx)?;
             if !may_be_blocked && self.is_blocked(account, asset, Some(number)) {
-                return Err(self.explain_lot(Rejection::LotBlocked, asset, Some(number)));
+                return Err(self.explain_lot(Rejection::LotBlocked, asset, Some(number), cx));
             }
         }
         Ok(())

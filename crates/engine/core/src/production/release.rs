@@ -8,7 +8,8 @@ use super::boms::BomEntry;
 use super::records::{OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
 use super::work_orders::ACTIVE_STATES;
 use crate::command::{ByProduct, ReleaseWorkOrder};
-use crate::event::{Effects, EventBody, StockMoved, WorkOrderReleased};
+use crate::context::Context;
+use crate::event::{EventBody, StockMoved, WorkOrderReleased};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
@@ -35,7 +36,7 @@ impl Ledger {
     pub(crate) fn release_work_order(
         &mut self,
         release: &ReleaseWorkOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(release.work_order)?;
         let mut order = self.workable(slot, &[WorkOrderState::Planned, ACTIVE_STATES[0], ACTIVE_STATES[1]])?;
@@ -44,7 +45,7 @@ impl Ledger {
         let OrderParts { mut lines, yields } = self.parts_to_release(slot)?;
         let mut holds = Vec::with_capacity(lines.len());
         for line in &lines {
-            holds.push(self.check_hold(&order, line, release.partial)?);
+            holds.push(self.check_hold(&order, line, release.partial, cx)?);
         }
         self.check_staged_lots(&holds)?;
 
@@ -61,15 +62,15 @@ impl Ledger {
             self.put_lines(slot, &lines);
         }
         for moved in holds.iter().flat_map(|hold| &hold.staged) {
-            self.put_goods(moved.clone(), effects);
+            self.put_goods(moved.clone(), cx);
         }
         for (line, Hold { quantity, .. }) in lines.iter().zip(holds) {
             if quantity != 0 {
-                self.hold_component(&order, line.component, quantity, effects);
+                self.hold_component(&order, line.component, quantity, cx);
             }
         }
         self.put_order(slot, order);
-        self.emit(EventBody::WorkOrderReleased(Box::new(WorkOrderReleased { order, lines, yields })), effects);
+        self.emit(EventBody::WorkOrderReleased(Box::new(WorkOrderReleased { order, lines, yields })), cx);
         Ok(())
     }
 
@@ -80,10 +81,16 @@ impl Ledger {
     }
 
     /// Determines how much of a line can be reserved now, and the movements needed for that.
-    fn check_hold(&self, order: &WorkOrder, line: &Requirement, partial: bool) -> Result<Hold, Rejection> {
+    fn check_hold(
+        &self,
+        order: &WorkOrder,
+        line: &Requirement,
+        partial: bool,
+        cx: &Context<'_>,
+    ) -> Result<Hold, Rejection> {
         let short = i64::try_from(line.short()).map_err(|_| Rejection::Overflow)?;
         let available = self.usable(order.location, line.component);
-        let staged = self.staging_moves(order, line.component, short.saturating_sub(available));
+        let staged = self.staging_moves(order, line.component, short.saturating_sub(available), cx);
         let more = staged.iter().map(|moved| moved.quantity.0 as i64).sum::<i64>();
         if partial {
             // Incoming stock must first cover any overdraft in the location.
@@ -92,13 +99,13 @@ impl Ledger {
         }
         let owner = self.known_account(order.location)?;
         let asset = self.known_asset(line.component)?;
-        self.check_spend(owner, asset, short - more)?;
+        self.check_spend(owner, asset, short - more, cx)?;
         Ok(Hold { quantity: short, staged })
     }
 
-    fn hold_component(&mut self, order: &WorkOrder, component: AssetId, hold: i64, effects: &mut Effects) {
+    fn hold_component(&mut self, order: &WorkOrder, component: AssetId, hold: i64, cx: &mut Context<'_>) {
         let balance = self.balance_of(order.location, component);
-        self.post(balance, 0, hold, effects);
+        self.post(balance, 0, hold, cx);
     }
 
     /// Returns an order's by-products and its requirements, one per component, in order of first appearance.

@@ -5,7 +5,8 @@ use super::records::{OperationProgress, OrderYield, Requirement, WorkOrder};
 use super::release::OrderParts;
 use super::work_orders::can_be_ordered;
 use crate::command::{ByProduct, ReplanWorkOrder, UndoCompletion};
-use crate::event::{CompletionUndone, Effects, EventBody, WorkOrderReplanned};
+use crate::context::Context;
+use crate::event::{CompletionUndone, EventBody, WorkOrderReplanned};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -24,7 +25,7 @@ impl Ledger {
     pub(crate) fn replan_work_order(
         &mut self,
         replan: &ReplanWorkOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(replan.work_order)?;
         let mut order = self.workable(slot, &OPEN)?;
@@ -42,7 +43,7 @@ impl Ledger {
             self.put_order(slot, order);
             let (lines, yields) = (Vec::new(), Vec::new());
             let replanned = WorkOrderReplanned { order, lines, yields };
-            self.emit(EventBody::WorkOrderReplanned(Box::new(replanned)), effects);
+            self.emit(EventBody::WorkOrderReplanned(Box::new(replanned)), cx);
             return Ok(());
         }
         let operations = self.operations_of(slot);
@@ -50,7 +51,7 @@ impl Ledger {
         let minimum = order.done().max(begun);
         if order.quantity.0 < minimum {
             let figures = [Figure::Requested(order.quantity.0.into()), Figure::Minimum(minimum.into())];
-            return Err(self.explain_for(Rejection::QuantityBelowDone, order.location, order.product, figures));
+            return Err(self.explain_for(Rejection::QuantityBelowDone, order.location, order.product, figures, cx));
         }
         let lines = replanned_lines(&self.lines_of(slot), &planned.lines);
         let is_over = lines.iter().any(|line| line.issued > line.required);
@@ -58,14 +59,14 @@ impl Ledger {
             return Err(Rejection::OverIssue);
         }
 
-        self.replace_parts(slot, &mut order, &lines, &planned.yields, effects);
+        self.replace_parts(slot, &mut order, &lines, &planned.yields, cx);
         if order.state == WorkOrderState::Completed {
             order.state = WorkOrderState::InProgress;
         }
-        self.finish(slot, &mut order, effects);
+        self.finish(slot, &mut order, cx);
         let (lines, yields) = (self.lines_of(slot), planned.yields);
         let replanned = WorkOrderReplanned { order, lines, yields };
-        self.emit(EventBody::WorkOrderReplanned(Box::new(replanned)), effects);
+        self.emit(EventBody::WorkOrderReplanned(Box::new(replanned)), cx);
         Ok(())
     }
 
@@ -81,13 +82,13 @@ impl Ledger {
         order: &mut WorkOrder,
         lines: &[Requirement],
         yields: &[OrderYield],
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         for old in self.lines_of(slot) {
             let kept = lines.iter().find(|line| line.component == old.component).map_or(0, |line| line.reserved.0);
             if old.reserved.0 > kept {
                 let balance = self.balance_of(order.location, old.component);
-                self.post(balance, 0, -((old.reserved.0 - kept) as i64), effects);
+                self.post(balance, 0, -((old.reserved.0 - kept) as i64), cx);
             }
         }
         let operations = self.operations_of(slot);
@@ -111,7 +112,7 @@ impl Ledger {
 
     /// Reverses a completion. The units and their by-products move back into production. Their materials remain issued,
     /// so completing the units again consumes nothing more.
-    pub(crate) fn undo_completion(&mut self, undo: &UndoCompletion, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn undo_completion(&mut self, undo: &UndoCompletion, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(undo.work_order)?;
         let mut order = self.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
         let UndoCompletion { good, scrap, loss, .. } = *undo;
@@ -125,9 +126,9 @@ impl Ledger {
             return Err(Rejection::Overflow);
         }
         let by_products = self.yielded_by_last(slot, units)?;
-        let lot = self.resolved_lot(undo.lot, effects)?;
-        let yielded: Vec<_> = by_products.iter().map(|it| self.resolved_by_product(&order, it, effects)).collect();
-        self.check_undo_stock(&order, &UndoCompletion { lot, ..*undo }, &by_products, &yielded)?;
+        let lot = self.resolved_lot(undo.lot, cx)?;
+        let yielded: Vec<_> = by_products.iter().map(|it| self.resolved_by_product(&order, it, cx)).collect();
+        self.check_undo_stock(&order, &UndoCompletion { lot, ..*undo }, &by_products, &yielded, cx)?;
         if self.production.origins.undone_lots(order.id).count() >= LOTS_MAX as usize {
             return Err(Rejection::LotsAboveMax);
         }
@@ -142,21 +143,21 @@ impl Ledger {
         if good.0 + scrap.0 > 0 {
             self.production.transit.name(order.product, lot);
         }
-        self.post_goods(order.output, order.product, -(good.0 as i64), effects);
-        self.post_goods(scrapped, order.product, -(scrap.0 as i64), effects);
+        self.post_goods(order.output, order.product, -(good.0 as i64), cx);
+        self.post_goods(scrapped, order.product, -(scrap.0 as i64), cx);
         for (by_product, lots) in by_products.iter().zip(&yielded) {
             self.queue_recorded_lots(order.output, by_product.asset, lots);
-            self.post_goods(order.output, by_product.asset, -(by_product.quantity.0 as i64), effects);
+            self.post_goods(order.output, by_product.asset, -(by_product.quantity.0 as i64), cx);
         }
-        self.post_goods(production, order.product, (good.0 + scrap.0) as i64, effects);
+        self.post_goods(production, order.product, (good.0 + scrap.0) as i64, cx);
         for by_product in &by_products {
-            self.post_goods(production, by_product.asset, by_product.quantity.0 as i64, effects);
+            self.post_goods(production, by_product.asset, by_product.quantity.0 as i64, cx);
         }
         self.remember_undone_lots(&order);
-        self.finish(slot, &mut order, effects);
+        self.finish(slot, &mut order, cx);
         let undone = CompletionUndone { order, good, scrap, loss, lot, by_products };
-        self.emit(EventBody::CompletionUndone(Box::new(undone)), effects);
-        self.emit_resolution(effects);
+        self.emit(EventBody::CompletionUndone(Box::new(undone)), cx);
+        self.emit_resolution(cx);
         Ok(())
     }
 
@@ -167,24 +168,25 @@ impl Ledger {
         undo: &UndoCompletion,
         by_products: &[ByProduct],
         yielded: &[Vec<LotPortion>],
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let production = self.active_account(self.production_of(order))?;
         self.active_account(order.output)?;
         self.check_allowed(production, order.product)?;
-        self.check_lot(order.output, order.product, undo.lot, undo.good.0)?;
-        self.check_taken(order.output, order.product, undo.good.0, undo.lot)?;
+        self.check_lot(order.output, order.product, undo.lot, undo.good.0, cx)?;
+        self.check_taken(order.output, order.product, undo.good.0, undo.lot, cx)?;
         if undo.scrap > Quantity(0) {
             let scrap = self.active_account(self.scrap_of(order))?;
-            self.check_supply(scrap, self.known_asset(order.product)?, undo.scrap.0 as i64)?;
+            self.check_supply(scrap, self.known_asset(order.product)?, undo.scrap.0 as i64, cx)?;
         }
         for (by_product, lots) in by_products.iter().zip(yielded) {
             self.check_allowed(production, by_product.asset)?;
-            self.check_recorded_lots(order.output, by_product.asset, lots, true)?;
+            self.check_recorded_lots(order.output, by_product.asset, lots, true, cx)?;
             let blocked = lots.iter().filter(|it| self.is_blocked(order.output, by_product.asset, Some(it.number)));
             let blocked: u64 = blocked.map(|it| it.quantity).sum();
             let same = if by_product.asset == order.product { undo.good.0 } else { 0 };
             let quantity = by_product.quantity.0.checked_add(same).ok_or(Rejection::Overflow)?;
-            self.check_taken(order.output, by_product.asset, quantity - blocked, None)?;
+            self.check_taken(order.output, by_product.asset, quantity - blocked, None, cx)?;
         }
         Ok(())
     }
@@ -196,9 +198,10 @@ impl Ledger {
         asset: AssetId,
         quantity: u64,
         lot: Option<Code>,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let amount = i64::try_from(quantity).map_err(|_| Rejection::Overflow)?;
-        self.check_withdrawal(location, asset, amount, self.is_blocked(location, asset, lot))
+        self.check_withdrawal(location, asset, amount, self.is_blocked(location, asset, lot), cx)
     }
 }
 

@@ -7,7 +7,8 @@
 use super::lots::LotPortion;
 use super::records::WorkOrder;
 use crate::command::{ByProduct, LotResolution, Material};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -16,15 +17,15 @@ use crate::types::{AccountId, AssetId, Code, Quantity, Sequence};
 impl Ledger {
     /// Returns the resolution of the command that is being applied.
     #[inline]
-    pub(super) fn resolution(&self, effects: &Effects) -> Option<&LotResolution> {
-        let resolved = self.production.resolved.as_ref()?;
-        let origin = effects.last_record()?.origin?;
+    pub(super) fn resolution<'a>(&self, cx: &Context<'a>) -> Option<&'a LotResolution> {
+        let resolved = cx.resolved?;
+        let origin = cx.effects.last_record()?.origin?;
         (origin.fingerprint == resolved.fingerprint && self.has(Rule::LotsResolved)).then_some(&resolved.resolution)
     }
 
     /// Returns the lot that the current command takes back. `specified` is the command's own lot number.
-    pub(super) fn resolved_lot(&self, specified: Option<Code>, effects: &Effects) -> Result<Option<Code>, Rejection> {
-        let Some(resolution) = self.resolution(effects) else { return Ok(specified) };
+    pub(super) fn resolved_lot(&self, specified: Option<Code>, cx: &Context<'_>) -> Result<Option<Code>, Rejection> {
+        let Some(resolution) = self.resolution(cx) else { return Ok(specified) };
         resolution.rejection.map_or(Ok(resolution.lot), Err)
     }
 
@@ -33,9 +34,9 @@ impl Ledger {
         &self,
         order: &WorkOrder,
         by_product: &ByProduct,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Vec<LotPortion> {
-        let parts = self.resolution(effects).into_iter().flat_map(|resolution| &resolution.parts).map(|it| it.material);
+        let parts = self.resolution(cx).into_iter().flat_map(|resolution| &resolution.parts).map(|it| it.material);
         // A by-product that is the product itself shares the product's lot.
         let own = parts.filter(|it| it.component == by_product.asset && it.component != order.product);
         let (mut lots, mut left) = (Vec::new(), by_product.quantity.0);
@@ -49,9 +50,9 @@ impl Ledger {
 
     /// Records the current command's resolution, so that the command and its record suffice to replay it.
     #[inline]
-    pub(crate) fn emit_resolution(&mut self, effects: &mut Effects) {
-        if let Some(resolution) = self.resolution(effects).cloned() {
-            self.emit(EventBody::LotsResolved(Box::new(resolution)), effects);
+    pub(crate) fn emit_resolution(&mut self, cx: &mut Context<'_>) {
+        if let Some(resolution) = self.resolution(cx).cloned() {
+            self.emit(EventBody::LotsResolved(Box::new(resolution)), cx);
         }
     }
 

@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use super::blocking::Provenance;
 use super::lots::LotPortion;
 use crate::command::ReceiveStock;
-use crate::event::{Effects, EventBody, RecordView, ReturnedUnits};
-use crate::history::{HistoryView, Original};
+use crate::context::Context;
+use crate::event::{EventBody, RecordView, ReturnedUnits};
+use crate::history::Original;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{AccountId, AssetId, CommandId, Quantity, Sequence};
 
 /// A receipt of more lots is matched with the newest deliveries, whatever their lots.
@@ -33,14 +33,8 @@ struct Delivery {
 }
 
 impl Delivery {
-    fn read(
-        ledger: &Ledger,
-        receipt: &ReceiveStock,
-        event: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Self {
-        if let Some(lots) = ledger.lots_of_corrected_trade(event, (receipt.from, receipt.asset), history, effects) {
+    fn read(ledger: &Ledger, receipt: &ReceiveStock, event: Sequence, cx: &Context<'_>) -> Self {
+        if let Some(lots) = ledger.lots_of_corrected_trade(event, (receipt.from, receipt.asset), cx) {
             return Self { event, lots: Some(lots), is_issue: false, may_be_reversed: false, repeats: None };
         }
         let read = |record: RecordView<'_>| {
@@ -59,7 +53,7 @@ impl Delivery {
                 repeats: record.reversed_transactions().nth(1),
             }
         };
-        history.read_record(event, effects, read).ok().flatten().unwrap_or(Self {
+        cx.history().read_record(event, cx.effects, read).ok().flatten().unwrap_or(Self {
             event,
             lots: None,
             is_issue: false,
@@ -80,15 +74,14 @@ impl Ledger {
         &self,
         (account, asset): (AccountId, AssetId),
         lots: &[LotPortion],
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let is_issuer = || self.issues_goods(account);
         let mut reads = 0..EARLIER_MOVES_MAX;
         for part in lots.iter().filter(|part| part.since <= self.level_4_after() && is_issuer()) {
             let mut held = 0;
             let mut has_returned = false;
-            for event in history.events_of_lot(asset, part.number, self.level_4_after()) {
+            for event in cx.history().events_of_lot(asset, part.number, self.level_4_after()) {
                 // A movement's lots are in the event that follows it.
                 let is_later = event > part.since.plus(1);
                 if !is_later && !has_returned || reads.next().is_none() {
@@ -100,7 +93,7 @@ impl Ledger {
                     let sign = |to, from| i128::from(to == account) - i128::from(from == account);
                     own.map(|it| sign(it.to, it.from) * i128::from(it.quantity.0)).sum::<i128>()
                 };
-                let received = history.read_indexed(event, effects, received)?;
+                let received = cx.history().read_indexed(event, cx.effects, received)?;
                 held += received;
                 has_returned = (has_returned || received < 0) && (is_later || held < part.quantity.into());
             }
@@ -116,17 +109,17 @@ impl Ledger {
         &mut self,
         receipt: &ReceiveStock,
         event: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         self.check_delivery(receipt, event)?;
         if !self.has(Rule::UndoReplaysRecord) {
-            return self.receive_stock(receipt, effects);
+            return self.receive_stock(receipt, cx);
         }
-        let delivery = Delivery::read(self, receipt, event, history, effects);
-        let lots = if self.is_tracked(receipt.asset) { self.lots_of_return(receipt, &delivery)? } else { Vec::new() };
-        self.receive_returned(receipt, &lots, effects)?;
-        self.remember_return(receipt, &delivery, history, effects);
+        let delivery = Delivery::read(self, receipt, event, cx);
+        let lots =
+            if self.is_tracked(receipt.asset) { self.lots_of_return(receipt, &delivery, cx)? } else { Vec::new() };
+        self.receive_returned(receipt, &lots, cx)?;
+        self.remember_return(receipt, &delivery, cx);
         Ok(())
     }
 
@@ -134,23 +127,22 @@ impl Ledger {
     pub(super) fn receive_possible_return(
         &mut self,
         receipt: &ReceiveStock,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
-            return self.receive_stock(receipt, effects);
+            return self.receive_stock(receipt, cx);
         }
         let is_customer = self.balance(receipt.from, receipt.asset).is_some_and(|it| it.posted.0 > 0)
             || self.has_unreturned_goods(receipt.from, receipt.asset);
         let provenance = if is_customer { Provenance::Returned } else { Provenance::Unknown };
         let event = self.next_sequence();
-        self.with_provenance(provenance, |ledger| ledger.receive_stock(receipt, effects))?;
-        let moves = effects.last_record().expect("the command has a record").lot_moves(event);
+        self.with_provenance(provenance, |ledger| ledger.receive_stock(receipt, cx))?;
+        let moves = cx.effects.last_record().expect("the command has a record").lot_moves(event);
         let keeps_lots = !self.issues_goods(receipt.from);
         let has_lots = (keeps_lots || receipt.lot.is_some()) && (1..=MATCHED_LOTS_MAX).contains(&moves.len());
         let by_lot = moves.iter().map(|it| ReceiveStock { lot: Some(it.lot), quantity: it.quantity, ..*receipt });
         let parts = if has_lots { by_lot.collect() } else { vec![receipt.clone()] };
-        let mut matched: Vec<_> = parts.iter().flat_map(|part| self.match_return(part, history, effects)).collect();
+        let mut matched: Vec<_> = parts.iter().flat_map(|part| self.match_return(part, cx)).collect();
         let rest = i128::from(receipt.quantity.0) - matched.iter().map(|it| it.quantity).sum::<i128>();
         let merged = self.production.values.return_merged(receipt, rest);
         if has_lots {
@@ -161,18 +153,12 @@ impl Ledger {
     }
 
     /// Keeps the newest delivery of a lot that is bought back from being undone as well.
-    pub(super) fn note_repurchase(
-        &mut self,
-        receipt: &ReceiveStock,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) {
+    pub(super) fn note_repurchase(&mut self, receipt: &ReceiveStock, cx: &Context<'_>) {
         if receipt.lot.is_none() || !self.has(Rule::UndoReplaysRecord) {
             return;
         }
         let recent = self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot);
-        let mut deliveries =
-            recent.into_iter().map(|(event, _)| Delivery::read(self, receipt, event, history, effects));
+        let mut deliveries = recent.into_iter().map(|(event, _)| Delivery::read(self, receipt, event, cx));
         let newest = deliveries.find(|it| self.unreturned_lots(receipt, it).is_none_or(|lots| !lots.is_empty()));
         if let Some(delivery) = newest.filter(|it| !it.is_issue) {
             self.production.values.forbid_undo(delivery.event);
@@ -180,17 +166,12 @@ impl Ledger {
     }
 
     /// Counts goods as a return of the newest deliveries that have units of their lot left.
-    fn match_return(
-        &mut self,
-        receipt: &ReceiveStock,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Vec<ReturnedUnits> {
+    fn match_return(&mut self, receipt: &ReceiveStock, cx: &Context<'_>) -> Vec<ReturnedUnits> {
         let mut matched = Vec::new();
         let mut missing = receipt.quantity.0;
         let mut is_uncertain = false;
         for (event, left) in self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot) {
-            let delivery = Delivery::read(self, receipt, event, history, effects);
+            let delivery = Delivery::read(self, receipt, event, cx);
             let lots = self.unreturned_lots(receipt, &delivery).filter(|_| receipt.lot.is_some());
             // An archived delivery may not have had the lot, so the goods may be those of any older one.
             is_uncertain |=
@@ -199,7 +180,7 @@ impl Ledger {
             let units = of_lot.min(missing).min(u64::try_from(left).unwrap_or(u64::MAX));
             if units > 0 {
                 let part = ReceiveStock { quantity: Quantity(units), ..*receipt };
-                self.remember_return(&part, &delivery, history, effects);
+                self.remember_return(&part, &delivery, cx);
                 matched.push(ReturnedUnits { event, quantity: units.into() });
                 missing -= units;
             } else if is_uncertain {
@@ -212,13 +193,7 @@ impl Ledger {
         matched
     }
 
-    fn remember_return(
-        &mut self,
-        receipt: &ReceiveStock,
-        delivery: &Delivery,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) {
+    fn remember_return(&mut self, receipt: &ReceiveStock, delivery: &Delivery, cx: &Context<'_>) {
         if !delivery.is_issue {
             // An undo takes the last units, which may be the returned ones. That matters only if their lots differ.
             if self.is_tracked(receipt.asset) && !delivery.has_one_lot() {
@@ -231,7 +206,7 @@ impl Ledger {
         values.note_return(receipt, delivery.event);
         if let Some(payment) = delivery.repeats {
             // A payment that is archived cannot be marked, but its goods may still return.
-            _ = history.read_changes(Original::Transaction(payment), effects, |record| {
+            _ = cx.history().read_changes(Original::Transaction(payment), cx.effects, |record| {
                 for (event, body, _) in record.events() {
                     if matches!(body, EventBody::LegChanged(it) if (it.credit, it.asset) == (receipt.from, receipt.asset)) {
                         values.forbid_undo(event);
@@ -244,7 +219,12 @@ impl Ledger {
 
     /// Returns the lots in which a delivery's goods come back. There are none if the command specifies the lot, which must
     /// then be one of the delivery's, or if the lot is unknown and does not matter.
-    fn lots_of_return(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Result<Vec<LotPortion>, Rejection> {
+    fn lots_of_return(
+        &self,
+        receipt: &ReceiveStock,
+        delivery: &Delivery,
+        cx: &Context<'_>,
+    ) -> Result<Vec<LotPortion>, Rejection> {
         let ReceiveStock { asset, quantity: Quantity(quantity), lot, .. } = *receipt;
         let requires_lot = lot.is_none() && !self.has_interchangeable_lots(asset);
         let unknown = if requires_lot { Err(Rejection::LotRequired) } else { Ok(Vec::new()) };
@@ -252,7 +232,7 @@ impl Ledger {
         let Some(delivered) = self.unreturned_lots(receipt, delivery) else { return unknown };
         let total: u64 = delivered.iter().map(|part| part.quantity).sum();
         match (lot, delivered.first()) {
-            (Some(_), _) if total < quantity => Err(self.explain_lot(Rejection::UnknownDelivery, asset, lot)),
+            (Some(_), _) if total < quantity => Err(self.explain_lot(Rejection::UnknownDelivery, asset, lot, cx)),
             (Some(_), _) => Ok(Vec::new()),
             (None, _) if total == quantity => Ok(delivered),
             (None, Some(&first)) if total > quantity && delivered.iter().all(|it| it.number == first.number) => {

@@ -7,7 +7,8 @@
 use super::records::WorkOrder;
 use super::release::Hold;
 use crate::command::{Body, ReleaseWorkOrder};
-use crate::event::{Effects, EventBody, MaterialsMissing, MissingMaterial, StockMoved};
+use crate::context::Context;
+use crate::event::{EventBody, MaterialsMissing, MissingMaterial, StockMoved};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -15,7 +16,13 @@ use crate::types::{AssetId, Quantity, StockMoveKind};
 
 impl Ledger {
     /// Returns the movements that bring up to `wanted` units of a component to the order's location.
-    pub(super) fn staging_moves(&self, order: &WorkOrder, component: AssetId, wanted: i64) -> Vec<StockMoved> {
+    pub(super) fn staging_moves(
+        &self,
+        order: &WorkOrder,
+        component: AssetId,
+        wanted: i64,
+        cx: &Context<'_>,
+    ) -> Vec<StockMoved> {
         let to = order.location;
         let mut staged = Vec::new();
         let may_receive = |owner| self.check_allowed(owner, component).is_ok();
@@ -28,6 +35,7 @@ impl Ledger {
                 Some(self.known_account(to)?),
                 self.known_asset(component)?,
                 amount,
+                cx,
             )
         };
         let mut found = 0;
@@ -60,27 +68,27 @@ impl Ledger {
     }
 
     /// After the rejection of a release, emits an event that lists the missing materials.
-    pub(crate) fn emit_missing_materials(&mut self, refused: &Body, reason: Rejection, effects: &mut Effects) {
+    pub(crate) fn emit_missing_materials(&mut self, refused: &Body, reason: Rejection, cx: &mut Context<'_>) {
         let Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, .. }) = *refused else { return };
         if reason != Rejection::InsufficientAvailable || !self.has(Rule::ReportShortages) {
             return;
         }
-        let materials = self.missing_materials(work_order);
+        let materials = self.missing_materials(work_order, cx);
         if !materials.is_empty() {
             let missing = MaterialsMissing { work_order, materials };
-            self.emit(EventBody::MaterialsMissing(Box::new(missing)), effects);
+            self.emit(EventBody::MaterialsMissing(Box::new(missing)), cx);
         }
     }
 
     /// Returns the quantities of an order's requirements that no location of the plant can supply.
-    fn missing_materials(&self, id: crate::types::WorkOrderId) -> Vec<MissingMaterial> {
+    fn missing_materials(&self, id: crate::types::WorkOrderId, cx: &Context<'_>) -> Vec<MissingMaterial> {
         let parts = self.find_work_order(id).and_then(|slot| Ok((slot, self.parts_to_release(slot)?)));
         let Ok((slot, parts)) = parts else { return Vec::new() };
         let order = &self.production.work_orders.entries[slot].order;
         let missing = parts.lines.iter().map(|line| {
             let own = self.spendable(order.location, line.component);
             let wanted = i128::from(line.short()) - own;
-            let staged = self.staging_moves(order, line.component, i64::try_from(wanted).unwrap_or(i64::MAX));
+            let staged = self.staging_moves(order, line.component, i64::try_from(wanted).unwrap_or(i64::MAX), cx);
             let staged = staged.iter().map(|moved| i128::from(moved.quantity.0)).sum::<i128>();
             let quantity = Quantity(u64::try_from(wanted - staged).unwrap_or(0));
             MissingMaterial { component: line.component, quantity }

@@ -7,15 +7,16 @@
 use super::blocking::Provenance;
 use super::lots::LotPortion;
 use crate::command::{AdjustStock, CountStock, IssueStock, MoveStock, ReceiveStock, ScrapStock};
-use crate::event::{Effects, EventBody, StockMoved};
+use crate::context::Context;
+use crate::event::{EventBody, StockMoved};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, Quantity, StockMoveKind};
 
 impl Ledger {
-    pub(crate) fn receive_stock(&mut self, receive: &ReceiveStock, effects: &mut Effects) -> Result<(), Rejection> {
-        self.receive_returned(receive, &[], effects)
+    pub(crate) fn receive_stock(&mut self, receive: &ReceiveStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        self.receive_returned(receive, &[], cx)
     }
 
     /// Receives goods. `lots` are the lots in which they were delivered, if they are returned without a lot number.
@@ -23,7 +24,7 @@ impl Ledger {
         &mut self,
         receive: &ReceiveStock,
         lots: &[LotPortion],
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let ReceiveStock { location, asset, quantity, from, lot } = *receive;
         self.plant_of(location)?;
@@ -31,56 +32,56 @@ impl Ledger {
         let reason = None;
         let (to, counted) = (location, None);
         let moved = StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason };
-        self.check_move(&moved)?;
-        self.check_recorded_lots(from, asset, lots, false)?;
+        self.check_move(&moved, cx)?;
+        self.check_recorded_lots(from, asset, lots, false, cx)?;
         self.queue_recorded_lots(from, asset, lots);
-        self.put_goods(moved, effects);
+        self.put_goods(moved, cx);
         Ok(())
     }
 
     /// Receives goods that were bought. They are assumed not to come from a blocked lot, unless the sender is the
     /// plant's own production, scrap or adjustment account.
-    pub(super) fn receive_purchased(&mut self, receive: &ReceiveStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(super) fn receive_purchased(&mut self, receive: &ReceiveStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let plant = self.plant_of(receive.location)?;
         let is_own = [plant.production, plant.scrap, plant.adjustment].contains(&receive.from);
         let provenance = if is_own { Provenance::Unknown } else { Provenance::Clean };
-        self.with_provenance(provenance, |ledger| ledger.receive_stock(receive, effects))
+        self.with_provenance(provenance, |ledger| ledger.receive_stock(receive, cx))
     }
 
-    pub(crate) fn issue_stock(&mut self, issue: &IssueStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn issue_stock(&mut self, issue: &IssueStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let IssueStock { location, asset, quantity, to, lot } = *issue;
         self.plant_of(location)?;
         let kind = StockMoveKind::Issue;
         let reason = None;
         let (from, counted) = (location, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, effects)
+        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, cx)
     }
 
-    pub(crate) fn scrap_stock(&mut self, scrap: &ScrapStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn scrap_stock(&mut self, scrap: &ScrapStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ScrapStock { location, asset, quantity, lot, reason } = *scrap;
         let to = self.plant_of(location)?.scrap;
         let (kind, reason) = (StockMoveKind::Scrap, Some(reason));
         let (from, counted) = (location, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, effects)
+        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, cx)
     }
 
-    pub(crate) fn move_stock(&mut self, moved: &MoveStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn move_stock(&mut self, moved: &MoveStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let MoveStock { from, to, asset, quantity, lot } = *moved;
         self.plant_of(from)?;
         self.plant_of(to)?;
         let (kind, reason) = (StockMoveKind::Move, None);
         let (location, counted) = (from, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, effects)
+        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, cx)
     }
 
-    pub(crate) fn adjust_stock(&mut self, adjust: &AdjustStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn adjust_stock(&mut self, adjust: &AdjustStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let AdjustStock { location, asset, difference, lot, reason } = *adjust;
         let kind = StockMoveKind::Adjustment;
         let moved = self.difference(kind, (location, asset), difference.0.into(), None, (lot, reason))?;
-        self.post_difference(moved, effects)
+        self.post_difference(moved, cx)
     }
 
-    pub(crate) fn count_stock(&mut self, count: &CountStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn count_stock(&mut self, count: &CountStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let CountStock { location, asset, counted, lot, reason } = *count;
         self.plant_of(location)?;
         self.known_asset(asset)?;
@@ -91,18 +92,18 @@ impl Ledger {
         let kind = StockMoveKind::Count;
         let moved = self.difference(kind, (location, asset), difference, Some(counted), (lot, reason))?;
         if difference == 0 {
-            self.emit(EventBody::StockMoved(Box::new(moved)), effects);
+            self.emit(EventBody::StockMoved(Box::new(moved)), cx);
             return Ok(());
         }
-        self.post_difference(moved, effects)
+        self.post_difference(moved, cx)
     }
 
     /// Posts a count or an adjustment. If the location has blocked stock of the item, a surplus may belong to a blocked
     /// lot, so it is quarantined unless the command specifies its lot.
-    fn post_difference(&mut self, moved: StockMoved, effects: &mut Effects) -> Result<(), Rejection> {
+    fn post_difference(&mut self, moved: StockMoved, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let is_suspect = self.has(Rule::BlocksPropagate) && self.blocked_stock(moved.to, moved.asset) > 0;
         let provenance = if is_suspect { Provenance::Suspect } else { Provenance::Unknown };
-        self.with_provenance(provenance, |ledger| ledger.move_goods(moved, effects))
+        self.with_provenance(provenance, |ledger| ledger.move_goods(moved, cx))
     }
 
     /// Returns an account's posted quantity of an asset, or of one of its lots.
@@ -142,30 +143,31 @@ impl Ledger {
         asset: AssetId,
         amount: i64,
         blocked: bool,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let (owner, of) = (self.known_account(from)?, self.known_asset(asset)?);
         if blocked {
             let balance = self.balances.entries.slot((from, asset));
             let checked = self.balances.check_spend(balance, of, amount, false);
-            return checked.map_err(|reason| self.explain_spend(reason, from, asset, amount, true));
+            return checked.map_err(|reason| self.explain_spend(reason, from, asset, amount, true, cx));
         }
-        self.check_supply(owner, of, amount)
+        self.check_supply(owner, of, amount, cx)
     }
 
-    pub(super) fn move_goods(&mut self, moved: StockMoved, effects: &mut Effects) -> Result<(), Rejection> {
-        let held = self.check_move(&moved)?;
+    pub(super) fn move_goods(&mut self, moved: StockMoved, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        let held = self.check_move(&moved, cx)?;
         if held > 0 {
-            self.release_reservations(moved.from, moved.asset, held, effects);
+            self.release_reservations(moved.from, moved.asset, held, cx);
         }
         self.production.transit.is_clean_return =
             moved.kind == StockMoveKind::Return && !self.is_blocked(moved.from, moved.asset, moved.lot);
-        self.put_goods(moved, effects);
+        self.put_goods(moved, cx);
         self.production.transit.is_clean_return = false;
         Ok(())
     }
 
     /// Validates a movement. Returns the reserved quantity that must be released for it.
-    pub(super) fn check_move(&self, moved: &StockMoved) -> Result<i64, Rejection> {
+    pub(super) fn check_move(&self, moved: &StockMoved, cx: &Context<'_>) -> Result<i64, Rejection> {
         let StockMoved { kind, from, to, asset: id, quantity, lot, .. } = *moved;
         let amount = i64::try_from(quantity.0).map_err(|_| Rejection::Overflow)?;
         if amount < 1 {
@@ -180,29 +182,29 @@ impl Ledger {
         self.check_allowed(receiver, id)?;
         let is_blocked = self.is_blocked(from, id, lot);
         if is_blocked && !kind.is_for_blocked() {
-            return Err(self.explain_lot(Rejection::LotBlocked, id, lot));
+            return Err(self.explain_lot(Rejection::LotBlocked, id, lot, cx));
         }
         if let Some(balance) = self.balances.entries.slot((from, id)).filter(|_| lot.is_none()) {
             self.check_lot_span(balance, amount)?;
         }
         let is_supplier = kind == StockMoveKind::Receipt && self.is_supplier(from, id);
         let held = if kind.is_write_off() {
-            self.reserved_to_write_off(sender, asset, amount, is_blocked)?
+            self.reserved_to_write_off(sender, asset, amount, is_blocked, cx)?
         } else if is_supplier {
-            self.check_spend_as(sender, asset, amount, true)?;
+            self.check_spend_as(sender, asset, amount, true, cx)?;
             0
         } else {
-            self.check_withdrawal(from, id, amount, is_blocked)?;
+            self.check_withdrawal(from, id, amount, is_blocked, cx)?;
             0
         };
         if !kind.is_write_off() && !is_blocked {
-            self.check_outflow(sender, Some(receiver), asset, amount)?;
+            self.check_outflow(sender, Some(receiver), asset, amount, cx)?;
         }
         // A supplier's stored lots leave first, so it can name a new lot only if it has none.
         if self.accounts[sender].issues_goods() || is_supplier && self.on_hand(from, id, None) <= 0 {
             self.check_tracked(id, lot)?;
         } else {
-            self.check_lot(from, id, lot, quantity.0)?;
+            self.check_lot(from, id, lot, quantity.0, cx)?;
         }
         // Position limits apply only to these kinds of movement. The other kinds record goods that were found, lost or
         // sent back.
@@ -210,20 +212,20 @@ impl Ledger {
             kind,
             StockMoveKind::Receipt | StockMoveKind::Issue | StockMoveKind::Move | StockMoveKind::Disassembly
         ) {
-            self.check_position(to, id, amount.into())?;
+            self.check_position(to, id, amount.into(), cx)?;
         }
         Ok(held)
     }
 
     /// Applies a validated movement.
-    pub(super) fn put_goods(&mut self, moved: StockMoved, effects: &mut Effects) {
+    pub(super) fn put_goods(&mut self, moved: StockMoved, cx: &mut Context<'_>) {
         let StockMoved { from, to, asset, quantity, lot, .. } = moved;
         let amount = quantity.0 as i64;
         self.production.transit.name(asset, lot);
         let [debit, credit] = [from, to].map(|account| self.balance_of(account, asset));
-        self.post(debit, -amount, 0, effects);
-        self.post(credit, amount, 0, effects);
-        self.emit(EventBody::StockMoved(Box::new(moved)), effects);
+        self.post(debit, -amount, 0, cx);
+        self.post(credit, amount, 0, cx);
+        self.emit(EventBody::StockMoved(Box::new(moved)), cx);
     }
 }
 

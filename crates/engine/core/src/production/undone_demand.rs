@@ -8,9 +8,9 @@ use std::ops::Range;
 use super::allocations::{Allocation, ReceiverKey, Share, Shipment, total};
 use super::deliveries::Consumed;
 use super::reallocation::{Reallocation, Removal};
+use crate::context::Context;
 use crate::event::{
-    DeliveredLine, DeliverySource, DemandDelivered, Effects, EventBody, RecordView, SettledTrade, TradeTerms,
-    UndoneDelivery,
+    DeliveredLine, DeliverySource, DemandDelivered, EventBody, RecordView, SettledTrade, TradeTerms, UndoneDelivery,
 };
 use crate::history::RecordArchived;
 use crate::ledger::Ledger;
@@ -154,13 +154,13 @@ impl Ledger {
     pub(crate) fn reverse_demand(
         &mut self,
         changes: impl IntoIterator<Item = (Sequence, DemandChange)>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let mut consumed = Consumed::new();
         for (movement, change) in changes {
             let (quantity, lines) = self.change_demand(movement, change, &mut consumed);
             let undone = (quantity.0 > 0).then_some(UndoneDelivery { source: change.shipment.source, quantity });
-            self.emit_demand(change.delivers, DemandDelivered { lines, movement, undone }, effects);
+            self.emit_demand(change.delivers, DemandDelivered { lines, movement, undone }, cx);
         }
     }
 
@@ -169,13 +169,13 @@ impl Ledger {
         &mut self,
         changes: &[DemandChange],
         (cancellation, correction): (Sequence, Option<Sequence>),
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let mut consumed = Consumed::new();
         for (movement, delivers) in [(cancellation, false)].into_iter().chain(correction.map(|event| (event, true))) {
             let own = changes.iter().filter(|change| change.delivers == delivers);
             let lines: Vec<_> = own.flat_map(|change| self.change_demand(movement, *change, &mut consumed).1).collect();
-            self.emit_demand(delivers, DemandDelivered { lines, movement, undone: None }, effects);
+            self.emit_demand(delivers, DemandDelivered { lines, movement, undone: None }, cx);
         }
     }
 

@@ -29,17 +29,17 @@ mod trades;
 use std::ops::Bound;
 
 use crate::command::{Revaluation, RevalueStock};
-use crate::event::{Effects, EventBody, RecordView, StockValued, Valuation, ValueChange};
+use crate::context::Context;
+use crate::event::{EventBody, RecordView, StockValued, Valuation, ValueChange};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage};
-pub(crate) use recorded::recorded_costs;
+pub(crate) use recorded::{RecordedCost, recorded_costs};
 pub(crate) use returns::is_valued_delivery;
 
-pub(crate) use late_cost::{Journal, ValueHistory};
+pub(crate) use late_cost::Journal;
 use layers::LayersMax;
-pub(crate) use recorded::RecordedCost;
 use state::StockKey;
 pub(crate) use state::Values;
 pub use state::{TotalKey, ValueKey};
@@ -88,7 +88,7 @@ impl Ledger {
         self.production.values.provisional.contains_key(&StockKey { plant, item })
     }
 
-    pub(crate) fn revalue_stock(&mut self, revalue: &RevalueStock, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn revalue_stock(&mut self, revalue: &RevalueStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_plant(revalue.plant)?;
         self.known_item(revalue.item)?;
         let key = StockKey { plant: revalue.plant, item: revalue.item };
@@ -105,7 +105,7 @@ impl Ledger {
             return Err(Rejection::NothingToRevalue);
         }
         self.production.values.book(key, StockCause::Revalued, Valuation::of_value(value - held.value));
-        self.emit(EventBody::StockRevalued(Box::new(*revalue)), effects);
+        self.emit(EventBody::StockRevalued(Box::new(*revalue)), cx);
         Ok(())
     }
 
@@ -117,26 +117,30 @@ impl Ledger {
 
     /// Values the events of the current record, and emits the resulting changes.
     #[inline(never)]
-    pub(crate) fn emit_stock_valued(&mut self, history: Option<&dyn ValueHistory>, effects: &mut Effects) {
+    pub(crate) fn emit_stock_valued(&mut self, cx: &mut Context<'_>) {
         if !self.has(Rule::StockValued) {
             return;
         }
         self.production.values.layers_max =
             if self.has(Rule::ValueInBooks) { LayersMax::FromLevel4 } else { LayersMax::AtLevel3 };
-        if let Some(record) = effects.last_record() {
-            let journal = history.filter(|_| self.has(Rule::ValueInBooks)).map(|it| Journal::new(it, effects));
+        if let Some(record) = cx.effects.last_record() {
+            let journal = cx
+                .history
+                .as_ref()
+                .filter(|_| self.has(Rule::ValueInBooks))
+                .map(|it| Journal::new(it.view(), cx.effects));
             self.value_events(record, journal.as_ref());
         }
         self.production.values.undone.clear();
         if self.production.values.has_changes() {
             let changes = self.production.values.take_changes();
-            self.emit_value_changes(&changes, effects);
+            self.emit_value_changes(&changes, cx);
         }
         debug_assert!(self.production.values.repriced_items.is_empty(), "an event lists the shares of each late price");
         debug_assert!(self.production.values.matched.is_empty(), "a return changes the stock");
         // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
         // totals, so their proposal stores those once.
-        let is_stored_later = self.undo.is_active() || history.is_some() && self.has(Rule::ValueInBooks);
+        let is_stored_later = self.undo.is_active() || cx.history.is_some() && self.has(Rule::ValueInBooks);
         if !is_stored_later {
             self.store_values();
         }
@@ -174,11 +178,11 @@ impl Ledger {
 
     /// Emits changes that are sorted by plant. Each event contains the changes of only one plant, because a principal
     /// that may read an event sees the whole event.
-    fn emit_value_changes(&mut self, changes: &[ValueChange], effects: &mut Effects) {
+    fn emit_value_changes(&mut self, changes: &[ValueChange], cx: &mut Context<'_>) {
         for changes in changes.chunk_by(|one, next| one.plant == next.plant).flat_map(|it| it.chunks(CHANGES_MAX)) {
             let returned = std::mem::take(&mut self.production.values.matched);
             let repriced = std::mem::take(&mut self.production.values.repriced_items);
-            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned, repriced }), effects);
+            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned, repriced }), cx);
         }
     }
 }

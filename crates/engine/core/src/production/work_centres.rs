@@ -5,7 +5,8 @@ use std::ops::Range;
 use super::mrp::{OpenOrder, Step};
 use super::query::WorkOrderView;
 use crate::command::{Capacity, SetWorkCentre, WorkCentreKey};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
@@ -14,7 +15,7 @@ use crate::types::{Code, PlantId};
 impl Ledger {
     /// Sets a work centre's capacity. Capacities do not affect planned orders, so this does not invalidate a
     /// calculation that is being firmed.
-    pub(crate) fn set_work_centre(&mut self, set: &SetWorkCentre, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_work_centre(&mut self, set: &SetWorkCentre, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_plant(set.key.plant)?;
         let others = self.work_centres(set.key.plant).filter(|(name, _)| *name != set.key.name).count();
         if set.capacity.as_ref().is_some_and(|it| !it.is_whole() || others >= SetWorkCentre::WORK_CENTRES_MAX) {
@@ -26,7 +27,7 @@ impl Ledger {
             None => self.production.capacities.remove(&set.key),
         };
         self.put_pieces(PieceKey::Capacity(set.key), set.capacity.as_ref());
-        self.emit(EventBody::WorkCentreSet(Box::new(set.clone())), effects);
+        self.emit(EventBody::WorkCentreSet(Box::new(set.clone())), cx);
         Ok(())
     }
 

@@ -5,7 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::records::{IssuedLot, OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
 pub use crate::command::can_be_ordered;
 use crate::command::{BomLine, ByProduct, CreateWorkOrder, SetWorkOrder};
-use crate::event::{Effects, EventBody, WorkOrderChanged, WorkOrderCreated};
+use crate::context::Context;
+use crate::event::{EventBody, WorkOrderChanged, WorkOrderCreated};
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::Ledger;
 use crate::ledger::slots::{Links, List, Slab};
@@ -161,11 +162,11 @@ impl Ledger {
         &mut self,
         command: CommandId,
         new: &CreateWorkOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let bom = self.check_work_order(new)?;
         let order = self.draft_work_order(command, new, bom, None);
-        self.add_work_order(order, bom, effects);
+        self.add_work_order(order, bom, cx);
         Ok(())
     }
 
@@ -256,14 +257,14 @@ impl Ledger {
         }
     }
 
-    pub(super) fn add_work_order(&mut self, order: WorkOrder, bom: Slot, effects: &mut Effects) {
+    pub(super) fn add_work_order(&mut self, order: WorkOrder, bom: Slot, cx: &mut Context<'_>) {
         let entry = WorkOrderEntry::new(order, bom);
         let slot = self.production.work_orders.insert(entry);
         self.production.on_order.expect_made(&order);
         self.production.groups.insert(slot, &order);
         self.update_usage(|usage, ledger| usage.add_use(ledger, order.plant, order.product));
         self.touch(Table::WorkOrder, slot);
-        self.emit(EventBody::WorkOrderCreated(Box::new(WorkOrderCreated { order })), effects);
+        self.emit(EventBody::WorkOrderCreated(Box::new(WorkOrderCreated { order })), cx);
     }
 
     pub(super) fn check_location(&self, plant: PlantId, location: AccountId) -> Result<(), Rejection> {
@@ -273,7 +274,7 @@ impl Ledger {
 
     /// Changes an order's state. This also works for frozen accounts, because a state change never moves or reserves
     /// stock and at most frees reservations.
-    pub(crate) fn set_work_order(&mut self, set: &SetWorkOrder, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_work_order(&mut self, set: &SetWorkOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(set.work_order)?;
         let order = &self.production.work_orders.entries[slot].order;
         let (state, held) = (order.state, order.held);
@@ -297,7 +298,7 @@ impl Ledger {
 
         let ends = matches!(next, WorkOrderState::Closed | WorkOrderState::Cancelled);
         if ends {
-            self.release_materials(slot, effects);
+            self.release_materials(slot, cx);
         }
         let mut order = self.production.work_orders.entries[slot].order;
         order.state = next;
@@ -310,12 +311,12 @@ impl Ledger {
         if ends {
             self.forget_work_order(slot);
         }
-        self.emit(EventBody::WorkOrderChanged(Box::new(WorkOrderChanged { order, change: set.change })), effects);
+        self.emit(EventBody::WorkOrderChanged(Box::new(WorkOrderChanged { order, change: set.change })), cx);
         Ok(())
     }
 
     /// Frees all of an order's reservations.
-    pub(super) fn release_materials(&mut self, slot: Slot, effects: &mut Effects) {
+    pub(super) fn release_materials(&mut self, slot: Slot, cx: &mut Context<'_>) {
         let location = self.production.work_orders.entries[slot].order.location;
         for index in 0..self.production.work_orders.entries[slot].lines.len() {
             let part = self.production.work_orders.entries[slot].lines[index];
@@ -330,7 +331,7 @@ impl Ledger {
                 continue;
             }
             let balance = self.balances.entries.slot(key).expect("a reservation has a balance");
-            self.post(balance, 0, -(reserved.0 as i64), effects);
+            self.post(balance, 0, -(reserved.0 as i64), cx);
         }
     }
 

@@ -9,7 +9,8 @@
 
 use std::cmp::Reverse;
 
-use crate::event::{Effects, EventBody, ReservationLost};
+use crate::context::Context;
+use crate::event::{EventBody, ReservationLost};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
@@ -31,6 +32,7 @@ impl Ledger {
         asset: Slot,
         amount: i64,
         blocked: bool,
+        cx: &Context<'_>,
     ) -> Result<i64, Rejection> {
         let account = &self.accounts[owner].account;
         let is_issuer = self.accounts[owner].issues_goods();
@@ -39,9 +41,10 @@ impl Ledger {
             let spent = if blocked {
                 let slot = self.balances.entries.slot((account.id, self.assets[asset].id));
                 let checked = self.balances.check_spend(slot, asset, amount, is_issuer);
-                checked.map_err(|reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, true))
+                checked
+                    .map_err(|reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, true, cx))
             } else {
-                self.check_supply(owner, asset, amount)
+                self.check_supply(owner, asset, amount, cx)
             };
             return spent.map(|()| 0);
         };
@@ -50,7 +53,7 @@ impl Ledger {
         if i128::from(amount) > i128::from(balance.posted.0) + credit {
             let figures = [Figure::Required(amount.into()), Figure::Available(balance.posted.0.into())];
             let figures = figures.into_iter().chain((credit > 0).then_some(Figure::CreditLimit(credit)));
-            return Err(self.explain_for(Rejection::InsufficientAvailable, account.id, balance.asset, figures));
+            return Err(self.explain_for(Rejection::InsufficientAvailable, account.id, balance.asset, figures, cx));
         }
         let kept = if blocked { 0 } else { i128::from(self.blocked_stock(account.id, balance.asset)) };
         let usable = i128::from(balance.posted.0) + credit - kept;
@@ -69,7 +72,7 @@ impl Ledger {
         location: AccountId,
         asset: AssetId,
         missing: i64,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let mut missing = missing.unsigned_abs();
         let balance = self.balances.entries.slot((location, asset)).expect("a reservation has a balance");
@@ -83,9 +86,9 @@ impl Ledger {
             missing -= lost;
             let (line, order) = (*line, self.production.work_orders.entries[order].order);
             self.touch(Table::WorkOrderPart, part);
-            self.post(balance, 0, -(lost as i64), effects);
+            self.post(balance, 0, -(lost as i64), cx);
             let lost = ReservationLost { order, line, lost: Quantity(lost) };
-            self.emit(EventBody::ReservationLost(Box::new(lost)), effects);
+            self.emit(EventBody::ReservationLost(Box::new(lost)), cx);
         }
         if missing == 0 {
             return;
@@ -97,7 +100,7 @@ impl Ledger {
             let held = self.orders.entries[slot].order.reserved.0.unsigned_abs();
             if missing > 0 && held > 0 {
                 missing = missing.saturating_sub(held);
-                self.cancel_resting(slot, CancelReason::GoodsGone, effects);
+                self.cancel_resting(slot, CancelReason::GoodsGone, cx);
             }
         }
         if missing == 0 {
@@ -105,8 +108,8 @@ impl Ledger {
         }
         let reserved = |ledger: &Self| ledger.balances.entries[balance].balance.reserved.0;
         let before = reserved(self);
-        self.void_newest(owner, self.balances.entries[balance].asset, missing, effects);
-        self.fail_newest_reports(location, asset, missing.saturating_sub(before.abs_diff(reserved(self))), effects);
+        self.void_newest(owner, self.balances.entries[balance].asset, missing, cx);
+        self.fail_newest_reports(location, asset, missing.saturating_sub(before.abs_diff(reserved(self))), cx);
     }
 
     /// Returns the work orders that reserve an asset in a location, each with its line's slot, latest start first.

@@ -8,13 +8,14 @@ use super::markets::MarketEntry;
 use super::terms::TermsKey;
 use crate::codec::record;
 use crate::command::{AmendMarket, CancelMarketOrders, DelistMarket, FeeRates, FeeSchedule, UnitFees};
-use crate::event::{Effects, EventBody, MassCancelled};
+use crate::context::Context;
+use crate::event::{EventBody, MassCancelled};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, CancelReason, MarketId, OrderId, Price, Quantity, Stamp};
+use crate::types::{AccountId, CancelReason, MarketId, OrderId, Price, Quantity};
 
 /// The maximum number of cancellations in one record, which must stay small enough to store and send.
 const CANCELLATIONS_MAX: usize = 1 << 16;
@@ -105,7 +106,7 @@ impl Ledger {
     }
 
     #[cold]
-    pub(crate) fn amend_market(&mut self, amend: &AmendMarket, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn amend_market(&mut self, amend: &AmendMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.markets.slot(amend.market).ok_or(Rejection::UnknownMarket)?;
         self.markets[slot].check_listed()?;
         let old = self.markets[slot].market;
@@ -129,25 +130,25 @@ impl Ledger {
         self.store_original_rates(slot);
         self.markets[slot].unit_fees = unit_fees;
         self.store_term(TermsKey::UnitFees(old.id), Some(unit_fees).filter(|fees| *fees != UnitFees::default()));
-        self.emit(EventBody::MarketAmended(Box::new(amend.clone())), effects);
+        self.emit(EventBody::MarketAmended(Box::new(amend.clone())), cx);
         if (steps.tick, steps.lot) != (old.tick, old.lot) {
             self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: false });
-            self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), effects);
+            self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), cx);
         }
         Ok(())
     }
 
     #[cold]
-    pub(crate) fn delist_market(&mut self, delist: &DelistMarket, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn delist_market(&mut self, delist: &DelistMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.markets.slot(delist.market).ok_or(Rejection::UnknownMarket)?;
         if self.is_delisted(delist.market) {
             return Err(Rejection::MarketDelisted);
         }
         self.markets[slot].listing = Listing::Delisted;
-        self.emit(EventBody::MarketDelisted(delist.clone()), effects);
-        self.close_permanently(slot, effects);
-        self.end_unconfirmed_reports(delist.market, effects);
-        self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), effects);
+        self.emit(EventBody::MarketDelisted(delist.clone()), cx);
+        self.close_permanently(slot, cx);
+        self.end_unconfirmed_reports(delist.market, cx);
+        self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), cx);
         Ok(())
     }
 
@@ -155,7 +156,7 @@ impl Ledger {
     pub(crate) fn cancel_market_orders(
         &mut self,
         cancel: &CancelMarketOrders,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.controlled_market(cancel.market)?;
         let market = self.markets[slot].market;
@@ -168,8 +169,8 @@ impl Ledger {
         let orders = self.orders_to_cancel(slot);
         let count = u32::try_from(orders.len()).expect("each order has a 32-bit slot");
         let event = MassCancelled { account: AccountId(0), market: Some(market.id), side: None, count };
-        self.emit(EventBody::MassCancelled(event), effects);
-        self.cancel_in_bulk(slot, &orders, effects);
+        self.emit(EventBody::MassCancelled(event), cx);
+        self.cancel_in_bulk(slot, &orders, cx);
         Ok(())
     }
 
@@ -181,16 +182,16 @@ impl Ledger {
 
     /// Continues one unfinished bulk cancellation, in a record of its own.
     #[cold]
-    pub(crate) fn continue_bulk_cancellation(&mut self, stamp: Stamp, effects: &mut Effects) {
+    pub(crate) fn continue_bulk_cancellation(&mut self, cx: &mut Context<'_>) {
         let Some(slot) = self.terms.bulk_cancellations.first().and_then(|market| self.markets.slot(*market)) else {
             return;
         };
         let orders = self.orders_to_cancel(slot);
         // The owners may have cancelled the remaining orders, and a record must not be empty.
         if !orders.is_empty() {
-            self.begin_record(stamp, None, effects);
+            self.begin_record(None, cx);
         }
-        self.cancel_in_bulk(slot, &orders, effects);
+        self.cancel_in_bulk(slot, &orders, cx);
         // Release the stops that were held back during the bulk cancellation.
         if self.markets[slot].triggers_stops() {
             self.recheck_stops(slot);
@@ -212,7 +213,7 @@ impl Ledger {
     }
 
     /// Cancels as many of the orders as fit in one record, and stores whether any remain.
-    fn cancel_in_bulk(&mut self, market: Slot, orders: &[OrderId], effects: &mut Effects) {
+    fn cancel_in_bulk(&mut self, market: Slot, orders: &[OrderId], cx: &mut Context<'_>) {
         let (id, listing) = (self.markets[market].market.id, self.markets[market].listing);
         let reason = match listing {
             Listing::Delisted => CancelReason::MarketDelisted,
@@ -221,7 +222,7 @@ impl Ledger {
         };
         for order in orders.iter().take(CANCELLATIONS_MAX) {
             let slot = self.orders.slot(*order).expect("cancelling an order ends no other order");
-            self.cancel_resting(slot, reason, effects);
+            self.cancel_resting(slot, reason, cx);
         }
         let continues = orders.len() > CANCELLATIONS_MAX;
         self.terms.bulk_cancellations.remove(&id);

@@ -9,7 +9,8 @@ use std::ops::RangeInclusive;
 use super::control::{Collar, Uncrossing};
 use super::markets::MarketEntry;
 use super::matching::MATCHES_MAX;
-use crate::event::{AuctionEnded, Effects, EventBody};
+use crate::context::Context;
+use crate::event::{AuctionEnded, EventBody};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rules::Rule;
@@ -65,7 +66,7 @@ impl Ledger {
         market: Slot,
         trades: bool,
         day_orders: Option<Sequence>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         if self.markets[market].market.is_uncrossing {
             return self.update_control(market, |state| {
@@ -87,26 +88,26 @@ impl Ledger {
         self.uncrossing.insert(id);
         let mut matches = 0;
         if trades {
-            matches = self.cancel_orders_for_other_auction(market, effects);
-            matches += self.cancel_unprotected(market, MATCHES_MAX - matches, effects);
-            self.determine_price(market, effects);
+            matches = self.cancel_orders_for_other_auction(market, cx);
+            matches += self.cancel_unprotected(market, MATCHES_MAX - matches, cx);
+            self.determine_price(market, cx);
         }
-        self.uncross_after(id, matches, effects);
+        self.uncross_after(id, matches, cx);
     }
 
     /// Cancels the orders that must not trade in the auction that is ending, up to the match limit. Returns their number.
-    fn cancel_orders_for_other_auction(&mut self, market: Slot, effects: &mut Effects) -> u32 {
+    fn cancel_orders_for_other_auction(&mut self, market: Slot, cx: &mut Context<'_>) -> u32 {
         let entry = &self.markets[market];
         let slots = entry.for_auction.iter().map(|id| self.orders.slot(*id).expect("the order is open"));
         let misplaced = slots.filter(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
         let misplaced: Vec<Slot> = misplaced.take(MATCHES_MAX as usize).collect();
         for &slot in &misplaced {
-            self.cancel_resting(slot, CancelReason::NotFilled, effects);
+            self.cancel_resting(slot, CancelReason::NotFilled, cx);
         }
         misplaced.len() as u32
     }
 
-    fn determine_price(&mut self, market: Slot, effects: &mut Effects) {
+    fn determine_price(&mut self, market: Slot, cx: &mut Context<'_>) {
         let id = self.markets[market].market.id;
         let clearing = self.indication(id);
         let price = clearing.map(|clearing| clearing.price);
@@ -115,16 +116,16 @@ impl Ledger {
             None => self.markets[market].market.auction_price = price,
         }
         let quantity = clearing.map_or(Quantity(0), |clearing| clearing.quantity);
-        self.emit(EventBody::AuctionEnded(AuctionEnded { market: id, price, quantity }), effects);
+        self.emit(EventBody::AuctionEnded(AuctionEnded { market: id, price, quantity }), cx);
     }
 
     /// Does as much of the uncrossing as fits in one record. The rest is done at the start of the next proposal.
-    pub(crate) fn uncross(&mut self, id: MarketId, effects: &mut Effects) {
-        self.uncross_after(id, 0, effects);
+    pub(crate) fn uncross(&mut self, id: MarketId, cx: &mut Context<'_>) {
+        self.uncross_after(id, 0, cx);
     }
 
     /// Like [`Self::uncross`], for a record that has already used `matches` of its match limit.
-    fn uncross_after(&mut self, id: MarketId, mut matches: u32, effects: &mut Effects) {
+    fn uncross_after(&mut self, id: MarketId, mut matches: u32, cx: &mut Context<'_>) {
         let market = self.markets.slot(id).expect("markets are never removed");
         // An auction that ended below feature level 3 has no stored `Uncrossing`. Its collected orders always trade.
         let plan = self.markets[market].control.state.uncrossing;
@@ -133,7 +134,7 @@ impl Ledger {
             if matches >= MATCHES_MAX {
                 return;
             }
-            matches += 1 + self.resolve_pair(market, &prices, sides, effects);
+            matches += 1 + self.resolve_pair(market, &prices, sides, cx);
         }
         let for_auction = self.markets[market].for_auction.iter().map(|order| (*order, CancelReason::NotFilled));
         let day_orders = plan.and_then(|plan| plan.day_orders).map(|entered_by| self.ended_day_orders(id, entered_by));
@@ -145,14 +146,14 @@ impl Ledger {
             }
             matches += 1;
             let slot = self.orders.slot(order).expect("the order is open");
-            self.cancel_resting(slot, reason, effects);
+            self.cancel_resting(slot, reason, cx);
         }
         self.stop_uncrossing(market);
         if trades {
             self.centre_static_band(market);
         }
         if self.markets[market].market.phase == Phase::Continuous {
-            self.start_continuous_trading(market, effects);
+            self.start_continuous_trading(market, cx);
         }
     }
 
@@ -165,10 +166,10 @@ impl Ledger {
     }
 
     /// Prepares a market whose phase is continuous, and that is not uncrossing, for matching on arrival.
-    pub(super) fn start_continuous_trading(&mut self, market: Slot, effects: &mut Effects) {
+    pub(super) fn start_continuous_trading(&mut self, market: Slot, cx: &mut Context<'_>) {
         // The book is still crossed if the market reopened while the orders of its last close were being cancelled.
         if self.markets[market].has_collected() {
-            self.start_uncrossing(market, true, None, effects);
+            self.start_uncrossing(market, true, None, cx);
         } else {
             self.recheck_stops(market);
         }
@@ -188,7 +189,7 @@ impl Ledger {
         market: Slot,
         prices: &RangeInclusive<Price>,
         sides @ [buy, sell]: [Slot; 2],
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> u32 {
         let entry = &self.markets[market];
         let [buyer, seller] = sides.map(|slot| &self.orders.entries[slot].order);
@@ -198,23 +199,23 @@ impl Ledger {
             // each other although one of them does not accept that price. They then trade at the earlier order's price.
             let of_first = if buyer.id < seller.id { bid } else { ask };
             let price = entry.market.auction_price.filter(|price| prices.contains(price));
-            return self.cross(market, sides, price.unwrap_or(of_first), effects);
+            return self.cross(market, sides, price.unwrap_or(of_first), cx);
         };
         let range = entry.price_range();
         let misplaced = sides.into_iter().find(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
         if let Some(slot) = misplaced {
-            self.cancel_resting(slot, CancelReason::NotFilled, effects);
+            self.cancel_resting(slot, CancelReason::NotFilled, cx);
         } else if self.is_self_trade(buyer, seller) {
-            self.prevent_auction_self_trade(market, sides, effects);
+            self.prevent_auction_self_trade(market, sides, cx);
         } else if let Some(price) = plan.price.filter(|price| prices.contains(price)) {
-            return self.cross(market, sides, price, effects);
+            return self.cross(market, sides, price, cx);
         } else if bid < *range.start() {
-            self.cancel_resting(sell, CancelReason::PriceBand, effects);
+            self.cancel_resting(sell, CancelReason::PriceBand, cx);
         } else if ask > *range.end() || range.is_empty() {
-            self.cancel_resting(buy, CancelReason::PriceBand, effects);
+            self.cancel_resting(buy, CancelReason::PriceBand, cx);
         } else {
             // The book changed after the price was determined, between two records or by a cancellation in `cross`.
-            self.determine_price(market, effects);
+            self.determine_price(market, cx);
             return REPRICING_MATCHES;
         }
         0
@@ -230,38 +231,38 @@ impl Ledger {
 
     /// Trades two resting orders. Returns the number of inventory lots moved, plus one if the trade was a purchase
     /// receipt, as [`Self::trade`] does.
-    fn cross(&mut self, market: Slot, sides @ [_, sell]: [Slot; 2], price: Price, effects: &mut Effects) -> u32 {
+    fn cross(&mut self, market: Slot, sides @ [_, sell]: [Slot; 2], price: Price, cx: &mut Context<'_>) -> u32 {
         let entry = &self.markets[market];
         let [buyer, seller] = sides.map(|slot| &self.orders.entries[slot]);
         let quantity = buyer.order.shown().min(seller.order.shown());
-        if let Some(reason) = self.reason_against_sale(entry, &seller.order, price, quantity) {
-            self.cancel_resting(sell, reason, effects);
+        if let Some(reason) = self.reason_against_sale(entry, &seller.order, price, quantity, cx) {
+            self.cancel_resting(sell, reason, cx);
             return 0;
         }
         if self.is_self_trade(&buyer.order, &seller.order) {
-            self.prevent_auction_self_trade(market, sides, effects);
+            self.prevent_auction_self_trade(market, sides, cx);
             return 0;
         }
         let [maker_slot, taker_slot] = self.maker_and_taker(sides);
         self.touch(Table::Order, taker_slot);
         let mut taker = self.orders.entries[taker_slot];
         self.markets[market].book.side_mut(taker.order.side).reduce(taker.level, quantity);
-        let others = self.trade(market, &mut taker, maker_slot, quantity, price, effects);
+        let others = self.trade(market, &mut taker, maker_slot, quantity, price, cx);
         self.drop_reference_price(market);
         self.orders.entries[taker_slot].order = taker.order;
         if taker.order.open == Quantity(0) {
             self.delist(market, taker_slot);
         } else if taker.order.shown() == Quantity(0) {
-            self.show_next(market, taker_slot, effects);
+            self.show_next(market, taker_slot, cx);
         }
         others
     }
 
-    fn prevent_auction_self_trade(&mut self, market: Slot, sides: [Slot; 2], effects: &mut Effects) {
+    fn prevent_auction_self_trade(&mut self, market: Slot, sides: [Slot; 2], cx: &mut Context<'_>) {
         let slots = self.maker_and_taker(sides);
         let [maker, taker] = slots.map(|slot| &self.orders.entries[slot].order);
         for (slot, less) in slots.into_iter().zip(self_trade_reductions(maker, taker)) {
-            self.prevent_resting(market, slot, less, effects);
+            self.prevent_resting(market, slot, less, cx);
         }
     }
 }
@@ -270,9 +271,9 @@ impl Ledger {
 mod tests {
     use super::*;
     use crate::command::{Body, MassCancel, NewOrder, PhaseChange, SetMarketPhase, SetMarketSchedule};
+    use crate::event::Effects;
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, ISSUER, limit};
-    use crate::types::TimeInForce;
-    use crate::types::{LogIndex, Stamp, Term, Timestamp};
+    use crate::types::{LogIndex, Stamp, Term, TimeInForce, Timestamp};
 
     fn phase(phase: Phase) -> Body {
         Body::SetMarketPhase(SetMarketPhase { market: BOLT_USD, phase })
@@ -337,7 +338,7 @@ mod tests {
         exchange.propose(false, vec![phase(Phase::Continuous), cancel(ANN), cancel(ISSUER)]);
         let (stamp, mut effects) =
             (Stamp { term: Term(1), index: LogIndex(99), time: Timestamp(0) }, Effects::default());
-        assert!(exchange.ledger.end_due(stamp, &mut effects));
+        assert!(exchange.ledger.end_due(&crate::Application::new(stamp, false), &mut effects));
         assert_eq!((effects.records().count(), exchange.ledger.next_deadline()), (0, None));
     }
 }

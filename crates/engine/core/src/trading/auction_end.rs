@@ -10,8 +10,9 @@
 use super::control::ControlState;
 use super::markets::MarketEntry;
 use crate::command::{AuctionRules, SetAuctionRules, SetMarketPhase};
+use crate::context::Context;
 use crate::digest::hash64;
-use crate::event::{AuctionExtended, AuctionRulesSet, Effects, EventBody};
+use crate::event::{AuctionExtended, AuctionRulesSet, EventBody};
 use crate::ledger::records::{Market, Order};
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
@@ -86,23 +87,23 @@ impl MarketEntry {
 }
 
 impl Ledger {
-    pub(crate) fn set_auction_rules(&mut self, set: &SetAuctionRules, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_auction_rules(&mut self, set: &SetAuctionRules, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let market = self.controlled_market(set.market)?;
         self.update_control(market, |state| (state.rules, state.seed) = (set.rules, set.seed));
-        self.emit(EventBody::AuctionRulesSet(AuctionRulesSet { market: set.market, rules: set.rules }), effects);
+        self.emit(EventBody::AuctionRulesSet(AuctionRulesSet { market: set.market, rules: set.rules }), cx);
         Ok(())
     }
 
     /// Tries to end a timed auction whose deadline is due.
-    pub(crate) fn end_timed_auction(&mut self, id: MarketId, at: Timestamp, effects: &mut Effects) {
+    pub(crate) fn end_timed_auction(&mut self, id: MarketId, at: Timestamp, cx: &mut Context<'_>) {
         let market = self.markets.slot(id).expect("markets are never removed");
         let entry = &self.markets[market];
         let cause = if entry.control.state.random_end.is_some() { Cause::RandomEnd } else { Cause::Timer(at) };
-        self.request_phase(market, entry.target_phase(), cause, effects);
+        self.request_phase(market, entry.target_phase(), cause, cx);
     }
 
     /// Moves a market to another phase, unless a safeguard delays the end of its auction.
-    pub(super) fn request_phase(&mut self, market: Slot, phase: Phase, cause: Cause, effects: &mut Effects) {
+    pub(super) fn request_phase(&mut self, market: Slot, phase: Phase, cause: Cause, cx: &mut Context<'_>) {
         let entry = &self.markets[market];
         let state = entry.control.state;
         let is_forced = cause == Cause::Operator && entry.market.reopens_at.is_some() && state.extensions > 0;
@@ -111,29 +112,29 @@ impl Ledger {
         let cancels_close = state.closes && phase != Phase::Closed;
         let may_delay = self.has(Rule::BandsBoundAllTrades) && !is_forced && !cancels_close;
         if !may_delay || entry.market.is_uncrossing || !entry.ends_auction(phase) {
-            return self.change_phase(market, phase, effects);
+            return self.change_phase(market, phase, cx);
         }
         if let Cause::Timer(nominal) = cause
             && entry.market.phase == Phase::Auction
             && state.rules.random_end_seconds > 0
         {
             let end = random_end(&state, entry.market.id, nominal);
-            self.delay_end(market, phase, plus_seconds(nominal, state.rules.random_end_seconds), None, effects);
+            self.delay_end(market, phase, plus_seconds(nominal, state.rules.random_end_seconds), None, cx);
             self.update_control(market, |state| state.random_end = Some(end));
         } else if let Some(seconds) = entry.extension_seconds()
             && let Some(price) = self.unbounded_price(entry).filter(|price| !entry.price_range().contains(price))
         {
             if entry.market.phase != Phase::Auction {
-                self.change_phase(market, Phase::Auction, effects);
+                self.change_phase(market, Phase::Auction, cx);
             }
-            self.delay_end(market, phase, plus_seconds(self.time(), seconds), Some(price), effects);
+            self.delay_end(market, phase, plus_seconds(self.time(), seconds), Some(price), cx);
             self.update_control(market, |state| state.extensions += 1);
         } else {
-            self.change_phase(market, phase, effects);
+            self.change_phase(market, phase, cx);
         }
     }
 
-    fn delay_end(&mut self, market: Slot, phase: Phase, until: Timestamp, price: Option<Price>, effects: &mut Effects) {
+    fn delay_end(&mut self, market: Slot, phase: Phase, until: Timestamp, price: Option<Price>, cx: &mut Context<'_>) {
         self.set_auction_timer(market, Some(until));
         self.update_control(market, |state| state.closes = phase == Phase::Closed);
         self.record_auction_kind(market, |kind| match phase {
@@ -141,7 +142,7 @@ impl Ledger {
             _ => kind.filter(|kind| *kind == AuctionKind::Opening),
         });
         let market = self.markets[market].market.id;
-        self.emit(EventBody::AuctionExtended(AuctionExtended { market, until, price, next_phase: phase }), effects);
+        self.emit(EventBody::AuctionExtended(AuctionExtended { market, until, price, next_phase: phase }), cx);
     }
 
     /// Replaces the time at which the market's auction ends and continuous trading starts.
@@ -168,27 +169,27 @@ impl Ledger {
     }
 
     /// Sets and reports a market's phase, and does nothing to its orders.
-    pub(super) fn set_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
+    pub(super) fn set_phase(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
         self.set_auction_timer(market, None);
         let record = &mut self.markets[market].market;
         record.phase = phase;
         let market = record.id;
-        self.emit(EventBody::MarketPhaseSet(SetMarketPhase { market, phase }), effects);
+        self.emit(EventBody::MarketPhaseSet(SetMarketPhase { market, phase }), cx);
     }
 
     /// Moves a market to another phase now. If the market opens or closes after an auction, the collected orders trade.
-    pub(super) fn change_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
+    pub(super) fn change_phase(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
         let entry = &self.markets[market];
         let trades = entry.ends_auction(phase);
         let day_orders = match phase {
             Phase::Closed if self.has(Rule::ScheduledHalts) => Some(self.sequence()),
             _ => entry.control.state.closes.then_some(Sequence(0)),
         };
-        self.set_phase(market, phase, effects);
+        self.set_phase(market, phase, cx);
         if trades || day_orders.is_some() {
-            self.start_uncrossing(market, trades, day_orders, effects);
+            self.start_uncrossing(market, trades, day_orders, cx);
         } else if phase == Phase::Continuous && !self.markets[market].market.is_uncrossing {
-            self.start_continuous_trading(market, effects);
+            self.start_continuous_trading(market, cx);
         }
         if matches!(phase, Phase::Continuous | Phase::Closed) {
             self.forget_auction(market);

@@ -9,7 +9,8 @@ use super::auction_end::plus_seconds;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use crate::command::{PriceBands, SetPriceBands};
-use crate::event::{AuctionCalled, Effects, EventBody};
+use crate::context::Context;
+use crate::event::{AuctionCalled, EventBody};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
@@ -70,11 +71,11 @@ impl Ledger {
         Some(self.markets.find(market)?.price_range()).filter(|range| *range != UNBOUNDED)
     }
 
-    pub(crate) fn set_price_bands(&mut self, set: &SetPriceBands, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_price_bands(&mut self, set: &SetPriceBands, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.controlled_market(set.market)?;
         self.touch(Table::Market, slot);
         self.markets[slot].market.bands = set.bands;
-        self.emit(EventBody::PriceBandsSet(set.clone()), effects);
+        self.emit(EventBody::PriceBandsSet(set.clone()), cx);
         Ok(())
     }
 
@@ -104,6 +105,7 @@ impl Ledger {
         sell: &Order,
         price: Price,
         quantity: Quantity,
+        cx: &Context<'_>,
     ) -> Option<CancelReason> {
         let fits = if self.has(Rule::BandsBoundAllTrades) {
             market.has_room_for_proceeds(sell, price)
@@ -113,25 +115,25 @@ impl Ledger {
         if !fits {
             return Some(CancelReason::OutOfRange);
         }
-        self.proceeds_exceed_position(sell, price, quantity).then_some(CancelReason::PositionLimit)
+        self.proceeds_exceed_position(sell, price, quantity, cx).then_some(CancelReason::PositionLimit)
     }
 
     /// Handles an order that would trade outside the bands: cancels the order or starts an auction.
     #[cold]
-    pub(super) fn handle_band_breach(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
+    pub(super) fn handle_band_breach(&mut self, market: Slot, taker: &mut OrderEntry, cx: &mut Context<'_>) {
         let seconds = self.markets[market].market.bands.auction_seconds;
         // An order that cannot rest in the book would not take part in the auction. Its owner would risk nothing by
         // causing an auction, so such an order is cancelled instead of interrupting trading.
         if !taker.order.rests() || seconds == 0 {
-            return self.end_order(taker, CancelReason::PriceBand, effects);
+            return self.end_order(taker, CancelReason::PriceBand, cx);
         }
-        self.set_phase(market, Phase::Auction, effects);
+        self.set_phase(market, Phase::Auction, cx);
         let until = plus_seconds(self.time(), seconds);
         self.set_auction_timer(market, Some(until));
         if self.has(Rule::BandsBoundAllTrades) {
             self.update_control(market, |state| state.breached = true);
         }
-        self.emit(EventBody::AuctionCalled(AuctionCalled { market: taker.order.market, until }), effects);
+        self.emit(EventBody::AuctionCalled(AuctionCalled { market: taker.order.market, until }), cx);
     }
 }
 

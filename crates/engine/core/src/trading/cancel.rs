@@ -2,13 +2,13 @@
 
 use super::orders::OrderEntry;
 use crate::command::{CancelAllAfter, CancelOrder, CommandKey, MassCancel, OrderRef, Scope};
-use crate::event::{CancelAllSet, Effects, EventBody, MassCancelled, OrderCancelled};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::{CancelAllSet, EventBody, MassCancelled, OrderCancelled};
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::records::Order;
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, SessionId, Side, Timestamp};
 
@@ -17,20 +17,15 @@ const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
 impl Ledger {
     /// Cancels an order. This is allowed in every market phase.
-    pub(crate) fn cancel_order(
-        &mut self,
-        cancel: &CancelOrder,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn cancel_order(&mut self, cancel: &CancelOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_account(cancel.account)?;
-        let slot = self.find_open(cancel.account, cancel.order, history)?;
-        self.cancel_resting(slot, CancelReason::Requested, effects);
+        let slot = self.find_open(cancel.account, cancel.order, cx)?;
+        self.cancel_resting(slot, CancelReason::Requested, cx);
         Ok(())
     }
 
     /// Cancels the account's orders in the selected market and side, in id order.
-    pub(crate) fn mass_cancel(&mut self, cancel: &MassCancel, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn mass_cancel(&mut self, cancel: &MassCancel, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let owner = self.known_account(cancel.account)?;
         if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {
             return Err(Rejection::UnknownMarket);
@@ -39,27 +34,27 @@ impl Ledger {
         let sides = side.as_ref().map_or(Side::ALL, std::slice::from_ref);
         let reason = CancelReason::MassCancel;
         let count = if market.is_none() && side.is_none() {
-            self.cancel_all(owner, reason, effects)
+            self.cancel_all(owner, reason, cx)
         } else {
             let selected = self.select_orders(owner, market, sides, usize::MAX).expect("there is no limit");
-            self.cancel_each(&selected, reason, effects)
+            self.cancel_each(&selected, reason, cx)
         };
-        self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
+        self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), cx);
         Ok(())
     }
 
     /// Sets or clears an account's cancel-all timer.
-    pub(crate) fn cancel_all_after(&mut self, set: &CancelAllAfter, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn cancel_all_after(&mut self, set: &CancelAllAfter, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let owner = self.known_account(set.account)?;
         let time = u64::from(set.seconds) * NANOS_PER_SECOND;
         let at = (set.seconds > 0).then(|| Timestamp(self.time().0.saturating_add(time)));
         self.set_cancel_all(owner, at);
-        self.emit(EventBody::CancelAllSet(CancelAllSet { account: set.account, at }), effects);
+        self.emit(EventBody::CancelAllSet(CancelAllSet { account: set.account, at }), cx);
         // Disabling the cancel-all timer also stops the timer of session 0, because clients that predate session timers
         // use this command to disable cancel on disconnect.
         if at.is_none() {
-            self.stop_running_timer(set.account, SessionId(0), effects);
-            self.disable_anonymous_leases(set.account, SessionId(0), effects);
+            self.stop_running_timer(set.account, SessionId(0), cx);
+            self.disable_anonymous_leases(set.account, SessionId(0), cx);
         }
         Ok(())
     }
@@ -77,53 +72,53 @@ impl Ledger {
     }
 
     /// Cancels the open orders of an account whose cancel-all timer has expired.
-    pub(crate) fn cancel_on_timer_expiry(&mut self, account: AccountId, effects: &mut Effects) {
+    pub(crate) fn cancel_on_timer_expiry(&mut self, account: AccountId, cx: &mut Context<'_>) {
         let owner = self.accounts.slot(account).expect("accounts are never removed");
         self.set_cancel_all(owner, None);
-        let count = self.cancel_all(owner, CancelReason::NotCalledAgain, effects);
+        let count = self.cancel_all(owner, CancelReason::NotCalledAgain, cx);
         let (market, side) = (None, None);
-        self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), effects);
+        self.emit(EventBody::MassCancelled(MassCancelled { account, market, side, count }), cx);
     }
 
     /// Cancels all of an account's open orders, in id order. Returns their number.
-    pub(crate) fn cancel_all(&mut self, owner: Slot, reason: CancelReason, effects: &mut Effects) -> u32 {
+    pub(crate) fn cancel_all(&mut self, owner: Slot, reason: CancelReason, cx: &mut Context<'_>) -> u32 {
         let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
         let selected: Vec<Slot> = open.collect();
-        self.cancel_each(&selected, reason, effects)
+        self.cancel_each(&selected, reason, cx)
     }
 
-    fn cancel_each(&mut self, selected: &[Slot], reason: CancelReason, effects: &mut Effects) -> u32 {
+    fn cancel_each(&mut self, selected: &[Slot], reason: CancelReason, cx: &mut Context<'_>) -> u32 {
         for &slot in selected {
-            self.cancel_resting(slot, reason, effects);
+            self.cancel_resting(slot, reason, cx);
         }
         selected.len() as u32
     }
 
     /// Removes an order from the book and cancels it.
-    pub(crate) fn cancel_resting(&mut self, slot: Slot, reason: CancelReason, effects: &mut Effects) {
+    pub(crate) fn cancel_resting(&mut self, slot: Slot, reason: CancelReason, cx: &mut Context<'_>) {
         let order = &self.orders.entries[slot].order;
         let market = self.markets.slot(order.market).expect("markets are never removed");
         if order.waits() || order.has_stop_leg() {
-            self.report_trailed_price(slot, effects);
+            self.report_trailed_price(slot, cx);
         }
         let mut entry = self.delist(market, slot);
-        self.end_order(&mut entry, reason, effects);
+        self.end_order(&mut entry, reason, cx);
     }
 
     /// Cancels an order that is not in the book: releases its reservation and emits the event.
-    pub(super) fn end_order(&mut self, entry: &mut OrderEntry, reason: CancelReason, effects: &mut Effects) {
+    pub(super) fn end_order(&mut self, entry: &mut OrderEntry, reason: CancelReason, cx: &mut Context<'_>) {
         let Order { id, account, market, open, .. } = entry.order;
-        self.release_reservation(entry, effects);
+        self.release_reservation(entry, cx);
         entry.order.open = Quantity(0);
         entry.order.reserved = Amount(0);
-        self.emit(EventBody::OrderCancelled(OrderCancelled { order: id, account, market, open, reason }), effects);
+        self.emit(EventBody::OrderCancelled(OrderCancelled { order: id, account, market, open, reason }), cx);
     }
 
     /// Releases an order's whole reservation.
-    pub(super) fn release_reservation(&mut self, entry: &OrderEntry, effects: &mut Effects) {
+    pub(super) fn release_reservation(&mut self, entry: &OrderEntry, cx: &mut Context<'_>) {
         let reserved = entry.order.reserved;
         if reserved != Amount(0) && !injected_bugs::is_active(Bug::ReservationKept) {
-            self.post(entry.reservation_slot, 0, -reserved.0, effects);
+            self.post(entry.reservation_slot, 0, -reserved.0, cx);
         }
     }
 
@@ -137,11 +132,13 @@ impl Ledger {
         &self,
         account: AccountId,
         selected: OrderRef,
-        history: &HistoryView<'_, impl History>,
+        cx: &Context<'_>,
     ) -> Result<Slot, Rejection> {
         let existed = || match selected {
             OrderRef::OrderId(id) => id > OrderId(0) && id.0 <= self.sequence().0,
-            OrderRef::ClientOrderId(id) => history.find(&CommandKey { scope: Scope::Trading, account, id }).is_some(),
+            OrderRef::ClientOrderId(id) => {
+                cx.history().find(&CommandKey { scope: Scope::Trading, account, id }).is_some()
+            }
         };
         match self.open_order(account, selected) {
             Some(slot) if self.orders.entries[slot].order.account == account => Ok(slot),
@@ -151,9 +148,9 @@ impl Ledger {
     }
 
     /// Adds an order that is still open after matching to the open orders and to the book.
-    pub(super) fn add_resting(&mut self, market: Slot, entry: OrderEntry, effects: &mut Effects) {
+    pub(super) fn add_resting(&mut self, market: Slot, entry: OrderEntry, cx: &mut Context<'_>) {
         let slot = self.register_order(entry);
-        self.enqueue(market, slot, effects);
+        self.enqueue(market, slot, cx);
     }
 
     /// Adds an order to the open orders, but not to the book.
@@ -170,21 +167,21 @@ impl Ledger {
     }
 
     /// Returns an existing order to the book after it was matched again, or removes it if nothing is left open.
-    pub(super) fn requeue_or_remove(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, effects: &mut Effects) {
+    pub(super) fn requeue_or_remove(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, cx: &mut Context<'_>) {
         if matched.order.open > Quantity(0) {
             self.touch(Table::Order, slot);
             self.orders.entries[slot].order = matched.order;
-            self.enqueue(market, slot, effects);
+            self.enqueue(market, slot, cx);
         } else {
             self.unregister_order(slot);
         }
     }
 
     /// Adds an open order to the book, at the back of the queue at its price.
-    pub(super) fn enqueue(&mut self, market: Slot, slot: Slot, effects: &mut Effects) {
+    pub(super) fn enqueue(&mut self, market: Slot, slot: Slot, cx: &mut Context<'_>) {
         let Order { id, side, display, time_in_force, .. } = self.orders.entries[slot].order;
         if display > Quantity(0) {
-            self.cut_slice(slot, effects);
+            self.cut_slice(slot, cx);
         }
         if time_in_force.is_for_auction() {
             self.markets[market].for_auction.insert(id);

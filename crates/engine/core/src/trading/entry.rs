@@ -10,7 +10,8 @@ use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::reservation::reservation;
 use crate::command::{EnterOrder, NewOrder, OrderTerms, Pricing};
-use crate::event::{Effects, EventBody, OrderAccepted, OrderTermsSet};
+use crate::context::Context;
+use crate::event::{EventBody, OrderAccepted, OrderTermsSet};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
@@ -30,18 +31,18 @@ impl Ledger {
         id: CommandId,
         new: &NewOrder,
         purchase: Option<Slot>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let (market, mut taker) = self.admit(id, new, &OrderTerms::default())?;
+        let (market, mut taker) = self.admit(id, new, &OrderTerms::default(), cx)?;
         let entry = &self.markets[market];
         if taker.order.time_in_force == TimeInForce::FillOrKill {
-            self.check_fillable(entry, &taker.order, purchase.is_some())?;
+            self.check_fillable(entry, &taker.order, purchase.is_some(), cx)?;
         }
-        self.accept(id, new, &mut taker, effects);
+        self.accept(id, new, &mut taker, cx);
         if let Some(purchase) = purchase {
-            self.set_link(purchase, Some(id), effects);
+            self.set_link(purchase, Some(id), cx);
         }
-        self.match_new(market, &mut taker, effects);
+        self.match_new(market, &mut taker, cx);
         Ok(())
     }
 
@@ -50,36 +51,36 @@ impl Ledger {
         &mut self,
         id: CommandId,
         enter: &EnterOrder,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let terms = OrderTerms::of(&enter.terms);
         if let Some(lease) = terms.lease {
             self.check_lease(enter.order.account, lease)?;
         }
-        let new = self.with_protection(&enter.order, &terms)?;
-        let (market, mut taker) = self.admit(id, &new, &terms)?;
+        let new = self.with_protection(&enter.order, &terms, cx)?;
+        let (market, mut taker) = self.admit(id, &new, &terms, cx)?;
         let entry = &self.markets[market];
-        check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)))?;
-        check_display(self, &taker.order, &entry.market)?;
+        check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)), cx)?;
+        check_display(self, &taker.order, &entry.market, cx)?;
         if taker.order.time_in_force == TimeInForce::FillOrKill {
             if !terms.has_stop() {
-                self.check_fillable(entry, &taker.order, false)?;
-            } else if self.search_budget.is_spent() {
+                self.check_fillable(entry, &taker.order, false, cx)?;
+            } else if cx.search_budget.is_spent() {
                 // The stop may be triggered on entry, when its search can no longer be refused.
                 return Err(Rejection::SearchLimit);
             }
         }
-        self.accept(id, &new, &mut taker, effects);
+        self.accept(id, &new, &mut taker, cx);
         let Order { id: order, account, market: market_id, .. } = taker.order;
         let payload = OrderTermsSet { order, account, market: market_id, terms: enter.terms.clone() };
-        self.emit(EventBody::OrderTermsSet(Box::new(payload)), effects);
+        self.emit(EventBody::OrderTermsSet(Box::new(payload)), cx);
         if let Some(rate) = terms.protection.filter(|_| terms.has_stop() || new.time_in_force.is_for_auction()) {
             self.keep_protection(order, rate);
         }
         if terms.has_stop() {
-            self.enter_stop(market, taker, &terms, effects);
+            self.enter_stop(market, taker, &terms, cx);
         } else {
-            self.match_new(market, &mut taker, effects);
+            self.match_new(market, &mut taker, cx);
         }
         if let Some(session) = terms.session {
             self.join_session(order, session);
@@ -106,10 +107,10 @@ impl Ledger {
 
     /// Matches an accepted order, and adds any remainder to the book.
     #[inline]
-    fn match_new(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
-        self.match_incoming(market, taker, effects);
+    fn match_new(&mut self, market: Slot, taker: &mut OrderEntry, cx: &mut Context<'_>) {
+        self.match_incoming(market, taker, cx);
         if taker.order.open > Quantity(0) {
-            self.add_resting(market, *taker, effects);
+            self.add_resting(market, *taker, cx);
         }
     }
 
@@ -120,13 +121,14 @@ impl Ledger {
         id: CommandId,
         new: &NewOrder,
         terms: &OrderTerms,
+        cx: &Context<'_>,
     ) -> Result<(Slot, OrderEntry), Rejection> {
         let owner = self.active_account(new.account)?;
         let market = self.open_market(new.market)?;
         let order = Order::entered(self.next_sequence(), id, new);
         let (waits, display) = (terms.has_stop(), terms.display.unwrap_or_default());
         let leg_price = terms.stop_leg.and_then(Pricing::limit).unwrap_or_default();
-        let mut order = Order { entered_by: self.caller, display, leg_price, ..order };
+        let mut order = Order { entered_by: cx.caller, display, leg_price, ..order };
         if order.time_in_force == TimeInForce::Day {
             order.expires_at = Some(self.closing_time(new.market).ok_or(Rejection::NoClosingTime)?);
         }
@@ -135,42 +137,42 @@ impl Ledger {
         // Prefetch the index bucket for the order id, in case the order rests in the book. The prefetch pipeline could
         // not do this, because the id was not assigned yet.
         self.orders.prefetch(order.id);
-        entry.check_phase(&order, waits).map_err(|reason| self.explain_bands(reason, &entry.market))?;
+        entry.check_phase(&order, waits).map_err(|reason| self.explain_bands(reason, &entry.market, cx))?;
         let stop_value = if waits { self.stop_value(market, &Stop::of(order.id, terms)) } else { Price(0) };
-        check_terms(self, entry, &order, stop_value, None)?;
+        check_terms(self, entry, &order, stop_value, None, cx)?;
         if let Some(at) = order.expires_at {
             self.check_future(at)?;
         }
         self.check_allowed(owner, entry.received_asset(order.side))?;
         if (waits || order.rests()) && self.accounts[owner].orders.len() >= OPEN_ORDERS_MAX {
-            return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(OPEN_ORDERS_MAX.into())]));
+            return Err(cx.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(OPEN_ORDERS_MAX.into())]));
         }
         // A market order cannot be post-only, even during an auction, because its purpose is to take liquidity.
         if order.post_only && !matches!(order.pricing, Pricing::Limit(_)) && self.has(Rule::AuctionTakerByPriority) {
             return Err(Rejection::PostOnlyWouldTrade);
         }
         order.reserved = check_bounds(entry, &order, Quantity(0))?;
-        self.check_spend(owner, entry.given(order.side), order.reserved.0)?;
-        self.check_outflow(owner, None, entry.given(order.side), order.reserved.0)?;
-        self.check_limits(entry, &order, None, terms.waits())?;
+        self.check_spend(owner, entry.given(order.side), order.reserved.0, cx)?;
+        self.check_outflow(owner, None, entry.given(order.side), order.reserved.0, cx)?;
+        self.check_limits(entry, &order, None, terms.waits(), cx)?;
         Ok((market, OrderEntry::new(order, owner, NO_SLOT)))
     }
 
     /// Accepts a validated order and reserves its maximum cost.
     #[inline(always)]
-    pub(super) fn accept(&mut self, id: CommandId, new: &NewOrder, entry: &mut OrderEntry, effects: &mut Effects) {
+    pub(super) fn accept(&mut self, id: CommandId, new: &NewOrder, entry: &mut OrderEntry, cx: &mut Context<'_>) {
         let given = self
             .markets
             .find(new.market)
             .map(|market| market.given(new.side))
             .expect("the market was checked on admission");
         entry.reservation_slot = self.balance_slot(entry.owner, given);
-        self.post(entry.reservation_slot, 0, entry.order.reserved.0, effects);
+        self.post(entry.reservation_slot, 0, entry.order.reserved.0, cx);
         let mut order = new.clone();
         if order.time_in_force == TimeInForce::Day {
             order.expires_at = entry.order.expires_at;
         }
-        self.emit(EventBody::OrderAccepted(OrderAccepted { id, order }), effects);
+        self.emit(EventBody::OrderAccepted(OrderAccepted { id, order }), cx);
     }
 }
 
@@ -181,6 +183,7 @@ fn check_stop(
     order: &Order,
     terms: &OrderTerms,
     stop_value: Price,
+    cx: &Context<'_>,
 ) -> Result<(), Rejection> {
     // Request validation has already checked everything except the tick size.
     let is_valid = match (terms.stop, terms.trail, terms.trail_rate) {
@@ -195,12 +198,12 @@ fn check_stop(
     match terms.stop_leg {
         None if is_valid => Ok(()),
         Some(pricing) if is_valid && order.rests() && order.has_stop_leg() => {
-            check_terms(ledger, entry, &Order { pricing, ..*order }, stop_value, None)
+            check_terms(ledger, entry, &Order { pricing, ..*order }, stop_value, None, cx)
         }
         _ => {
             let mut prices = [terms.stop, terms.trail, terms.activation].into_iter().flatten();
             let off_tick = prices.find(|price| !price.0.is_multiple_of(entry.market.tick.0));
-            Err(off_tick.map_or(Rejection::PriceNotOnTick, |price| ledger.price_not_on_tick(&entry.market, price)))
+            Err(off_tick.map_or(Rejection::PriceNotOnTick, |price| ledger.price_not_on_tick(&entry.market, price, cx)))
         }
     }
 }
@@ -215,13 +218,14 @@ pub(super) fn check_terms(
     order: &Order,
     stop_value: Price,
     before: Option<&Order>,
+    cx: &Context<'_>,
 ) -> Result<(), Rejection> {
     let market = &entry.market;
     if i64::try_from(order.quantity.0).is_err() {
         return Err(Rejection::Overflow);
     }
     if order.quantity == Quantity(0) || !order.quantity.0.is_multiple_of(market.lot.0) {
-        return Err(ledger.quantity_not_in_lots(market, order.quantity));
+        return Err(ledger.quantity_not_in_lots(market, order.quantity, cx));
     }
     if order.quantity > market.quantity_max && before.is_none_or(|before| order.quantity > before.quantity) {
         let figures = [
@@ -229,12 +233,12 @@ pub(super) fn check_terms(
             Figure::Requested(order.quantity.0.into()),
             Figure::Maximum(market.quantity_max.0.into()),
         ];
-        return Err(ledger.explain(Rejection::QuantityAboveMax, figures));
+        return Err(cx.explain(Rejection::QuantityAboveMax, figures));
     }
     let notional = match (order.pricing, order.side) {
         (Pricing::Limit(price) | Pricing::MarketToPrice(price), _) => {
             if price.0 == 0 || !price.0.is_multiple_of(market.tick.0) {
-                return Err(ledger.price_not_on_tick(market, price));
+                return Err(ledger.price_not_on_tick(market, price, cx));
             }
             if !entry.is_worth_a_unit(order, price, stop_value) {
                 return Err(Rejection::NotionalBelowUnit);
@@ -252,7 +256,7 @@ pub(super) fn check_terms(
             Figure::Requested(notional.into()),
             Figure::Maximum(market.notional_max.0.into()),
         ];
-        return Err(ledger.explain(Rejection::NotionalAboveMax, figures));
+        return Err(cx.explain(Rejection::NotionalAboveMax, figures));
     }
     Ok(())
 }

@@ -1,5 +1,6 @@
 //! The details of rejections that a market's terms cause.
 
+use crate::context::Context;
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::Market;
@@ -8,21 +9,21 @@ use crate::types::{Price, Quantity};
 
 impl Ledger {
     #[cold]
-    pub(crate) fn price_not_on_tick(&self, market: &Market, price: Price) -> Rejection {
+    pub(crate) fn price_not_on_tick(&self, market: &Market, price: Price, cx: &Context<'_>) -> Rejection {
         let figures = [Figure::Market(market.id), Figure::Price(price), Figure::TickSize(market.tick)];
-        self.explain(Rejection::PriceNotOnTick, figures)
+        cx.explain(Rejection::PriceNotOnTick, figures)
     }
 
     #[cold]
-    pub(super) fn quantity_not_in_lots(&self, market: &Market, quantity: Quantity) -> Rejection {
+    pub(super) fn quantity_not_in_lots(&self, market: &Market, quantity: Quantity, cx: &Context<'_>) -> Rejection {
         let figures =
             [Figure::Asset(market.base), Figure::Requested(quantity.0.into()), Figure::LotSize(market.lot.0.into())];
-        self.explain(Rejection::QuantityNotInLots, figures)
+        cx.explain(Rejection::QuantityNotInLots, figures)
     }
 
     /// Explains a rejection with the market's price bands, and with the end of an auction that they have started.
     #[cold]
-    pub(super) fn explain_bands(&self, reason: Rejection, market: &Market) -> Rejection {
+    pub(super) fn explain_bands(&self, reason: Rejection, market: &Market, cx: &Context<'_>) -> Rejection {
         let range = self.band_range(market.id);
         if range.is_none() && market.reopens_at.is_none() {
             return reason;
@@ -30,6 +31,6 @@ impl Ledger {
         let bands =
             range.into_iter().flat_map(|range| [Figure::BandLow(*range.start()), Figure::BandHigh(*range.end())]);
         let figures = [Figure::Market(market.id)].into_iter().chain(bands);
-        self.explain(reason, figures.chain(market.reopens_at.map(Figure::ReopensAt)))
+        cx.explain(reason, figures.chain(market.reopens_at.map(Figure::ReopensAt)))
     }
 }

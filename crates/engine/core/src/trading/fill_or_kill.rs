@@ -8,6 +8,7 @@ use super::matching::{MATCHES_MAX, fill_quantity};
 use super::search::Search;
 use super::settle::terms;
 use super::unit_fees::FeeFunds;
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
@@ -24,18 +25,26 @@ impl Ledger {
         market: &MarketEntry,
         order: &Order,
         buys_purchase: bool,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let mut search = self.begin_search();
-        if self.can_fill(market, order, buys_purchase, &mut search) {
+        let mut search = self.begin_search(cx);
+        if self.can_fill(market, order, buys_purchase, &mut search, cx) {
             return Ok(());
         }
-        self.charge_search(&search)?;
-        Err(self.explain_bands(Rejection::NotFillable, &market.market))
+        self.charge_search(&search, cx)?;
+        Err(self.explain_bands(Rejection::NotFillable, &market.market, cx))
     }
 
     /// Simulates matching and returns whether the order would be filled. Reaching an order of the same trader fails
     /// the check, unless self-trade prevention would cancel only the resting order.
-    fn can_fill(&self, market: &MarketEntry, order: &Order, buys_purchase: bool, search: &mut Search) -> bool {
+    fn can_fill(
+        &self,
+        market: &MarketEntry,
+        order: &Order,
+        buys_purchase: bool,
+        search: &mut Search,
+        cx: &Context<'_>,
+    ) -> bool {
         let others = market.book.side(order.side.opposite());
         let within_bands = market.price_range();
         let is_reachable = |price| order.accepts(price) && self.price_within(&within_bands, order, price).is_some();
@@ -105,7 +114,7 @@ impl Ledger {
                     *gains.entry(account).or_default() += income.max(0);
                 }
                 let increase = if slices > 1 { gains[&maker.account] } else { before_income };
-                if self.check_position(maker.account, market.market.quote, increase).is_err() {
+                if self.check_position(maker.account, market.market.quote, increase, cx).is_err() {
                     return false;
                 }
             }

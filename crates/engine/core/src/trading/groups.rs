@@ -2,7 +2,8 @@
 
 use super::terms::TermsKey;
 use crate::command::AssignSelfTradeGroup;
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
@@ -41,14 +42,14 @@ impl Ledger {
     pub(crate) fn assign_self_trade_group(
         &mut self,
         assign: &AssignSelfTradeGroup,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         self.known_account(assign.account)?;
         self.indications.clear();
         self.terms.groups.remove(&assign.account);
         self.terms.groups.extend(assign.group.map(|group| (assign.account, group)));
         self.store_term(TermsKey::GroupOf(assign.account), assign.group);
-        self.emit(EventBody::SelfTradeGroupAssigned(Box::new(assign.clone())), effects);
+        self.emit(EventBody::SelfTradeGroupAssigned(Box::new(assign.clone())), cx);
         Ok(())
     }
 }

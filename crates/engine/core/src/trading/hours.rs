@@ -5,7 +5,8 @@
 
 use crate::codec::Form as _;
 use crate::command::{EditTradingCalendar, PhaseChange, SetMarketSchedule, SetTradingHours, TradingCalendar};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
@@ -40,7 +41,7 @@ impl Ledger {
     }
 
     #[cold]
-    pub(crate) fn set_trading_hours(&mut self, set: &SetTradingHours, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_trading_hours(&mut self, set: &SetTradingHours, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let market = self.controlled_market(set.market)?;
         if let Some(calendar) = &set.calendar
             && set.changes.is_empty()
@@ -51,7 +52,7 @@ impl Ledger {
                 return Err(Rejection::InvalidCalendar);
             }
             calendar.check_opens(self.time())?;
-            return self.run_calendar(market, calendar.clone(), None, effects);
+            return self.run_calendar(market, calendar.clone(), None, cx);
         }
         if let (Some(calendar), Some(running)) = (&set.calendar, self.running_calendar(set.market)) {
             // An older client's fixed schedule must not drop sessions that the client cannot see.
@@ -76,10 +77,10 @@ impl Ledger {
             Some(schedule) => EventBody::MarketScheduleSet(Box::new(schedule)),
             None => EventBody::TradingHoursSet(Box::new(SetTradingHours { calendar, ..set.clone() })),
         };
-        self.emit(event, effects);
+        self.emit(event, cx);
         self.adjust_trading_day(market, past.last().map(|current| current.phase));
         if let Some(current) = past.last() {
-            self.enter_scheduled_phase(market, current.phase, effects);
+            self.enter_scheduled_phase(market, current.phase, cx);
         }
         Ok(())
     }
@@ -88,7 +89,7 @@ impl Ledger {
     pub(crate) fn edit_trading_calendar(
         &mut self,
         edit: &EditTradingCalendar,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let market = self.controlled_market(edit.market)?;
         let mut calendar = self.calendar_of(edit.market).ok_or(Rejection::NoCalendar)?.clone();
@@ -114,7 +115,7 @@ impl Ledger {
         if edit.last_day.is_some() {
             calendar.check_opens(now)?;
         }
-        self.run_calendar(market, calendar, Some(phase_before), effects)
+        self.run_calendar(market, calendar, Some(phase_before), cx)
     }
 
     /// Makes a market follow a calendar. An edit passes the phase that was scheduled for now. If that stays the same,
@@ -125,7 +126,7 @@ impl Ledger {
         market: Slot,
         mut calendar: TradingCalendar,
         phase_before: Option<Phase>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let id = self.markets[market].market.id;
         let now = self.time();
@@ -143,10 +144,10 @@ impl Ledger {
         self.set_trading_calendar(market, Some(&calendar));
         self.replace_schedule(market, &changes);
         let set = SetTradingHours { market: id, changes, calendar: Some(requested), older_form: false };
-        self.emit(EventBody::TradingHoursSet(Box::new(set)), effects);
+        self.emit(EventBody::TradingHoursSet(Box::new(set)), cx);
         self.adjust_trading_day(market, Some(phase));
         if enters {
-            self.enter_scheduled_phase(market, phase, effects);
+            self.enter_scheduled_phase(market, phase, cx);
         } else if phase == Phase::Auction && self.markets[market].is_in_scheduled_auction() {
             self.record_scheduled_auction(market, phase);
         }

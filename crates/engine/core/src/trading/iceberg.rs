@@ -5,7 +5,8 @@
 //! order matches with its full quantity, and only the resting remainder is sliced.
 
 use super::orders::OrderEntry;
-use crate::event::{Effects, EventBody, OrderDisplayed};
+use crate::context::Context;
+use crate::event::{EventBody, OrderDisplayed};
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::{Market, Order};
@@ -18,19 +19,24 @@ use crate::types::Quantity;
 const SLICES_MAX: u64 = 100;
 
 /// Rejects a display quantity that is not a multiple of the lot size, or that would give too many slices.
-pub(super) fn check_display(ledger: &Ledger, order: &Order, market: &Market) -> Result<(), Rejection> {
+pub(super) fn check_display(
+    ledger: &Ledger,
+    order: &Order,
+    market: &Market,
+    cx: &Context<'_>,
+) -> Result<(), Rejection> {
     let Order { display, quantity, .. } = *order;
     if display == Quantity(0) {
         return Ok(());
     }
     if !display.0.is_multiple_of(market.lot.0) {
-        return Err(ledger.quantity_not_in_lots(market, display));
+        return Err(ledger.quantity_not_in_lots(market, display, cx));
     }
     let minimum = quantity.0.div_ceil(SLICES_MAX);
     if display.0 < minimum {
         let figures =
             [Figure::Asset(market.base), Figure::Requested(display.0.into()), Figure::Minimum(minimum.into())];
-        return Err(ledger.explain(Rejection::DisplayTooSmall, figures));
+        return Err(cx.explain(Rejection::DisplayTooSmall, figures));
     }
     Ok(())
 }
@@ -38,19 +44,19 @@ pub(super) fn check_display(ledger: &Ledger, order: &Order, market: &Market) -> 
 impl Ledger {
     /// Hides everything except one slice of an order that is about to rest.
     #[cold]
-    pub(super) fn cut_slice(&mut self, slot: Slot, effects: &mut Effects) {
+    pub(super) fn cut_slice(&mut self, slot: Slot, cx: &mut Context<'_>) {
         let priority = self.next_sequence();
         let order = &mut self.orders.entries[slot].order;
         order.hidden = Quantity(order.open.0.saturating_sub(order.display.0));
         order.priority = priority;
-        self.emit(displayed(&self.orders.entries[slot].order, true), effects);
+        self.emit(displayed(&self.orders.entries[slot].order, true), cx);
     }
 
     /// Displays the next slice of a resting order whose current slice has traded.
     #[cold]
-    pub(super) fn show_next(&mut self, market: Slot, slot: Slot, effects: &mut Effects) {
+    pub(super) fn show_next(&mut self, market: Slot, slot: Slot, cx: &mut Context<'_>) {
         self.dequeue(market, slot);
-        self.enqueue(market, slot, effects);
+        self.enqueue(market, slot, cx);
     }
 
     /// Removes quantity of a resting order from the book, hidden quantity first. Returns whether the hidden quantity

@@ -17,13 +17,14 @@ use super::tags::OrderTags;
 use super::terms::{LeaseKey, TermsKey};
 use crate::codec::record;
 use crate::command::CancelSessionAfter;
-use crate::event::{Effects, EventBody, SessionTimerSet};
+use crate::context::Context;
+use crate::event::{EventBody, SessionTimerSet};
 use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
 use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Stamp, Term, Timestamp};
+use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Term, Timestamp};
 
 /// The maximum number of leases per account.
 const LEASES_MAX: usize = 1 << 10;
@@ -133,58 +134,58 @@ impl Ledger {
         &mut self,
         set: &CancelSessionAfter,
         id: LeaseId,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let CancelSessionAfter { account, session, seconds, .. } = *set;
         let key = LeaseKey { account, lease: id };
         let Some(ends_at) = self.time_after(seconds) else {
-            self.remove_lease(key, session, effects);
+            self.remove_lease(key, session, cx);
             return Ok(());
         };
         let before = self.terms.leases.by_key.get(&key).copied();
         if before.is_none() && set.renew_only {
             return Err(Rejection::LeaseEnded);
         }
-        let evicted = if before.is_none() { self.lease_to_evict(account)? } else { None };
+        let evicted = if before.is_none() { self.lease_to_evict(account, cx)? } else { None };
         let is_recent = |it: &Successor| self.time().0 - it.at.0 <= SILENT_RENEWALS;
         let successor = before.and_then(|before| before.successor).filter(is_recent);
         let lease = Lease {
             session,
-            holder: self.caller,
+            holder: cx.caller,
             seconds,
             ends_at,
-            term: self.term,
+            term: cx.stamp.term,
             successor,
             is_disabled: false,
             is_extended: false,
         };
-        self.publish_lease(key, lease, effects);
+        self.publish_lease(key, lease, cx);
         if let Some((id, evicted)) = evicted {
             self.hand_over(account, id, evicted);
-            self.remove_lease(LeaseKey { account, lease: id }, evicted.session, effects);
+            self.remove_lease(LeaseKey { account, lease: id }, evicted.session, cx);
         }
         if before.is_none() && lease.covers(id, session) {
-            self.take_over_session(key, session, effects);
+            self.take_over_session(key, session, cx);
         }
         Ok(())
     }
 
     /// Returns the lease that must make room for a new one, if any. A client that often reconnects leaves many leases.
-    fn lease_to_evict(&self, account: AccountId) -> Result<Option<(LeaseId, Lease)>, Rejection> {
+    fn lease_to_evict(&self, account: AccountId, cx: &Context<'_>) -> Result<Option<(LeaseId, Lease)>, Rejection> {
         if self.terms.leases.of(account).count() < LEASES_MAX {
             return Ok(None);
         }
         let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.successor.is_some());
         let evicted = unused.min_by_key(|(_, lease)| lease.ends_at);
         let figures = [Figure::MaximumCount(LEASES_MAX as u64)];
-        evicted.map(Some).ok_or_else(|| self.explain(Rejection::SessionTimersAboveMax, figures))
+        evicted.map(Some).ok_or_else(|| cx.explain(Rejection::SessionTimersAboveMax, figures))
     }
 
     /// Makes a new lease replace its session's timer, and supersede its holder's other anonymous leases of the session.
-    fn take_over_session(&mut self, key: LeaseKey, session: SessionId, effects: &mut Effects) {
-        self.stop_running_timer(key.account, session, effects);
+    fn take_over_session(&mut self, key: LeaseKey, session: SessionId, cx: &mut Context<'_>) {
+        self.stop_running_timer(key.account, session, cx);
         for (id, older) in self.terms.leases.anonymous(key.account, session) {
-            let may_be_same_client = older.holder == self.caller && !id.is_of_client() && !key.lease.is_of_client();
+            let may_be_same_client = older.holder == cx.caller && !id.is_of_client() && !key.lease.is_of_client();
             if id != key.lease && may_be_same_client {
                 let superseded = Lease { successor: Some(Successor { lease: key.lease, at: self.time() }), ..older };
                 self.store_lease(LeaseKey { lease: id, ..key }, Some(superseded));
@@ -193,9 +194,9 @@ impl Ledger {
     }
 
     /// Disables a session's anonymous leases until their next renewals. They stand for the session's timer.
-    pub(super) fn disable_anonymous_leases(&mut self, account: AccountId, session: SessionId, effects: &mut Effects) {
+    pub(super) fn disable_anonymous_leases(&mut self, account: AccountId, session: SessionId, cx: &mut Context<'_>) {
         for (id, lease) in self.terms.leases.anonymous(account, session) {
-            self.publish_lease(LeaseKey { account, lease: id }, Lease { is_disabled: true, ..lease }, effects);
+            self.publish_lease(LeaseKey { account, lease: id }, Lease { is_disabled: true, ..lease }, cx);
         }
     }
 
@@ -219,20 +220,20 @@ impl Ledger {
 
     /// Gives each lease from an earlier term at least its grace period from now. Each gets a record, so that the journal
     /// shows every change of the state.
-    pub(crate) fn extend_leases_after_election(&mut self, stamp: Stamp, effects: &mut Effects) {
+    pub(crate) fn extend_leases_after_election(&mut self, cx: &mut Context<'_>) {
         if !self.has(Rule::LeasesExtendedAtElection)
-            || self.terms.leases.common_term.replace(stamp.term) == Some(stamp.term)
+            || self.terms.leases.common_term.replace(cx.stamp.term) == Some(cx.stamp.term)
         {
             return;
         }
         let mut earlier = self.terms.leases.by_key.clone();
-        earlier.retain(|_, lease| lease.term != stamp.term && !lease.is_disabled);
+        earlier.retain(|_, lease| lease.term != cx.stamp.term && !lease.is_disabled);
         for (key, lease) in earlier {
             // A reconnection in this same entry must get the later end, or its lease could not inherit the orders.
             let ends_at = lease.ends_at.max(Timestamp(self.end_of_grace(&lease).0 - 1));
-            self.begin_record(stamp, None, effects);
-            self.publish_lease(key, Lease { ends_at, term: stamp.term, ..lease }, effects);
-            self.finish_record(None, effects);
+            self.begin_record(None, cx);
+            self.publish_lease(key, Lease { ends_at, term: cx.stamp.term, ..lease }, cx);
+            self.finish_record(cx);
         }
     }
 
@@ -242,15 +243,15 @@ impl Ledger {
     }
 
     /// Ends a lease whose time has come, or extends it if the cluster may have prevented its renewal.
-    pub(crate) fn lease_due(&mut self, account: AccountId, id: LeaseId, effects: &mut Effects) {
+    pub(crate) fn lease_due(&mut self, account: AccountId, id: LeaseId, cx: &mut Context<'_>) {
         let key = LeaseKey { account, lease: id };
         let lease = self.terms.leases.by_key[&key];
         if lease.is_disabled {
-            return self.remove_lease(key, lease.session, effects);
+            return self.remove_lease(key, lease.session, cx);
         }
-        if lease.term != self.term || (self.follows_stall && !lease.is_extended) {
+        if lease.term != cx.stamp.term || (cx.follows_stall && !lease.is_extended) {
             let ends_at = self.end_of_grace(&lease);
-            return self.publish_lease(key, Lease { ends_at, term: self.term, is_extended: true, ..lease }, effects);
+            return self.publish_lease(key, Lease { ends_at, term: cx.stamp.term, is_extended: true, ..lease }, cx);
         }
         if !self.hand_over(account, id, lease) {
             let is_last =
@@ -267,9 +268,9 @@ impl Ledger {
                 orders
                     .extend(self.orders(account).filter_map(|it| self.terms.leases.orders.get(it.id).and(Some(it.id))));
             }
-            self.cancel_on_timeout(account, orders, effects);
+            self.cancel_on_timeout(account, orders, cx);
         }
-        self.remove_lease(key, lease.session, effects);
+        self.remove_lease(key, lease.session, cx);
     }
 
     /// Passes the orders of a superseded lease to its successor. Returns `false` if there is none, or it has ended.
@@ -297,17 +298,17 @@ impl Ledger {
         self.store_lease(key, Some(Lease { ends_at: moved(lease.ends_at), successor, ..lease }));
     }
 
-    fn publish_lease(&mut self, key: LeaseKey, lease: Lease, effects: &mut Effects) {
+    fn publish_lease(&mut self, key: LeaseKey, lease: Lease, cx: &mut Context<'_>) {
         self.store_lease(key, Some(lease));
         let at = (!lease.is_disabled).then_some(lease.ends_at);
         let set = SessionTimerSet { account: key.account, session: lease.session, at, lease: Some(key.lease) };
-        self.emit(EventBody::SessionTimerSet(set), effects);
+        self.emit(EventBody::SessionTimerSet(set), cx);
     }
 
-    fn remove_lease(&mut self, key: LeaseKey, session: SessionId, effects: &mut Effects) {
+    fn remove_lease(&mut self, key: LeaseKey, session: SessionId, cx: &mut Context<'_>) {
         self.store_lease(key, None);
         let set = SessionTimerSet { account: key.account, session, at: None, lease: Some(key.lease) };
-        self.emit(EventBody::SessionTimerSet(set), effects);
+        self.emit(EventBody::SessionTimerSet(set), cx);
     }
 
     fn store_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {

@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 
 use super::markets::MarketEntry;
 use crate::command::{SetTradingLimits, TradingLimits};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
@@ -82,11 +83,7 @@ fn is_exceeded(limit: Amount, amount: i128) -> bool {
 }
 
 impl Ledger {
-    pub(crate) fn set_trading_limits(
-        &mut self,
-        set: &SetTradingLimits,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn set_trading_limits(&mut self, set: &SetTradingLimits, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_account(set.account)?;
         self.known_asset(set.asset)?;
         let key = (set.account, set.asset);
@@ -99,7 +96,7 @@ impl Ledger {
             self.limits.by_key.insert(key, slot);
             self.touch_new(Table::TradingLimits, slot);
         }
-        self.emit(EventBody::TradingLimitsSet(set.clone()), effects);
+        self.emit(EventBody::TradingLimitsSet(set.clone()), cx);
         Ok(())
     }
 
@@ -112,8 +109,9 @@ impl Ledger {
         order: &Order,
         before: Option<&Order>,
         waits: bool,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        if self.limits.is_empty() { Ok(()) } else { self.check_account_limits(market, order, before, waits) }
+        if self.limits.is_empty() { Ok(()) } else { self.check_account_limits(market, order, before, waits, cx) }
     }
 
     #[cold]
@@ -123,6 +121,7 @@ impl Ledger {
         order: &Order,
         before: Option<&Order>,
         waits: bool,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let follows_exposure = self.has(Rule::LimitsFollowExposure);
         let given = self.assets[market.given(order.side)].id;
@@ -132,11 +131,11 @@ impl Ledger {
             let all = self.balance(order.account, given).map_or(0, |balance| i128::from(balance.reserved.0)) + more;
             if is_exceeded(limits.order_max, held) {
                 let figures = [Figure::Requested(held), Figure::OrderLimit(limits.order_max.0.into())];
-                return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures));
+                return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures, cx));
             }
             if is_exceeded(limits.open_max, all) {
                 let figures = [Figure::Requested(all), Figure::OpenLimit(limits.open_max.0.into())];
-                return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures));
+                return Err(self.explain_for(Rejection::AboveTradingLimit, order.account, given, figures, cx));
             }
         }
         let bid = market.book.side(Side::Buy).best_price().filter(|_| !waits && !market.collects());
@@ -144,7 +143,7 @@ impl Ledger {
         let increase = receives - before.map_or(0, |before| market.receives(before, None, before.open));
         let is_checked = if follows_exposure { increase > 0 } else { order.side == Side::Buy };
         if is_checked {
-            self.check_exposure(order.account, market.received_asset(order.side), increase, Inflow::New)
+            self.check_exposure(order.account, market.received_asset(order.side), increase, Inflow::New, cx)
         } else {
             Ok(())
         }
@@ -152,8 +151,14 @@ impl Ledger {
 
     /// Rejects an increase of an account's position in an asset beyond its position limit.
     #[inline]
-    pub(crate) fn check_position(&self, account: AccountId, asset: AssetId, increase: i128) -> Result<(), Rejection> {
-        self.check_inflow(account, asset, increase, Inflow::New)
+    pub(crate) fn check_position(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        increase: i128,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        self.check_inflow(account, asset, increase, Inflow::New, cx)
     }
 
     /// Like [`Self::check_position`], for any cause.
@@ -164,9 +169,10 @@ impl Ledger {
         asset: AssetId,
         increase: i128,
         inflow: Inflow,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let is_checked = !self.limits.is_empty() && increase > 0 && self.has(Rule::LimitsFollowExposure);
-        if is_checked { self.check_exposure(account, asset, increase, inflow) } else { Ok(()) }
+        if is_checked { self.check_exposure(account, asset, increase, inflow, cx) } else { Ok(()) }
     }
 
     #[cold]
@@ -176,6 +182,7 @@ impl Ledger {
         asset: AssetId,
         increase: i128,
         inflow: Inflow,
+        cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let limit = self.position_limit(account, asset).filter(|_| inflow != Inflow::HoldOrReversal);
         let max = self.balance_max(account, asset);
@@ -183,7 +190,7 @@ impl Ledger {
             return Ok(());
         }
         if !self.has(Rule::LimitsForAnyOrderCount) && self.order_count(account) > LIMITED_ORDERS_MAX {
-            return Err(self.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(LIMITED_ORDERS_MAX as u64)]));
+            return Err(cx.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(LIMITED_ORDERS_MAX as u64)]));
         }
         let sides = if self.has(Rule::LimitsFollowExposure) { Side::ALL } else { &[Side::Buy] };
         let ordered = self.ordered(self.known_account(account)?, asset, sides);
@@ -191,11 +198,11 @@ impl Ledger {
         let held = if inflow == Inflow::Capture { 0 } else { self.pendings.incoming(account, asset) };
         if let Some(max) = max.filter(|max| position + held > *max) {
             let figures = [Figure::Requested(position + held), Figure::Maximum(max)];
-            return Err(self.explain_for(Rejection::BalanceAboveMax, account, asset, figures));
+            return Err(self.explain_for(Rejection::BalanceAboveMax, account, asset, figures, cx));
         }
         if let Some(limit) = limit.filter(|limit| position > *limit) {
             let figures = [Figure::Requested(position), Figure::PositionLimit(limit)];
-            return Err(self.explain_for(Rejection::AboveTradingLimit, account, asset, figures));
+            return Err(self.explain_for(Rejection::AboveTradingLimit, account, asset, figures, cx));
         }
         Ok(())
     }
@@ -216,12 +223,18 @@ impl Ledger {
 
     /// Returns whether an open sell would exceed its account's position limit by trading a quantity at a price. The
     /// position already includes the proceeds at the order's own price.
-    pub(super) fn proceeds_exceed_position(&self, seller: &Order, price: Price, quantity: Quantity) -> bool {
+    pub(super) fn proceeds_exceed_position(
+        &self,
+        seller: &Order,
+        price: Price,
+        quantity: Quantity,
+        cx: &Context<'_>,
+    ) -> bool {
         let market = (!self.limits.is_empty()).then(|| self.markets.find(seller.market)).flatten();
         market.is_some_and(|market| {
             let increase = market.receives(seller, Some(price), quantity) - market.receives(seller, None, quantity);
             let (account, asset) = (seller.account, market.market.quote);
-            match self.check_position(account, asset, increase) {
+            match self.check_position(account, asset, increase, cx) {
                 // Below feature level 4, only this order counts if the account has too many.
                 Err(Rejection::OpenOrdersAboveMax) => {
                     let ordered = market.receives(seller, None, seller.open);
@@ -237,9 +250,9 @@ impl Ledger {
     }
 
     /// Returns whether a triggered order is a sell that would exceed its account's position limit at the best bid.
-    pub(super) fn bids_exceed_position(&self, market: &MarketEntry, order: &Order) -> bool {
+    pub(super) fn bids_exceed_position(&self, market: &MarketEntry, order: &Order, cx: &Context<'_>) -> bool {
         let bid = market.book.side(Side::Buy).best_price().filter(|_| order.side == Side::Sell);
-        bid.is_some_and(|bid| self.proceeds_exceed_position(order, bid, order.open))
+        bid.is_some_and(|bid| self.proceeds_exceed_position(order, bid, order.open, cx))
     }
 }
 

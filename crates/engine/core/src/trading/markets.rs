@@ -11,7 +11,8 @@ use super::stops::Stops;
 use super::terms::TermsKey;
 use crate::codec::record;
 use crate::command::{CreateAsset, CreateMarket, FeeSchedule, PriceBands, UnitFees};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::figures::Figure;
 use crate::ledger::Ledger;
 use crate::ledger::records::{Market, Order};
@@ -20,8 +21,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::Sequence;
-use crate::types::{AssetId, MarketId, OrderId, Phase, Price, Quantity, Side};
+use crate::types::{AssetId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side};
 
 record! {
     /// The price of a reported trade.
@@ -151,9 +151,9 @@ impl MarketEntry {
 }
 
 impl Ledger {
-    pub(crate) fn create_market(&mut self, new: &CreateMarket, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn create_market(&mut self, new: &CreateMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let new = CreateMarket { market: self.markets.id_or_unused(new.market.0, MarketId), ..*new };
-        self.check_price_decimals([new.base, new.quote], new.price_decimals)?;
+        self.check_price_decimals([new.base, new.quote], new.price_decimals, cx)?;
         let slot = self.add_market(Market {
             id: new.market,
             symbol: new.symbol,
@@ -179,24 +179,34 @@ impl Ledger {
             self.set_price_decimals(slot, new.price_decimals);
             self.store_term(TermsKey::PriceDecimals(new.market), Some(new.price_decimals));
         }
-        self.emit(EventBody::MarketCreated(new), effects);
+        self.emit(EventBody::MarketCreated(new), cx);
         Ok(())
     }
 
-    /// Rejects price decimals that give a price, or a price per smallest base unit, more places than an asset can have.
-    pub(super) fn check_price_decimals(&self, assets: [AssetId; 2], decimals: u8) -> Result<(), Rejection> {
+    /// Returns the price decimals beyond which a price, or a price per smallest base unit, has more places than an asset
+    /// can have.
+    pub(super) fn price_decimals_max(&self, assets: [AssetId; 2]) -> u8 {
         let scale = assets.into_iter().filter_map(|id| self.asset(id)).map(|asset| asset.scale).max();
-        let most = CreateAsset::SCALE_MAX - scale.unwrap_or_default();
+        CreateAsset::SCALE_MAX - scale.unwrap_or_default()
+    }
+
+    fn check_price_decimals(&self, assets: [AssetId; 2], decimals: u8, cx: &Context<'_>) -> Result<(), Rejection> {
+        let most = self.price_decimals_max(assets);
         if decimals <= most {
             return Ok(());
         }
-        Err(self.explain(Rejection::PriceDecimalsAboveMax, [Figure::MaximumCount(most.into())]))
+        Err(cx.explain(Rejection::PriceDecimalsAboveMax, [Figure::MaximumCount(most.into())]))
     }
 
     /// Rejects a new price for an order or a trade, if its sender does not know the market's decimal places.
     #[inline]
-    pub(crate) fn check_price_is_understood(&self, market: Slot, price: Option<Price>) -> Result<(), Rejection> {
-        let is_misread = self.is_coarse && price.is_some() && self.markets[market].price_decimals > 0;
+    pub(crate) fn check_price_is_understood(
+        &self,
+        market: Slot,
+        price: Option<Price>,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let is_misread = cx.is_coarse && price.is_some() && self.markets[market].price_decimals > 0;
         if is_misread { Err(Rejection::FinePrices) } else { Ok(()) }
     }
 

@@ -4,7 +4,8 @@ use super::iceberg::displayed;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use crate::command::Pricing;
-use crate::event::{Effects, EventBody, OrderReduced};
+use crate::context::Context;
+use crate::event::{EventBody, OrderReduced};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rules::Rule;
@@ -20,7 +21,7 @@ pub(super) const MATCHES_MAX: u32 = 1 << 16;
 impl Ledger {
     /// Matches an accepted order that is not in the book, and cancels any remainder that may not rest. The caller must
     /// add any quantity that is still open to the book.
-    pub(super) fn match_incoming(&mut self, market: Slot, taker: &mut OrderEntry, effects: &mut Effects) {
+    pub(super) fn match_incoming(&mut self, market: Slot, taker: &mut OrderEntry, cx: &mut Context<'_>) {
         if self.markets[market].collects() {
             return;
         }
@@ -31,7 +32,7 @@ impl Ledger {
             let resting = entry.book.side(taker.order.side.opposite());
             let Some((limit, slot)) = resting.first(|price| taker.order.accepts(price)) else { break };
             let Some(price) = self.price_within(&within_bands, &taker.order, limit) else {
-                return self.handle_band_breach(market, taker, effects);
+                return self.handle_band_breach(market, taker, cx);
             };
             let maker = &self.orders.entries[slot];
             // First check whether the orders would trade at all. An order whose budget cannot pay for one lot must not
@@ -39,33 +40,33 @@ impl Ledger {
             let quantity = fill_quantity(entry, &taker.order, price, maker.order.shown());
             if quantity == Quantity(0) {
                 let reason = self.reason_without_budget(&taker.order);
-                self.end_order(taker, reason, effects);
+                self.end_order(taker, reason, cx);
                 break;
             }
             matches += 1;
             if matches > MATCHES_MAX {
                 // The remainder cannot rest, because it would cross the book.
-                self.end_order(taker, CancelReason::MatchLimit, effects);
+                self.end_order(taker, CancelReason::MatchLimit, cx);
                 break;
             }
             if self.is_self_trade(&maker.order, &taker.order) {
-                self.prevent_self_trade(market, taker, slot, effects);
+                self.prevent_self_trade(market, taker, slot, cx);
                 continue;
             }
             if price > limit
-                && let Some(reason) = self.reason_against_sale(entry, &maker.order, price, quantity)
+                && let Some(reason) = self.reason_against_sale(entry, &maker.order, price, quantity, cx)
             {
-                self.cancel_resting(slot, reason, effects);
+                self.cancel_resting(slot, reason, cx);
                 continue;
             }
-            matches += self.trade(market, taker, slot, quantity, price, effects);
+            matches += self.trade(market, taker, slot, quantity, price, cx);
             self.drop_reference_price(market);
         }
         if taker.order.open > Quantity(0) && !taker.order.rests() {
             let is_spent =
                 matches!(taker.order.pricing, Pricing::MarketForBudget(all) if taker.order.budget_left(all) == 0);
             let reason = if is_spent { self.reason_without_budget(&taker.order) } else { CancelReason::NotFilled };
-            self.end_order(taker, reason, effects);
+            self.end_order(taker, reason, cx);
         }
     }
 
@@ -79,57 +80,57 @@ impl Ledger {
     }
 
     /// Prevents a self-trade by reducing or cancelling the incoming order, the resting order, or both.
-    fn prevent_self_trade(&mut self, market: Slot, taker: &mut OrderEntry, maker: Slot, effects: &mut Effects) {
+    fn prevent_self_trade(&mut self, market: Slot, taker: &mut OrderEntry, maker: Slot, cx: &mut Context<'_>) {
         match taker.order.self_trade_prevention {
-            SelfTradePrevention::CancelNewest => self.end_order(taker, CancelReason::SelfTrade, effects),
-            SelfTradePrevention::CancelOldest => self.cancel_resting(maker, CancelReason::SelfTrade, effects),
+            SelfTradePrevention::CancelNewest => self.end_order(taker, CancelReason::SelfTrade, cx),
+            SelfTradePrevention::CancelOldest => self.cancel_resting(maker, CancelReason::SelfTrade, cx),
             SelfTradePrevention::CancelBoth => {
-                self.cancel_resting(maker, CancelReason::SelfTrade, effects);
-                self.end_order(taker, CancelReason::SelfTrade, effects);
+                self.cancel_resting(maker, CancelReason::SelfTrade, cx);
+                self.end_order(taker, CancelReason::SelfTrade, cx);
             }
             SelfTradePrevention::Decrement => {
                 let common = self.orders.entries[maker].order.open.min(taker.order.open);
-                self.prevent_resting(market, maker, common, effects);
+                self.prevent_resting(market, maker, common, cx);
                 if common == taker.order.open {
-                    self.end_order(taker, CancelReason::SelfTrade, effects);
+                    self.end_order(taker, CancelReason::SelfTrade, cx);
                 } else {
-                    self.reduce_order(market, taker, common, effects);
+                    self.reduce_order(market, taker, common, cx);
                 }
             }
         }
     }
 
     /// Reduces a resting order by `less` for self-trade prevention, and cancels it if nothing remains.
-    pub(super) fn prevent_resting(&mut self, market: Slot, slot: Slot, less: Quantity, effects: &mut Effects) {
+    pub(super) fn prevent_resting(&mut self, market: Slot, slot: Slot, less: Quantity, cx: &mut Context<'_>) {
         if less == self.orders.entries[slot].order.open {
-            self.cancel_resting(slot, CancelReason::SelfTrade, effects);
+            self.cancel_resting(slot, CancelReason::SelfTrade, cx);
         } else if less > Quantity(0) {
             let mut entry = self.orders.entries[slot];
             let hidden_changed = self.reduce_in_book(market, &mut entry, less);
-            self.reduce_order(market, &mut entry, less, effects);
+            self.reduce_order(market, &mut entry, less, cx);
             if hidden_changed {
-                self.emit(displayed(&entry.order, false), effects);
+                self.emit(displayed(&entry.order, false), cx);
             }
             self.touch(Table::Order, slot);
             self.orders.entries[slot] = entry;
         }
     }
 
-    fn reduce_order(&mut self, market: Slot, entry: &mut OrderEntry, by: Quantity, effects: &mut Effects) {
+    fn reduce_order(&mut self, market: Slot, entry: &mut OrderEntry, by: Quantity, cx: &mut Context<'_>) {
         entry.order.open.0 -= by.0;
         if self.has(Rule::ReducedInTotal) {
             entry.order.quantity.0 -= by.0;
         }
-        self.release_excess(market, entry, effects);
+        self.release_excess(market, entry, cx);
         let Order { id, account, market, open, .. } = entry.order;
-        self.emit(EventBody::OrderReduced(OrderReduced { order: id, account, market, reduced: by, open }), effects);
+        self.emit(EventBody::OrderReduced(OrderReduced { order: id, account, market, reduced: by, open }), cx);
     }
 
     /// Releases the part of an order's reservation that it no longer needs.
-    pub(super) fn release_excess(&mut self, market: Slot, entry: &mut OrderEntry, effects: &mut Effects) {
+    pub(super) fn release_excess(&mut self, market: Slot, entry: &mut OrderEntry, cx: &mut Context<'_>) {
         let change = entry.order.recompute_reservation(&self.markets[market]);
         if change != 0 {
-            self.post(entry.reservation_slot, 0, change, effects);
+            self.post(entry.reservation_slot, 0, change, cx);
         }
     }
 }

@@ -13,13 +13,13 @@ use super::earlier_trades::EarlierTrades;
 use super::markets::{MarketEntry, ReportedPrice};
 use super::terms::TermsKey;
 use crate::codec::record;
-use crate::event::{Effects, SettledTrade, TradeTerms};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::{SettledTrade, TradeTerms};
 use crate::ledger::records::Balance;
 use crate::ledger::slots::KeyedTable;
 use crate::ledger::{BrokenInvariant, Ledger, UndoneEvent, ensure};
 use crate::rules::{POSITIONS_SINCE, Rule};
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
 
@@ -238,20 +238,14 @@ impl Ledger {
     }
 
     /// Returns whether a trade that stands has given its asset the first price.
-    pub(crate) fn gave_first_price(
-        &self,
-        market: Slot,
-        trade: &SettledTrade,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> bool {
+    pub(crate) fn gave_first_price(&self, market: Slot, trade: &SettledTrade, cx: &Context<'_>) -> bool {
         let entry = &self.markets[market];
         self.positions.opening(entry.base).is_some_and(|opening| {
             // After an upgrade or a cancellation, the first price is that of the newest trade at that time.
             let (at, end) = (opening.priced_at, opening.priced_at.plus(1));
             let report = entry.reported.iter().rfind(|report| report.original <= at);
             let is_source = trade.original == opening.at.plus(1)
-                || trade.original == self.standing_trade_before(entry.market.id, end, history, effects)
+                || trade.original == self.standing_trade_before(entry.market.id, end, cx)
                 || report.is_some_and(|report| report.original == trade.original);
             is_source && entry.fine(trade.terms.price) == opening.revised
         })
@@ -336,13 +330,13 @@ impl Ledger {
         amount: i64,
         hold: i64,
         deal: Option<Deal>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
-        let Some(deal) = deal else { return self.post(balance, amount, hold, effects) };
+        let Some(deal) = deal else { return self.post(balance, amount, hold, cx) };
         let at = self.next_sequence();
         let (position, held) = self.position_mut(balance);
         position.apply(held, deal, at);
-        self.post_without_position(balance, amount, hold, effects);
+        self.post_without_position(balance, amount, hold, cx);
     }
 
     /// Applies a transfer that is about to be posted to a balance of a valued asset.

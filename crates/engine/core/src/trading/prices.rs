@@ -13,12 +13,12 @@
 
 use super::markets::MarketEntry;
 use crate::command::SetReferencePrice;
-use crate::event::{Effects, EventBody};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{MarketId, Price, Sequence};
 
@@ -68,11 +68,11 @@ impl Ledger {
     pub(crate) fn set_reference_price(
         &mut self,
         set: &SetReferencePrice,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.controlled_market(set.market)?;
         if set.price == Price(0) || !set.price.0.is_multiple_of(self.markets[slot].market.tick.0) {
-            return Err(self.price_not_on_tick(&self.markets[slot].market, set.price));
+            return Err(self.price_not_on_tick(&self.markets[slot].market, set.price, cx));
         }
         self.note_price(slot, set.price);
         if set.corrects_first_price {
@@ -81,7 +81,7 @@ impl Ledger {
         let at = self.next_sequence();
         self.update_control(slot, |state| (state.last_reference, state.reference_set_at) = (Some(set.price), at));
         self.apply_operator_price(slot);
-        self.emit(EventBody::ReferencePriceSet(set.clone()), effects);
+        self.emit(EventBody::ReferencePriceSet(set.clone()), cx);
         Ok(())
     }
 
@@ -113,13 +113,7 @@ impl Ledger {
 
     /// Updates a market's prices and stops after a revision has been recorded.
     #[cold]
-    pub(crate) fn revise_prices(
-        &mut self,
-        market: Slot,
-        revision: &PriceRevision,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) {
+    pub(crate) fn revise_prices(&mut self, market: Slot, revision: &PriceRevision, cx: &Context<'_>) {
         self.touch(Table::Market, market);
         let price_before = std::mem::replace(&mut self.markets[market].market.last_price, revision.last_price);
         if self.has(Rule::StandingPrices) {
@@ -133,30 +127,23 @@ impl Ledger {
             return self.restart_stops(market, revision.old_price, price_before);
         }
         if (state.reference_set_at..=state.auction_ended_at).contains(&revision.original) {
-            let centre = self.reference_price_at(market, state.auction_ended_at, history, effects);
+            let centre = self.reference_price_at(market, state.auction_ended_at, cx);
             self.markets[market].market.auction_price = centre;
         } else if self.markets[market].has_centre_of_earlier_level(revision) {
-            self.markets[market].market.auction_price =
-                self.reference_price_at(market, revision.original, history, effects);
+            self.markets[market].market.auction_price = self.reference_price_at(market, revision.original, cx);
         }
-        self.revise_stops(market, revision, history, effects);
+        self.revise_stops(market, revision, cx);
     }
 
     /// Returns the reference price just after an event, according to the trades that stand now. The event must not
     /// precede the operator's last reference price. Returns `None` if there was no price, or its trade is archived.
-    fn reference_price_at(
-        &self,
-        market: Slot,
-        event: Sequence,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Price> {
+    fn reference_price_at(&self, market: Slot, event: Sequence, cx: &Context<'_>) -> Option<Price> {
         let entry = &self.markets[market];
-        let trade = self.standing_trade_before(entry.market.id, event.plus(1), history, effects);
+        let trade = self.standing_trade_before(entry.market.id, event.plus(1), cx);
         if trade <= entry.control.state.reference_set_at {
             return entry.control.state.last_reference;
         }
-        let executed = history.trade(trade, effects).ok()??.terms.price;
+        let executed = cx.history().trade(trade, cx.effects).ok()??.terms.price;
         self.standing_price(trade, executed)
     }
 }

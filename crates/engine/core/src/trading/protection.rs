@@ -17,7 +17,7 @@ use super::matching::MATCHES_MAX;
 use super::terms::TermsKey;
 use super::trailing::RATE_UNIT;
 use crate::command::{NewOrder, OrderTerms, Pricing};
-use crate::event::Effects;
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
@@ -66,23 +66,33 @@ impl MarketEntry {
 
 impl Ledger {
     /// Returns a new order with the worst price that its protection gives, if it has one.
-    pub(super) fn with_protection(&self, new: &NewOrder, terms: &OrderTerms) -> Result<NewOrder, Rejection> {
+    pub(super) fn with_protection(
+        &self,
+        new: &NewOrder,
+        terms: &OrderTerms,
+        cx: &Context<'_>,
+    ) -> Result<NewOrder, Rejection> {
         let Some(rate) = terms.protection else { return Ok(new.clone()) };
         self.active_account(new.account)?;
         let market = &self.markets[self.open_market(new.market)?];
-        let best = self.best_price_of_others(market, new)?;
+        let best = self.best_price_of_others(market, new, cx)?;
         let start = market.starting_price(new.side, terms, best).ok_or(Rejection::NoMarketPrice)?;
         Ok(NewOrder { pricing: Pricing::MarketToPrice(market.protected_price(new.side, start, rate)), ..new.clone() })
     }
 
     /// Returns the best price among the opposite orders that a new order can reach and may trade with.
-    fn best_price_of_others(&self, market: &MarketEntry, new: &NewOrder) -> Result<Option<Price>, Rejection> {
+    fn best_price_of_others(
+        &self,
+        market: &MarketEntry,
+        new: &NewOrder,
+        cx: &Context<'_>,
+    ) -> Result<Option<Price>, Rejection> {
         let trader = self.trader_of(new.account);
         let reachable = market.book.side(new.side.opposite()).slots(&self.orders).take(MATCHES_MAX as usize);
-        let mut search = self.begin_search();
+        let mut search = self.begin_search(cx);
         let mut orders = reachable.take_while(|_| search.step()).map(|slot| &self.orders.entries[slot].order);
         let best = orders.find(|order| self.trader(order) != trader).and_then(Order::limit);
-        self.charge_search(&search)?;
+        self.charge_search(&search, cx)?;
         Ok(best)
     }
 
@@ -136,7 +146,7 @@ impl Ledger {
 
     /// Cancels the protected orders that accept the price of the auction that is ending, although it is beyond their
     /// protection from the current reference price. Returns their number, which is at most `most`.
-    pub(super) fn cancel_unprotected(&mut self, market: Slot, most: u32, effects: &mut Effects) -> u32 {
+    pub(super) fn cancel_unprotected(&mut self, market: Slot, most: u32, cx: &mut Context<'_>) -> u32 {
         let mut cancelled = 0;
         for round in 1..=AUCTION_CHECKS_MAX {
             let entry = &self.markets[market];
@@ -154,7 +164,7 @@ impl Ledger {
                 break;
             }
             for id in ids {
-                self.cancel_resting(self.orders.slot(id).expect("the order is open"), CancelReason::NotFilled, effects);
+                self.cancel_resting(self.orders.slot(id).expect("the order is open"), CancelReason::NotFilled, cx);
                 cancelled += 1;
             }
         }

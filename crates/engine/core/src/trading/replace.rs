@@ -5,14 +5,14 @@ use super::entry::{check_bounds, check_terms};
 use super::iceberg::{check_display, displayed};
 use super::orders::OrderEntry;
 use crate::command::AmendOrder;
-use crate::event::{Effects, EventBody, OrderReplaced};
+use crate::context::Context;
+use crate::event::{EventBody, OrderReplaced};
 use crate::figures::Figure;
-use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{CancelReason, Price, Quantity, Sequence};
 
@@ -32,17 +32,12 @@ enum Change {
 impl Ledger {
     /// Amends an order. The requested quantity is the new total, including the filled quantity, so that a concurrent
     /// fill never makes the order larger than its owner intended. If no open quantity remains, the order ends.
-    pub(crate) fn amend_order(
-        &mut self,
-        amend: &AmendOrder,
-        history: &HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) -> Result<(), Rejection> {
+    pub(crate) fn amend_order(&mut self, amend: &AmendOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.active_account(amend.account)?;
-        let slot = self.find_open(amend.account, amend.order, history)?;
+        let slot = self.find_open(amend.account, amend.order, cx)?;
         let old = self.orders.entries[slot].order;
         let market = self.open_market(old.market)?;
-        self.check_price_is_understood(market, amend.price.or(amend.stop))?;
+        self.check_price_is_understood(market, amend.price.or(amend.stop), cx)?;
         let protected = || self.amended_worst_price(&self.markets[market], &old, amend.stop);
         let pricing = amend.price.or_else(protected).map_or(old.pricing, |price| old.pricing.at(price));
         let quantity = match amend.quantity {
@@ -50,14 +45,14 @@ impl Ledger {
             None => Quantity(old.filled.0 + old.open.0),
         };
         let mut new = Order { quantity, pricing, open: Quantity(quantity.0.saturating_sub(old.filled.0)), ..old };
-        self.check_new_terms(market, slot, &new, amend.stop)?;
+        self.check_new_terms(market, slot, &new, amend.stop, cx)?;
         if let Some(price) = amend.price.filter(|_| !self.terms.protections.is_empty()) {
             self.check_protection(market, &old, price, amend.stop)?;
         }
-        let change = self.plan_change(market, slot, &mut new)?;
+        let change = self.plan_change(market, slot, &mut new, cx)?;
 
         if let Some(price) = amend.stop {
-            self.amend_stop(market, slot, price, effects);
+            self.amend_stop(market, slot, price, cx);
         }
         if new.fee_class != old.fee_class {
             self.count_in_fee_class(&new, 1);
@@ -65,12 +60,12 @@ impl Ledger {
         }
         match change {
             Change::End if self.has(Rule::ReplacedToFilled) => {
-                self.end_filled(slot, Order { quantity: new.filled, ..new }, effects);
+                self.end_filled(slot, Order { quantity: new.filled, ..new }, cx);
             }
-            Change::End => self.cancel_resting(slot, CancelReason::Requested, effects),
-            Change::Waiting => self.replace_waiting(slot, new, effects),
-            Change::Shrink => self.shrink(market, slot, new, effects),
-            Change::Resubmit => self.resubmit(market, slot, new, effects),
+            Change::End => self.cancel_resting(slot, CancelReason::Requested, cx),
+            Change::Waiting => self.replace_waiting(slot, new, cx),
+            Change::Shrink => self.shrink(market, slot, new, cx),
+            Change::Resubmit => self.resubmit(market, slot, new, cx),
         }
         Ok(())
     }
@@ -92,7 +87,7 @@ impl Ledger {
         self.revision(order.id, self.sequence()).map_or(0, |revision| revision.filled)
     }
 
-    fn emit_replaced(&mut self, order: &Order, priority_kept: bool, effects: &mut Effects) {
+    fn emit_replaced(&mut self, order: &Order, priority_kept: bool, cx: &mut Context<'_>) {
         let quantity = i128::from(order.quantity.0) + self.revised_fills(order);
         let replaced = OrderReplaced {
             order: order.id,
@@ -104,37 +99,50 @@ impl Ledger {
             open: order.open,
             priority_kept,
         };
-        self.emit(EventBody::OrderReplaced(replaced), effects);
+        self.emit(EventBody::OrderReplaced(replaced), cx);
     }
 
     /// Rejects a new stop price, quantity or price that is not valid in the market.
     #[inline]
-    fn check_new_terms(&self, market: Slot, slot: Slot, new: &Order, stop: Option<Price>) -> Result<(), Rejection> {
+    fn check_new_terms(
+        &self,
+        market: Slot,
+        slot: Slot,
+        new: &Order,
+        stop: Option<Price>,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
         let (entry, old) = (&self.markets[market], &self.orders.entries[slot].order);
         let mut current = (old.waits() || old.has_stop_leg()).then(|| self.orders.stops[&slot]);
         if let Some(price) = stop {
             let state = current
                 .map(|stop| [Figure::TrailingStop(stop.trails()), Figure::StopReached(stop.reached > Sequence(0))]);
             let fixed = current.as_mut().filter(|stop| !stop.trails() && stop.reached == Sequence(0));
-            let fixed = fixed.ok_or_else(|| self.explain(Rejection::NoStopPrice, state.into_iter().flatten()))?;
+            let fixed = fixed.ok_or_else(|| cx.explain(Rejection::NoStopPrice, state.into_iter().flatten()))?;
             fixed.price = price;
             if !fixed.is_valid(entry.market.tick) {
-                return Err(self.price_not_on_tick(&entry.market, price));
+                return Err(self.price_not_on_tick(&entry.market, price, cx));
             }
         }
         let stop_value = current.map_or(Price(0), |stop| self.stop_value(market, &stop));
         entry.check_phase(new, old.waits())?;
-        check_terms(self, entry, new, stop_value, Some(old))?;
+        check_terms(self, entry, new, stop_value, Some(old), cx)?;
         if let Some(pricing) = current.and_then(|stop| stop.leg) {
-            check_terms(self, entry, &Order { pricing, ..*new }, stop_value, Some(&Order { pricing, ..*old }))?;
+            check_terms(self, entry, &Order { pricing, ..*new }, stop_value, Some(&Order { pricing, ..*old }), cx)?;
         }
-        check_display(self, new, &entry.market)
+        check_display(self, new, &entry.market, cx)
     }
 
     /// Decides how to apply a replace. Unless the order only shrinks, sets the current fee rates and the new
     /// reservation in `new`, and checks that the account can afford that reservation.
     #[inline]
-    fn plan_change(&mut self, market: Slot, slot: Slot, new: &mut Order) -> Result<Change, Rejection> {
+    fn plan_change(
+        &mut self,
+        market: Slot,
+        slot: Slot,
+        new: &mut Order,
+        cx: &Context<'_>,
+    ) -> Result<Change, Rejection> {
         let old = &self.orders.entries[slot].order;
         let (waits, shrinks) = (old.waits(), new.pricing == old.pricing && new.open <= old.open);
         if new.open == Quantity(0) {
@@ -156,44 +164,44 @@ impl Ledger {
             if waits {
                 self.check_allowed(owner, received)?;
             }
-            self.check_spend(owner, entry.given(new.side), more)?;
-            self.check_outflow(owner, None, entry.given(new.side), more)?;
+            self.check_spend(owner, entry.given(new.side), more, cx)?;
+            self.check_outflow(owner, None, entry.given(new.side), more, cx)?;
         }
-        self.check_limits(entry, new, Some(old), waits)?;
+        self.check_limits(entry, new, Some(old), waits, cx)?;
         Ok(if waits { Change::Waiting } else { Change::Resubmit })
     }
 
     /// Ends an order whose new quantity does not exceed its filled quantity.
-    fn end_filled(&mut self, slot: Slot, new: Order, effects: &mut Effects) {
+    fn end_filled(&mut self, slot: Slot, new: Order, cx: &mut Context<'_>) {
         let market = self.markets.slot(new.market).expect("markets are never removed");
         let entry = self.delist(market, slot);
-        self.release_reservation(&entry, effects);
-        self.emit_replaced(&new, new.pricing == entry.order.pricing, effects);
+        self.release_reservation(&entry, cx);
+        self.emit_replaced(&new, new.pricing == entry.order.pricing, cx);
     }
 
     /// Reduces an order's quantity without changing its priority.
-    fn shrink(&mut self, market: Slot, slot: Slot, new: Order, effects: &mut Effects) {
+    fn shrink(&mut self, market: Slot, slot: Slot, new: Order, cx: &mut Context<'_>) {
         let mut entry = self.orders.entries[slot];
         let less = Quantity(entry.order.open.0 - new.open.0);
         let hidden_changed = self.reduce_in_book(market, &mut entry, less);
         entry.order = Order { hidden: entry.order.hidden, ..new };
-        self.release_excess(market, &mut entry, effects);
+        self.release_excess(market, &mut entry, cx);
         self.touch(Table::Order, slot);
         self.orders.entries[slot] = entry;
-        self.emit_replaced(&new, true, effects);
+        self.emit_replaced(&new, true, cx);
         if hidden_changed {
-            self.emit(displayed(&entry.order, false), effects);
+            self.emit(displayed(&entry.order, false), cx);
         }
     }
 
     /// Removes an order from the book and matches it as a new arrival.
-    fn resubmit(&mut self, market: Slot, slot: Slot, mut new: Order, effects: &mut Effects) {
+    fn resubmit(&mut self, market: Slot, slot: Slot, mut new: Order, cx: &mut Context<'_>) {
         self.dequeue(market, slot);
         new.priority = self.next_sequence();
         new.hidden = Quantity(0);
         let OrderEntry { order: old, reservation_slot, .. } = self.orders.entries[slot];
         if new.reserved != old.reserved {
-            self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, effects);
+            self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, cx);
         }
         if new.fee_class != old.fee_class {
             // Store the new fee class before matching. If the order fills completely, the order count of the class in
@@ -201,22 +209,22 @@ impl Ledger {
             self.touch(Table::Order, slot);
             self.orders.entries[slot].order.fee_class = new.fee_class;
         }
-        self.emit_replaced(&new, false, effects);
+        self.emit_replaced(&new, false, cx);
         let mut taker = self.orders.entries[slot];
         taker.order = new;
-        self.match_incoming(market, &mut taker, effects);
-        self.requeue_or_remove(market, slot, &taker, effects);
+        self.match_incoming(market, &mut taker, cx);
+        self.requeue_or_remove(market, slot, &taker, cx);
     }
 
     /// Replaces a waiting stop order.
-    fn replace_waiting(&mut self, slot: Slot, new: Order, effects: &mut Effects) {
+    fn replace_waiting(&mut self, slot: Slot, new: Order, cx: &mut Context<'_>) {
         let OrderEntry { order: old, reservation_slot, .. } = self.orders.entries[slot];
         if new.reserved != old.reserved {
-            self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, effects);
+            self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, cx);
         }
         self.touch(Table::Order, slot);
         self.orders.entries[slot].order = new;
-        self.emit_replaced(&new, true, effects);
+        self.emit_replaced(&new, true, cx);
     }
 }
 

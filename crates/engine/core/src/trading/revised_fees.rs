@@ -8,11 +8,11 @@ use super::reservation::reservation;
 use super::terms::{OrderKey, TermsKey};
 use super::unit_fees::{CARRIED_ROUNDING_MAX, FeeTotals, Fill, Party};
 use crate::command::TradeFees;
-use crate::event::{Effects, FeeBasis, OrderFees, SettledTrade, TradeTerms};
-use crate::history::HistoryView;
+use crate::context::Context;
+use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeTerms};
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
-use crate::state::{History, Table};
+use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{Amount, FeeRate, OrderId, Side};
 
@@ -82,12 +82,11 @@ impl Ledger {
         &self,
         market: &MarketEntry,
         mut trade: SettledTrade,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Result<SettledTrade, Rejection> {
         for side in [Side::Buy, Side::Sell] {
             let Some(without) = fee_change(&trade, market, None, side) else { continue };
-            let last = history.last_fill(order_of(&trade, side), trade.original, effects)?.terms;
+            let last = cx.history().last_fill(order_of(&trade, side), trade.original, cx.effects)?.terms;
             let (party, share) =
                 bounded_party(&last, side).zip(fee_share(&last, market, side)).expect("an order keeps its bounds");
             let executed = FeeTotals { accrued: party.order.accrued, paid: party.order.paid }.plus(share);
@@ -124,7 +123,7 @@ impl Ledger {
         market: Slot,
         old: &SettledTrade,
         new: Option<&TradeTerms>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         for side in [Side::Buy, Side::Sell] {
             let Some(change) = fee_change(old, &self.markets[market], new, side) else { continue };
@@ -135,7 +134,7 @@ impl Ledger {
             if let Some(slot) = self.orders.slot(order) {
                 self.touch(Table::Order, slot);
                 let mut entry = self.orders.entries[slot];
-                self.release_excess(market, &mut entry, effects);
+                self.release_excess(market, &mut entry, cx);
                 self.orders.entries[slot] = entry;
             }
         }

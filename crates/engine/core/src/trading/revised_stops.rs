@@ -13,11 +13,11 @@ use super::prices::PriceRevision;
 use super::stops::passes;
 use super::trailing::height;
 use crate::command::OrderTerms;
+use crate::context::Context;
 use crate::event::{Effects, EventBody, RecordView};
 use crate::history::HistoryView;
 use crate::ledger::Ledger;
 use crate::ledger::records::Stop;
-use crate::state::History;
 use crate::table::Slot;
 use crate::types::{MarketId, OrderId, Price, Sequence, Side};
 
@@ -56,7 +56,7 @@ fn trades_in(record: RecordView<'_>, market: MarketId, before: Sequence) -> Vec<
 }
 
 /// Returns the activation price with which an order was entered, unless the order's first record is archived.
-fn entered_activation(order: OrderId, history: &HistoryView<'_, impl History>, effects: &Effects) -> Option<Price> {
+fn entered_activation(order: OrderId, history: HistoryView<'_>, effects: &Effects) -> Option<Price> {
     let read = |record: RecordView<'_>| {
         record.bodies().find_map(|body| match body {
             EventBody::OrderTermsSet(set) if set.order == order => OrderTerms::of(&set.terms).activation,
@@ -70,16 +70,10 @@ impl Ledger {
     /// Removes a revised trade's effect on a market's stops. Emits no events. The time taken is proportional to the
     /// number of affected stops plus the number of reached stops in all markets.
     #[cold]
-    pub(super) fn revise_stops(
-        &mut self,
-        market: Slot,
-        revision: &PriceRevision,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) {
+    pub(super) fn revise_stops(&mut self, market: Slot, revision: &PriceRevision, cx: &Context<'_>) {
         let id = self.markets[market].market.id;
         let has_seen = |stop: &Stop| {
-            let first_trade = || self.trade_event_before(id, stop.start().plus(1), history, effects);
+            let first_trade = || self.trade_event_before(id, stop.start().plus(1), cx);
             stop.start() < revision.original || (stop.started_from_a_trade() && first_trade() <= revision.original)
         };
         let is_unreached = |slot: &Slot| {
@@ -109,7 +103,7 @@ impl Ledger {
                 let from = state.peak_search.map_or(from, |search| search.from.min(from));
                 state.peak_search = Some(PeakSearch { from, before });
             });
-            self.search_peaks(history, effects);
+            self.search_peaks(cx);
         }
     }
 
@@ -135,22 +129,22 @@ impl Ledger {
 
     /// Continues the searches that earlier proposals left unfinished. Call it before a proposal's commands.
     #[inline]
-    pub(crate) fn resume_peak_searches(&mut self, history: &HistoryView<'_, impl History>, effects: &Effects) {
+    pub(crate) fn resume_peak_searches(&mut self, cx: &Context<'_>) {
         self.peak_searches.events_read = 0;
         if self.peak_searches.are_in_progress() {
-            self.search_peaks(history, effects);
+            self.search_peaks(cx);
         }
     }
 
     /// Advances the searches as far as the proposal's limit allows.
     #[cold]
-    fn search_peaks(&mut self, history: &HistoryView<'_, impl History>, effects: &Effects) {
+    fn search_peaks(&mut self, cx: &Context<'_>) {
         while self.peak_searches.events_read < SEARCHED_EVENTS_MAX
             && let Some(&id) = self.peak_searches.markets.first()
         {
             let market = self.markets.slot(id).expect("markets are never removed");
             let search = self.markets[market].control.state.peak_search.expect("a listed market has a search");
-            let (trades, rest) = self.read_trades(id, search, history, effects);
+            let (trades, rest) = self.read_trades(id, search, cx);
             let mut stops = self.take_trailing(market, search.from);
             for (slot, stop) in &mut stops {
                 let side = self.order_side(*slot);
@@ -158,7 +152,7 @@ impl Ledger {
                     stop.peak = stop.peak.max(peak_among(&trades, side, stop));
                 }
                 if rest.is_none() {
-                    self.undo_activation(market, side, stop, history, effects);
+                    self.undo_activation(market, side, stop, cx);
                 }
             }
             self.put_back(market, stops);
@@ -172,17 +166,16 @@ impl Ledger {
         &mut self,
         market: MarketId,
         mut search: PeakSearch,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> (Vec<SearchedTrade>, Option<PeakSearch>) {
         let (mut trades, mut peaks) = (Vec::new(), [0; 2]);
         while search.before > search.from {
             if self.peak_searches.events_read >= SEARCHED_EVENTS_MAX {
                 return (trades, Some(search));
             }
-            let newest = self.trade_event_before(market, search.before, history, effects);
+            let newest = self.trade_event_before(market, search.before, cx);
             let read = |record: RecordView<'_>| (record.event_count(), trades_in(record, market, search.before));
-            let found = history.read_record(newest, effects, read).ok().flatten();
+            let found = cx.history().read_record(newest, cx.effects, read).ok().flatten();
             let Some((events, found)) = found.filter(|(_, found)| !found.is_empty()) else { break };
             self.peak_searches.events_read += events.max(EVENTS_PER_RECORD_MIN);
             for (id, executed) in found.into_iter().rev() {
@@ -200,16 +193,9 @@ impl Ledger {
 
     /// Makes a trailing stop wait for its activation price again if no trade that stands has reached that price. The
     /// stop stays active if the price no longer fits the market's tick.
-    fn undo_activation(
-        &self,
-        market: Slot,
-        side: Side,
-        stop: &mut Stop,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) {
+    fn undo_activation(&self, market: Slot, side: Side, stop: &mut Stop, cx: &Context<'_>) {
         let tick = self.markets[market].market.tick;
-        if let Some(price) = entered_activation(stop.order, history, effects)
+        if let Some(price) = entered_activation(stop.order, cx.history(), cx.effects)
             && stop.peak < height(side, price.0).max(1)
             && price.0.is_multiple_of(tick.0)
         {

@@ -21,6 +21,7 @@ use super::fees::{Fee, rates_of_trade};
 use super::markets::MarketEntry;
 use super::unit_fees::{FeeFunds, FeeTotals, Fill, Party};
 use crate::command::Pricing;
+use crate::context::Context;
 use crate::event::OrderFees;
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
@@ -109,13 +110,13 @@ impl MarketEntry {
 impl Ledger {
     /// Returns the amounts that a market's fee account can pay back in a trade of this taker.
     #[cold]
-    pub(super) fn fee_funds(&self, market: Slot, taker: &Order) -> FeeFunds {
+    pub(super) fn fee_funds(&self, market: Slot, taker: &Order, cx: &Context<'_>) -> FeeFunds {
         let market = &self.markets[market];
         // Never pay if the quote asset is lot-tracked: the payment would split an inventory lot of the fee account,
         // which `fill_or_kill` does not count towards the match limit.
         let can_pay = |amount| {
             !self.balances.tracks_lots(market.quote)
-                && self.check_spend(market.fee_account, market.quote, amount).is_ok()
+                && self.check_spend(market.fee_account, market.quote, amount, cx).is_ok()
         };
         let refund = if market.fractions && can_pay(ROUNDING_REFUND_MAX) { ROUNDING_REFUND_MAX } else { 0 };
         let prepaid = market.standing_fees(taker, true).prepaid();
@@ -160,8 +161,7 @@ mod tests {
     use crate::command::{Body, CreateAsset, CreateMarket, NewOrder, OrderRef, Proposal, ReplaceOrder};
     use crate::fixture::{ANN, BOB, Exchange, FEES, FUNDS, ISSUER, USD, limit, transfer};
     use crate::rules::LEVEL_NEWEST;
-    use crate::types::{Amount, FeeRate};
-    use crate::types::{AssetId, AssetKind, Code, MarketId, Phase, Timestamp};
+    use crate::types::{Amount, AssetId, AssetKind, Code, FeeRate, MarketId, Phase, Timestamp};
 
     const COIN: AssetId = AssetId(3);
     const LOT: u64 = 1_000;

@@ -6,7 +6,7 @@ use super::auction_end::Cause;
 use super::control::{ControlState, PhaseSetter};
 use super::markets::MarketEntry;
 use crate::command::{PhaseChange, SetMarketPhase};
-use crate::event::Effects;
+use crate::context::Context;
 use crate::ledger::records::ScheduledPhase;
 use crate::ledger::slots::Slab;
 use crate::ledger::{Deadline, Due, Ledger};
@@ -79,11 +79,11 @@ impl MarketEntry {
 
 impl Ledger {
     /// Moves a market to the phase that its new hours give for now, unless an operator has halted it.
-    pub(super) fn enter_scheduled_phase(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
+    pub(super) fn enter_scheduled_phase(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
         self.record_scheduled_auction(market, phase);
         let entry = &self.markets[market];
         if phase != entry.underlying_phase() && !entry.is_halted_by_operator() {
-            self.follow_schedule(market, PhaseChange { at: self.time(), phase }, effects);
+            self.follow_schedule(market, PhaseChange { at: self.time(), phase }, cx);
         }
     }
 
@@ -113,12 +113,12 @@ impl Ledger {
     }
 
     /// Applies a scheduled phase change that is due.
-    pub(crate) fn change_as_scheduled(&mut self, id: MarketId, at: Timestamp, effects: &mut Effects) {
+    pub(crate) fn change_as_scheduled(&mut self, id: MarketId, at: Timestamp, cx: &mut Context<'_>) {
         let market = self.markets.slot(id).expect("markets are never removed");
         if self.markets[market].control.state.closes {
             // The market has a postponed close, which must happen first. The scheduled change stays due, and is applied
             // in the next record.
-            return self.change_phase(market, Phase::Closed, effects);
+            return self.change_phase(market, Phase::Closed, cx);
         }
         let change = self.take_scheduled(id, at);
         self.touch(Table::Market, market);
@@ -127,9 +127,9 @@ impl Ledger {
             self.schedule_session(market, at);
         } else if self.markets[market].is_closed_by_operator() && self.starts_session(market, at) == Some(false) {
             // An operator's close lasts for the rest of the session.
-            return self.set_phase(market, self.markets[market].market.phase, effects);
+            return self.set_phase(market, self.markets[market].market.phase, cx);
         }
-        self.follow_schedule(market, change, effects);
+        self.follow_schedule(market, change, cx);
     }
 
     /// Returns whether a market's calendar is closed just before a change, or `None` if it follows no calendar.
@@ -138,7 +138,7 @@ impl Ledger {
         Some(calendar.phase_at(Timestamp(at.0.saturating_sub(1))) == Phase::Closed)
     }
 
-    fn follow_schedule(&mut self, market: Slot, change: PhaseChange, effects: &mut Effects) {
+    fn follow_schedule(&mut self, market: Slot, change: PhaseChange, cx: &mut Context<'_>) {
         self.record_scheduled_auction(market, change.phase);
         let opens = self.starts_session(market, change.at) == Some(true);
         if change.phase != Phase::Closed && (opens || self.markets[market].underlying_phase() == Phase::Closed) {
@@ -152,9 +152,9 @@ impl Ledger {
             self.record_phase_setter(market, PhaseSetter::Schedule);
         }
         if self.markets[market].control.state.resumes_in.is_some() {
-            self.change_while_suspended(market, phase, effects);
+            self.change_while_suspended(market, phase, cx);
         } else {
-            self.request_phase(market, phase, Cause::Timer(change.at), effects);
+            self.request_phase(market, phase, Cause::Timer(change.at), cx);
         }
     }
 
@@ -172,18 +172,18 @@ impl Ledger {
 
     /// Sets a market's phase. Any phase can follow any other. In a halted or closed market, orders can only be
     /// cancelled or expire.
-    pub(crate) fn set_market_phase(&mut self, set: &SetMarketPhase, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_market_phase(&mut self, set: &SetMarketPhase, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let market = self.controlled_market(set.market)?;
         self.markets[market].check_not_suspended()?;
         self.update_control(market, |state| state.scheduled_halt = false);
         self.record_phase_setter(market, PhaseSetter::Operator);
         self.open_manually(market, set.phase);
-        self.request_phase(market, set.phase, Cause::Operator, effects);
+        self.request_phase(market, set.phase, Cause::Operator, cx);
         Ok(())
     }
 
     /// Closes a market without trading, and removes everything that could open it again. The caller cancels its orders.
-    pub(crate) fn close_permanently(&mut self, market: Slot, effects: &mut Effects) {
+    pub(crate) fn close_permanently(&mut self, market: Slot, cx: &mut Context<'_>) {
         self.replace_schedule(market, &[]);
         self.set_trading_calendar(market, None);
         self.stop_uncrossing(market);
@@ -195,6 +195,6 @@ impl Ledger {
                 ControlState { rules, day, reference, last_reference, reference_set_at, ..ControlState::default() };
             *state = if keeps_prices { marks } else { ControlState { rules, ..ControlState::default() } };
         });
-        self.set_phase(market, Phase::Closed, effects);
+        self.set_phase(market, Phase::Closed, cx);
     }
 }

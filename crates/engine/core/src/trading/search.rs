@@ -4,26 +4,13 @@
 //! so each order of a proposal could read the whole book again. These searches share one budget per proposal. Once it is
 //! spent, new orders that need a long search are rejected, and reached stops wait for the next proposal.
 
-use std::cell::Cell;
-
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 
-/// The number of orders and price levels that the long searches of one proposal may read.
-const PROPOSAL_STEPS_MAX: u64 = 1 << 18;
 /// A search of this length is free, so that ordinary orders are never affected.
 const SHORT_STEPS_MAX: u64 = 128;
-
-/// The steps that the current proposal's long searches have taken. They are not part of the state.
-#[derive(Debug, Default)]
-pub(crate) struct SearchBudget(Cell<u64>);
-
-impl SearchBudget {
-    pub(super) fn is_spent(&self) -> bool {
-        self.0.get() >= PROPOSAL_STEPS_MAX
-    }
-}
 
 /// A search in progress.
 pub(super) struct Search {
@@ -40,14 +27,14 @@ impl Search {
 }
 
 impl Ledger {
-    pub(super) fn begin_search(&self) -> Search {
-        Search { steps: 0, steps_max: if self.search_budget.is_spent() { SHORT_STEPS_MAX } else { u64::MAX } }
+    pub(super) fn begin_search(&self, cx: &Context<'_>) -> Search {
+        Search { steps: 0, steps_max: if cx.search_budget.is_spent() { SHORT_STEPS_MAX } else { u64::MAX } }
     }
 
     /// Charges a search to the budget, and rejects it if it was cut short.
-    pub(super) fn charge_search(&self, search: &Search) -> Result<(), Rejection> {
+    pub(super) fn charge_search(&self, search: &Search, cx: &Context<'_>) -> Result<(), Rejection> {
         if search.steps > SHORT_STEPS_MAX && self.has(Rule::BoundedSearches) {
-            self.search_budget.0.update(|steps| steps + search.steps);
+            cx.search_budget.charge(search.steps);
         }
         if search.steps > search.steps_max { Err(Rejection::SearchLimit) } else { Ok(()) }
     }
@@ -117,7 +104,8 @@ mod tests {
         let mut exchange = exchange(4);
         let iceberg = EnterOrder { order: limit(BOB, Side::Sell, 50, 9), terms: vec![OrderTerm::Display(Quantity(5))] };
         exchange.accept(Body::EnterOrder(Box::new(iceberg)));
-        assert_eq!(exchange.expect_rejection(fill_or_kill(BOOK + 1)), Rejection::NotFillable);
-        assert_eq!(exchange.ledger.search_budget.0.get(), 0);
+        // Searching the book for each of these orders would spend the budget.
+        let records = exchange.propose(false, vec![fill_or_kill(BOOK + 1); 200]);
+        assert!(records.iter().all(|record| rejection(record) == Some(Rejection::NotFillable)));
     }
 }

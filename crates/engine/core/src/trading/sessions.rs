@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 use super::tags::OrderTags;
 use super::terms::{TermsKey, TimerKey};
 use crate::command::CancelSessionAfter;
-use crate::event::{Effects, EventBody, MassCancelled, SessionTimerSet};
+use crate::context::Context;
+use crate::event::{EventBody, MassCancelled, SessionTimerSet};
 use crate::figures::Figure;
 use crate::ledger::records::Order;
 use crate::ledger::{Deadline, Due, Ledger};
@@ -46,29 +47,29 @@ impl Ledger {
     pub(crate) fn cancel_session_after(
         &mut self,
         set: &CancelSessionAfter,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let CancelSessionAfter { account, session, seconds, lease, .. } = *set;
         self.known_account(account)?;
         if let Some(lease) = lease {
-            return self.set_lease(set, lease, effects);
+            return self.set_lease(set, lease, cx);
         }
         let at = self.time_after(seconds);
         let is_new = at.is_some() && !self.terms.sessions.timers.contains_key(&TimerKey { account, session });
         if is_new && self.session_timers(account).count() >= TIMERS_MAX {
-            return Err(self.explain(Rejection::SessionTimersAboveMax, [Figure::MaximumCount(TIMERS_MAX as u64)]));
+            return Err(cx.explain(Rejection::SessionTimersAboveMax, [Figure::MaximumCount(TIMERS_MAX as u64)]));
         }
-        self.publish_session_timer(account, session, at, effects);
+        self.publish_session_timer(account, session, at, cx);
         if at.is_none() {
-            self.disable_anonymous_leases(account, session, effects);
+            self.disable_anonymous_leases(account, session, cx);
         }
         Ok(())
     }
 
     /// Stops a session's timer, if it is running.
-    pub(super) fn stop_running_timer(&mut self, account: AccountId, session: SessionId, effects: &mut Effects) {
+    pub(super) fn stop_running_timer(&mut self, account: AccountId, session: SessionId, cx: &mut Context<'_>) {
         if self.terms.sessions.timers.contains_key(&TimerKey { account, session }) {
-            self.publish_session_timer(account, session, None, effects);
+            self.publish_session_timer(account, session, None, cx);
         }
     }
 
@@ -77,10 +78,10 @@ impl Ledger {
         account: AccountId,
         session: SessionId,
         at: Option<Timestamp>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         self.set_session_timer(account, session, at);
-        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None }), effects);
+        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None }), cx);
     }
 
     /// Starts, moves or stops a session timer.
@@ -99,9 +100,9 @@ impl Ledger {
     }
 
     /// Cancels the open orders of a session whose timer has expired.
-    pub(crate) fn cancel_on_session_expiry(&mut self, account: AccountId, session: SessionId, effects: &mut Effects) {
-        self.cancel_on_timeout(account, self.orders_of_session(account, session), effects);
-        self.publish_session_timer(account, session, None, effects);
+    pub(crate) fn cancel_on_session_expiry(&mut self, account: AccountId, session: SessionId, cx: &mut Context<'_>) {
+        self.cancel_on_timeout(account, self.orders_of_session(account, session), cx);
+        self.publish_session_timer(account, session, None, cx);
     }
 
     /// Returns the open orders that a session's timer covers, in id order.
@@ -118,15 +119,15 @@ impl Ledger {
         &mut self,
         account: AccountId,
         orders: impl IntoIterator<Item = OrderId>,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let mut count = 0;
         for order in orders {
             let slot = self.orders.slot(order).expect("cancelling an order ends no other order");
-            self.cancel_resting(slot, CancelReason::NotCalledAgain, effects);
+            self.cancel_resting(slot, CancelReason::NotCalledAgain, cx);
             count += 1;
         }
-        self.emit(EventBody::MassCancelled(MassCancelled { account, market: None, side: None, count }), effects);
+        self.emit(EventBody::MassCancelled(MassCancelled { account, market: None, side: None, count }), cx);
     }
 
     /// Records the session of a new order, if the order is still open.

@@ -8,9 +8,9 @@ use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::positions::Deal;
 use super::rounding;
-use super::unit_fees::FeeFunds;
-use super::unit_fees::Role;
-use crate::event::{Effects, EventBody, Trade};
+use super::unit_fees::{FeeFunds, Role};
+use crate::context::Context;
+use crate::event::{EventBody, Trade};
 use crate::ledger::Ledger;
 use crate::ledger::records::Order;
 use crate::rules::Rule;
@@ -37,13 +37,13 @@ impl Ledger {
         maker_slot: Slot,
         quantity: Quantity,
         price: Price,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) -> u32 {
         self.prefetch_settlement(market, [taker.order.account, self.orders.entries[maker_slot].order.account]);
         self.touch(Table::Order, maker_slot);
         self.touch(Table::Market, market);
         let may_pay_back = self.markets[market].fractions || self.markets[market].has_unit_fees([&taker.order; 2]);
-        let funds = if may_pay_back { self.fee_funds(market, &taker.order) } else { FeeFunds::default() };
+        let funds = if may_pay_back { self.fee_funds(market, &taker.order, cx) } else { FeeFunds::default() };
         let records_rates = self.has(Rule::CorrectionsRepriced);
         let entry = &mut self.markets[market];
         let maker = &mut self.orders.entries[maker_slot];
@@ -65,16 +65,16 @@ impl Ledger {
             Side::Buy => (taker_leg, maker_leg),
             Side::Sell => (maker_leg, taker_leg),
         };
-        self.settle(market, [&buyer, &seller], price, quantity, notional, effects);
+        self.settle(market, [&buyer, &seller], price, quantity, notional, cx);
         let lots = self.production.transit.moved_count();
         self.queue_book_fills(&trade);
-        self.emit(EventBody::Trade(trade), effects);
+        self.emit(EventBody::Trade(trade), cx);
         let was_receipt = self.production.purchases.has_links()
-            && self.receive_bought(bought_by, self.markets[market].market.base, quantity, effects);
+            && self.receive_bought(bought_by, self.markets[market].market.base, quantity, cx);
         if maker_open == Quantity(0) {
             self.delist(market, maker_slot);
         } else if maker_shown == Quantity(0) {
-            self.show_next(market, maker_slot, effects);
+            self.show_next(market, maker_slot, cx);
         }
         if self.markets[market].stops.is_affected_by(price) {
             self.reach_stops(market, price);
@@ -89,24 +89,24 @@ impl Ledger {
         price: Price,
         quantity: Quantity,
         notional: i64,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         let MarketEntry { base, quote, fee_account, .. } = self.markets[market];
         let quantity = i64::try_from(quantity.0).expect("the quantity was checked at order entry");
         let (paid, mut fees) = (notional + buyer.fee, buyer.fee + seller.fee);
         let valuation = self.valuation_of_trade(market, price);
         let sale = valuation.map(|price| Deal::of(Side::Sell, quantity, price, notional, seller.fee));
-        self.post_traded(seller.reservation_slot, -quantity, seller.hold, sale, effects);
+        self.post_traded(seller.reservation_slot, -quantity, seller.hold, sale, cx);
         if (paid, buyer.hold) == (0, 0) || fees < 0 {
-            self.settle_fraction(buyer, paid, (fee_account, quote), &mut fees, effects);
+            self.settle_fraction(buyer, paid, (fee_account, quote), &mut fees, cx);
         } else {
-            self.post(buyer.reservation_slot, -paid, buyer.hold, effects);
+            self.post(buyer.reservation_slot, -paid, buyer.hold, cx);
         }
         let bought = self.balance_slot(buyer.owner, base);
         let purchase = valuation.map(|price| Deal::of(Side::Buy, quantity, price, notional, buyer.fee));
-        self.post_traded(bought, quantity, 0, purchase, effects);
-        self.receive(seller.owner, quote, notional - seller.fee, effects);
-        self.receive(fee_account, quote, fees, effects);
+        self.post_traded(bought, quantity, 0, purchase, cx);
+        self.receive(seller.owner, quote, notional - seller.fee, cx);
+        self.receive(fee_account, quote, fees, cx);
     }
 
     /// Posts the quote debits for two special cases: a fill that the buyer has already paid for
@@ -120,20 +120,20 @@ impl Ledger {
         paid: i64,
         (fee_account, quote): (Slot, Slot),
         fees: &mut i64,
-        effects: &mut Effects,
+        cx: &mut Context<'_>,
     ) {
         if (paid, buyer.hold) != (0, 0) {
-            self.post(buyer.reservation_slot, -paid, buyer.hold, effects);
+            self.post(buyer.reservation_slot, -paid, buyer.hold, cx);
         }
         if *fees < 0 {
-            self.receive(fee_account, quote, std::mem::take(fees), effects);
+            self.receive(fee_account, quote, std::mem::take(fees), cx);
         }
     }
 
-    fn receive(&mut self, owner: Slot, asset: Slot, amount: i64, effects: &mut Effects) {
+    fn receive(&mut self, owner: Slot, asset: Slot, amount: i64, cx: &mut Context<'_>) {
         if amount != 0 {
             let balance = self.balance_slot(owner, asset);
-            self.post(balance, amount, 0, effects);
+            self.post(balance, amount, 0, cx);
         }
     }
 }

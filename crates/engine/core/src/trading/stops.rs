@@ -21,14 +21,15 @@ use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::trailing::{RATE_UNIT, Trailing};
 use crate::command::OrderTerms;
-use crate::event::{Effects, EventBody, OrderTriggered, StopAmended};
+use crate::context::Context;
+use crate::event::{EventBody, OrderTriggered, StopAmended};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{CancelReason, OrderId, Phase, Price, Quantity, Sequence, Side, Stamp, TimeInForce};
+use crate::types::{CancelReason, OrderId, Phase, Price, Quantity, Sequence, Side, TimeInForce};
 
 /// The approximate maximum number of events that triggered stop orders add to the record of the command whose trades
 /// reached their stop prices. The limit keeps the record small enough to store and send.
@@ -210,13 +211,7 @@ impl Ledger {
 
     /// Enters an accepted order that has a stop. It is triggered immediately if the live price is already at or beyond
     /// the stop price.
-    pub(super) fn enter_stop(
-        &mut self,
-        market: Slot,
-        mut entry: OrderEntry,
-        terms: &OrderTerms,
-        effects: &mut Effects,
-    ) {
+    pub(super) fn enter_stop(&mut self, market: Slot, mut entry: OrderEntry, terms: &OrderTerms, cx: &mut Context<'_>) {
         let Order { id, side, .. } = entry.order;
         if terms.waits() {
             // A waiting order has no time priority yet. It gets its priority when it is triggered, after all orders
@@ -231,20 +226,20 @@ impl Ledger {
                 stop.activated = Sequence(id.0);
             }
         } else if self.has_passed(market, side, stop.price) {
-            return self.trigger(market, slot, &stop, effects);
+            return self.trigger(market, slot, &stop, cx);
         }
         self.wait(market, slot, stop);
         if stop.leg.is_some() {
-            self.match_incoming(market, &mut entry, effects);
-            self.requeue_or_remove(market, slot, &entry, effects);
+            self.match_incoming(market, &mut entry, cx);
+            self.requeue_or_remove(market, slot, &entry, cx);
         }
     }
 
     /// Changes a fixed stop price. The stop is reached at once if the live price is at or beyond the new price.
     #[cold]
-    pub(super) fn amend_stop(&mut self, market: Slot, slot: Slot, price: Price, effects: &mut Effects) {
+    pub(super) fn amend_stop(&mut self, market: Slot, slot: Slot, price: Price, cx: &mut Context<'_>) {
         let Order { id: order, account, market: market_id, side, .. } = self.orders.entries[slot].order;
-        self.emit(EventBody::StopAmended(StopAmended { order, account, market: market_id, price }), effects);
+        self.emit(EventBody::StopAmended(StopAmended { order, account, market: market_id, price }), cx);
         let reached = if self.has_passed(market, side, price) { self.sequence() } else { Sequence(0) };
         let stop = self.end_wait(market, slot);
         self.wait(market, slot, Stop { price, reached, ..stop });
@@ -347,35 +342,35 @@ impl Ledger {
     /// record. Stops after about [`TRIGGERED_EVENTS_MAX`] events, and triggers nothing while an auction still has
     /// trades to execute.
     #[cold]
-    pub(crate) fn trigger_reached_stops(&mut self, effects: &mut Effects) {
+    pub(crate) fn trigger_reached_stops(&mut self, cx: &mut Context<'_>) {
         let begun = self.sequence();
         while self.uncrossing.is_empty()
             && self.sequence().0 - begun.0 < TRIGGERED_EVENTS_MAX
-            && let Some(next) = self.next_reached()
+            && let Some(next) = self.next_reached(cx)
         {
-            self.enter_reached(next, effects);
+            self.enter_reached(next, cx);
         }
     }
 
     /// Triggers one order whose stop price an earlier command reached, in a record of its own. Returns whether there
     /// was such an order.
-    pub(crate) fn enter_next_reached(&mut self, stamp: Stamp, effects: &mut Effects) -> bool {
-        let Some(next) = self.next_reached() else { return false };
+    pub(crate) fn enter_next_reached(&mut self, cx: &mut Context<'_>) -> bool {
+        let Some(next) = self.next_reached(cx) else { return false };
         let enters = self.markets[self.market_of(next)].triggers_stops();
         if enters {
-            self.begin_record(stamp, None, effects);
+            self.begin_record(None, cx);
         }
-        self.enter_reached(next, effects);
+        self.enter_reached(next, cx);
         // If the order is only held back, nothing is emitted, so no record is started.
         if enters {
-            self.finish_record(None, effects);
+            self.finish_record(cx);
         }
         true
     }
 
     /// Returns the next stop to trigger, unless it must wait for the next proposal's search budget.
-    fn next_reached(&self) -> Option<ReachedStop> {
-        self.reached.first().copied().filter(|_| !self.search_budget.is_spent())
+    fn next_reached(&self, cx: &Context<'_>) -> Option<ReachedStop> {
+        self.reached.first().copied().filter(|_| !cx.search_budget.is_spent())
     }
 
     fn market_of(&self, reached: ReachedStop) -> Slot {
@@ -383,19 +378,19 @@ impl Ledger {
         self.markets.slot(order.market).expect("markets are never removed")
     }
 
-    fn enter_reached(&mut self, reached: ReachedStop, effects: &mut Effects) {
+    fn enter_reached(&mut self, reached: ReachedStop, cx: &mut Context<'_>) {
         let market = self.market_of(reached);
         let slot = self.orders.slot(reached.order).expect("a reached order is open");
         let triggers = self.markets[market].triggers_stops();
         if triggers {
-            self.report_trailed_price(slot, effects);
+            self.report_trailed_price(slot, cx);
         }
         let stop = self.end_wait(market, slot);
         if triggers {
             if stop.leg.is_some() {
                 self.dequeue(market, slot);
             }
-            self.trigger(market, slot, &stop, effects);
+            self.trigger(market, slot, &stop, cx);
         } else if self.has(Rule::StopsSurvivePhases) {
             self.wait(market, slot, Stop { is_held: true, ..stop });
         } else {
@@ -404,32 +399,32 @@ impl Ledger {
     }
 
     /// Triggers and matches an open order that is neither in the book nor waiting.
-    fn trigger(&mut self, market: Slot, slot: Slot, stop: &Stop, effects: &mut Effects) {
+    fn trigger(&mut self, market: Slot, slot: Slot, stop: &Stop, cx: &mut Context<'_>) {
         let mut taker = self.orders.entries[slot];
         // The account's position includes a sell's proceeds only at the worst price with which it has waited.
         let waited = taker.order;
         if let Some(pricing) = stop.leg.or_else(|| self.tighter_pricing(market, &waited, stop.price)) {
             taker.order = Order { pricing, leg_price: Price(0), hidden: Quantity(0), ..taker.order };
-            self.release_excess(market, &mut taker, effects);
+            self.release_excess(market, &mut taker, cx);
             self.touch(Table::Order, slot);
             self.orders.entries[slot] = taker;
         }
         taker.order.priority = self.next_sequence();
-        self.emit(triggered(&taker), effects);
+        self.emit(triggered(&taker), cx);
         let entry = &self.markets[market];
         if check_bounds(entry, &taker.order, Quantity(0)).is_err() {
-            self.end_order(&mut taker, CancelReason::OutOfRange, effects);
-        } else if self.bids_exceed_position(entry, if stop.leg.is_some() { &taker.order } else { &waited }) {
-            self.end_order(&mut taker, CancelReason::PositionLimit, effects);
+            self.end_order(&mut taker, CancelReason::OutOfRange, cx);
+        } else if self.bids_exceed_position(entry, if stop.leg.is_some() { &taker.order } else { &waited }, cx) {
+            self.end_order(&mut taker, CancelReason::PositionLimit, cx);
         } else if taker.order.time_in_force == TimeInForce::FillOrKill
-            && let Err(rejection) = self.check_fillable(entry, &taker.order, false)
+            && let Err(rejection) = self.check_fillable(entry, &taker.order, false, cx)
         {
             assert_eq!(rejection, Rejection::NotFillable, "a stop is triggered only within the search budget");
-            self.end_order(&mut taker, CancelReason::NotFilled, effects);
+            self.end_order(&mut taker, CancelReason::NotFilled, cx);
         } else {
-            self.match_incoming(market, &mut taker, effects);
+            self.match_incoming(market, &mut taker, cx);
         }
-        self.requeue_or_remove(market, slot, &taker, effects);
+        self.requeue_or_remove(market, slot, &taker, cx);
     }
 }
 

@@ -6,7 +6,8 @@
 use super::auction_end::Cause;
 use super::markets::MarketEntry;
 use crate::command::SuspendMarket;
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::table::Slot;
@@ -25,19 +26,19 @@ impl Ledger {
         self.markets.find(market).is_some_and(|entry| entry.control.state.resumes_in.is_some())
     }
 
-    pub(crate) fn suspend_market(&mut self, suspend: &SuspendMarket, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn suspend_market(&mut self, suspend: &SuspendMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let market = self.controlled_market(suspend.market)?;
-        self.emit(EventBody::MarketSuspended(suspend.clone()), effects);
+        self.emit(EventBody::MarketSuspended(suspend.clone()), cx);
         let entry = &self.markets[market];
         match (suspend.suspended, entry.control.state.resumes_in) {
             (true, None) => {
                 let phase = entry.target_phase();
                 self.update_control(market, |state| state.resumes_in = Some(phase));
-                self.change_phase(market, Phase::Halted, effects);
+                self.change_phase(market, Phase::Halted, cx);
             }
             (false, Some(phase)) => {
                 self.update_control(market, |state| state.resumes_in = None);
-                self.request_phase(market, phase, Cause::Operator, effects);
+                self.request_phase(market, phase, Cause::Operator, cx);
             }
             (true, Some(_)) | (false, None) => {}
         }
@@ -45,11 +46,11 @@ impl Ledger {
     }
 
     /// Applies a scheduled change to a suspended market. A close still ends the orders of the trading day.
-    pub(super) fn change_while_suspended(&mut self, market: Slot, phase: Phase, effects: &mut Effects) {
+    pub(super) fn change_while_suspended(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
         self.update_control(market, |state| state.resumes_in = Some(phase));
-        self.set_phase(market, Phase::Halted, effects);
+        self.set_phase(market, Phase::Halted, cx);
         if phase == Phase::Closed {
-            self.start_uncrossing(market, false, Some(self.sequence()), effects);
+            self.start_uncrossing(market, false, Some(self.sequence()), cx);
             self.forget_auction(market);
         }
     }

@@ -13,6 +13,7 @@ use crate::codec::{Decode, Encode, record, tagged};
 use crate::command::UnitFees;
 use crate::ledger::pieces::PieceKey;
 use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use crate::rejection::Rejection;
 use crate::types::{AccountId, AssetId, Code, LeaseId, MarketId, OrderId, SessionId};
 
 /// The trading terms that do not belong to one market.
@@ -190,7 +191,9 @@ impl Ledger {
             TermsKey::PriceDecimals(market) => {
                 let (slot, decimals) = (market_slot(market)?, read(bytes)?);
                 let assets = [self.markets[slot].market.base, self.markets[slot].market.quote];
-                self.check_price_decimals(assets, decimals).map_err(|reason| reason.code())?;
+                if decimals > self.price_decimals_max(assets) {
+                    return Err(Rejection::PriceDecimalsAboveMax.code().into());
+                }
                 self.set_price_decimals(slot, decimals);
             }
             TermsKey::UnitFees(market) => {

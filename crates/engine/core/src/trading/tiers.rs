@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::terms::{MarketTierKey, TermsKey};
 use crate::command::{AssignFeeTier, FeeRates, FeeSchedule, SetFeeTier, UnitFees};
-use crate::event::{Effects, EventBody};
+use crate::context::Context;
+use crate::event::EventBody;
 use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, Code, MarketId};
@@ -115,7 +116,7 @@ impl Ledger {
     }
 
     #[cold]
-    pub(crate) fn set_fee_tier(&mut self, set: &SetFeeTier, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn set_fee_tier(&mut self, set: &SetFeeTier, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let SetFeeTier { tier, market, rates, unit_fees } = *set;
         let rates = rates.map(|rates| FeeSchedule { rates, unit_fees });
         if market.is_some_and(|market| self.market(market).is_none()) {
@@ -128,16 +129,16 @@ impl Ledger {
         }
         let key = market.map_or(TermsKey::Tier(tier), |market| TermsKey::MarketTier(MarketTierKey { tier, market }));
         self.store_term(key, rates);
-        self.emit(EventBody::FeeTierSet(Box::new(set.clone())), effects);
+        self.emit(EventBody::FeeTierSet(Box::new(set.clone())), cx);
         Ok(())
     }
 
     #[cold]
-    pub(crate) fn assign_fee_tier(&mut self, assign: &AssignFeeTier, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn assign_fee_tier(&mut self, assign: &AssignFeeTier, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_account(assign.account)?;
         self.terms.tiers.assign(assign.account, assign.tier)?;
         self.store_term(TermsKey::TierOf(assign.account), assign.tier);
-        self.emit(EventBody::FeeTierAssigned(Box::new(assign.clone())), effects);
+        self.emit(EventBody::FeeTierAssigned(Box::new(assign.clone())), cx);
         Ok(())
     }
 }

@@ -11,7 +11,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::event::{Effects, EventBody, StopAmended};
+use crate::context::Context;
+use crate::event::{EventBody, StopAmended};
 use crate::ledger::Ledger;
 use crate::ledger::records::{Order, Stop};
 use crate::rules::Rule;
@@ -290,11 +291,11 @@ impl Ledger {
     /// Emits the final stop price of a trailing stop that is about to be triggered or cancelled. Trailing emits no
     /// events, so the journal would otherwise not show the price with which the order ended.
     #[cold]
-    pub(super) fn report_trailed_price(&mut self, slot: Slot, effects: &mut Effects) {
+    pub(super) fn report_trailed_price(&mut self, slot: Slot, cx: &mut Context<'_>) {
         let Order { id: order, account, market, .. } = self.orders.entries[slot].order;
         let has_trailed = self.orders.stops.get(&slot).is_some_and(Stop::has_trail);
         if let Some(price) = self.stop_price(order).filter(|_| has_trailed && self.has(Rule::StopsSurvivePhases)) {
-            self.emit(EventBody::StopAmended(StopAmended { order, account, market, price }), effects);
+            self.emit(EventBody::StopAmended(StopAmended { order, account, market, price }), cx);
         }
     }
 

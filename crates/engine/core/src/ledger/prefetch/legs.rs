@@ -3,6 +3,7 @@
 
 use super::{RING_SIZE, SlotHints};
 use crate::command::{AccountRef, Leg};
+use crate::context::Context;
 use crate::ledger::Ledger;
 use crate::prefetch::{prefetch, prefetch_at};
 use crate::rejection::Rejection;
@@ -92,7 +93,12 @@ impl Ledger {
     }
 
     /// Returns the debit and credit accounts of a leg of the running transaction, and makes the leg's hints current.
-    pub(crate) fn resolve_leg(&mut self, legs: &[Leg], number: usize) -> Result<(AccountId, AccountId), Rejection> {
+    pub(crate) fn resolve_leg(
+        &mut self,
+        legs: &[Leg],
+        number: usize,
+        cx: &Context<'_>,
+    ) -> Result<(AccountId, AccountId), Rejection> {
         let index = self.pipeline.current % RING_SIZE;
         if number == 0 {
             self.prefetch_leg_balances(index, legs);
@@ -104,7 +110,7 @@ impl Ledger {
             (AccountRef::Name(name), Some(slot)) if self.name_in(slot) == Some(name) => {
                 Ok(self.accounts[slot].account.id)
             }
-            _ => self.resolve(account),
+            _ => self.resolve(account, cx),
         };
         Ok((resolve(&legs[number].debit, accounts[0])?, resolve(&legs[number].credit, accounts[1])?))
     }

@@ -21,7 +21,7 @@ use crate::types::{Sequence, StockCause, ValueStage, WorkOrderState};
 
 use trace::Returns;
 
-pub use journal::{Journal, ValueHistory};
+pub use journal::Journal;
 
 /// A change to the cost of goods that were received earlier.
 #[derive(Debug, Clone, Copy)]

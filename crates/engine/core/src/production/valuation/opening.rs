@@ -13,19 +13,20 @@ use super::layers::{LayerKind, LayersMax, Reference};
 use super::orders::{Input, InputKey, InputValue, usage};
 use super::state::{StockKey, ValueKey};
 use crate::command::CarryOverValue;
-use crate::event::{Effects, EventBody, Valuation};
+use crate::context::Context;
+use crate::event::{EventBody, Valuation};
 use crate::ledger::Ledger;
 use crate::ledger::pieces::PieceKey;
 use crate::production::records::{Plant, WorkOrder};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{AssetId, PlantId, Stamp, StockCause};
+use crate::types::{AssetId, PlantId, StockCause};
 
 impl Ledger {
     /// Opens all stock and work in progress, after the event that raised the feature level. The changes that do not fit
     /// in that event's record follow in records of their own.
-    pub(crate) fn begin_valuation(&mut self, stamp: Stamp, effects: &mut Effects) {
+    pub(crate) fn begin_valuation(&mut self, cx: &mut Context<'_>) {
         if !self.has(Rule::StockValued) {
             return;
         }
@@ -41,15 +42,15 @@ impl Ledger {
         }
         for (index, changes) in self.production.values.take_changes().chunks(CHANGES_MAX).enumerate() {
             if index > 0 {
-                self.begin_record(stamp, None, effects);
+                self.begin_record(None, cx);
             }
-            self.emit_value_changes(changes, effects);
+            self.emit_value_changes(changes, cx);
         }
         self.store_values();
     }
 
     /// Replaces a provisional value. The command has no effect on a value that is not provisional.
-    pub(crate) fn carry_over_value(&mut self, carry: &CarryOverValue, effects: &mut Effects) -> Result<(), Rejection> {
+    pub(crate) fn carry_over_value(&mut self, carry: &CarryOverValue, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_plant(carry.plant)?;
         self.known_item(carry.item)?;
         let (values, key) = (&mut self.production.values, StockKey { plant: carry.plant, item: carry.item });
@@ -57,7 +58,7 @@ impl Ledger {
             values.provisional.remove(key);
             values.reprice(key, StockCause::Opened, opened, carry.value.0.into());
         }
-        self.emit(EventBody::ValueCarriedOver(*carry), effects);
+        self.emit(EventBody::ValueCarriedOver(*carry), cx);
         Ok(())
     }
 
