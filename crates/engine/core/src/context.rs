@@ -122,7 +122,7 @@ impl Explanation {
     }
 }
 
-/// The steps that a proposal's long searches of order books have taken. See `trading/search.rs`.
+/// The steps that a proposal's long searches of order books have taken. See `venue/search.rs`.
 #[derive(Debug, Default)]
 pub(crate) struct SearchBudget(Cell<u64>);
 

@@ -13,8 +13,8 @@
 //! The id of a command at or before the key horizon can be used again. Events that name such an id, and that precede
 //! the newest command with that id, belong to the earlier command and are ignored.
 
-use crate::accounting::TransactionTotals;
 use crate::archive::Horizons;
+use crate::books::TransactionTotals;
 use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;

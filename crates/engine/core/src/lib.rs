@@ -5,10 +5,9 @@
 //! every test. This crate depends only on the vocabulary, whose modules it re-exports.
 
 pub mod access;
-pub mod accounting;
 pub mod archive;
 pub mod attachments;
-mod capture;
+pub mod books;
 pub mod command;
 mod context;
 pub mod event;
@@ -16,16 +15,15 @@ pub mod gateway;
 pub mod history;
 pub mod injected_bugs;
 pub mod ledger;
+pub mod plants;
 pub mod prefetch;
-pub mod production;
 pub mod rules;
 mod slot_set;
 pub mod state;
 pub(crate) mod table;
-pub mod trading;
+pub mod venue;
 mod volume_summary;
 
-pub use capture::Revision;
 pub use codec::{Decode, DecodeError, Encode, Input, Output, Reader};
 pub use command::Command;
 pub use context::Application;
@@ -38,6 +36,8 @@ pub use ledger::Ledger;
 pub use rejection::Rejection;
 pub use state::{History, HistoryEntry, MemoryHistory, RecordKey, RestoreError, Table};
 pub use table::{HashSeed, Index, Slot};
+pub use venue::capture::Revision;
+pub use {books as accounting, plants as production, venue as trading};
 
 #[cfg(any(test, feature = "testing"))]
 pub mod fixture;

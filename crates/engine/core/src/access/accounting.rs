@@ -1,7 +1,7 @@
 //! The permissions that depend on account names or on the legs of a transaction.
 
 use super::PrincipalEntry;
-use crate::accounting::{TransactionTotals, amount_to_reverse};
+use crate::books::{TransactionTotals, amount_to_reverse};
 use crate::command::{AccountRef, Body, PostTransaction, ReverseTransaction, VoidTransaction};
 use crate::context::Context;
 use crate::event::Right;

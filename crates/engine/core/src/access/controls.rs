@@ -1,7 +1,7 @@
 //! The additional permissions of commands that can create money or reveal a balance.
 //!
 //! An account that goes below zero creates money, which can then be paid to any account. An operator of a name prefix
-//! may therefore grant credit only if it is also a controller. `accounting/tenants.rs` covers the accounts that it opens.
+//! may therefore grant credit only if it is also a controller. `books/tenants.rs` covers the accounts that it opens.
 //! Grandfathered roles are exempt (`grandfathered.rs`).
 
 use super::PrincipalEntry;

@@ -5,8 +5,7 @@ use super::balances::ACCOUNT_BALANCES;
 use super::pendings::ACCOUNT_PENDINGS;
 use super::records::{Account, Asset, Balance};
 use super::slots::{Keyed, List};
-use crate::accounting::{Profile, ProfileEntry};
-use crate::capture::BalanceKey;
+use crate::books::{Profile, ProfileEntry};
 use crate::command::{Body, CreateAccount, CreateAsset, SetAccountAsset, SetAccountState};
 use crate::context::Context;
 use crate::event::{EventBody, Outcome, RecordView};
@@ -14,8 +13,9 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::trading::ACCOUNT_ORDERS;
 use crate::types::{AccountId, AccountState, Amount, AssetId, CancelReason, Sequence};
+use crate::venue::ACCOUNT_ORDERS;
+use crate::venue::capture::BalanceKey;
 
 /// An account in memory, with the lists of its balances, orders and pending transfers.
 #[derive(Debug)]
@@ -32,7 +32,7 @@ pub struct AccountEntry {
     pub profile: Option<Box<ProfileEntry>>,
     /// Whether the type is asset or expense. It is a copy, so that a payment does not load the profile.
     pub is_debit_normal: bool,
-    /// Whether a plant has used the account although it is not an issuer. See `accounting/goods.rs`.
+    /// Whether a plant has used the account although it is not an issuer. See `books/goods.rs`.
     pub is_offset_account: bool,
 }
 
@@ -61,7 +61,7 @@ impl AccountEntry {
         self.account.issuer || self.is_offset_account
     }
 
-    /// Returns whether a balance with these terms may be any amount below zero. See `accounting/funds.rs`.
+    /// Returns whether a balance with these terms may be any amount below zero. See `books/funds.rs`.
     pub fn is_unlimited(&self, may_issue: Option<bool>, credit_limit: Amount) -> bool {
         may_issue.unwrap_or(self.account.issuer || self.is_debit_normal && credit_limit == Amount(0))
     }

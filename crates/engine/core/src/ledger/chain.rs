@@ -11,13 +11,13 @@ use super::slots::Neighbours;
 use crate::command::Command;
 use crate::context::Context;
 use crate::event::{EffectsMark, Origin};
-use crate::production::records::Lot;
-use crate::production::{Allocation, OriginChange, ReceiverKey};
+use crate::plants::records::Lot;
+use crate::plants::{Allocation, OriginChange, ReceiverKey};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::trading::Position;
 use crate::types::{CommandId, Quantity};
+use crate::venue::Position;
 
 /// The maximum number of undo log entries per linked chain. A chain needs a limit because it is applied, reported and
 /// rolled back as a unit. Inventory lots account for most entries, because one transfer can move thousands of lots. A
@@ -276,7 +276,7 @@ mod tests {
     use crate::command::{AccountRef, Body, Command, Leg, PostPending, Proposal, Transaction, VoidPending};
     use crate::event::{EventBody, Outcome};
     use crate::fixture::{ANN, BOB, BOLT, Exchange, FEES, FUNDS, ISSUER, USD, pending, transfer};
-    use crate::production::lots::LOTS_MAX;
+    use crate::plants::lots::LOTS_MAX;
     use crate::rejection::Rejection;
     use crate::shop::{GLUE, Shop};
     use crate::types::{Amount, CommandId, Sequence, Timestamp};

@@ -6,8 +6,8 @@ use super::{Deadline, Due, HEADER_SLOT, Ledger};
 use crate::command::Pricing;
 use crate::state::{RecordKey, Table};
 use crate::table::Slot;
-use crate::trading::{ACCRUED_MAX, OrderEntry, reservation};
 use crate::types::{AccountState, Amount, Day, FeeRate, Phase, Quantity, Sequence, Side};
+use crate::venue::{ACCRUED_MAX, OrderEntry, reservation};
 
 /// A violated invariant. The ledger could not have produced such a state.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,7 +53,7 @@ impl Ledger {
     /// - Frozen and closed accounts have no open orders, and closed accounts have only zero balances.
     /// - Closed periods have ended.
     /// - The archive's volumes are consecutive, and each horizon is the end of a volume.
-    /// - Locations, lots and work orders satisfy the invariants in `production/invariants.rs`.
+    /// - Locations, lots and work orders satisfy the invariants in `plants/invariants.rs`.
     /// - The deadlines match the open orders, pending transfers and transactions, lots, timers and trade reports, and
     ///   are in the future.
     ///

@@ -2,7 +2,7 @@
 //!
 //! A rejected command changes nothing: it is either fully validated first, or rolled back. All balance changes go
 //! through `balances.rs`, whether they come from transfers in this module, from transactions in
-//! [`crate::accounting`], from [`crate::trading`], or from stock and work orders in [`crate::production`].
+//! [`crate::books`], from [`crate::venue`], or from stock and work orders in [`crate::plants`].
 
 mod accounts;
 mod balances;
@@ -41,24 +41,24 @@ use slots::KeyedTable;
 use volumes::ArchiveState;
 
 use crate::access::Access;
-use crate::accounting::{EarlyRefunds, LocalAccounts, Names};
-use crate::capture::Capture;
+use crate::books::{EarlyRefunds, LocalAccounts, Names};
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal};
 use crate::context::{Application, Context};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::gateway::{GatewaySessions, reused_key};
 use crate::history::ProposalHistory;
 use crate::injected_bugs::{self, Bug};
-use crate::production::Production;
+use crate::plants::Production;
 use crate::rejection::Rejection;
 use crate::rules::{LEVEL_FIRST, Rule};
 use crate::state::{History, HistoryEntry, RecordKey, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::trading::{
+use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
+use crate::venue::capture::Capture;
+use crate::venue::{
     Indications, Limits, MarketEntry, MarketPositions, Orders, PeakSearches, Positions, ReachedStop, Schedule,
     TradingTerms,
 };
-use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
 
 pub(crate) use chain::PartFailure;
 pub(crate) use deadlines::{Deadline, Due};

@@ -12,9 +12,9 @@ use crate::codec::{Decode, Encode, Reader, optional};
 use crate::command::{Pricing, SetTradingLimits};
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::{HashSeed, Slot};
-use crate::trading::{Limits, MarketPosition, OrderEntry, Orders, Position, Schedule};
 use crate::types::Quantity;
-use crate::{access, production};
+use crate::venue::{Limits, MarketPosition, OrderEntry, Orders, Position, Schedule};
+use crate::{access, plants};
 
 /// The format version of all records.
 pub(super) const RECORD_VERSION: u8 = 1;
@@ -327,7 +327,7 @@ struct Rows {
     pendings: Vec<(Slot, Pending)>,
     market_positions: Vec<(Slot, MarketPosition)>,
     positions: Vec<(Slot, Position)>,
-    production: production::Rows,
+    production: plants::Rows,
     access: access::Rows,
 }
 

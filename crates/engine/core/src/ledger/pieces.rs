@@ -12,15 +12,15 @@ use super::persist::{RECORD_VERSION, restore_error};
 use super::record_source::{RecordSource, for_each_batch};
 use super::slots::Slab;
 use super::volumes::RetentionKey;
-use crate::accounting::Profile;
-use crate::capture::{BalanceKey, CaptureKey};
+use crate::books::Profile;
 use crate::codec::{Decode, Encode, optional, record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
-use crate::production::{BlockKey, OriginKey, ReceiverKey, ValueKey};
+use crate::plants::{BlockKey, OriginKey, ReceiverKey, ValueKey};
 use crate::state::{RestoreError, Table};
 use crate::table::{HashSeed, Index, Slot};
-use crate::trading::{ControlKey, TermsKey};
 use crate::types::{AccountId, AssetId, CommandId, PrefixId, PurchaseId, Sequence, WorkOrderId};
+use crate::venue::capture::{BalanceKey, CaptureKey};
+use crate::venue::{ControlKey, TermsKey};
 
 /// The payload size of a piece: the space left in a record after the longest [`PieceKey`].
 const PIECE_BYTES: usize = 88;
@@ -47,15 +47,15 @@ tagged! {
     /// The key of a value that is stored in pieces.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum PieceKey {
-        /// The [`ItemDetails`](crate::production::records::ItemDetails) of an item.
+        /// The [`ItemDetails`](crate::plants::records::ItemDetails) of an item.
         1 => Details(AssetId),
         /// A [`StockPolicy`](crate::command::StockPolicy).
         2 => Policy(PolicyKey),
         /// The [`Capacity`](crate::command::Capacity) of a work centre.
         3 => Capacity(WorkCentreKey),
-        /// The [`Deviation`](crate::production::records::Deviation)s of a work order.
+        /// The [`Deviation`](crate::plants::records::Deviation)s of a work order.
         4 => Deviations(WorkOrderId),
-        /// The [`Profile`](crate::accounting::Profile) of an account.
+        /// The [`Profile`](crate::books::Profile) of an account.
         5 => Profile(AccountId),
         /// The text of a name prefix over which a role was granted.
         6 => Prefix(PrefixId),
@@ -68,7 +68,7 @@ tagged! {
         /// The value of stock, of work in progress, and of goods that may return.
         10 => Value(ValueKey),
         /// A fact about the origin of goods, such as the components that a product contains. See
-        /// `production/origins.rs`.
+        /// `plants/origins.rs`.
         11 => Origin(OriginKey),
         /// The exact price of an ordered purchase.
         12 => PurchasePrice(PurchaseId),
@@ -86,21 +86,21 @@ tagged! {
         18 => GatewaySession(Sequence),
         /// The number of accounts when a period was last closed. The key's number is zero.
         19 => AccountsAtClose(u8),
-        /// A block of expired lots. See `production/expired_lots.rs`.
+        /// A block of expired lots. See `plants/expired_lots.rs`.
         24 => ExpiredLots(BlockKey),
-        /// The [`AssetTerms`](crate::accounting::AssetTerms) of a balance.
+        /// The [`AssetTerms`](crate::books::AssetTerms) of a balance.
         30 => AssetTerms(BalanceKey),
         /// What was refunded of a hold while it was open.
         31 => EarlyRefund(CommandId),
         /// The event from which early refunds are kept. The key's number is zero.
         32 => EarlyRefundsSince(u8),
-        /// The name prefixes to which an account is local. See `accounting/tenants.rs`.
+        /// The name prefixes to which an account is local. See `books/tenants.rs`.
         33 => LocalAccount(AccountId),
         /// The last event that changed the type of a named account. The key's number is zero.
         34 => LastTypeChange(u8),
-        /// The demand lines of a receiver's deliveries. See `production/allocations.rs`.
+        /// The demand lines of a receiver's deliveries. See `plants/allocations.rs`.
         35 => Allocations(ReceiverKey),
-        /// Marks an offset account. See `accounting/goods.rs`.
+        /// Marks an offset account. See `books/goods.rs`.
         40 => OffsetAccount(AccountId),
     }
 }

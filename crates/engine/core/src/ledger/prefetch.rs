@@ -20,8 +20,8 @@ use crate::command::{Body, BuyPurchase, Command, NewOrder, OrderRef, Pricing};
 use crate::context::Context;
 use crate::state::Table;
 use crate::table::{Hash, Slot};
-use crate::trading::book::BookSide;
 use crate::types::{AccountId, AssetId, CommandId, MarketId, Side};
+use crate::venue::book::BookSide;
 
 /// The number of balances above which prefetching is used, because the state no longer fits in one core's caches. Debug
 /// builds prefetch at any size, so that tests verify that prefetching does not affect results.

@@ -6,9 +6,9 @@ use super::Ledger;
 use super::records::{Account, Asset, Balance, Market, Order, Pending};
 use crate::command::SetTradingLimits;
 use crate::event::TradeReport;
-use crate::production::records::WorkOrder;
-use crate::trading::BookView;
+use crate::plants::records::WorkOrder;
 use crate::types::{AccountId, Amount, AssetId, Code, CommandId, MarketId, OrderId, Sequence, Side, Timestamp};
+use crate::venue::BookView;
 
 /// The order, pending transfer, work order or trade report that has reserved part of a balance.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -211,7 +211,7 @@ record! {
         /// The total notional of the fills, in quote units.
         pub filled_notional: Amount,
         /// The unrounded fees of the fills, in 10⁻⁶ quote units. In a market where price × quantity can be a fraction
-        /// of a quote unit (`trading/rounding.rs`), the field packs two values: `fees × 10^s + fraction`, where `s` is
+        /// of a quote unit (`venue/rounding.rs`), the field packs two values: `fees × 10^s + fraction`, where `s` is
         /// the base asset's scale and `fraction` is the fractional part of the fills' exact notional, in 10^-s quote
         /// units.
         pub fee_accrued: i128,
@@ -231,7 +231,7 @@ record! {
         /// The price of the order's [`Stop::leg`], or zero if there is no stop leg. A buy reserves enough to trade at
         /// this price too.
         pub leg_price: Price,
-        /// The index of the order's fee rates in its market's table. See `trading/fee_classes.rs`.
+        /// The index of the order's fee rates in its market's table. See `venue/fee_classes.rs`.
         pub fee_class: u8,
     }
 }
@@ -252,7 +252,7 @@ record! {
         /// For a trailing stop: a best trade price (peak) that this order and all older trailing orders on its side
         /// have seen. The order's actual peak is the highest value of this field among the order and all newer trailing
         /// orders on its side. The price is encoded so that a higher value is better for the side (see `height` in
-        /// `trading/trailing.rs`). From feature level 3, the field holds the order's actual peak once its stop is
+        /// `venue/trailing.rs`). From feature level 3, the field holds the order's actual peak once its stop is
         /// reached.
         pub peak: u64,
         /// For an order that rests in the book while it waits, the price at which it re-enters when triggered.

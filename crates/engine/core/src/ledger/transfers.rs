@@ -8,12 +8,12 @@ use crate::context::Context;
 use crate::event::{EventBody, LegChange, PendingEnded, PendingPosted, Reversible, TransferReversed, Transferred};
 use crate::figures::Figure;
 use crate::history::Original;
-use crate::production::Journal;
+use crate::plants::Journal;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::trading::Inflow;
 use crate::types::{Amount, CommandId, Sequence, Timestamp};
+use crate::venue::Inflow;
 
 impl Ledger {
     pub(super) fn transfer(

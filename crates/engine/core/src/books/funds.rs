@@ -1,0 +1,214 @@
+//! How far a balance may go below zero. The first row that applies decides:
+//!
+//! | Balance | Transfers and transactions | Orders and stock commands |
+//! | --- | --- | --- |
+//! | Has the right to issue its asset | No limit | No limit |
+//! | Has a credit limit, or that right was withheld | The credit limit | The credit limit |
+//! | Belongs to an issuer | No limit | No limit |
+//! | Belongs to an asset or expense account, with the exceptions of `type_allows_debit` | No limit | Zero |
+//! | Any other | Zero | Zero |
+//!
+//! `goods.rs` has the exceptions for asset and expense accounts that supply a plant. An issuer's credit limit that was set
+//! below feature level 4 has no effect.
+
+use crate::codec::record;
+use crate::command::SetAccountAsset;
+use crate::context::Context;
+use crate::figures::Figure;
+use crate::ledger::Ledger;
+use crate::ledger::pieces::PieceKey;
+use crate::rejection::Rejection;
+use crate::rules::Rule;
+use crate::table::Slot;
+use crate::types::{AccountId, AccountType, Amount, AssetId, AssetKind};
+use crate::venue::capture::BalanceKey;
+
+record! {
+    /// The terms that few balances have, and that the balance's record has no room for.
+    #[derive(Copy, Default)]
+    pub struct AssetTerms {
+        /// Whether the right to issue the asset was granted or withheld.
+        pub may_issue: Option<bool>,
+        /// The highest balance that the account may reach.
+        pub balance_max: Option<Amount>,
+    }
+}
+
+impl Ledger {
+    /// Returns the additional terms of a balance.
+    #[must_use]
+    pub fn asset_terms(&self, account: AccountId, asset: AssetId) -> AssetTerms {
+        AssetTerms {
+            may_issue: self.balances.entries.find((account, asset)).and_then(|entry| entry.may_issue),
+            balance_max: self.limits.balance_maxima.get(&(account, asset)).copied(),
+        }
+    }
+
+    /// Returns the terms after a command. It keeps those that it omits, because older programs do not know them. A credit
+    /// limit withholds the right to issue the asset. Only an explicit term restores it.
+    pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
+        let mut kept = if set.reset_omitted { AssetTerms::default() } else { self.asset_terms(set.account, set.asset) };
+        let entry = self.accounts.find(set.account);
+        let by_default = entry.is_some_and(|it| it.account.issuer || it.is_debit_normal);
+        // The limit may be from before the account got its type.
+        let had_limit = !set.reset_omitted
+            && kept.may_issue.is_none()
+            && entry.is_some_and(|it| !it.account.issuer)
+            && self.balance(set.account, set.asset).is_some_and(|it| it.credit_limit > Amount(0));
+        if (had_limit || set.credit_limit > Amount(0))
+            && kept.may_issue.unwrap_or(by_default)
+            && self.has(Rule::SeparateIssuers)
+        {
+            kept.may_issue = Some(false);
+        }
+        AssetTerms { may_issue: set.may_issue.or(kept.may_issue), balance_max: set.balance_max.or(kept.balance_max) }
+    }
+
+    /// Returns whether a balance already has this credit limit or a lower one. It may be overdrawn nevertheless.
+    pub(crate) fn is_limited_to(&self, owner: Slot, asset: AssetId, limit: Amount) -> bool {
+        let entry = &self.accounts[owner];
+        self.balances.entries.find((entry.account.id, asset)).is_some_and(|it| {
+            !entry.is_unlimited(it.may_issue, it.balance.credit_limit) && it.balance.credit_limit <= limit
+        })
+    }
+
+    /// Returns whether an account's type lets it have a debit balance. Stock items enter the ledger through issuers and
+    /// suppliers, and securities also through asset accounts, which represent their custody.
+    pub(super) fn type_allows_debit(&self, owner: Slot, asset: Slot) -> bool {
+        let entry = &self.accounts[owner];
+        let is_item = || self.item(self.assets[asset].id).is_some();
+        let is_custody = || entry.profile().is_some_and(|it| it.description.kind == Some(AccountType::Asset));
+        entry.is_debit_normal
+            && match self.assets[asset].kind {
+                AssetKind::Currency => !self.balances.tracks_lots(asset),
+                AssetKind::Security => !is_item() && is_custody(),
+                AssetKind::Material | AssetKind::Product => !is_item(),
+            }
+    }
+
+    /// Stores the terms of an existing balance.
+    pub(crate) fn set_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) {
+        self.put_pieces(PieceKey::AssetTerms(key), (terms != AssetTerms::default()).then_some(&terms));
+        self.restore_asset_terms(key, terms).expect("the balance exists");
+    }
+
+    pub(crate) fn restore_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) -> Result<(), &'static str> {
+        let key = (key.account, key.asset);
+        let slot = self.balances.entries.slot(key).ok_or("unknown balance")?;
+        self.balances.set_may_issue(slot, terms.may_issue);
+        match terms.balance_max {
+            Some(max) => self.limits.balance_maxima.insert(key, max),
+            None => self.limits.balance_maxima.remove(&key),
+        };
+        Ok(())
+    }
+
+    /// Returns the amount that is neither reserved nor blocked, without credit.
+    pub(super) fn own_funds(&self, account: AccountId, asset: AssetId) -> i64 {
+        let available = self.balance(account, asset).map_or(0, |balance| balance.available().0);
+        available.saturating_sub_unsigned(self.blocked_stock(account, asset))
+    }
+
+    /// Like [`Self::check_spend`], for a transfer or a transaction. A reversal has no `payee`, because it supplies nothing.
+    #[inline]
+    pub(crate) fn check_payment(
+        &self,
+        owner: Slot,
+        payee: Option<Slot>,
+        asset: Slot,
+        amount: i64,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        if self.accounts[owner].is_debit_normal && self.has(Rule::SeparateIssuers) {
+            self.check_debit_entry(owner, payee, asset, amount, cx)
+        } else {
+            self.check_spend(owner, asset, amount, cx)
+        }
+    }
+
+    /// Checks a debit of an asset or expense account. A debit balance is how such an account holds an asset, so a
+    /// restriction applies to it. The accounts of earlier feature levels, which are issuers, keep those that they have.
+    fn check_debit_entry(
+        &self,
+        owner: Slot,
+        payee: Option<Slot>,
+        asset: Slot,
+        amount: i64,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let entry = &self.accounts[owner];
+        let id = self.assets[asset].id;
+        if entry.account.restricted {
+            let funds = self.own_funds(entry.account.id, id);
+            let already_issues = entry.account.issuer && funds < 0;
+            if amount > funds && !already_issues {
+                self.check_allowed(owner, id)?;
+            }
+        }
+        let slot = self.balances.entries.slot((entry.account.id, id));
+        let balance = slot.map(|slot| &self.balances.entries[slot]);
+        if balance.is_none_or(|it| entry.is_unlimited(it.may_issue, it.balance.credit_limit))
+            && self.type_allows_debit(owner, asset)
+        {
+            self.balances.check_range(slot, asset, amount)
+        } else {
+            let enters_plant = payee.is_some_and(|payee| self.plant_at(self.accounts[payee].account.id).is_some());
+            let is_supplier = enters_plant && self.is_supplier(entry.account.id, id);
+            self.check_spend_as(owner, asset, amount, entry.account.issuer || is_supplier, cx)
+        }
+    }
+
+    /// Lets a forced leg pass a check that failed for lack of funds, and returns the balance that it overdraws. Goods
+    /// that do not exist cannot be forced to move.
+    #[cold]
+    pub(super) fn overdraw(
+        &self,
+        failure: Rejection,
+        owner: Slot,
+        asset: Slot,
+        amount: i64,
+    ) -> Result<BalanceKey, Rejection> {
+        let key = BalanceKey { account: self.accounts[owner].account.id, asset: self.assets[asset].id };
+        if !matches!(failure, Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
+            || self.item(key.asset).is_some()
+        {
+            return Err(failure);
+        }
+        self.balances.check_range(self.balances.entries.slot((key.account, key.asset)), asset, amount).map(|()| key)
+    }
+
+    /// Rejects a credit limit that is below the credit in use.
+    pub(crate) fn check_credit_in_use(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        limit: Amount,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let available = self.balance(account, asset).map_or(0, |balance| balance.available().0);
+        if available < -limit.0 {
+            let figures = [Figure::Available(available.into()), Figure::CreditLimit(limit.0.into())];
+            return Err(self.explain_for(Rejection::InsufficientAvailable, account, asset, figures, cx));
+        }
+        Ok(())
+    }
+
+    /// Rejects another type for an asset or expense account while it has a debit balance that only its own type allows.
+    pub(super) fn check_debit_balances(
+        &self,
+        owner: Slot,
+        new: Option<AccountType>,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let account = &self.accounts[owner].account;
+        let loses_right = |asset| match new {
+            Some(AccountType::Asset) => false,
+            Some(AccountType::Expense) => self.asset(asset).is_some_and(|it| it.kind == AssetKind::Security),
+            _ => true,
+        };
+        self.balances(account.id)
+            .filter(|it| loses_right(it.asset))
+            .filter(|it| !self.asset_terms(account.id, it.asset).may_issue.unwrap_or(account.issuer))
+            .try_for_each(|it| self.check_credit_in_use(account.id, it.asset, it.credit_limit, cx))
+    }
+}

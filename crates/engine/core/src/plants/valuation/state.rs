@@ -1,0 +1,371 @@
+//! The valuation state, its storage in pieces, and its invariants.
+
+use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+
+use super::layers::{Layers, LayersMax};
+use super::orders::{Input, InputKey, InputValue, product_key};
+use super::outputs::OutputPage;
+use super::recorded::{RecordedCost, TracedMovement};
+use super::returns::ReturnedLot;
+use super::stock::Stock;
+use crate::codec::{Decode, Encode, record, tagged};
+use crate::event::{RepricedItem, ReturnedUnits, Valuation, ValueChange};
+use crate::ledger::pieces::PieceKey;
+use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use crate::rules::Rule;
+use crate::types::{AccountId, AssetId, PlantId, PurchaseId, Sequence, StockCause, ValueStage, WorkOrderId};
+
+record! {
+    /// An item in a plant.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct StockKey {
+        /// The plant.
+        pub plant: PlantId,
+        /// The item.
+        pub item: AssetId,
+    }
+}
+
+record! {
+    /// The key of a running total.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct TotalKey {
+        /// The plant and the item.
+        pub stock: StockKey,
+        /// The stage.
+        pub stage: ValueStage,
+        /// The cause.
+        pub cause: StockCause,
+    }
+}
+
+record! {
+    /// An item that was delivered to an account.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct DeliveryKey {
+        /// The item.
+        pub item: AssetId,
+        /// The receiver.
+        pub account: AccountId,
+    }
+}
+
+tagged! {
+    /// The key of a stored part of the valuation state.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub enum ValueKey {
+        /// The sequence of the event with which the valuation began. The sequence is in the key, and the stored value
+        /// is only a placeholder.
+        1 => Since(Sequence),
+        /// A running total.
+        2 => Total(TotalKey),
+        /// The stock of an item.
+        3 => Stock(StockKey),
+        /// The opening stock of an item, while its value is provisional.
+        4 => Provisional(StockKey),
+        /// The recent receipts of an item that have not been assigned to a purchase.
+        5 => Receipts(StockKey),
+        /// The recent deliveries of an item to an account, including transfers from other plants.
+        6 => Deliveries(DeliveryKey),
+        /// The goods that were received against an ordered purchase.
+        7 => Purchase(PurchaseId),
+        /// A material or an operation of a work order.
+        8 => Input(InputKey),
+        /// The newest units that a work order has finished.
+        9 => Output(WorkOrderId),
+        /// The lots that have come back from the recent deliveries of an item to an account.
+        10 => Returns(DeliveryKey),
+        /// A transfer or a trade of which a return or a purchase has taken units. The stored value is whether that also keeps
+        /// the other units from being undone.
+        11 => Returned(Sequence),
+        /// The units of a trade whose cost no longer follows its price.
+        12 => Detached(Sequence),
+        /// Merged deliveries of which a return has brought back goods. The stored value is only a placeholder.
+        13 => MergedReturned(DeliveryKey),
+        /// The units that have come back at the cost of the newest deliveries, whatever their lots.
+        14 => Unmatched(DeliveryKey),
+        /// The last event by which a late price changed the costs of an item's earlier movements.
+        15 => Repriced(AssetId),
+        /// Older units that a work order has finished.
+        16 => OutputPage(OutputPage),
+        /// The event that made an account a location, from feature level 4.
+        17 => LocationSince(AccountId),
+    }
+}
+
+/// A map that remembers the previous values of changed entries, until the changes are stored or rolled back.
+#[derive(Debug)]
+pub struct UndoMap<K, V> {
+    entries: BTreeMap<K, V>,
+    before: BTreeMap<K, Option<V>>,
+}
+
+impl<K, V> Default for UndoMap<K, V> {
+    fn default() -> Self {
+        Self { entries: BTreeMap::new(), before: BTreeMap::new() }
+    }
+}
+
+impl<K, V> std::ops::Deref for UndoMap<K, V> {
+    type Target = BTreeMap<K, V>;
+
+    fn deref(&self) -> &Self::Target {
+        &self.entries
+    }
+}
+
+impl<K: Ord + Copy, V: Clone + Default + PartialEq> UndoMap<K, V> {
+    /// Returns an entry for changing, which is created if it is missing.
+    pub fn edit(&mut self, key: K) -> &mut V {
+        let entry = self.entries.entry(key);
+        self.before.entry(key).or_insert_with(|| match &entry {
+            Entry::Occupied(entry) => Some(entry.get().clone()),
+            Entry::Vacant(_) => None,
+        });
+        entry.or_default()
+    }
+
+    /// Removes an entry.
+    pub fn remove(&mut self, key: K) {
+        if let Some(old) = self.entries.remove(&key) {
+            self.before.entry(key).or_insert(Some(old));
+        }
+    }
+
+    /// Changes an entry, and removes it if it then has the default value.
+    pub fn update<R>(&mut self, key: K, change: impl FnOnce(&mut V) -> R) -> R {
+        let entry = self.edit(key);
+        let result = change(entry);
+        if *entry == V::default() {
+            self.remove(key);
+        }
+        result
+    }
+
+    fn roll_back(&mut self) {
+        while let Some((key, before)) = self.before.pop_first() {
+            match before {
+                Some(value) => self.entries.insert(key, value),
+                None => self.entries.remove(&key),
+            };
+        }
+    }
+}
+
+/// The value of all stock and work in progress.
+#[derive(Debug, Default)]
+pub struct Values {
+    pub(super) since: Sequence,
+    pub(super) totals: UndoMap<TotalKey, Valuation>,
+    pub(super) stocks: UndoMap<StockKey, Stock>,
+    pub(super) provisional: UndoMap<StockKey, Valuation>,
+    pub(super) receipts: UndoMap<StockKey, Layers>,
+    pub(super) deliveries: UndoMap<DeliveryKey, Layers>,
+    pub(super) returns: UndoMap<DeliveryKey, Vec<ReturnedLot>>,
+    pub(super) returned: UndoMap<Sequence, bool>,
+    pub(super) merged_returned: UndoMap<DeliveryKey, bool>,
+    pub(super) unmatched: UndoMap<DeliveryKey, i128>,
+    pub(super) detached: UndoMap<Sequence, i128>,
+    pub(super) repriced: UndoMap<AssetId, Sequence>,
+    pub(super) location_since: UndoMap<AccountId, Sequence>,
+    pub(super) purchases: UndoMap<PurchaseId, Layers>,
+    pub(super) inputs: UndoMap<InputKey, InputValue>,
+    pub(super) outputs: UndoMap<WorkOrderId, Layers>,
+    pub(super) output_pages: UndoMap<OutputPage, Layers>,
+    /// The work order that causes the changes that are being booked.
+    pub(super) work_order: Option<WorkOrderId>,
+    /// The limit at the current record's feature level.
+    pub(super) layers_max: LayersMax,
+    /// The [`StockValued::returned`](crate::event::StockValued::returned) of the current record.
+    pub(crate) matched: Vec<ReturnedUnits>,
+    /// The [`StockValued::repriced`](crate::event::StockValued::repriced) of the current record.
+    pub(super) repriced_items: Vec<RepricedItem>,
+    /// The costs that each reversing event of the current record takes back.
+    pub(crate) undone: BTreeMap<Sequence, Vec<RecordedCost>>,
+    /// The changes of the current record.
+    pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
+    /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.
+    pub(super) are_shares: bool,
+    /// For shares: whether the replayed record held no actual value at a bound, so that no bound applies to its shares.
+    pub(super) is_unbounded: bool,
+    /// For shares: the replayed transfers and trades, oldest first.
+    pub(super) traced: Vec<TracedMovement>,
+}
+
+impl Values {
+    /// Creates the empty shares of a late cost.
+    pub(super) fn shares() -> Self {
+        Self { are_shares: true, layers_max: LayersMax::FromLevel4, ..Self::default() }
+    }
+
+    /// Adds a change to those of the current record.
+    pub(super) fn note(&mut self, stock: StockKey, stage: ValueStage, cause: StockCause, change: Valuation) {
+        *self.changes.entry((TotalKey { stock, stage, cause }, self.work_order)).or_default() += change;
+    }
+
+    pub(super) fn has_changes(&self) -> bool {
+        !self.changes.is_empty()
+    }
+
+    /// Adds the changes of the current record to the running totals, and returns those that are not zero, by plant.
+    pub(super) fn take_changes(&mut self) -> Vec<ValueChange> {
+        let all = std::mem::take(&mut self.changes);
+        let first = all.keys().next().copied();
+        let mut changes: Vec<_> = all.into_iter().filter(|(_, change)| *change != Valuation::default()).collect();
+        // A late price may enter and leave a stock under one cause. An event must list its shares, so it shows both steps.
+        if changes.is_empty()
+            && let Some((key, repriced)) = first.zip(self.repriced_items.first())
+        {
+            let share = repriced.shares[0].goods.value;
+            changes.extend([share, -share].map(|value| (key, Valuation::of_value(value))));
+        }
+        let add = |((key, work_order), change): ((TotalKey, _), _)| {
+            let TotalKey { stock: StockKey { plant, item }, stage, cause } = key;
+            let total = self.totals.edit(key);
+            *total += change;
+            ValueChange { plant, item, stage, cause, work_order, change, total: *total }
+        };
+        changes.into_iter().map(add).collect()
+    }
+
+    pub(super) fn totals_of(
+        &self,
+        stock: StockKey,
+        stage: ValueStage,
+    ) -> impl Iterator<Item = (StockCause, Valuation)> {
+        let totals = self.totals.range(TotalKey { stock, stage, cause: StockCause::ALL[0] }..);
+        totals.take_while(move |(key, _)| (key.stock, key.stage) == (stock, stage)).map(|(key, sum)| (key.cause, *sum))
+    }
+
+    /// Returns the valued materials and operations of a work order.
+    pub(super) fn inputs_of(&self, order: WorkOrderId) -> impl Iterator<Item = (InputKey, InputValue)> {
+        let inputs = self.inputs.range(InputKey { order, input: Input::Material(AssetId(0)) }..);
+        inputs.take_while(move |(key, _)| key.order == order).map(|(key, value)| (*key, *value))
+    }
+
+    /// Discards the changes of a linked chain that failed.
+    pub(crate) fn roll_back(&mut self) {
+        self.totals.roll_back();
+        self.stocks.roll_back();
+        self.provisional.roll_back();
+        self.receipts.roll_back();
+        self.deliveries.roll_back();
+        self.returns.roll_back();
+        self.returned.roll_back();
+        self.merged_returned.roll_back();
+        self.unmatched.roll_back();
+        self.detached.roll_back();
+        self.repriced.roll_back();
+        self.location_since.roll_back();
+        self.purchases.roll_back();
+        self.inputs.roll_back();
+        self.outputs.roll_back();
+        self.output_pages.roll_back();
+    }
+}
+
+impl Ledger {
+    /// Stores the changed values. They can no longer be rolled back.
+    pub(crate) fn store_values(&mut self) {
+        self.store_map(|values| &mut values.totals, ValueKey::Total);
+        self.store_map(|values| &mut values.stocks, ValueKey::Stock);
+        self.store_map(|values| &mut values.provisional, ValueKey::Provisional);
+        self.store_map(|values| &mut values.receipts, ValueKey::Receipts);
+        self.store_map(|values| &mut values.deliveries, ValueKey::Deliveries);
+        self.store_map(|values| &mut values.returns, ValueKey::Returns);
+        self.store_map(|values| &mut values.returned, ValueKey::Returned);
+        self.store_map(|values| &mut values.merged_returned, ValueKey::MergedReturned);
+        self.store_map(|values| &mut values.unmatched, ValueKey::Unmatched);
+        self.store_map(|values| &mut values.detached, ValueKey::Detached);
+        self.store_map(|values| &mut values.repriced, ValueKey::Repriced);
+        self.store_map(|values| &mut values.location_since, ValueKey::LocationSince);
+        self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
+        self.store_map(|values| &mut values.inputs, ValueKey::Input);
+        self.store_map(|values| &mut values.outputs, ValueKey::Output);
+        self.store_map(|values| &mut values.output_pages, ValueKey::OutputPage);
+    }
+
+    #[inline]
+    fn store_map<K: Ord, V: PartialEq + Encode>(
+        &mut self,
+        map_of: impl Fn(&mut Values) -> &mut UndoMap<K, V>,
+        piece_key: impl Fn(K) -> ValueKey,
+    ) {
+        while let Some((key, before)) = map_of(&mut self.production.values).before.pop_first() {
+            let entries = std::mem::take(&mut map_of(&mut self.production.values).entries);
+            let after = entries.get(&key);
+            if after != before.as_ref() {
+                self.put_pieces(PieceKey::Value(piece_key(key)), after);
+            }
+            map_of(&mut self.production.values).entries = entries;
+        }
+    }
+
+    pub(crate) fn restore_value_piece(&mut self, key: ValueKey, bytes: &[u8]) -> Result<(), String> {
+        fn read<K: Ord, V: Decode>(map: &mut UndoMap<K, V>, key: K, bytes: &[u8]) -> Result<(), String> {
+            map.entries.insert(key, V::from_bytes(bytes).map_err(|error| error.to_string())?);
+            Ok(())
+        }
+        let values = &mut self.production.values;
+        match key {
+            ValueKey::Since(since) => values.since = since,
+            ValueKey::Total(key) => read(&mut values.totals, key, bytes)?,
+            ValueKey::Stock(key) => read(&mut values.stocks, key, bytes)?,
+            ValueKey::Provisional(key) => read(&mut values.provisional, key, bytes)?,
+            ValueKey::Receipts(key) => read(&mut values.receipts, key, bytes)?,
+            ValueKey::Deliveries(key) => read(&mut values.deliveries, key, bytes)?,
+            ValueKey::Returns(key) => read(&mut values.returns, key, bytes)?,
+            ValueKey::Returned(key) => read(&mut values.returned, key, bytes)?,
+            ValueKey::MergedReturned(key) => read(&mut values.merged_returned, key, bytes)?,
+            ValueKey::Unmatched(key) => read(&mut values.unmatched, key, bytes)?,
+            ValueKey::Detached(key) => read(&mut values.detached, key, bytes)?,
+            ValueKey::Repriced(key) => read(&mut values.repriced, key, bytes)?,
+            ValueKey::LocationSince(key) => read(&mut values.location_since, key, bytes)?,
+            ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
+            ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
+            ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,
+            ValueKey::OutputPage(key) => read(&mut values.output_pages, key, bytes)?,
+        }
+        Ok(())
+    }
+
+    /// Checks that the valued quantities equal the balances, that a value has the sign of its quantity, and that the
+    /// running totals add up to the stock and to the work in progress of the open orders.
+    pub(in crate::plants) fn check_values(&self) -> Result<(), BrokenInvariant> {
+        let values = &self.production.values;
+        let mut unvalued = if self.has(Rule::StockValued) { self.stock_of(self.plants()) } else { BTreeMap::new() };
+        let mut unexplained: BTreeMap<(StockKey, ValueStage), Valuation> = BTreeMap::new();
+        for (key, stock) in values.stocks.iter() {
+            ensure!(stock.is_valid(), Piece, 0, "the stock of {key:?} has an invalid value");
+            let quantity = unvalued.remove(key).unwrap_or(0);
+            ensure!(stock.held.quantity == quantity, Piece, 0, "the valued quantity of {key:?} is not its balance");
+            unexplained.insert((*key, ValueStage::Stock), stock.held);
+        }
+        ensure!(unvalued.values().all(|quantity| *quantity == 0), Piece, 0, "stock has no valuation");
+        for (key, input) in values.inputs.iter() {
+            let order = self.work_order_head(key.order);
+            let is_valid = (0..=input.total.value).contains(&input.in_progress) && input.total.quantity >= 0;
+            ensure!(order.is_some() && is_valid, Piece, 0, "the work in progress of {key:?} is invalid");
+            if let Some(order) = order {
+                let in_progress = unexplained.entry((product_key(order), ValueStage::InProgress)).or_default();
+                *in_progress += Valuation::of_value(input.in_progress);
+            }
+        }
+        for (key, total) in values.totals.iter() {
+            *unexplained.entry((key.stock, key.stage)).or_default() -= *total;
+        }
+        let adds_up = unexplained.values().all(|rest| *rest == Valuation::default());
+        ensure!(adds_up, Piece, 0, "the value totals do not add up to the stock and the work in progress");
+        let outputs = values.outputs.values().chain(values.output_pages.values());
+        let lists = values.receipts.values().chain(values.deliveries.values()).chain(outputs);
+        let mut goods = lists.chain(values.purchases.values()).flat_map(|list| &list.layers).map(|layer| &layer.goods);
+        let are_goods = goods.all(|goods| goods.quantity > 0 && goods.value >= 0);
+        ensure!(are_goods, Piece, 0, "a cost layer has an invalid quantity or value");
+        let mut orders = values.outputs.keys().chain(values.output_pages.keys().map(|page| &page.order));
+        let are_open = orders.all(|order| self.work_order_head(*order).is_some())
+            && values.purchases.keys().all(|purchase| self.purchase(*purchase).is_some());
+        ensure!(are_open, Piece, 0, "an ended work order or purchase still has a value");
+        Ok(())
+    }
+}
