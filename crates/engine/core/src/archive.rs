@@ -2,8 +2,8 @@
 //! restore or a recovery has forked it.
 
 use crate::codec::{record, tagged};
-pub use crate::ledger::stored_history::StoredHistory;
 use crate::types::{Sequence, Timestamp};
+
 pub use crate::volume_summary::VolumeSummary;
 
 record! {

@@ -14,50 +14,17 @@
 //! the newest command with that id, belong to the earlier command and are ignored.
 
 use crate::archive::Horizons;
-use crate::books::TransactionTotals;
 use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;
 use crate::state::{History, HistoryEntry};
+use crate::transaction_totals::TransactionTotals;
 use crate::types::{Amount, AssetId, Code, CommandId, MarketId, OrderId, PrincipalId, Sequence};
+
+pub use crate::topic::Topic;
 
 /// The maximum number of a hold's changes that one reversal reads.
 pub(crate) const CHANGES_MAX: usize = 1 << 10;
-
-/// A list of events that the ledger looks up.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Topic {
-    /// The event that posted, voided or expired a pending transfer.
-    EndOf(CommandId),
-    /// The reversals of a transfer.
-    ReversalsOf(CommandId),
-    /// One event of each record that changed a pending transaction.
-    ChangesOfTransaction(CommandId),
-    /// One event of each record that reversed a transaction.
-    ReversalsOfTransaction(CommandId),
-    /// A market's [trade history](EventBody::book_trade_market).
-    TradesIn(MarketId),
-    /// The events that change an order after the record that accepted it. Only its fills with fees per unit are required.
-    ChangesOf(OrderId),
-    /// The events that move a lot, or set its terms.
-    Lot(AssetId, Code),
-}
-
-impl Topic {
-    /// Returns the topic that lists this event.
-    pub(crate) fn of(body: &EventBody) -> Option<Self> {
-        match body {
-            EventBody::PendingPosted(it) => Some(Self::EndOf(it.transfer)),
-            EventBody::PendingVoided(it) | EventBody::PendingExpired(it) => Some(Self::EndOf(it.transfer)),
-            EventBody::TransferReversed(it) => Some(Self::ReversalsOf(it.original)),
-            EventBody::LegChanged(it) if it.leg == 1 && !it.change.is_first() => {
-                Some(Self::ChangesOfTransaction(it.transaction))
-            }
-            EventBody::LegReversed(it) if it.leg == 1 => Some(Self::ReversalsOfTransaction(it.original)),
-            _ => body.book_trade_market().map(Self::TradesIn),
-        }
-    }
-}
 
 /// The transfer or transaction that a command reverses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

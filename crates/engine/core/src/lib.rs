@@ -7,26 +7,30 @@
 pub mod access;
 pub mod archive;
 pub mod attachments;
+mod base;
 pub mod books;
 pub mod command;
-mod context;
 pub mod event;
-pub mod gateway;
+mod header;
 pub mod history;
 pub mod injected_bugs;
 pub mod ledger;
 pub mod plants;
 pub mod prefetch;
+mod reversals;
 pub mod rules;
 mod slot_set;
 pub mod state;
 pub(crate) mod table;
+mod topic;
+mod transaction_totals;
 pub mod venue;
 mod volume_summary;
 
+pub use access::gateway;
+pub use base::Application;
 pub use codec::{Decode, DecodeError, Encode, Input, Output, Reader};
 pub use command::Command;
-pub use context::Application;
 pub use counterfoil_vocabulary::{
     codec, decimal, digest, figures, newtype, numbered, record, rejection, reply, tagged, types,
 };

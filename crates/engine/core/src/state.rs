@@ -10,7 +10,7 @@ use crate::archive::Horizons;
 use crate::codec::numbered;
 use crate::command::CommandKey;
 use crate::event::{Effects, EventBody, Record, ValueTopic};
-use crate::history::Topic;
+use crate::topic::Topic;
 use crate::types::Sequence;
 
 numbered! {

@@ -1,17 +1,17 @@
 //! The permissions that depend on account names or on the legs of a transaction.
 
 use super::PrincipalEntry;
-use crate::books::{TransactionTotals, amount_to_reverse};
+use super::hooks::AccessHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::{AccountRef, Body, PostTransaction, ReverseTransaction, VoidTransaction};
-use crate::context::Context;
 use crate::event::Right;
-use crate::ledger::Ledger;
+use crate::transaction_totals::{TransactionTotals, amount_to_reverse};
 use crate::types::{AccountId, AccountName, Amount, CommandId, Over, Role};
 
 /// The principal that sent a command, or `None` if it is anonymous.
 type Caller<'a> = Option<&'a PrincipalEntry>;
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Returns the first permission that the caller is missing for a command that creates or describes an account, or
     /// that concerns a transaction.
     pub(super) fn missing_for_accounting(&self, caller: Caller<'_>, body: &Body, cx: &Context<'_>) -> Option<Right> {

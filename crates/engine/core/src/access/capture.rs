@@ -1,14 +1,14 @@
 //! The permissions for trade reports and trade cancellations.
 
 use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::Body;
-use crate::context::Context;
 use crate::event::Right;
 use crate::history::RecordArchived;
-use crate::ledger::Ledger;
 use crate::types::{MarketId, Over, Role, Side};
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Returns the first permission that the caller is missing to report a trade, or to withdraw a report or cancel a
     /// trade as an operator.
     #[cold]

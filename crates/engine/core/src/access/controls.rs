@@ -5,10 +5,10 @@
 //! Grandfathered roles are exempt (`grandfathered.rs`).
 
 use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::{AccountRef, Body, Receipt, SetAccountAsset, Transaction};
-use crate::context::Context;
 use crate::event::Right;
-use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::types::{AccountId, AccountName, AccountType, Amount, AssetId, AssetKind, Over, Role};
 
@@ -32,7 +32,7 @@ fn stocked_asset(body: &Body) -> Option<AssetId> {
     }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     pub(super) fn missing_for_controls(&self, caller: &PrincipalEntry, body: &Body, cx: &Context<'_>) -> Option<Right> {
         if !self.has(Rule::SeparateIssuers) {
             return None;
@@ -71,7 +71,7 @@ impl Ledger {
         let operates_all = caller.may(Right { role: Role::Operator, over: Over::Everything }, self);
         if operates_all
             || caller.may_by_name(Role::Controller, name, self)
-            || self.is_grandfathered_operator(caller, name)
+            || self.access.is_grandfathered_operator(caller, name)
         {
             return None;
         }
@@ -110,7 +110,7 @@ impl Ledger {
 
     /// Returns whether a new type lets an account go below zero in more assets.
     fn allows_more_debits(&self, account: AccountId, new: Option<AccountType>) -> bool {
-        self.accounts.find(account).is_some_and(|entry| match new {
+        self.books.accounts().find(account).is_some_and(|entry| match new {
             Some(AccountType::Asset) => entry.profile().is_none_or(|it| it.description.kind != new),
             Some(AccountType::Expense) => !entry.is_debit_normal,
             _ => false,
@@ -126,9 +126,9 @@ impl Ledger {
     /// Allowing an asset lets a restricted asset or expense account go below zero in it.
     fn allows_new_debit_balance(&self, set: &SetAccountAsset) -> bool {
         set.allowed
-            && !self.local_accounts.contains(set.account)
+            && !self.books.local_accounts().contains(set.account)
             && self.known_account(set.account).is_ok_and(|owner| {
-                self.accounts[owner].is_debit_normal && self.check_allowed(owner, set.asset).is_err()
+                self.books.accounts()[owner].is_debit_normal && self.check_allowed(owner, set.asset).is_err()
             })
     }
 

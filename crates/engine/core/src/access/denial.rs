@@ -6,15 +6,15 @@
 //! from the same caller maps to. Before [`Rule::PrivateDenials`], a denied command used up its id, as every other
 //! command does.
 
-use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use super::{Access, PrincipalEntry};
+use crate::base::{Context, LedgerOf};
 use crate::codec::Encode as _;
 use crate::command::{
     AddToken, Body, CommandKey, IncreaseTransaction, PostTransaction, Scope, SetAuctionRules, VoidTransaction,
 };
-use crate::context::Context;
 use crate::event::{CommandDenied, EventBody, Origin, Outcome, Right};
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::{HistoryEntry, Table};
@@ -40,12 +40,12 @@ const fn repeated(origin: &Origin, used: HistoryEntry) -> Outcome {
     }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Checks whether the command's id was used before. Returns the outcome (a duplicate or a reused id) if it was, or
     /// `None` if the command must be treated as new.
     #[inline]
     pub(crate) fn prior_outcome(&self, origin: &Origin, is_permitted: bool, cx: &Context<'_>) -> Option<Outcome> {
-        if self.may_have_denials(origin)
+        if self.access.may_have_denials(origin)
             && let Some(denial) = cx.history().find(&private_key(origin))
         {
             return Some(repeated(origin, denial));
@@ -74,10 +74,9 @@ impl Ledger {
     /// before the key horizon.
     fn is_id_of_live_object(&self, &CommandKey { scope, account, id }: &CommandKey) -> bool {
         match scope {
-            Scope::Transfer => self.pendings.slot(id).is_some() || !self.pendings.legs(id).is_empty(),
+            Scope::Transfer => self.books.pendings().slot(id).is_some() || !self.books.pendings().legs(id).is_empty(),
             Scope::Trading => {
-                self.orders.slot_by_client_id(account, id).is_some()
-                    || self.production.purchases.by_order.contains_key(&(account, id))
+                self.venue.orders().slot_by_client_id(account, id).is_some() || self.plants.is_linked_order(account, id)
             }
             Scope::Admin => self.access.token_slots.contains_key(&id),
             Scope::Production => false,
@@ -109,7 +108,7 @@ impl Ledger {
             Body::PostTransaction(PostTransaction { transaction: id, .. })
             | Body::VoidTransaction(VoidTransaction { transaction: id })
             | Body::IncreaseTransaction(IncreaseTransaction { transaction: id, .. }) => {
-                (Role::Trader, self.pendings.legs(*id).is_empty() && is_hidden(*id))
+                (Role::Trader, self.books.pendings().legs(*id).is_empty() && is_hidden(*id))
             }
             _ => return outcome,
         };
@@ -120,17 +119,6 @@ impl Ledger {
         if is_withheld { Outcome::IdReused { sequence } } else { outcome }
     }
 
-    /// Returns whether the history may contain a denied command from the same caller as this command.
-    #[inline]
-    fn may_have_denials(&self, origin: &Origin) -> bool {
-        match self.access.principal(origin.by) {
-            Some(caller) => caller.principal.has_denials,
-            // An anonymous caller has no principal record to hold the flag. It can have been denied only if access
-            // control was ever enabled, which requires at least one principal.
-            None => self.access.principals.len() > 0,
-        }
-    }
-
     /// Rejects a new command because its caller does not have the permission `missing`. If `missing` is `None`, this
     /// command is permitted, but another command of its linked chain is not.
     #[cold]
@@ -138,7 +126,7 @@ impl Ledger {
         let is_private = self.has(Rule::PrivateDenials);
         if is_private {
             origin.key = private_key(&origin);
-            if let Some(slot) = origin.by.0.checked_sub(1).filter(|_| !self.may_have_denials(&origin)) {
+            if let Some(slot) = origin.by.0.checked_sub(1).filter(|_| !self.access.may_have_denials(&origin)) {
                 self.access.principals[slot].principal.has_denials = true;
                 self.touch(Table::Principal, slot);
             }
@@ -164,6 +152,19 @@ fn attempt(body: &Body) -> CommandDenied {
         _ => Some(body.without_utc_offsets()).filter(|it| it.to_bytes().len() <= CommandDenied::COMMAND_BYTES_MAX),
     };
     CommandDenied { kind: body.tag(), command }
+}
+
+impl Access {
+    /// Returns whether the history may contain a denied command from the same caller as this command.
+    #[inline]
+    fn may_have_denials(&self, origin: &Origin) -> bool {
+        match self.principal(origin.by) {
+            Some(caller) => caller.principal.has_denials,
+            // An anonymous caller has no principal record to hold the flag. It can have been denied only if access
+            // control was ever enabled, which requires at least one principal.
+            None => self.principals.len() > 0,
+        }
+    }
 }
 
 #[cfg(test)]

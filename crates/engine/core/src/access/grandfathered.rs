@@ -4,10 +4,11 @@
 //! affected grants as *grandfathered*, which exempts them until they are revoked. An upgrade from level 4 marks nothing: the
 //! state does not show which grants are older, and none had these permissions at that level.
 
-use super::PrincipalEntry;
+use super::hooks::AccessHooks;
 use super::records::Grant;
+use super::{Access, PrincipalEntry};
+use crate::base::LedgerOf;
 use crate::event::Right;
-use crate::ledger::Ledger;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountName, Over, Role};
@@ -33,7 +34,7 @@ impl PrincipalEntry {
     }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Marks the existing grants, when the feature level is raised.
     pub(crate) fn grandfather_roles(&mut self) {
         let narrowed = self.access.grants.iter().filter(|(_, grant)| grant.is_narrowed_by_level_4());
@@ -49,9 +50,13 @@ impl Ledger {
     /// Returns whether a principal has a permission through grandfathered grants alone.
     pub(super) fn is_grandfathered(&self, caller: &PrincipalEntry, right: Right) -> bool {
         let name = if let Over::Account(id) = right.over { self.account_name(id) } else { None };
-        self.grandfathered_holders(caller, right.role).any(|it| it.is_grandfathered_for(right.role, right.over, name))
+        self.access
+            .grandfathered_holders(caller, right.role)
+            .any(|it| it.is_grandfathered_for(right.role, right.over, name))
     }
+}
 
+impl Access {
     /// Like [`Self::is_grandfathered`], for the operator role over a name.
     pub(super) fn is_grandfathered_operator(&self, caller: &PrincipalEntry, name: &AccountName) -> bool {
         let mut holders = self.grandfathered_holders(caller, Role::Operator);
@@ -65,6 +70,6 @@ impl Ledger {
         role: Role,
     ) -> impl Iterator<Item = &'a PrincipalEntry> {
         let groups = member.groups(role).filter(move |id| member.grandfathered.contains(&(role, Over::SameAs(*id))));
-        groups.filter_map(|id| self.access.principal(id)).chain([member])
+        groups.filter_map(|id| self.principal(id)).chain([member])
     }
 }

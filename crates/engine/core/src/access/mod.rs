@@ -1,4 +1,5 @@
-//! Role-based access control.
+//! Role-based access control, and the owners of gateway sessions. This part reads all the others; `hooks.rs` has the one
+//! change that it makes in them.
 //!
 //! A certificate or a token identifies a *principal*. Roles are granted over accounts, prefixes of account names,
 //! markets, plants or everything, and anything that is not granted is denied. No permissions are checked until access
@@ -14,7 +15,9 @@ mod accounting;
 mod capture;
 mod controls;
 mod denial;
+pub mod gateway;
 mod grandfathered;
+mod hooks;
 mod permissions;
 mod persist;
 mod prefixes;
@@ -25,18 +28,20 @@ mod tokens;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-pub(crate) use persist::Rows;
 use prefixes::Prefixes;
 use records::{Grant, Principal, Token, TokenSession};
-pub(crate) use roles::PRINCIPALS_MAX;
 
+use crate::base::LedgerOf;
+use crate::base::slots::{Keyed, KeyedTable, Slab};
+use crate::books::records::Account;
 use crate::event::Right;
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::Ledger;
-use crate::ledger::records::Account;
-use crate::ledger::slots::{Keyed, KeyedTable, Slab};
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AccountName, CommandId, Over, PlantId, PrefixId, PrincipalId, PrincipalName, Role};
+
+pub(crate) use gateway::{GatewaySessions, reused_key};
+pub(crate) use hooks::AccessHooks;
+pub(crate) use persist::Rows;
 
 /// The data that a permission check looks up.
 pub trait Directory {
@@ -47,7 +52,7 @@ pub trait Directory {
     fn account_name(&self, id: AccountId) -> Option<&AccountName>;
 }
 
-impl Directory for Ledger {
+impl<P: AccessHooks> Directory for LedgerOf<P> {
     fn principal(&self, id: PrincipalId) -> Option<&PrincipalEntry> {
         self.access.principal(id)
     }
@@ -203,17 +208,18 @@ const fn roles_implying(role: Role) -> &'static [Role] {
 #[derive(Debug)]
 pub struct Access {
     /// The principals, in id order.
-    pub(crate) principals: KeyedTable<PrincipalEntry>,
+    principals: KeyedTable<PrincipalEntry>,
     /// The principals that have the administrator role over everything, or through a group.
     administrators: BTreeSet<Slot>,
     grants: Slab<Grant>,
     tokens: Slab<Token>,
     token_slots: BTreeMap<CommandId, Slot>,
     /// The tokens that are sessions.
-    pub(crate) sessions: BTreeMap<CommandId, TokenSession>,
+    sessions: BTreeMap<CommandId, TokenSession>,
     prefixes: Prefixes,
-    /// The principals that changed since the last call to [`Ledger::take_changed_principals`].
+    /// The principals that changed since the last call to [`LedgerOf::take_changed_principals`].
     changed: BTreeSet<PrincipalId>,
+    gateway_sessions: GatewaySessions,
 }
 
 impl Access {
@@ -229,6 +235,7 @@ impl Access {
             sessions,
             prefixes,
             changed,
+            gateway_sessions: GatewaySessions::default(),
         }
     }
 
@@ -256,7 +263,7 @@ impl Access {
     }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Returns the access control state.
     #[must_use]
     pub fn access(&self) -> &Access {
@@ -280,7 +287,7 @@ impl Ledger {
         });
         let account = |right: Right| {
             let Over::Account(id) = right.over else { return None };
-            Some((self.accounts.slot(id)?, self.account(id)?))
+            Some((self.books.accounts().slot(id)?, self.account(id)?))
         };
         let by_slot: BTreeMap<Slot, _> = entry.roles().chain(inherited).filter_map(account).collect();
         by_slot.into_values().collect()
@@ -305,6 +312,7 @@ mod tests {
     };
     use crate::event::EventBody;
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, USD, limit, transfer};
+    use crate::ledger::Ledger;
     use crate::rejection::Rejection;
     use crate::types::{CancelReason, Phase, Side, Timestamp};
 

@@ -1,12 +1,12 @@
 //! The table of permissions that each command requires.
 
 use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::{
     Body, BuyPurchase, IssueStock, MoveStock, NewOrder, Receipt, ReceivePurchase, ReceiveStock, Transfer,
 };
-use crate::context::Context;
 use crate::event::Right;
-use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, WorkOrderId};
 
@@ -50,7 +50,7 @@ const fn operator(of: Over) -> RequiredPermissions {
     [over(Role::Operator, of), None, None]
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Returns the first permission that the caller is missing for a command, or `None` if the command is allowed.
     pub(crate) fn missing_permission(&self, by: PrincipalId, body: &Body, cx: &Context<'_>) -> Option<Right> {
         let caller = self.access.principal(by);
@@ -61,7 +61,8 @@ impl Ledger {
             Required::Capture => self.missing_for_capture(caller, body, cx),
             Required::TokenOwner => {
                 let right = Right { role: Role::Administrator, over: Over::Everything };
-                let is_allowed = caller.is_some_and(|it| it.may(right, self) || self.is_for_own_session(it, body));
+                let is_allowed =
+                    caller.is_some_and(|it| it.may(right, self) || self.access.is_for_own_session(it, body));
                 (!is_allowed).then_some(right)
             }
             Required::AnyRole => {
@@ -244,7 +245,7 @@ impl Ledger {
     }
 
     fn work_order_planner(&self, order: WorkOrderId) -> Option<Required> {
-        Some(Required::Planner(self.plant_of_order(order)))
+        Some(Required::Planner(self.plants.plant_of_order(order)))
     }
 
     fn planner_of(&self, plan: PlanId) -> Option<Required> {

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::ops::Bound;
 
 use super::Access;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
+use super::hooks::AccessHooks;
+use crate::base::{LedgerOf, PieceKey};
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{AccountId, AccountName, Over, PrefixId, Role};
@@ -21,7 +21,7 @@ pub struct Prefixes {
     /// The prefixes, in id order.
     texts: Vec<AccountName>,
     ids: BTreeMap<AccountName, PrefixId>,
-    /// The accounts that were named since the last call to [`Ledger::take_new_names`]. `None` until that call has
+    /// The accounts that were named since the last call to [`LedgerOf::take_new_names`]. `None` until that call has
     /// returned all names.
     new_names: Option<Vec<(AccountId, AccountName)>>,
 }
@@ -43,7 +43,7 @@ impl Access {
     }
 
     /// Adds a stored prefix. Prefixes must be restored in id order.
-    pub(crate) fn restore_prefix(&mut self, id: PrefixId, prefix: AccountName) -> Result<(), &'static str> {
+    pub(super) fn restore_prefix(&mut self, id: PrefixId, prefix: AccountName) -> Result<(), &'static str> {
         if self.prefix_id(&prefix) != id {
             return Err("a name prefix is missing or duplicated");
         }
@@ -78,7 +78,7 @@ impl Access {
     }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Stores a prefix, unless it is known.
     pub(super) fn add_prefix(&mut self, prefix: &AccountName) {
         let id = self.access.prefix_id(prefix);

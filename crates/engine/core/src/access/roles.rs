@@ -1,21 +1,19 @@
 //! Applies the commands that manage roles and suspensions.
 
+use super::hooks::AccessHooks;
 use super::records::{Grant, Principal};
 use super::{Access, PrincipalEntry};
+use crate::base::{BrokenInvariant, Context, LedgerOf, PRINCIPALS_MAX, ensure};
 use crate::command::{SetAccess, SetRole, SuspendPrincipal};
-use crate::context::Context;
 use crate::event::{AccessSet, EventBody, PrincipalSuspended, Right, RoleSet};
-use crate::ledger::{BrokenInvariant, Ledger, ensure};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{CancelReason, Over, PrincipalId, PrincipalName, Role};
+use crate::types::{Over, PrincipalId, PrincipalName, Role};
+use crate::venue::CancelledOrders;
 
 /// The maximum number of roles per principal. The same limit applies to tokens.
 pub(super) const ROLES_MAX: usize = 1 << 12;
-/// The maximum number of principals.
-pub const PRINCIPALS_MAX: u32 = 1 << 20;
-
 /// The administrator permission. While access control is enabled, at least one principal that is not suspended must
 /// have this permission.
 const ADMIN_PERMISSION: Right = Right { role: Role::Administrator, over: Over::Everything };
@@ -36,9 +34,26 @@ impl Access {
             self.administrators.remove(&slot);
         }
     }
+
+    pub(crate) fn check_administrators(&self) -> Result<(), BrokenInvariant> {
+        for (slot, entry) in (0..).zip(self.principals.iter()) {
+            let is_indexed = self.administrators.contains(&slot);
+            ensure!(
+                is_indexed == entry.has_administrator_grant(),
+                Principal,
+                slot,
+                "disagrees with the index of administrators"
+            );
+        }
+        Ok(())
+    }
+
+    pub(super) fn require_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
+        self.principals.slot(name).ok_or(Rejection::UnknownPrincipal)
+    }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     pub(crate) fn set_role(&mut self, set: &SetRole, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let SetRole { principal: name, role, granted, .. } = *set;
         let over = set.prefix.as_ref().map_or(set.over, |prefix| Over::Prefix(self.access.prefix_id(prefix)));
@@ -129,29 +144,12 @@ impl Ledger {
         self.access.administrators.iter().any(|slot| self.access.principals[*slot].may(ADMIN_PERMISSION, self))
     }
 
-    pub(crate) fn check_administrators(&self) -> Result<(), BrokenInvariant> {
-        for (slot, entry) in (0..).zip(self.access.principals.iter()) {
-            let is_indexed = self.access.administrators.contains(&slot);
-            ensure!(
-                is_indexed == entry.has_administrator_grant(),
-                Principal,
-                slot,
-                "disagrees with the index of administrators"
-            );
-        }
-        Ok(())
-    }
-
-    pub(super) fn require_principal(&self, name: PrincipalName) -> Result<Slot, Rejection> {
-        self.access.principals.slot(name).ok_or(Rejection::UnknownPrincipal)
-    }
-
     pub(crate) fn suspend_principal(
         &mut self,
         suspend: &SuspendPrincipal,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let slot = self.require_principal(suspend.principal)?;
+        let slot = self.access.require_principal(suspend.principal)?;
         let before = std::mem::replace(&mut self.access.principals[slot].principal.suspended, suspend.suspended);
         if suspend.suspended && !self.is_lockout_free() {
             self.access.principals[slot].principal.suspended = before;
@@ -160,16 +158,9 @@ impl Ledger {
         let principal = self.access.principals[slot].principal.id;
         self.touch(Table::Principal, slot);
         self.access.changed.insert(principal);
-        let (mut open, mut left) = (Vec::new(), 0);
-        if suspend.suspended {
-            let (count, slots) = self.orders.lists.entered_by(principal);
-            open.extend(slots.take(SuspendPrincipal::ORDERS_MAX));
-            left = count - open.len() as u32;
-        }
-        for &slot in &open {
-            self.cancel_resting(slot, CancelReason::PrincipalSuspended, cx);
-        }
-        let (suspended, cancelled) = (suspend.suspended, open.len() as u32);
+        let suspended = suspend.suspended;
+        let CancelledOrders { cancelled, left } =
+            if suspended { P::cancel_orders_of(self, principal, cx) } else { CancelledOrders::default() };
         let payload = PrincipalSuspended { principal, name: suspend.principal, suspended, cancelled, left };
         self.emit(EventBody::PrincipalSuspended(Box::new(payload)), cx);
         if suspended {

@@ -1,13 +1,12 @@
 //! Applies the commands that add and remove tokens and their sessions.
 
-use super::PrincipalEntry;
+use super::hooks::AccessHooks;
 use super::records::{Token, TokenSession};
 use super::roles::ROLES_MAX;
+use super::{Access, PrincipalEntry};
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{AddToken, Body, RemoveToken};
-use crate::context::Context;
 use crate::event::{EventBody, TokenAdded, TokenRemoved};
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -17,19 +16,9 @@ use crate::types::{CommandId, PrincipalId, Timestamp};
 /// How long an expired token stays listed, in nanoseconds, so that its user can find out why it is refused.
 const EXPIRED_RETENTION: u64 = 30 * 86_400 * 1_000_000_000;
 
-impl Ledger {
-    /// Returns whether a command adds or removes a session of the caller.
-    pub(super) fn is_for_own_session(&self, caller: &PrincipalEntry, body: &Body) -> bool {
-        let is_own = match body {
-            Body::AddToken(new) => new.parent.is_some() && new.principal == caller.principal.name,
-            Body::RemoveToken(it) => self.access.token_parent(it.token).is_some() && caller.token(it.token).is_some(),
-            _ => false,
-        };
-        is_own && !caller.is_suspended()
-    }
-
+impl<P: AccessHooks> LedgerOf<P> {
     pub(crate) fn add_token(&mut self, id: CommandId, new: &AddToken, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.require_principal(new.principal)?;
+        let slot = self.access.require_principal(new.principal)?;
         if let Some(at) = new.expires_at {
             self.check_future(at)?;
         }
@@ -79,18 +68,9 @@ impl Ledger {
         entry.tokens().filter(is_obsolete).map(|token| token.id).collect()
     }
 
-    /// Returns the sessions of one token of a principal, or of all its tokens, oldest first.
-    fn sessions_of(&self, entry: &PrincipalEntry, parent: Option<CommandId>) -> Vec<Token> {
-        let sessions = entry.tokens().filter_map(|token| Some((self.access.sessions.get(&token.id)?, *token)));
-        let mut sessions: Vec<_> =
-            sessions.filter(|(session, _)| parent.is_none_or(|it| it == session.parent)).collect();
-        sessions.sort_by_key(|(session, _)| session.added);
-        sessions.into_iter().map(|(_, token)| token).collect()
-    }
-
     /// Returns the sessions that a new session ends: those that have expired, or else the oldest if there is no room.
     fn displaced_sessions(&self, entry: &PrincipalEntry, parent: CommandId) -> Vec<CommandId> {
-        let sessions = self.sessions_of(entry, Some(parent));
+        let sessions = self.access.sessions_of(entry, Some(parent));
         let expired: Vec<_> = sessions.iter().filter(|token| self.has_expired(token)).map(|token| token.id).collect();
         if expired.is_empty() && sessions.len() >= AddToken::SESSIONS_MAX { vec![sessions[0].id] } else { expired }
     }
@@ -98,7 +78,7 @@ impl Ledger {
     pub(crate) fn remove_token(&mut self, remove: &RemoveToken, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let at = *self.access.token_slots.get(&remove.token).ok_or(Rejection::UnknownToken)?;
         let entry = &self.access.principals[self.access.tokens[at].principal.0 - 1];
-        let sessions = self.sessions_of(entry, Some(remove.token));
+        let sessions = self.access.sessions_of(entry, Some(remove.token));
         self.delete_token(remove.token, cx);
         for session in sessions {
             self.delete_token(session.id, cx);
@@ -108,7 +88,7 @@ impl Ledger {
 
     /// Ends all sessions of a principal.
     pub(super) fn end_sessions(&mut self, principal: Slot, cx: &mut Context<'_>) {
-        for session in self.sessions_of(&self.access.principals[principal], None) {
+        for session in self.access.sessions_of(&self.access.principals[principal], None) {
             self.delete_token(session.id, cx);
         }
     }
@@ -135,6 +115,27 @@ impl Ledger {
         }
         self.access.changed.insert(principal);
         principal
+    }
+}
+
+impl Access {
+    /// Returns whether a command adds or removes a session of the caller.
+    pub(super) fn is_for_own_session(&self, caller: &PrincipalEntry, body: &Body) -> bool {
+        let is_own = match body {
+            Body::AddToken(new) => new.parent.is_some() && new.principal == caller.principal.name,
+            Body::RemoveToken(it) => self.token_parent(it.token).is_some() && caller.token(it.token).is_some(),
+            _ => false,
+        };
+        is_own && !caller.is_suspended()
+    }
+
+    /// Returns the sessions of one token of a principal, or of all its tokens, oldest first.
+    fn sessions_of(&self, entry: &PrincipalEntry, parent: Option<CommandId>) -> Vec<Token> {
+        let sessions = entry.tokens().filter_map(|token| Some((self.sessions.get(&token.id)?, *token)));
+        let mut sessions: Vec<_> =
+            sessions.filter(|(session, _)| parent.is_none_or(|it| it == session.parent)).collect();
+        sessions.sort_by_key(|(session, _)| session.added);
+        sessions.into_iter().map(|(_, token)| token).collect()
     }
 }
 

@@ -1,17 +1,17 @@
 //! The conditions of a transaction: expected versions, and bounds on the resulting balances.
 
+use super::hooks::BooksHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::BalanceCondition;
-use crate::context::Context;
 use crate::figures::Figure;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     /// Checks the part of a condition that applies before the first leg.
     pub(super) fn check_version(&self, condition: &BalanceCondition, cx: &Context<'_>) -> Result<(), Rejection> {
         let BalanceCondition { account, asset, version, .. } = *condition;
         self.known_account(account)?;
-        self.known_asset(asset)?;
+        self.books.known_asset(asset)?;
         let postings = self.balance(account, asset).map_or(0, |balance| balance.postings);
         if version.is_some_and(|version| version != postings) {
             return Err(self.explain_for(Rejection::BalanceVersionDiffers, account, asset, [], cx));

@@ -5,15 +5,15 @@
 
 use std::collections::BTreeMap;
 
-use super::TransactionTotals;
+use super::Books;
+use super::hooks::BooksHooks;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::codec::record;
-use crate::context::Context;
 use crate::event::{EventBody, LegChange, LegChanged};
 use crate::history::{CHANGES_MAX, Original, RecordArchived, Topic};
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
+use crate::transaction_totals::TransactionTotals;
 use crate::types::{Amount, CommandId, Sequence};
 
 record! {
@@ -48,7 +48,7 @@ pub(crate) struct EarlyRefunds {
     pub kept_since: Sequence,
 }
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     /// Returns the totals of a transaction's legs. They are empty if there is no such transaction.
     pub(crate) fn transaction_totals(
         &self,
@@ -59,7 +59,7 @@ impl Ledger {
         if !totals.legs().is_empty() || !self.outlives_its_key(id, cx) {
             return Ok(totals);
         }
-        match self.early_refunds.by_hold.get(&id).map(|it| it.reversed.as_deref()) {
+        match self.books.early_refunds.by_hold.get(&id).map(|it| it.reversed.as_deref()) {
             None => cx.history().totals_of_old_hold(id, &[], cx.effects),
             Some(Some(reversed)) => cx.history().totals_of_old_hold(id, reversed, cx.effects),
             Some(None) => Ok(totals),
@@ -72,15 +72,15 @@ impl Ledger {
             && cx
                 .history()
                 .last_change_of_old_hold(id, cx.effects)
-                .is_some_and(|change| change > self.early_refunds.kept_since)
+                .is_some_and(|change| change > self.books.early_refunds.kept_since)
     }
 
     /// Keeps the totals of a transaction's reversals, in the order of its legs, if it is an open hold.
-    pub(super) fn note_early_refund(&mut self, id: CommandId, [before, after]: [Vec<Amount>; 2]) {
-        if !self.has(Rule::HoldsAgeFromChange) || self.pendings.legs(id).is_empty() {
+    pub(crate) fn note_early_refund(&mut self, id: CommandId, [before, after]: [Vec<Amount>; 2]) {
+        if !self.has(Rule::HoldsAgeFromChange) || self.books.pendings.legs(id).is_empty() {
             return;
         }
-        let kept = self.early_refunds.by_hold.get(&id);
+        let kept = self.books.early_refunds.by_hold.get(&id);
         let at_capture = kept.map(|it| it.at_capture.clone()).unwrap_or_default();
         let unreported = match kept {
             Some(EarlyRefund { reversed: None, .. }) => {
@@ -93,38 +93,25 @@ impl Ledger {
 
     /// Notes that these legs of a hold have captured items, whose units are numbered after the unrefunded ones.
     pub(super) fn note_numbered_capture(&mut self, id: CommandId, legs: &[usize]) {
-        let Some(mut refund) = self.early_refunds.by_hold.get(&id).cloned() else { return };
+        let Some(mut refund) = self.books.early_refunds.by_hold.get(&id).cloned() else { return };
         let Some(reversed) = &refund.reversed else { return };
         refund.at_capture.resize(reversed.len(), Amount(0));
         legs.iter().for_each(|index| refund.at_capture[*index] = reversed[*index]);
         self.put_early_refund(id, refund);
     }
 
-    /// Returns what was refunded of a hold's leg while the hold was open.
-    pub(super) fn early_refund(&self, hold: CommandId, leg: u16) -> Amount {
-        let totals = self.early_refunds.by_hold.get(&hold).and_then(|refund| refund.reversed.as_ref());
-        totals.map_or(Amount(0), |totals| totals[usize::from(leg) - 1])
-    }
-
-    /// Returns what had been refunded of a leg when it last captured an item.
-    pub(super) fn refunded_at_last_capture(&self, leg: &LegChanged) -> Amount {
-        // An immediate transaction can have the id of a hold that has left the key window.
-        let refund = self.early_refunds.by_hold.get(&leg.transaction).filter(|_| leg.change != LegChange::Posted);
-        refund.and_then(|it| it.at_capture.get(usize::from(leg.leg) - 1)).copied().unwrap_or_default()
-    }
-
     /// Returns what had been refunded of a leg before the capture with this sequence. The capture's event omits that
     /// total if the last refund was below feature level 4.
-    pub(super) fn refunded_before(
+    pub(crate) fn refunded_before(
         &self,
         (sequence, capture): (Sequence, &LegChanged),
         cx: &Context<'_>,
     ) -> Result<Amount, RecordArchived> {
         let follows_capture = capture.amount > Amount(0) && capture.posted > capture.amount;
-        if capture.refunded > Amount(0) || !follows_capture || !self.is_item(capture.asset) {
+        if capture.refunded > Amount(0) || !follows_capture || !P::is_item(self, capture.asset) {
             return Ok(capture.refunded);
         }
-        let kept = self.early_refunds.by_hold.get(&capture.transaction).and_then(|it| it.unreported.as_ref());
+        let kept = self.books.early_refunds.by_hold.get(&capture.transaction).and_then(|it| it.unreported.as_ref());
         if let Some(kept) = kept.filter(|it| self.level_4_after() < sequence && sequence < it.until) {
             return Ok(kept.totals[usize::from(capture.leg) - 1]);
         }
@@ -155,13 +142,13 @@ impl Ledger {
     }
 
     /// Returns whether a leg captured an item after a refund from below feature level 4, of which the state has no total.
-    pub(super) fn has_capture_after_old_refund(
+    pub(crate) fn has_capture_after_old_refund(
         &self,
         leg: &LegChanged,
         refund: Sequence,
         cx: &Context<'_>,
     ) -> Result<bool, Rejection> {
-        if refund > self.level_4_after() || !self.is_item(leg.asset) {
+        if refund > self.level_4_after() || !P::is_item(self, leg.asset) {
             return Ok(false);
         }
         let is_capture = |body: &EventBody| {
@@ -181,7 +168,7 @@ impl Ledger {
     }
 
     pub(super) fn forget_early_refund(&mut self, id: CommandId) {
-        if self.early_refunds.by_hold.remove(&id).is_some() {
+        if self.books.early_refunds.by_hold.remove(&id).is_some() {
             self.put_pieces(PieceKey::EarlyRefund(id), None::<&EarlyRefund>);
         }
     }
@@ -189,7 +176,7 @@ impl Ledger {
     /// Forgets the refunds of the holds whose end the key horizon has passed.
     pub(crate) fn expire_early_refunds(&mut self) {
         let horizon = self.horizons().keys;
-        let ended = self.early_refunds.by_hold.iter().filter(|(id, _)| self.pendings.legs(**id).is_empty());
+        let ended = self.books.early_refunds.by_hold.iter().filter(|(id, _)| self.books.pendings.legs(**id).is_empty());
         let due = ended.filter(|(_, refund)| refund.ended_by.is_none_or(|end| end <= horizon));
         for (id, refund) in due.map(|(id, refund)| (*id, refund.clone())).collect::<Vec<_>>() {
             match refund.ended_by {
@@ -202,9 +189,9 @@ impl Ledger {
     /// Starts to keep early refunds, when the feature level is raised.
     pub(crate) fn begin_early_refunds(&mut self) {
         let sequence = self.sequence();
-        self.early_refunds.kept_since = sequence;
+        self.books.early_refunds.kept_since = sequence;
         self.put_pieces(PieceKey::EarlyRefundsSince(0), Some(&sequence));
-        let captured = self.pendings.entries.iter().filter(|(_, entry)| entry.pending.posted > Amount(0));
+        let captured = self.books.pendings.entries.iter().filter(|(_, entry)| entry.pending.posted > Amount(0));
         for id in captured.map(|(_, entry)| entry.pending.id).collect::<Vec<_>>() {
             self.put_early_refund(
                 id,
@@ -215,6 +202,27 @@ impl Ledger {
 
     fn put_early_refund(&mut self, id: CommandId, refund: EarlyRefund) {
         self.put_pieces(PieceKey::EarlyRefund(id), Some(&refund));
-        self.early_refunds.by_hold.insert(id, refund);
+        self.books.early_refunds.by_hold.insert(id, refund);
+    }
+
+    /// Returns the last event below feature level 4, or the one that raised the level.
+    #[must_use]
+    pub fn level_4_after(&self) -> Sequence {
+        if self.has(Rule::Positions) { self.books.early_refunds.kept_since } else { Sequence(u64::MAX) }
+    }
+}
+
+impl Books {
+    /// Returns what was refunded of a hold's leg while the hold was open.
+    pub(crate) fn early_refund(&self, hold: CommandId, leg: u16) -> Amount {
+        let totals = self.early_refunds.by_hold.get(&hold).and_then(|refund| refund.reversed.as_ref());
+        totals.map_or(Amount(0), |totals| totals[usize::from(leg) - 1])
+    }
+
+    /// Returns what had been refunded of a leg when it last captured an item.
+    pub(crate) fn refunded_at_last_capture(&self, leg: &LegChanged) -> Amount {
+        // An immediate transaction can have the id of a hold that has left the key window.
+        let refund = self.early_refunds.by_hold.get(&leg.transaction).filter(|_| leg.change != LegChange::Posted);
+        refund.and_then(|it| it.at_capture.get(usize::from(leg.leg) - 1)).copied().unwrap_or_default()
     }
 }

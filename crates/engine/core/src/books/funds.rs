@@ -11,17 +11,16 @@
 //! `goods.rs` has the exceptions for asset and expense accounts that supply a plant. An issuer's credit limit that was set
 //! below feature level 4 has no effect.
 
+use super::Books;
+use super::hooks::BooksHooks;
+use crate::base::{BalanceKey, CaptureKey, Context, LedgerOf, PieceKey};
 use crate::codec::record;
 use crate::command::SetAccountAsset;
-use crate::context::Context;
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountId, AccountType, Amount, AssetId, AssetKind};
-use crate::venue::capture::BalanceKey;
 
 record! {
     /// The terms that few balances have, and that the balance's record has no room for.
@@ -34,13 +33,24 @@ record! {
     }
 }
 
-impl Ledger {
+/// The cause of a balance's increase, which determines the limits that apply.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Inflow {
+    /// Both the position limit and the maximum balance apply.
+    New,
+    /// Both apply, but holds do not count, because this one has reserved its room.
+    Capture,
+    /// Only the maximum balance applies.
+    HoldOrReversal,
+}
+
+impl<P: BooksHooks> LedgerOf<P> {
     /// Returns the additional terms of a balance.
     #[must_use]
     pub fn asset_terms(&self, account: AccountId, asset: AssetId) -> AssetTerms {
         AssetTerms {
-            may_issue: self.balances.entries.find((account, asset)).and_then(|entry| entry.may_issue),
-            balance_max: self.limits.balance_maxima.get(&(account, asset)).copied(),
+            may_issue: self.books.balances.entries.find((account, asset)).and_then(|entry| entry.may_issue),
+            balance_max: self.books.balance_maxima.get(&(account, asset)).copied(),
         }
     }
 
@@ -48,7 +58,7 @@ impl Ledger {
     /// limit withholds the right to issue the asset. Only an explicit term restores it.
     pub(crate) fn requested_terms(&self, set: &SetAccountAsset) -> AssetTerms {
         let mut kept = if set.reset_omitted { AssetTerms::default() } else { self.asset_terms(set.account, set.asset) };
-        let entry = self.accounts.find(set.account);
+        let entry = self.books.accounts.find(set.account);
         let by_default = entry.is_some_and(|it| it.account.issuer || it.is_debit_normal);
         // The limit may be from before the account got its type.
         let had_limit = !set.reset_omitted
@@ -64,49 +74,30 @@ impl Ledger {
         AssetTerms { may_issue: set.may_issue.or(kept.may_issue), balance_max: set.balance_max.or(kept.balance_max) }
     }
 
-    /// Returns whether a balance already has this credit limit or a lower one. It may be overdrawn nevertheless.
-    pub(crate) fn is_limited_to(&self, owner: Slot, asset: AssetId, limit: Amount) -> bool {
-        let entry = &self.accounts[owner];
-        self.balances.entries.find((entry.account.id, asset)).is_some_and(|it| {
-            !entry.is_unlimited(it.may_issue, it.balance.credit_limit) && it.balance.credit_limit <= limit
-        })
-    }
-
     /// Returns whether an account's type lets it have a debit balance. Stock items enter the ledger through issuers and
     /// suppliers, and securities also through asset accounts, which represent their custody.
     pub(super) fn type_allows_debit(&self, owner: Slot, asset: Slot) -> bool {
-        let entry = &self.accounts[owner];
-        let is_item = || self.item(self.assets[asset].id).is_some();
+        let entry = &self.books.accounts[owner];
+        let is_item = || P::is_item(self, self.books.assets[asset].id);
         let is_custody = || entry.profile().is_some_and(|it| it.description.kind == Some(AccountType::Asset));
         entry.is_debit_normal
-            && match self.assets[asset].kind {
-                AssetKind::Currency => !self.balances.tracks_lots(asset),
+            && match self.books.assets[asset].kind {
+                AssetKind::Currency => !self.books.balances.tracks_lots(asset),
                 AssetKind::Security => !is_item() && is_custody(),
                 AssetKind::Material | AssetKind::Product => !is_item(),
             }
     }
 
     /// Stores the terms of an existing balance.
-    pub(crate) fn set_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) {
+    pub(super) fn set_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) {
         self.put_pieces(PieceKey::AssetTerms(key), (terms != AssetTerms::default()).then_some(&terms));
-        self.restore_asset_terms(key, terms).expect("the balance exists");
-    }
-
-    pub(crate) fn restore_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) -> Result<(), &'static str> {
-        let key = (key.account, key.asset);
-        let slot = self.balances.entries.slot(key).ok_or("unknown balance")?;
-        self.balances.set_may_issue(slot, terms.may_issue);
-        match terms.balance_max {
-            Some(max) => self.limits.balance_maxima.insert(key, max),
-            None => self.limits.balance_maxima.remove(&key),
-        };
-        Ok(())
+        self.books.restore_asset_terms(key, terms).expect("the balance exists");
     }
 
     /// Returns the amount that is neither reserved nor blocked, without credit.
     pub(super) fn own_funds(&self, account: AccountId, asset: AssetId) -> i64 {
         let available = self.balance(account, asset).map_or(0, |balance| balance.available().0);
-        available.saturating_sub_unsigned(self.blocked_stock(account, asset))
+        available.saturating_sub_unsigned(P::blocked_stock(self, account, asset))
     }
 
     /// Like [`Self::check_spend`], for a transfer or a transaction. A reversal has no `payee`, because it supplies nothing.
@@ -119,7 +110,7 @@ impl Ledger {
         amount: i64,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        if self.accounts[owner].is_debit_normal && self.has(Rule::SeparateIssuers) {
+        if self.books.accounts[owner].is_debit_normal && self.has(Rule::SeparateIssuers) {
             self.check_debit_entry(owner, payee, asset, amount, cx)
         } else {
             self.check_spend(owner, asset, amount, cx)
@@ -136,8 +127,8 @@ impl Ledger {
         amount: i64,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let entry = &self.accounts[owner];
-        let id = self.assets[asset].id;
+        let entry = &self.books.accounts[owner];
+        let id = self.books.assets[asset].id;
         if entry.account.restricted {
             let funds = self.own_funds(entry.account.id, id);
             let already_issues = entry.account.issuer && funds < 0;
@@ -145,14 +136,15 @@ impl Ledger {
                 self.check_allowed(owner, id)?;
             }
         }
-        let slot = self.balances.entries.slot((entry.account.id, id));
-        let balance = slot.map(|slot| &self.balances.entries[slot]);
+        let slot = self.books.balances.entries.slot((entry.account.id, id));
+        let balance = slot.map(|slot| &self.books.balances.entries[slot]);
         if balance.is_none_or(|it| entry.is_unlimited(it.may_issue, it.balance.credit_limit))
             && self.type_allows_debit(owner, asset)
         {
-            self.balances.check_range(slot, asset, amount)
+            self.books.balances.check_range(slot, asset, amount)
         } else {
-            let enters_plant = payee.is_some_and(|payee| self.plant_at(self.accounts[payee].account.id).is_some());
+            let enters_plant =
+                payee.is_some_and(|payee| P::plant_at(self, self.books.accounts[payee].account.id).is_some());
             let is_supplier = enters_plant && self.is_supplier(entry.account.id, id);
             self.check_spend_as(owner, asset, amount, entry.account.issuer || is_supplier, cx)
         }
@@ -161,24 +153,27 @@ impl Ledger {
     /// Lets a forced leg pass a check that failed for lack of funds, and returns the balance that it overdraws. Goods
     /// that do not exist cannot be forced to move.
     #[cold]
-    pub(super) fn overdraw(
+    pub(crate) fn overdraw(
         &self,
         failure: Rejection,
         owner: Slot,
         asset: Slot,
         amount: i64,
     ) -> Result<BalanceKey, Rejection> {
-        let key = BalanceKey { account: self.accounts[owner].account.id, asset: self.assets[asset].id };
+        let key = BalanceKey { account: self.books.accounts[owner].account.id, asset: self.books.assets[asset].id };
         if !matches!(failure, Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
-            || self.item(key.asset).is_some()
+            || P::is_item(self, key.asset)
         {
             return Err(failure);
         }
-        self.balances.check_range(self.balances.entries.slot((key.account, key.asset)), asset, amount).map(|()| key)
+        self.books
+            .balances
+            .check_range(self.books.balances.entries.slot((key.account, key.asset)), asset, amount)
+            .map(|()| key)
     }
 
     /// Rejects a credit limit that is below the credit in use.
-    pub(crate) fn check_credit_in_use(
+    pub(super) fn check_credit_in_use(
         &self,
         account: AccountId,
         asset: AssetId,
@@ -200,7 +195,7 @@ impl Ledger {
         new: Option<AccountType>,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let account = &self.accounts[owner].account;
+        let account = &self.books.accounts[owner].account;
         let loses_right = |asset| match new {
             Some(AccountType::Asset) => false,
             Some(AccountType::Expense) => self.asset(asset).is_some_and(|it| it.kind == AssetKind::Security),
@@ -210,5 +205,61 @@ impl Ledger {
             .filter(|it| loses_right(it.asset))
             .filter(|it| !self.asset_terms(account.id, it.asset).may_issue.unwrap_or(account.issuer))
             .try_for_each(|it| self.check_credit_in_use(account.id, it.asset, it.credit_limit, cx))
+    }
+
+    pub(crate) fn note_overdraft(&mut self, key: BalanceKey) {
+        let available = self.balance(key.account, key.asset).expect("the balance was just debited").available();
+        if self.books.lowest_overdraft(key.account, key.asset).is_none_or(|lowest| available < lowest) {
+            self.books.overdrafts.insert(key, available);
+            self.put_pieces(PieceKey::Capture(CaptureKey::Overdraft(key)), Some(&available));
+        }
+    }
+
+    /// Rejects an increase of an account's position in an asset beyond its position limit.
+    #[inline]
+    pub(crate) fn check_position(
+        &self,
+        account: AccountId,
+        asset: AssetId,
+        increase: i128,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        P::check_inflow(self, account, asset, increase, Inflow::New, cx)
+    }
+}
+
+impl Books {
+    /// Returns whether a balance already has this credit limit or a lower one. It may be overdrawn nevertheless.
+    pub(super) fn is_limited_to(&self, owner: Slot, asset: AssetId, limit: Amount) -> bool {
+        let entry = &self.accounts[owner];
+        self.balances.entries.find((entry.account.id, asset)).is_some_and(|it| {
+            !entry.is_unlimited(it.may_issue, it.balance.credit_limit) && it.balance.credit_limit <= limit
+        })
+    }
+
+    pub(super) fn restore_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) -> Result<(), &'static str> {
+        let key = (key.account, key.asset);
+        let slot = self.balances.entries.slot(key).ok_or("unknown balance")?;
+        self.balances.set_may_issue(slot, terms.may_issue);
+        match terms.balance_max {
+            Some(max) => self.balance_maxima.insert(key, max),
+            None => self.balance_maxima.remove(&key),
+        };
+        Ok(())
+    }
+
+    pub(crate) fn balance_max(&self, account: AccountId, asset: AssetId) -> Option<i128> {
+        self.balance_maxima.get(&(account, asset)).map(|max| max.0.into())
+    }
+
+    /// Returns the lowest available amount at which a trade cancellation has left this balance, if one overdrew it.
+    pub(super) fn lowest_overdraft(&self, account: AccountId, asset: AssetId) -> Option<Amount> {
+        self.overdrafts.get(&BalanceKey { account, asset }).copied()
+    }
+
+    /// Returns whether any balance has a maximum.
+    #[inline]
+    pub(crate) fn has_balance_maxima(&self) -> bool {
+        !self.balance_maxima.is_empty()
     }
 }

@@ -3,18 +3,18 @@
 //! A leg's accounts are checked again whenever the leg posts an amount or increases its reservation. A reservation can
 //! always be released, even if an account has been frozen.
 
+use super::funds::Inflow;
+use super::hooks::BooksHooks;
+use super::records::Pending;
 use super::transactions::check_amounts;
+use crate::base::{Context, LedgerOf};
 use crate::command::{CommandKey, IncreaseTransaction, PostTransaction, VoidTransaction};
-use crate::context::Context;
 use crate::event::{EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::Pending;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{Amount, AssetId, CommandId};
-use crate::venue::Inflow;
 
 /// The part of a leg that is captured.
 #[derive(Debug, Clone, Copy)]
@@ -47,7 +47,7 @@ impl Share {
     }
 }
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     pub(crate) fn post_transaction(&mut self, post: &PostTransaction, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let mut legs = self.find_legs(post.transaction, cx)?;
         check_amounts(&post.amounts, legs.len(), cx)?;
@@ -70,9 +70,9 @@ impl Ledger {
             let released = if post.keep_pending { amount } else { leg.amount };
             if amount > Amount(0) {
                 let route = ledger.route(leg.debit, leg.credit, leg.asset, false)?;
-                ledger.check_inflow(leg.credit, leg.asset, amount.0.into(), Inflow::Capture, cx)?;
+                P::check_inflow(ledger, leg.credit, leg.asset, amount.0.into(), Inflow::Capture, cx)?;
                 ledger.move_amount(route, amount, released, cx);
-                numbered.extend(ledger.is_item(leg.asset).then_some(index));
+                numbered.extend(P::is_item(ledger, leg.asset).then_some(index));
             } else {
                 ledger.release(leg, released, cx);
             }
@@ -105,13 +105,13 @@ impl Ledger {
         let is_behind =
             |own: [Share; 2]| binding.iter().any(|other| own[0].is_behind(&other[0]) || own[1].is_behind(&other[1]));
         let mut behind = captures().filter(|(leg, amount)| is_behind(Share::after(leg, *amount)));
-        behind.find(|(leg, _)| !self.caller_may_trade(leg.credit, cx)).map(|(leg, _)| leg.leg)
+        behind.find(|(leg, _)| !P::caller_may_trade(self, leg.credit, cx)).map(|(leg, _)| leg.leg)
     }
 
     /// Returns whether the other legs must keep up with the capture of this one. They need not if the caller is its payer,
     /// who could also void the hold and make this payment alone.
     fn binds_other_legs(&self, leg: &Pending, amount: Amount, cx: &Context<'_>) -> bool {
-        !self.has(Rule::NarrowGuards) || amount > Amount(0) && !self.caller_may_trade(leg.debit, cx)
+        !self.has(Rule::NarrowGuards) || amount > Amount(0) && !P::caller_may_trade(self, leg.debit, cx)
     }
 
     pub(crate) fn increase_transaction(
@@ -149,8 +149,8 @@ impl Ledger {
     }
 
     /// Ends a pending transaction, and releases everything that it holds.
-    pub(crate) fn release_transaction(&mut self, id: CommandId, change: LegChange, cx: &mut Context<'_>) {
-        let slots = self.pendings.legs(id).to_vec();
+    pub(super) fn release_transaction(&mut self, id: CommandId, change: LegChange, cx: &mut Context<'_>) {
+        let slots = self.books.pendings.legs(id).to_vec();
         assert!(!slots.is_empty(), "a transaction's deadline is removed when the transaction ends");
         for slot in slots {
             let leg = self.remove_pending(slot).pending;
@@ -161,9 +161,9 @@ impl Ledger {
 
     /// Returns the slots of a pending transaction's legs, and copies of the legs.
     fn find_legs(&self, id: CommandId, cx: &Context<'_>) -> Result<Vec<(Slot, Pending)>, Rejection> {
-        let slots = self.pendings.legs(id);
+        let slots = self.books.pendings.legs(id);
         if !slots.is_empty() {
-            return Ok(slots.iter().map(|slot| (*slot, self.pendings.entries[*slot].pending)).collect());
+            return Ok(slots.iter().map(|slot| (*slot, self.books.pendings.entries[*slot].pending)).collect());
         }
         let is_used = cx.history().find(&CommandKey::transfer(id)).is_some() || self.outlives_its_key(id, cx);
         Err(if is_used { Rejection::TransactionNotPending } else { Rejection::UnknownTransaction })
@@ -171,7 +171,8 @@ impl Ledger {
 
     fn release(&mut self, leg: &Pending, amount: Amount, cx: &mut Context<'_>) {
         if amount > Amount(0) {
-            let balance = self.balances.entries.slot((leg.debit, leg.asset)).expect("a reservation has a balance");
+            let balance =
+                self.books.balances.entries.slot((leg.debit, leg.asset)).expect("a reservation has a balance");
             self.post(balance, 0, -amount.0, cx);
         }
     }
@@ -192,8 +193,8 @@ impl Ledger {
             held,
             expires_at,
             forced: false,
-            refunded: if posted > Amount(0) && self.is_item(asset) {
-                self.early_refund(transaction, leg)
+            refunded: if posted > Amount(0) && P::is_item(self, asset) {
+                self.books.early_refund(transaction, leg)
             } else {
                 Amount(0)
             },

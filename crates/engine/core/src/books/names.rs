@@ -5,15 +5,14 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
+use super::Books;
+use super::hooks::BooksHooks;
+use super::records::Account;
+use crate::base::{Context, LedgerOf, PieceKey, restore_error};
 use crate::codec::record;
 use crate::command::{AccountDescription, AccountRef, DescribeAccount};
-use crate::context::Context;
 use crate::event::{AccountDescribed, EventBody};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::persist::restore_error;
-use crate::ledger::pieces::PieceKey;
-use crate::ledger::records::Account;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::slot_set::SlotSet;
@@ -37,7 +36,7 @@ record! {
 #[derive(Debug)]
 pub struct ProfileEntry {
     pub profile: Profile,
-    /// The slot of its first [piece](crate::ledger::pieces).
+    /// The slot of its first piece (`base/pieces.rs`).
     pub first_piece: Slot,
 }
 
@@ -81,10 +80,10 @@ impl Names {
     }
 }
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     pub(crate) fn describe_account(&mut self, set: &DescribeAccount, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.known_account(set.account)?;
-        let entry = &self.accounts[slot];
+        let entry = &self.books.accounts[slot];
         let current = entry.profile().map(|profile| &profile.description);
         let description = self.changed_description(current, entry.account.issuer, &set.description, cx)?;
         let grouping = current.map_or((&None, None), |current| (&current.name, current.kind));
@@ -96,7 +95,7 @@ impl Ledger {
         }
         if grouping.0.is_some() && grouping.1 != description.kind && self.has(Rule::TypeChangesNoted) {
             let event = self.next_sequence();
-            self.names.last_type_change = Some(event);
+            self.books.names.last_type_change = Some(event);
             self.put_pieces(PieceKey::LastTypeChange(0), Some(&event));
         }
         self.set_description(slot, description, cx);
@@ -106,11 +105,11 @@ impl Ledger {
     /// Returns whether the type of a named account has changed after an event. Changes below feature level 4 do not count.
     #[must_use]
     pub fn has_type_change_after(&self, event: Sequence) -> bool {
-        self.names.last_type_change > Some(event)
+        self.books.names.last_type_change > Some(event)
     }
 
     /// Validates changes to an account's description, and returns the resulting description.
-    pub(crate) fn changed_description(
+    pub(super) fn changed_description(
         &self,
         current: Option<&AccountDescription>,
         is_issuer: bool,
@@ -123,7 +122,7 @@ impl Ledger {
             (Some(name), Some(new)) if name != new => {
                 return Err(self.explain_name(Rejection::AccountAlreadyNamed, name, cx));
             }
-            (None, Some(new)) if self.slot_by_name(new).is_some() => {
+            (None, Some(new)) if self.books.slot_by_name(new).is_some() => {
                 return Err(self.explain_name(Rejection::AccountNameTaken, new, cx));
             }
             _ => {}
@@ -142,9 +141,9 @@ impl Ledger {
     }
 
     /// Stores a description that [`Self::changed_description`] returned.
-    pub(crate) fn set_description(&mut self, slot: Slot, description: AccountDescription, cx: &mut Context<'_>) {
-        let (account, described_at) = (self.accounts[slot].account.id, self.next_sequence());
-        let mut named_at = self.accounts[slot].profile().map_or(Sequence(0), |profile| profile.named_at);
+    pub(super) fn set_description(&mut self, slot: Slot, description: AccountDescription, cx: &mut Context<'_>) {
+        let (account, described_at) = (self.books.accounts[slot].account.id, self.next_sequence());
+        let mut named_at = self.books.accounts[slot].profile().map_or(Sequence(0), |profile| profile.named_at);
         if let Some(name) = description.name.as_ref().filter(|_| named_at == Sequence(0)) {
             named_at = described_at;
             self.index_name(name, slot);
@@ -154,61 +153,27 @@ impl Ledger {
         self.emit(EventBody::AccountDescribed(Box::new(AccountDescribed { account, description })), cx);
     }
 
-    pub(crate) fn set_profile(&mut self, slot: Slot, profile: Profile, first_piece: Slot) {
-        let entry = &mut self.accounts[slot];
-        self.names.set_type(slot, entry.profile().and_then(|old| old.description.kind), false);
-        self.names.set_type(slot, profile.description.kind, true);
-        entry.is_debit_normal = profile.description.is_debit_normal();
-        entry.profile = Some(Box::new(ProfileEntry { profile, first_piece }));
-    }
-
     /// Returns the account's slot. Call [`Self::index_restored_names`] after the last profile.
-    pub(crate) fn restore_profile(
+    pub(super) fn restore_profile(
         &mut self,
         account: AccountId,
         profile: Profile,
         first_piece: Slot,
     ) -> Result<Slot, Rejection> {
         let slot = self.known_account(account)?;
-        if self.accounts[slot].profile.is_some() {
+        if self.books.accounts[slot].profile.is_some() {
             return Err(Rejection::AccountAlreadyNamed);
         }
-        self.check_type(self.accounts[slot].account.issuer, &profile.description)?;
-        self.set_profile(slot, profile, first_piece);
+        self.check_type(self.books.accounts[slot].account.issuer, &profile.description)?;
+        self.books.set_profile(slot, profile, first_piece);
         Ok(slot)
     }
 
-    /// Builds both indexes in bulk, which is faster than inserting each name and fills the tree's nodes.
-    pub(crate) fn index_restored_names(&mut self) -> Result<(), RestoreError> {
-        let named: Vec<_> =
-            (0..self.accounts.len()).filter_map(|slot| Some((self.name_in(slot)?.clone(), slot))).collect();
-        self.names.hashed = Index::with_capacity(self.accounts.seed(), named.len());
-        for batch in named.chunks(BATCH_NAMES) {
-            batch.iter().for_each(|(name, _)| _ = self.names.hashed.prefetch(name));
-            for (name, slot) in batch {
-                if self.slot_by_name(name).is_some() {
-                    return Err(restore_error(Table::Account, *slot, Rejection::AccountNameTaken.code()));
-                }
-                self.names.hashed.insert(name, *slot);
-            }
-        }
-        self.names.sorted = named.into_iter().collect();
-        Ok(())
-    }
-
     fn index_name(&mut self, name: &AccountName, slot: Slot) {
-        self.names.hashed.insert(name, slot);
-        self.names.sorted.insert(name.clone(), slot);
-        self.access.note_named(self.accounts[slot].account.id, name);
-    }
-
-    fn slot_by_name(&self, name: &AccountName) -> Option<Slot> {
-        self.names.hashed.find(name, |slot| self.name_in(slot) == Some(name))
-    }
-
-    /// Returns the name of the account in this slot, if there is one.
-    pub(crate) fn name_in(&self, slot: Slot) -> Option<&AccountName> {
-        self.accounts.get(slot)?.profile()?.description.name.as_ref()
+        self.books.names.hashed.insert(name, slot);
+        self.books.names.sorted.insert(name.clone(), slot);
+        let id = self.books.accounts[slot].account.id;
+        P::account_named(self, id, name);
     }
 
     /// Returns the number of the account that a leg refers to. A number is returned whether or not the account exists.
@@ -234,13 +199,13 @@ impl Ledger {
     /// Returns the account with this name.
     #[must_use]
     pub fn account_by_name(&self, name: &AccountName) -> Option<&Account> {
-        self.slot_by_name(name).map(|slot| &self.accounts[slot].account)
+        self.books.slot_by_name(name).map(|slot| &self.books.accounts[slot].account)
     }
 
     /// Returns an account's description, if it ever had one set.
     #[must_use]
     pub fn profile(&self, id: AccountId) -> Option<&Profile> {
-        self.accounts.find(id)?.profile()
+        self.books.accounts.find(id)?.profile()
     }
 
     /// Returns an account's name, if it has one.
@@ -251,12 +216,14 @@ impl Ledger {
 
     /// Returns the revenue, expense and equity accounts with their slots, from a slot on.
     pub fn closable_accounts(&self, from: Slot) -> impl Iterator<Item = (Slot, &Account)> {
-        self.names.closable.starting_at(from).map(|slot| (slot, &self.accounts[slot].account))
+        self.books.names.closable.starting_at(from).map(|slot| (slot, &self.books.accounts[slot].account))
     }
 
     /// Returns the accounts of one type, in creation order.
     pub fn accounts_of_type(&self, kind: AccountType) -> impl Iterator<Item = &Account> {
-        self.names.by_type[usize::from(kind.number()) - 1].starting_at(0).map(|slot| &self.accounts[slot].account)
+        self.books.names.by_type[usize::from(kind.number()) - 1]
+            .starting_at(0)
+            .map(|slot| &self.books.accounts[slot].account)
     }
 
     /// Returns the accounts whose names are in a range, in name order.
@@ -267,6 +234,51 @@ impl Ledger {
         &self,
         names: (Bound<&AccountName>, Bound<&AccountName>),
     ) -> impl DoubleEndedIterator<Item = (&AccountName, &Account)> {
-        self.names.sorted.range(names).map(|(name, slot)| (name, &self.accounts[*slot].account))
+        self.books.names.sorted.range(names).map(|(name, slot)| (name, &self.books.accounts[*slot].account))
+    }
+
+    /// Replaces an account's profile.
+    fn put_profile(&mut self, owner: Slot, profile: Profile) {
+        let entry = &self.books.accounts[owner];
+        let first_piece = entry.profile.as_ref().map(|entry| entry.first_piece);
+        let first_piece = self.put_profile_pieces(entry.account.id, owner, first_piece, &profile);
+        self.books.set_profile(owner, profile, first_piece);
+    }
+}
+
+impl Books {
+    fn set_profile(&mut self, slot: Slot, profile: Profile, first_piece: Slot) {
+        let entry = &mut self.accounts[slot];
+        self.names.set_type(slot, entry.profile().and_then(|old| old.description.kind), false);
+        self.names.set_type(slot, profile.description.kind, true);
+        entry.is_debit_normal = profile.description.is_debit_normal();
+        entry.profile = Some(Box::new(ProfileEntry { profile, first_piece }));
+    }
+
+    /// Builds both indexes in bulk, which is faster than inserting each name and fills the tree's nodes.
+    pub(crate) fn index_restored_names(&mut self) -> Result<(), RestoreError> {
+        let named: Vec<_> =
+            (0..self.accounts.len()).filter_map(|slot| Some((self.name_in(slot)?.clone(), slot))).collect();
+        self.names.hashed = Index::with_capacity(self.accounts.seed(), named.len());
+        for batch in named.chunks(BATCH_NAMES) {
+            batch.iter().for_each(|(name, _)| _ = self.names.hashed.prefetch(name));
+            for (name, slot) in batch {
+                if self.slot_by_name(name).is_some() {
+                    return Err(restore_error(Table::Account, *slot, Rejection::AccountNameTaken.code()));
+                }
+                self.names.hashed.insert(name, *slot);
+            }
+        }
+        self.names.sorted = named.into_iter().collect();
+        Ok(())
+    }
+
+    fn slot_by_name(&self, name: &AccountName) -> Option<Slot> {
+        self.names.hashed.find(name, |slot| self.name_in(slot) == Some(name))
+    }
+
+    /// Returns the name of the account in this slot, if there is one.
+    pub(super) fn name_in(&self, slot: Slot) -> Option<&AccountName> {
+        self.accounts.get(slot)?.profile()?.description.name.as_ref()
     }
 }

@@ -3,12 +3,11 @@
 //! Only a day that has ended can be closed. An entry without an effective date, such as a trade, counts on the day on
 //! which it is recorded, so it never falls into a closed period.
 
+use super::hooks::BooksHooks;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{ClosePeriod, Command};
-use crate::context::Context;
 use crate::event::{EventBody, PeriodClosed};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -20,7 +19,7 @@ fn short_day(day: Day) -> u16 {
     u16::try_from(day.0.max(0)).unwrap_or(u16::MAX)
 }
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     pub(crate) fn close_period(&mut self, close: &ClosePeriod, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if close.through >= Some(Day::of(self.header.time)) {
             return Err(Rejection::PeriodNotEnded);
@@ -38,8 +37,8 @@ impl Ledger {
 
     /// Records that the closed periods can include the existing accounts.
     pub(crate) fn close_chart(&mut self) {
-        let count = self.accounts.len();
-        self.names.accounts_at_close = Some(count);
+        let count = self.books.accounts.len();
+        self.books.names.accounts_at_close = Some(count);
         self.put_pieces(PieceKey::AccountsAtClose(0), Some(&count));
     }
 
@@ -55,21 +54,21 @@ impl Ledger {
     /// Rejects a change of an account's name or type, by which reports group, if a closed period can include the account.
     /// An account that was opened after the closing has no entries in it.
     pub(super) fn check_chart_is_open(&self, account: Slot, cx: &Context<'_>) -> Result<(), Rejection> {
-        let is_older = self.names.accounts_at_close.is_none_or(|count| account < count);
+        let is_older = self.books.names.accounts_at_close.is_none_or(|count| account < count);
         let is_closed = self.header.closed_through.is_some() && is_older && self.has(Rule::ClosedChart);
         if is_closed && self.may_have_closed_entry(account) { Err(self.period_closed(cx)) } else { Ok(()) }
     }
 
     /// Returns whether an account from before the last closing can have an entry in a closed period.
     fn may_have_closed_entry(&self, owner: Slot) -> bool {
-        let account = &self.accounts[owner].account;
+        let account = &self.books.accounts[owner].account;
         let is_early_enough =
             account.earliest_day == 0 || Some(Day(account.earliest_day.into())) <= self.header.closed_through;
         !self.has(Rule::NarrowGuards) || is_early_enough && self.balances(account.id).any(|it| it.postings > 0)
     }
 
     /// Returns the `earliest_day` of an account that is opened now.
-    pub(crate) fn opening_day(&self) -> u16 {
+    pub(super) fn opening_day(&self) -> u16 {
         if self.has(Rule::NarrowGuards) { short_day(Day::of(self.header.time)) } else { 0 }
     }
 
@@ -87,9 +86,9 @@ impl Ledger {
 
     /// Notes that an account can have entries on this day.
     pub(crate) fn lower_earliest_day(&mut self, owner: Slot, day: Day) {
-        if short_day(day) < self.accounts[owner].account.earliest_day {
+        if short_day(day) < self.books.accounts[owner].account.earliest_day {
             self.touch(Table::Account, owner);
-            self.accounts[owner].account.earliest_day = short_day(day);
+            self.books.accounts[owner].account.earliest_day = short_day(day);
         }
     }
 

@@ -6,10 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
+use super::hooks::BooksHooks;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::CreateAccount;
-use crate::context::Context;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
@@ -22,7 +21,7 @@ const ACCOUNTS_MAX: usize = 1 << 12;
 const LOCAL_DEBT_MAX: i128 = 1 << 62;
 
 /// Prefixes that do not overlap, in order.
-pub(crate) type Books = Vec<AccountName>;
+pub(crate) type TenantBooks = Vec<AccountName>;
 
 /// How far a balance may go below zero.
 #[derive(Debug, Clone, Copy)]
@@ -36,11 +35,11 @@ struct CreditTerms {
 pub(crate) struct LocalAccounts {
     ids: BTreeSet<AccountId>,
     /// The books that have each prefix. Their accounts are listed only under their first prefix.
-    by_prefix: BTreeMap<AccountName, BTreeMap<Books, Vec<AccountId>>>,
+    by_prefix: BTreeMap<AccountName, BTreeMap<TenantBooks, Vec<AccountId>>>,
 }
 
 impl LocalAccounts {
-    pub fn insert(&mut self, id: AccountId, books: &Books) {
+    pub fn insert(&mut self, id: AccountId, books: &TenantBooks) {
         self.ids.insert(id);
         for (index, prefix) in books.iter().enumerate() {
             let ids = self.by_prefix.entry(prefix.clone()).or_default().entry(books.clone()).or_default();
@@ -53,7 +52,7 @@ impl LocalAccounts {
     }
 
     /// Returns the accounts that are local to these books, or to a part of them.
-    fn within(&self, books: &Books) -> impl Iterator<Item = AccountId> {
+    fn within(&self, books: &TenantBooks) -> impl Iterator<Item = AccountId> {
         books
             .iter()
             .flat_map(|prefix| self.by_prefix.range(prefix..).take_while(|(inner, _)| inner.is_within(prefix)))
@@ -63,7 +62,7 @@ impl LocalAccounts {
     }
 
     /// Returns the local accounts of other books that share names with these, unless one of the two contains the other.
-    fn overlapping(&self, books: &Books) -> impl Iterator<Item = AccountId> {
+    fn overlapping(&self, books: &TenantBooks) -> impl Iterator<Item = AccountId> {
         let mut others = BTreeSet::new();
         for prefix in books {
             let narrower = self.by_prefix.range(prefix..).take_while(|(inner, _)| inner.is_within(prefix));
@@ -75,23 +74,23 @@ impl LocalAccounts {
     }
 }
 
-fn contains(outer: &Books, inner: &Books) -> bool {
+fn contains(outer: &TenantBooks, inner: &TenantBooks) -> bool {
     inner.iter().all(|prefix| is_in(prefix, outer))
 }
 
-fn is_in(name: &AccountName, books: &Books) -> bool {
+fn is_in(name: &AccountName, books: &TenantBooks) -> bool {
     books.iter().any(|prefix| name.is_within(prefix))
 }
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     /// Makes a new account local if it can go below zero, and its creator may not create money.
-    pub(crate) fn note_local_account(&mut self, id: AccountId, new: &CreateAccount, cx: &Context<'_>) {
+    pub(super) fn note_local_account(&mut self, id: AccountId, new: &CreateAccount, cx: &Context<'_>) {
         if (new.issuer || new.is_debit_normal())
             && self.has(Rule::SeparateIssuers)
-            && let Some(books) = self.account_name(id).and_then(|name| self.confining_books(name, cx))
+            && let Some(books) = self.account_name(id).and_then(|name| P::confining_books(self, name, cx))
         {
             self.put_pieces(PieceKey::LocalAccount(id), Some(&books));
-            self.local_accounts.insert(id, &books);
+            self.books.local_accounts.insert(id, &books);
         }
     }
 
@@ -105,7 +104,7 @@ impl Ledger {
         amount: i64,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        if self.local_accounts.ids.is_empty() || amount <= 0 {
+        if self.books.local_accounts.ids.is_empty() || amount <= 0 {
             return Ok(());
         }
         self.check_local_payer(payer, asset, amount)?;
@@ -123,40 +122,40 @@ impl Ledger {
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let is_covered =
-            self.local_accounts.ids.is_empty() || self.is_covered(location, None, asset, unreserved.into(), cx);
+            self.books.local_accounts.ids.is_empty() || self.is_covered(location, None, asset, unreserved.into(), cx);
         if is_covered { Ok(()) } else { Err(Rejection::PrefixNotFunded) }
     }
 
     fn check_local_payer(&self, payer: Slot, asset: Slot, amount: i64) -> Result<(), Rejection> {
-        let account = &self.accounts[payer].account;
-        let id = self.assets[asset].id;
-        if !self.local_accounts.contains(account.id) {
+        let account = &self.books.accounts[payer].account;
+        let id = self.books.assets[asset].id;
+        if !self.books.local_accounts.contains(account.id) {
             return Ok(());
         }
         // An issuer keeps no lots, so it would give any goods of the books a new one.
-        if self.accounts[payer].issues_goods()
-            && self.balances.tracks_lots(asset)
+        if self.books.accounts[payer].issues_goods()
+            && self.books.balances.tracks_lots(asset)
             && self.asset_terms(account.id, id).may_issue != Some(true)
         {
             return Err(Rejection::PrefixNotFunded);
         }
-        let debt = i128::from(self.balances.debt(asset)) + i128::from(amount);
+        let debt = i128::from(self.books.balances.debt(asset)) + i128::from(amount);
         if debt > LOCAL_DEBT_MAX && amount > self.own_funds(account.id, id) { Err(Rejection::Overflow) } else { Ok(()) }
     }
 
     #[cold]
     fn is_covered(&self, payer: Slot, payee: Option<Slot>, asset: Slot, amount: i128, cx: &Context<'_>) -> bool {
-        let Some(name) = self.name_in(payer) else { return true };
-        let payee = payee.and_then(|payee| self.name_in(payee));
+        let Some(name) = self.books.name_in(payer) else { return true };
+        let payee = payee.and_then(|payee| self.books.name_in(payee));
         name.prefixes()
-            .filter_map(|prefix| self.local_accounts.by_prefix.get(&prefix))
+            .filter_map(|prefix| self.books.local_accounts.by_prefix.get(&prefix))
             .flat_map(BTreeMap::keys)
             .filter(|books| !payee.is_some_and(|it| is_in(it, books)))
-            .all(|books| self.books_can_pay(books, self.accounts[payer].account.id, asset, amount, cx))
+            .all(|books| self.books_can_pay(books, self.books.accounts[payer].account.id, asset, amount, cx))
     }
 
     /// Rejects new terms that withdraw credit which the account's books have paid out through their other accounts.
-    pub(crate) fn check_credit_of_books(
+    pub(super) fn check_credit_of_books(
         &self,
         owner: Slot,
         asset: Slot,
@@ -165,10 +164,10 @@ impl Ledger {
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let terms = CreditTerms { limit, may_issue };
-        let account = self.accounts[owner].account.id;
+        let account = self.books.accounts[owner].account.id;
         let withdrawn =
             self.granted_funds(account, account, asset, 0, cx) - self.funds_under(terms, owner, account, asset, 0, cx);
-        // Books that are overdrawn already can still lose their credit.
+        // TenantBooks that are overdrawn already can still lose their credit.
         if withdrawn > 0
             && !self.is_covered(owner, None, asset, withdrawn, cx)
             && self.is_covered(owner, None, asset, 0, cx)
@@ -179,14 +178,21 @@ impl Ledger {
     }
 
     /// Money that is held for a payee within the books stays in them. Such holds are read only if they are needed.
-    fn books_can_pay(&self, books: &Books, payer: AccountId, asset: Slot, amount: i128, cx: &Context<'_>) -> bool {
+    fn books_can_pay(
+        &self,
+        books: &TenantBooks,
+        payer: AccountId,
+        asset: Slot,
+        amount: i128,
+        cx: &Context<'_>,
+    ) -> bool {
         let mut reads = 0..ACCOUNTS_MAX;
         let with_holds = |id| {
-            let entry = self.accounts.find(id).expect("accounts are never removed");
-            let slots = entry.pendings.iter(&self.pendings.of_debtor).zip(&mut reads);
-            let holds = slots.map(|(slot, _)| &self.pendings.entries[slot].pending);
+            let entry = self.books.accounts.find(id).expect("accounts are never removed");
+            let slots = entry.pendings.iter(&self.books.pendings.of_debtor).zip(&mut reads);
+            let holds = slots.map(|(slot, _)| &self.books.pendings.entries[slot].pending);
             let is_inside = |id| self.account_name(id).is_some_and(|name| is_in(name, books));
-            let internal = holds.filter(|it| it.asset == self.assets[asset].id && is_inside(it.credit));
+            let internal = holds.filter(|it| it.asset == self.books.assets[asset].id && is_inside(it.credit));
             self.granted_funds(id, payer, asset, internal.map(|it| i128::from(it.amount.0)).sum(), cx)
         };
         self.funds_reach(books, payer, asset, amount, cx, |id| self.granted_funds(id, payer, asset, 0, cx))
@@ -195,15 +201,15 @@ impl Ledger {
 
     fn funds_reach(
         &self,
-        books: &Books,
+        books: &TenantBooks,
         payer: AccountId,
         asset: Slot,
         amount: i128,
         cx: &Context<'_>,
         mut funds_of: impl FnMut(AccountId) -> i128,
     ) -> bool {
-        let local: BTreeSet<AccountId> = self.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
-        let foreign: Vec<AccountId> = self.local_accounts.overlapping(books).take(ACCOUNTS_MAX + 1).collect();
+        let local: BTreeSet<AccountId> = self.books.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
+        let foreign: Vec<AccountId> = self.books.local_accounts.overlapping(books).take(ACCOUNTS_MAX + 1).collect();
         if local.len() + foreign.len() > ACCOUNTS_MAX {
             return false;
         }
@@ -235,7 +241,7 @@ impl Ledger {
         held_inside: i128,
         cx: &Context<'_>,
     ) -> i128 {
-        let id = self.assets[asset].id;
+        let id = self.books.assets[asset].id;
         let limit = self.balance(account, id).map_or(0, |it| it.credit_limit.0);
         let terms = CreditTerms { limit, may_issue: self.asset_terms(account, id).may_issue };
         self.funds_under(
@@ -260,11 +266,11 @@ impl Ledger {
         /// Exceeds any amount plus an asset's whole debt.
         const UNLIMITED: i128 = 1 << 64;
         let CreditTerms { limit, may_issue } = terms;
-        let entry = &self.accounts[owner];
+        let entry = &self.books.accounts[owner];
         let account = entry.account.id;
-        let id = self.assets[asset].id;
+        let id = self.books.assets[asset].id;
         let available = i128::from(self.own_funds(account, id)) + held_inside;
-        let is_local = self.local_accounts.contains(account);
+        let is_local = self.books.local_accounts.contains(account);
         let by_default = !is_local && (entry.account.issuer || limit == 0 && self.type_allows_debit(owner, asset));
         let is_unlimited = may_issue.unwrap_or(by_default);
         let funds = if is_unlimited { UNLIMITED } else { available + i128::from(limit) };
@@ -272,7 +278,7 @@ impl Ledger {
             return funds.min(0);
         }
         let can_draw = (!entry.is_debit_normal || self.check_allowed(owner, id).is_ok())
-            && (account == payer || self.caller_may_trade(account, cx));
+            && (account == payer || P::caller_may_trade(self, account, cx));
         if can_draw { funds } else { funds.min(available.max(0)) }
     }
 }

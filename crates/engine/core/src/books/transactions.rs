@@ -1,24 +1,24 @@
 //! Creating transactions, and the steps that every change of a leg shares.
 
+use super::funds::Inflow;
+use super::hooks::BooksHooks;
+use super::records::Pending;
+use super::undo::PartFailure;
+use crate::base::{BalanceKey, Context, LedgerOf};
 use crate::command::{Leg, Transaction};
-use crate::context::Context;
 use crate::event::{EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
-use crate::ledger::records::Pending;
-use crate::ledger::{Ledger, PartFailure};
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, CommandId, Timestamp};
-use crate::venue::Inflow;
-use crate::venue::capture::BalanceKey;
 
 /// The maximum number of undo log entries per transaction. Each moved lot needs one or two. The limit is lower than
 /// that of a linked chain, because a transaction is a single record, which must stay small enough to send.
-pub(super) const STEPS_MAX: usize = 1 << 15;
+pub(crate) const STEPS_MAX: usize = 1 << 15;
 
 /// The slots of a leg's accounts and asset.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Route {
+pub(crate) struct Route {
     pub debtor: Slot,
     pub creditor: Slot,
     pub asset: Slot,
@@ -32,7 +32,7 @@ struct Deferred {
     overdrawn: Vec<BalanceKey>,
 }
 
-impl Ledger {
+impl<P: BooksHooks> LedgerOf<P> {
     pub(crate) fn transaction(
         &mut self,
         id: CommandId,
@@ -123,7 +123,7 @@ impl Ledger {
 
     /// Checks that an asset may move between two accounts. A forced leg passes a freeze of debits, because lifting that for
     /// a chargeback would let the owner spend.
-    pub(super) fn route(
+    pub(crate) fn route(
         &self,
         debit: AccountId,
         credit: AccountId,
@@ -134,7 +134,7 @@ impl Ledger {
             return Err(Rejection::SameAccount);
         }
         let debtor = self.payer(debit).or_else(|reason| if force { self.payee(debit) } else { Err(reason) });
-        let route = Route { asset: self.known_asset(asset)?, debtor: debtor?, creditor: self.payee(credit)? };
+        let route = Route { asset: self.books.known_asset(asset)?, debtor: debtor?, creditor: self.payee(credit)? };
         self.check_allowed(route.creditor, asset)?;
         Ok(route)
     }
@@ -182,12 +182,12 @@ impl Ledger {
         earlier: impl Iterator<Item = &'a Pending>,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        if new.amount == Amount(0) || self.balance_max(new.credit, new.asset).is_none() {
+        if new.amount == Amount(0) || self.books.balance_max(new.credit, new.asset).is_none() {
             return Ok(());
         }
         let alike = earlier.filter(|leg| leg.credit == new.credit && leg.asset == new.asset);
         let held: i128 = alike.map(|leg| i128::from(leg.amount.0)).sum();
-        self.check_inflow(new.credit, new.asset, held + i128::from(new.amount.0), Inflow::HoldOrReversal, cx)
+        P::check_inflow(self, new.credit, new.asset, held + i128::from(new.amount.0), Inflow::HoldOrReversal, cx)
     }
 
     /// Moves an amount, and lowers the debit account's reservation by `released`. Does nothing if `amount` is zero.
@@ -208,7 +208,7 @@ impl Ledger {
 }
 
 /// Checks that a list has either no amounts or a non-negative amount for each leg.
-pub(super) fn check_amounts(amounts: &[Amount], legs: usize, cx: &Context<'_>) -> Result<(), Rejection> {
+pub(crate) fn check_amounts(amounts: &[Amount], legs: usize, cx: &Context<'_>) -> Result<(), Rejection> {
     if !amounts.is_empty() && amounts.len() != legs {
         return Err(cx.explain(Rejection::LegCountDiffers, [Figure::LegCount(legs as u64)]));
     }
@@ -216,7 +216,7 @@ pub(super) fn check_amounts(amounts: &[Amount], legs: usize, cx: &Context<'_>) -
 }
 
 /// Returns the event for a leg of an immediate transaction.
-pub(super) const fn immediate(
+pub(crate) const fn immediate(
     id: CommandId,
     leg: u16,
     accounts: [AccountId; 2],

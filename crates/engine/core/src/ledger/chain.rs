@@ -1,140 +1,17 @@
-//! Linked chains, and the undo log that makes chains and transactions atomic.
-//!
-//! The commands of a chain, like the legs of a transaction, run in order. If one is rejected, the effects of the earlier
-//! ones are rolled back in reverse order, using their postings and a short undo log of their other changes.
-
-use std::collections::BTreeMap;
+//! Linked chains. The commands of a chain run in order. If one is rejected, the earlier ones are rolled back
+//! (`books/undo.rs`).
 
 use super::Ledger;
-use super::pendings::PendingEntry;
-use super::slots::Neighbours;
+use crate::base::Context;
+use crate::books::PartFailure;
 use crate::command::Command;
-use crate::context::Context;
-use crate::event::{EffectsMark, Origin};
-use crate::plants::records::Lot;
-use crate::plants::{Allocation, OriginChange, ReceiverKey};
+use crate::event::Origin;
 use crate::rejection::Rejection;
-use crate::state::Table;
-use crate::table::Slot;
-use crate::types::{CommandId, Quantity};
-use crate::venue::Position;
 
 /// The maximum number of undo log entries per linked chain. A chain needs a limit because it is applied, reported and
 /// rolled back as a unit. Inventory lots account for most entries, because one transfer can move thousands of lots. A
 /// chain that moves no lots stays far below the limit.
 const STEPS_MAX: usize = 1 << 17;
-
-/// The undo log of the current chain, for all changes other than balance amounts.
-#[derive(Debug, Default)]
-pub struct Undo {
-    active: bool,
-    steps: Vec<Step>,
-    /// The earlier records of the changed positions. There is at most one per posting, so they have no limit of their own.
-    positions: Vec<(Slot, Option<Position>)>,
-    /// The allocations of each receiver before their first change.
-    allocations: BTreeMap<ReceiverKey, Vec<Allocation>>,
-    /// The reason to reject the current part, if its own postings revealed one.
-    rejection: Option<Rejection>,
-}
-
-#[derive(Debug)]
-enum Step {
-    BalanceAdded { owner: Slot },
-    PendingAdded { slot: Slot },
-    PendingRemoved { slot: Slot, position: Neighbours, entry: PendingEntry },
-    LotAdded { balance: Slot, slot: Slot },
-    LotChanged { balance: Slot, slot: Slot, before: Quantity },
-    LotRemoved { balance: Slot, slot: Slot, lot: Lot },
-    LineDelivered { line: Slot, before: Quantity },
-    Origin(OriginChange),
-}
-
-/// The reason why a chain or a transaction is rejected.
-#[derive(Debug, Clone, Copy)]
-pub struct PartFailure {
-    /// The index of the rejected command or leg.
-    pub index: usize,
-    pub reason: Rejection,
-}
-
-impl Undo {
-    fn push(&mut self, step: Step) {
-        if self.active {
-            self.steps.push(step);
-        }
-    }
-
-    /// Returns whether the current changes may still be rolled back.
-    pub fn is_active(&self) -> bool {
-        self.active
-    }
-
-    /// Makes the current command or leg fail when it ends.
-    pub fn reject(&mut self, reason: Rejection) {
-        assert!(self.active, "only changes that can be rolled back are rejected afterwards");
-        self.rejection = Some(reason);
-    }
-
-    /// Records that a balance was added to this account.
-    pub fn balance_added(&mut self, owner: Slot) {
-        self.push(Step::BalanceAdded { owner });
-    }
-
-    /// Records that a position is about to change, or was added.
-    #[inline]
-    pub fn position_changed(&mut self, slot: Slot, before: Option<&Position>) {
-        if self.active {
-            self.positions.push((slot, before.copied()));
-        }
-    }
-
-    /// Records that a pending transfer was added.
-    pub fn pending_added(&mut self, slot: Slot) {
-        self.push(Step::PendingAdded { slot });
-    }
-
-    /// Records that a pending transfer ended.
-    pub fn pending_removed(&mut self, slot: Slot, position: Neighbours, entry: &PendingEntry) {
-        self.push(Step::PendingRemoved { slot, position, entry: *entry });
-    }
-
-    /// Records that a lot was added to this balance.
-    pub fn lot_added(&mut self, balance: Slot, slot: Slot) {
-        self.push(Step::LotAdded { balance, slot });
-    }
-
-    /// Records that a lot's quantity changed.
-    pub fn lot_changed(&mut self, balance: Slot, slot: Slot, before: Quantity) {
-        self.push(Step::LotChanged { balance, slot, before });
-    }
-
-    /// Records that a lot of this balance was used up.
-    pub fn lot_removed(&mut self, balance: Slot, slot: Slot, lot: Lot) {
-        self.push(Step::LotRemoved { balance, slot, lot });
-    }
-
-    /// Records a delivery against a demand line.
-    pub fn line_delivered(&mut self, line: Slot, before: Quantity) {
-        self.push(Step::LineDelivered { line, before });
-    }
-
-    /// Records a change to the allocations of a receiver.
-    pub fn allocations_changed(&mut self, key: ReceiverKey, before: Vec<Allocation>) {
-        if self.active {
-            self.allocations.entry(key).or_insert(before);
-        }
-    }
-
-    /// Records a change to what is known about the origin of goods.
-    pub fn origin_changed(&mut self, change: OriginChange) {
-        self.push(Step::Origin(change));
-    }
-
-    /// Returns whether the current chain has ended this pending transfer.
-    pub fn ended_pending(&self, id: CommandId) -> bool {
-        self.steps.iter().any(|step| matches!(step, Step::PendingRemoved { entry, .. } if entry.pending.id == id))
-    }
-}
 
 impl Ledger {
     /// Applies a linked chain. The chain fails if any command is rejected. It also fails if it repeats an id, or if
@@ -169,41 +46,13 @@ impl Ledger {
             ledger.execute(command, cx).map(|()| ledger.finish_command(command, cx))
         });
         if let Err(failure) = applied {
-            self.production.values.roll_back();
+            self.plants.discard_unstored_values();
             return self.reject_chain(origins, Some(failure), cx);
         }
         self.store_values();
         for (origin, record) in origins.iter().zip(records) {
             self.remember(*origin, record, cx);
         }
-    }
-
-    /// Runs `apply` for each index below `parts`, and rolls all of them back if one fails. `apply` may post, emit
-    /// events and make up to `steps_max` of the changes that [`Undo`] records.
-    pub(crate) fn atomically(
-        &mut self,
-        parts: usize,
-        steps_max: usize,
-        cx: &mut Context<'_>,
-        mut apply: impl FnMut(&mut Self, usize, &mut Context<'_>) -> Result<(), Rejection>,
-    ) -> Result<(), PartFailure> {
-        let (mark, sequence) = (cx.effects.mark(), self.header.sequence);
-        self.undo.active = true;
-        let applied = (0..parts).try_for_each(|index| {
-            let applied = apply(self, index, cx);
-            let applied = self.undo.rejection.take().map_or(applied, Err);
-            let bounded = if self.undo.steps.len() <= steps_max { Ok(()) } else { Err(Rejection::LotsAboveMax) };
-            applied.and(bounded).map_err(|reason| PartFailure { index, reason })
-        });
-        self.undo.active = false;
-        if applied.is_err() {
-            self.roll_back(&mark, cx);
-            self.header.sequence = sequence;
-        }
-        self.undo.steps.clear();
-        self.undo.positions.clear();
-        self.undo.allocations.clear();
-        applied
     }
 
     /// Rejects a chain. Commands that were applied before return their original results. The command identified by
@@ -218,48 +67,6 @@ impl Ledger {
             let record = self.begin_record(Some(*origin), cx);
             self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), cx);
             self.remember(*origin, record, cx);
-        }
-    }
-
-    fn roll_back(&mut self, mark: &EffectsMark, cx: &mut Context<'_>) {
-        for posting in cx.effects.postings_since(mark).iter().rev() {
-            let key = (posting.account, posting.asset);
-            let slot = self.balances.entries.slot(key).expect("every posting has a balance");
-            self.balances.roll_back(slot, posting);
-        }
-        cx.effects.rewind(mark);
-        while let Some((slot, before)) = self.undo.positions.pop() {
-            self.touch(Table::Position, slot);
-            match before {
-                Some(position) => self.positions.entries[slot] = position,
-                None => _ = self.positions.entries.pop(),
-            }
-        }
-        while let Some((key, before)) = self.undo.allocations.pop_last() {
-            self.store_allocations(key, before);
-        }
-        while let Some(step) = self.undo.steps.pop() {
-            match step {
-                Step::BalanceAdded { owner } => {
-                    let last = self.balances.entries.len() - 1;
-                    self.touch(Table::Balance, last);
-                    self.accounts[owner].balances.remove(&mut self.balances.of_account, last);
-                    self.balances.pop();
-                }
-                Step::PendingAdded { slot } => {
-                    self.remove_pending(slot);
-                }
-                Step::PendingRemoved { slot, position, entry } => self.put_pending_back(slot, position, entry),
-                Step::LotAdded { balance, slot } => {
-                    self.production.lots.remove(balance, slot);
-                }
-                Step::LotChanged { balance, slot, before } => {
-                    _ = self.production.lots.set_quantity(balance, slot, before)
-                }
-                Step::LotRemoved { balance, slot, lot } => self.production.lots.put_back(balance, slot, lot),
-                Step::LineDelivered { line, before } => self.set_delivered(line, before),
-                Step::Origin(change) => self.undo_origin_change(change),
-            }
         }
     }
 }

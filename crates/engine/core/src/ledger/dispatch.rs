@@ -1,8 +1,8 @@
 //! The handler of each command.
 
 use super::Ledger;
+use crate::base::Context;
 use crate::command::{Body, Command};
-use crate::context::Context;
 use crate::rejection::Rejection;
 
 impl Ledger {
@@ -25,7 +25,10 @@ impl Ledger {
             Body::NewOrder(it) => self.new_order(id, it, None, cx),
             Body::CancelOrder(it) => self.cancel_order(it, cx),
             Body::MassCancel(it) => self.mass_cancel(it, cx),
-            Body::BuyPurchase(it) => self.buy_purchase(id, it, cx),
+            Body::BuyPurchase(it) => {
+                let purchase = self.purchase_to_buy(id, it, cx)?;
+                self.new_order(id, &it.order, Some(purchase), cx)
+            }
             Body::EnterOrder(it) => self.enter_order(id, it, cx),
             Body::CancelAllAfter(it) => self.cancel_all_after(it, cx),
             Body::SetPriceBands(it) => self.set_price_bands(it, cx),

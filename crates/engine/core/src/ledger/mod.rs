@@ -1,114 +1,43 @@
-//! The ledger: the whole state, and the single entry point that changes it.
+//! The ledger: the composition of the parts, and the single entry point that changes them.
 //!
-//! A rejected command changes nothing: it is either fully validated first, or rolled back. All balance changes go
-//! through `balances.rs`, whether they come from transfers in this module, from transactions in
-//! [`crate::books`], from [`crate::venue`], or from stock and work orders in [`crate::plants`].
+//! This module dispatches commands and deadlines to the parts, and connects the parts' hooks (`hooks.rs`). A rejected
+//! command changes nothing: it is either fully validated first, or rolled back.
 
-mod accounts;
-mod balances;
+mod archive;
 mod chain;
-mod changes;
 mod deadlines;
 mod dispatch;
-mod explain;
-mod frozen;
+mod hooks;
 mod invariants;
-mod pendings;
-pub(crate) mod persist;
-pub(crate) mod pieces;
+mod levels;
+mod persist;
 mod prefetch;
 mod query;
-mod record_source;
 pub mod records;
 mod rewind;
-pub(crate) mod slots;
-pub(crate) mod stored_history;
-mod transfers;
-mod undo_trail;
-mod volumes;
 
-use std::collections::BTreeSet;
-
-use accounts::AccountEntry;
-use balances::Balances;
-use chain::Undo;
-use changes::Changes;
-use pendings::Pendings;
-use pieces::Pieces;
-use prefetch::PrefetchPipeline;
-use records::{Asset, Header, TicketInTerm};
-use slots::KeyedTable;
-use volumes::ArchiveState;
-
-use crate::access::Access;
-use crate::books::{EarlyRefunds, LocalAccounts, Names};
+use crate::access::{Access, reused_key};
+use crate::base::{Application, Context};
+use crate::books::Books;
 use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal};
-use crate::context::{Application, Context};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
-use crate::gateway::{GatewaySessions, reused_key};
+use crate::header::TicketInTerm;
 use crate::history::ProposalHistory;
 use crate::injected_bugs::{self, Bug};
-use crate::plants::Production;
+use crate::plants::Plants;
 use crate::rejection::Rejection;
-use crate::rules::{LEVEL_FIRST, Rule};
-use crate::state::{History, HistoryEntry, RecordKey, Table};
-use crate::table::{HashSeed, Index, Slot};
-use crate::types::{AccountId, AssetId, MarketId, PrincipalId, Sequence, Stamp, Timestamp};
-use crate::venue::capture::Capture;
-use crate::venue::{
-    Indications, Limits, MarketEntry, MarketPositions, Orders, PeakSearches, Positions, ReachedStop, Schedule,
-    TradingTerms,
-};
+use crate::rules::Rule;
+use crate::state::{History, HistoryEntry, Table};
+use crate::table::HashSeed;
+use crate::types::{PrincipalId, Sequence, Stamp};
+use crate::venue::Venue;
 
-pub(crate) use chain::PartFailure;
-pub(crate) use deadlines::{Deadline, Due};
-pub use invariants::BrokenInvariant;
-pub(crate) use invariants::{broken, ensure};
+pub use crate::base::{BrokenInvariant, LedgerOf, RecordSource, StoredHistory, Visitor};
+pub use hooks::AllParts;
 pub use query::Hold;
-pub use record_source::{RecordSource, Visitor};
-pub(crate) use undo_trail::{UndoTrail, UndoneEvent};
 
-/// The whole live state, in memory.
-#[derive(Debug)]
-pub struct Ledger {
-    pub(crate) header: Header,
-    pub(crate) assets: KeyedTable<Asset>,
-    /// The index of assets by code.
-    asset_codes: Index,
-    pub(crate) accounts: KeyedTable<AccountEntry>,
-    pub(crate) names: Names,
-    pub(crate) local_accounts: LocalAccounts,
-    pub(crate) early_refunds: EarlyRefunds,
-    pub(crate) balances: Balances,
-    pub(crate) markets: KeyedTable<MarketEntry>,
-    /// The index of markets by symbol.
-    pub(crate) market_symbols: Index,
-    /// The fee accounts of all markets, each paired with the asset in which it collects fees.
-    pub(crate) fees_paid: BTreeSet<(AccountId, AssetId)>,
-    pub(crate) orders: Orders,
-    pub(crate) pendings: Pendings,
-    pieces: Pieces,
-    pub(crate) production: Production,
-    pub(crate) access: Access,
-    pub(crate) indications: Indications,
-    pub(crate) deadlines: BTreeSet<Deadline>,
-    /// Orders whose stop price was reached but that have not been triggered yet.
-    pub(crate) reached: BTreeSet<ReachedStop>,
-    /// The markets whose auction has ended but still has trades to execute (is still uncrossing).
-    pub(crate) uncrossing: BTreeSet<MarketId>,
-    pub(crate) peak_searches: PeakSearches,
-    pub(crate) schedule: Schedule,
-    pub(crate) limits: Limits,
-    pub(crate) terms: TradingTerms,
-    pub(crate) positions: Positions,
-    pub(crate) market_positions: MarketPositions,
-    pub(crate) capture: Capture,
-    pub(crate) gateway_sessions: GatewaySessions,
-    archive: ArchiveState,
-    pub(crate) changes: Changes,
-    pub(crate) undo: Undo,
-    pipeline: PrefetchPipeline,
-}
+/// The whole live state, in memory. [`LedgerOf`] has the queries of the parts.
+pub type Ledger = LedgerOf<AllParts>;
 
 impl Default for Ledger {
     fn default() -> Self {
@@ -126,48 +55,7 @@ impl Ledger {
     /// Creates an empty ledger with the given hash seed.
     #[must_use]
     pub fn with_seed(seed: HashSeed) -> Self {
-        Self {
-            header: Header {
-                sequence: Sequence(0),
-                time: Timestamp(0),
-                feature_level: LEVEL_FIRST,
-                ticket: None,
-                planning_changed: Sequence(0),
-                access_enabled: false,
-                closed_through: None,
-            },
-            assets: KeyedTable::new(seed),
-            asset_codes: Index::new(seed),
-            accounts: KeyedTable::new(seed),
-            names: Names::new(seed),
-            local_accounts: LocalAccounts::default(),
-            early_refunds: EarlyRefunds::default(),
-            balances: Balances::new(seed),
-            markets: KeyedTable::new(seed),
-            market_symbols: Index::new(seed),
-            fees_paid: BTreeSet::new(),
-            orders: Orders::with_rows(std::iter::empty(), seed),
-            pendings: Pendings::with_rows(std::iter::empty(), seed),
-            pieces: Pieces::new(seed),
-            production: Production::new(seed),
-            access: Access::new(seed),
-            indications: Indications::default(),
-            deadlines: BTreeSet::new(),
-            reached: BTreeSet::new(),
-            uncrossing: BTreeSet::new(),
-            peak_searches: PeakSearches::default(),
-            schedule: Schedule::default(),
-            limits: Limits::default(),
-            terms: TradingTerms::default(),
-            positions: Positions::new(seed),
-            market_positions: MarketPositions::new(seed),
-            capture: Capture::default(),
-            gateway_sessions: GatewaySessions::default(),
-            archive: ArchiveState::default(),
-            changes: Changes::default(),
-            undo: Undo::default(),
-            pipeline: PrefetchPipeline::default(),
-        }
+        Self::compose(Books::new(seed), Venue::new(seed), Plants::new(seed), Access::new(seed), seed)
     }
 
     /// Applies one proposal. First processes the deadlines that are due at the stamp's time, then applies the commands
@@ -273,24 +161,6 @@ impl Ledger {
         history.applied(effects);
     }
 
-    /// Returns the sequence of the last event.
-    #[must_use]
-    pub fn sequence(&self) -> Sequence {
-        self.header.sequence
-    }
-
-    /// Returns the number of changed records that have not been taken yet.
-    #[must_use]
-    pub fn change_count(&self) -> usize {
-        self.changes.count()
-    }
-
-    /// Moves the keys of roughly `enough` changed records into `changes`, without duplicates. Each call resumes a
-    /// round-robin scan of the tables and their slots, so every changed record is eventually taken.
-    pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
-        self.changes.take(changes, enough);
-    }
-
     #[inline]
     fn origin_of(&self, command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
         Origin { key: command.key(), fingerprint, by, has_compound_keys: self.has(Rule::CompoundKeys) }
@@ -320,10 +190,10 @@ impl Ledger {
         cx.begin_command(origin.by);
         // If stop orders that an earlier command reached are still waiting to be triggered, trigger none here, because
         // their events do not belong in this command's record.
-        let is_busy = self.has_reached_stops();
+        let is_busy = self.venue.has_reached_stops();
         match self.execute(command, cx) {
             Ok(()) => {
-                if !is_busy && self.has_reached_stops() {
+                if !is_busy && self.venue.has_reached_stops() {
                     self.trigger_reached_stops(cx);
                 }
                 self.finish_command(command, cx);
@@ -361,9 +231,9 @@ impl Ledger {
     /// Emits the events that result from the current record's movements of goods: consumed demand, blocked stock and
     /// changes in value. It also runs for records that no command produced, such as expiries, which have no history.
     #[inline]
-    pub(crate) fn finish_record(&mut self, cx: &mut Context<'_>) {
+    fn finish_record(&mut self, cx: &mut Context<'_>) {
         self.consume_delivered_demand(cx);
-        if self.has_locations() {
+        if self.plants.has_locations() {
             self.emit_blocked_stock(cx);
             self.emit_stock_valued(cx);
         }
@@ -371,7 +241,7 @@ impl Ledger {
 
     fn execute(&mut self, command: &Command, cx: &mut Context<'_>) -> Result<(), Rejection> {
         if let Some(owner) = command.annotations.as_ref().and_then(|annotations| annotations.owner) {
-            self.check_owner(owner, cx)?;
+            self.access.check_owner(owner, cx)?;
         }
         self.check_effective_date(command, cx)?;
         self.dispatch(command, cx)
@@ -388,34 +258,4 @@ impl Ledger {
     fn missing_permission_if_enabled(&self, by: PrincipalId, body: &Body, cx: &Context<'_>) -> Option<Right> {
         if self.header.access_enabled { self.missing_permission(by, body, cx) } else { None }
     }
-
-    /// Returns the sequence of the next event.
-    #[inline]
-    pub(crate) fn next_sequence(&self) -> Sequence {
-        self.header.sequence.plus(1)
-    }
-
-    /// Emits an event, with the postings made since the previous event.
-    #[inline]
-    pub(crate) fn emit(&mut self, body: EventBody, cx: &mut Context<'_>) {
-        self.header.sequence = self.next_sequence();
-        cx.effects.push_event(body);
-        if self.production.transit.have_moved() {
-            self.emit_lot_moves(cx);
-        }
-    }
-
-    #[inline]
-    pub(crate) fn begin_record(&self, origin: Option<Origin>, cx: &mut Context<'_>) -> u32 {
-        cx.effects.begin_record(self.next_sequence(), cx.stamp, origin)
-    }
-
-    pub(crate) fn remember(&self, origin: Origin, record: u32, cx: &mut Context<'_>) {
-        let sequence = cx.effects.sequence_of(record);
-        cx.history_mut().remember(origin.key, HistoryEntry { fingerprint: origin.fingerprint, sequence });
-        cx.effects.outcomes.push(Outcome::Applied { record });
-    }
 }
-
-/// The slot of the single record in [`Table::Header`].
-const HEADER_SLOT: Slot = 0;

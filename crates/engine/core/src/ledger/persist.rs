@@ -1,23 +1,18 @@
 //! Encodes the state as records, and restores it from them.
 //!
-//! A record consists of its format version and its fields, padded with zeros to the table's record length. Books,
-//! lists, indexes and deadlines are not stored, because they are rebuilt from the records.
+//! Order books, lists, indexes and deadlines are not stored, because they are rebuilt from the records.
 
-use super::accounts::AccountEntry;
-use super::pendings::{PendingEntry, Pendings};
-use super::record_source::{RecordSource, SortedRecords, for_each_batch};
-use super::records::{Account, Asset, Balance, Header, Market, Order, Pending, ScheduledPhase, Stop};
-use super::{Deadline, Due, HEADER_SLOT, Ledger};
-use crate::codec::{Decode, Encode, Reader, optional};
-use crate::command::{Pricing, SetTradingLimits};
+use super::Ledger;
+use crate::base::{
+    BrokenInvariant, CaptureKey, PIECE_BYTES, Piece, PieceKey, RecordSource, SortedRecords, dense, for_each_batch,
+    keys_in, put, read_into, restore_error,
+};
+use crate::books::records::{Asset, Pending};
+use crate::header::{HEADER_SLOT, Header};
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::{HashSeed, Slot};
-use crate::types::Quantity;
-use crate::venue::{Limits, MarketPosition, OrderEntry, Orders, Position, Schedule};
+use crate::venue::VenueRows;
 use crate::{access, plants};
-
-/// The format version of all records.
-pub(super) const RECORD_VERSION: u8 = 1;
 
 /// The tables that have records for every account. They are restored as they are read.
 const STREAMED: [Table; 3] = [Table::Account, Table::Balance, Table::Piece];
@@ -30,19 +25,16 @@ impl Ledger {
         let slot = key.slot;
         match key.table {
             Table::Header => put((slot == HEADER_SLOT).then_some(&self.header), out),
-            Table::Asset => put(self.assets.get(slot), out),
-            Table::Account => put(self.accounts.get(slot).map(|entry| &entry.account), out),
-            Table::Balance => put(self.balances.entries.get(slot).map(|entry| &entry.balance), out),
-            Table::Market => put(self.markets.get(slot).map(|entry| &entry.market), out),
-            Table::Order => put(self.orders.entries.get(slot).map(|entry| &entry.order), out),
-            Table::Stop => put(self.orders.stops.get(&slot), out),
-            Table::PhaseChange => put(self.schedule.entries.get(slot), out),
-            Table::TradingLimits => put(self.limits.entries.get(slot), out),
-            Table::Pending => put(self.pendings.entries.get(slot).map(|entry| &entry.pending), out),
-            Table::Position => put(self.positions.entries.get(slot), out),
-            Table::MarketPosition => put(self.market_positions.entries.get(slot), out),
-            Table::Piece => self.encode_piece(slot, out),
-            Table::Principal | Table::Grant | Table::Token => self.encode_access(key, out),
+            Table::Piece => self.pieces.encode(slot, |owner| self.books.profile_in(owner), out),
+            Table::Asset | Table::Account | Table::Balance | Table::Pending => self.books.encode_books(key, out),
+            Table::Market
+            | Table::Order
+            | Table::Stop
+            | Table::PhaseChange
+            | Table::TradingLimits
+            | Table::Position
+            | Table::MarketPosition => self.venue.encode_venue(key, out),
+            Table::Principal | Table::Grant | Table::Token => self.access.encode_access(key, out),
             _ => self.encode_production(key, out),
         }
         let end = start + key.table.record_len();
@@ -52,27 +44,14 @@ impl Ledger {
 
     /// Returns the keys of all records in the state, table by table.
     pub fn records(&self) -> impl Iterator<Item = RecordKey> {
-        let in_table = |table| move |slot| RecordKey { table, slot };
-        let orders = self.orders.entries.iter().map(|(slot, _)| slot);
-        let stops = self.orders.stops.keys().copied();
-        let phases = self.schedule.entries.iter().map(|(slot, _)| slot);
-        let limits = self.limits.entries.iter().map(|(slot, _)| slot);
-        let pendings = self.pendings.entries.iter().map(|(slot, _)| slot);
         std::iter::once(RecordKey { table: Table::Header, slot: HEADER_SLOT })
-            .chain((0..self.assets.len()).map(in_table(Table::Asset)))
-            .chain((0..self.accounts.len()).map(in_table(Table::Account)))
-            .chain((0..self.balances.entries.len()).map(in_table(Table::Balance)))
-            .chain((0..self.markets.len()).map(in_table(Table::Market)))
-            .chain(orders.map(in_table(Table::Order)))
-            .chain(stops.map(in_table(Table::Stop)))
-            .chain(phases.map(in_table(Table::PhaseChange)))
-            .chain(limits.map(in_table(Table::TradingLimits)))
-            .chain(pendings.map(in_table(Table::Pending)))
+            .chain(self.books.account_records())
+            .chain(self.venue.market_records())
+            .chain(self.books.pending_records())
             .chain(self.production_records())
-            .chain(self.pieces.slots().map(in_table(Table::Piece)))
-            .chain(self.access_records())
-            .chain((0..self.positions.entries.len()).map(in_table(Table::Position)))
-            .chain((0..self.market_positions.entries.len()).map(in_table(Table::MarketPosition)))
+            .chain(keys_in(Table::Piece, self.pieces.slots()))
+            .chain(self.access.access_records())
+            .chain(self.venue.position_records())
     }
 
     /// Rebuilds the state from its records, which may be in any order. Empty slots may be omitted. The header is
@@ -100,28 +79,16 @@ impl Ledger {
         let mut ledger = Self::with_seed(seed);
         ledger.restore_header(rows.headers)?;
         ledger.restore_assets(rows.assets)?;
-        ledger.accounts.reserve(source.count(Table::Account));
-        for_each_batch(source, Table::Account, |rows| ledger.restore_accounts(rows))?;
+        ledger.restore_accounts(source)?;
         ledger.restore_items(&mut rows.production)?;
-        ledger.balances.reserve(source.count(Table::Balance));
-        for_each_batch(source, Table::Balance, |rows| ledger.restore_balances(rows))?;
-        ledger.restore_markets(rows.markets)?;
-        ledger.restore_schedule(rows.phases)?;
-        ledger.restore_limits(rows.limits)?;
-        ledger.restore_orders(rows.orders, seed)?;
-        ledger.restore_stops(rows.stops)?;
+        ledger.restore_balances(source)?;
+        ledger.restore_markets_and_orders(&mut rows.venue, seed)?;
         ledger.restore_pendings(rows.pendings, seed)?;
         ledger.restore_pieces(source)?;
-        for (_, position) in dense(Table::Position, rows.positions)? {
-            ledger.positions.entries.push(position);
-        }
-        for (_, position) in dense(Table::MarketPosition, rows.market_positions)? {
-            ledger.market_positions.entries.push(position);
-        }
-        while ledger.defer_expiry() {}
+        ledger.restore_venue(rows.venue)?;
         ledger.restore_production(rows.production)?;
-        ledger.restore_access(rows.access)?;
-        let broken = |broken: super::BrokenInvariant| RestoreError { key: broken.key, reason: broken.reason };
+        ledger.access.restore_access(rows.access)?;
+        let broken = |broken: BrokenInvariant| RestoreError { key: broken.key, reason: broken.reason };
         ledger.check_invariants().map_err(broken)?;
         Ok(ledger)
     }
@@ -136,182 +103,73 @@ impl Ledger {
         Ok(())
     }
 
-    fn restore_assets(&mut self, rows: Vec<(Slot, Asset)>) -> Result<(), RestoreError> {
-        for (slot, asset) in dense(Table::Asset, rows)? {
-            self.add_asset(asset).map_err(|reason| restore_error(Table::Asset, slot, reason.code()))?;
-        }
-        Ok(())
-    }
-
-    fn restore_accounts(&mut self, rows: Vec<(Slot, Account)>) -> Result<(), RestoreError> {
-        rows.iter().for_each(|(_, account)| _ = self.accounts.prefetch(account.id));
-        for (slot, account) in rows {
-            check_no_gap(Table::Account, self.accounts.len(), slot)?;
-            if self.accounts.slot(account.id).is_some() {
-                return Err(restore_error(Table::Account, slot, "duplicate account id"));
+    /// Reassembles the values from their pieces. The accounts, markets and orders must have been restored.
+    fn restore_pieces(&mut self, source: &mut dyn RecordSource) -> Result<(), RestoreError> {
+        let mut deferred = Vec::new();
+        for_each_batch(source, Table::Piece, |rows: Vec<(Slot, Piece)>| {
+            for (_, piece) in &rows {
+                if let PieceKey::Profile(account) = piece.of {
+                    self.books.accounts().prefetch(account);
+                }
             }
-            let due = Due::OrdersOf(account.id);
-            self.deadlines.extend(account.cancel_all_at.map(|at| Deadline { at, due }));
-            self.accounts.push(AccountEntry::new(account));
-        }
-        Ok(())
-    }
-
-    fn restore_balances(&mut self, rows: Vec<(Slot, Balance)>) -> Result<(), RestoreError> {
-        for (_, balance) in &rows {
-            self.accounts.prefetch(balance.account);
-            self.balances.entries.prefetch((balance.account, balance.asset));
-        }
-        for (slot, balance) in rows {
-            check_no_gap(Table::Balance, self.balances.entries.len(), slot)?;
-            let owner = self.accounts.slot(balance.account);
-            let (Some(owner), Some(asset)) = (owner, self.assets.slot(balance.asset)) else {
-                return Err(restore_error(Table::Balance, slot, "unknown account or asset"));
-            };
-            if self.balance(balance.account, balance.asset).is_some() {
-                return Err(restore_error(Table::Balance, slot, "duplicate balance"));
+            for (slot, piece) in rows {
+                if piece.starts_profile() && piece.bytes.len() < PIECE_BYTES {
+                    self.restore_value(piece.of, slot, &piece.bytes)
+                        .map_err(|it| restore_error(Table::Piece, slot, it))?;
+                } else {
+                    deferred.push((slot, piece));
+                }
             }
-            if self.balances.add(balance, asset).is_none() {
-                return Err(restore_error(Table::Balance, slot, "balance is out of range"));
+            Ok(())
+        })?;
+        deferred.sort_unstable_by_key(|(_, piece)| (piece.of, piece.index));
+        for pieces in deferred.chunk_by(|one, next| one.1.of == next.1.of) {
+            let (first, Piece { of, .. }) = pieces[0];
+            if !(0..).zip(pieces).all(|(index, (_, piece))| piece.index == index) {
+                return Err(restore_error(Table::Piece, first, "a piece of the same value is missing or duplicated"));
             }
-            self.accounts[owner].balances.push_back(&mut self.balances.of_account, slot);
+            let bytes: Vec<u8> = pieces.iter().flat_map(|(_, piece)| &piece.bytes).copied().collect();
+            self.restore_value(of, first, &bytes).map_err(|reason| restore_error(Table::Piece, first, reason))?;
         }
-        Ok(())
+        for (slot, piece) in deferred.into_iter().filter(|(_, piece)| !piece.starts_profile()) {
+            self.pieces.restore(slot, &piece);
+        }
+        self.pieces.finish_restore();
+        self.books.index_restored_names()
     }
 
-    fn restore_markets(&mut self, rows: Vec<(Slot, Market)>) -> Result<(), RestoreError> {
-        for (slot, market) in dense(Table::Market, rows)? {
-            self.add_market(market).map_err(|reason| restore_error(Table::Market, slot, reason.code()))?;
-            self.deadlines.extend(market.reopening());
-            self.uncrossing.extend(market.is_uncrossing.then_some(market.id));
-        }
-        Ok(())
-    }
-
-    fn restore_schedule(&mut self, rows: Vec<(Slot, ScheduledPhase)>) -> Result<(), RestoreError> {
-        let rows = in_order(Table::PhaseChange, rows)?;
-        for (slot, scheduled) in &rows {
-            if self.markets.slot(scheduled.market).is_none() {
-                return Err(restore_error(Table::PhaseChange, *slot, "unknown market"));
+    /// Passes a value to the part that owns it.
+    fn restore_value(&mut self, of: PieceKey, first_piece: Slot, bytes: &[u8]) -> Result<(), String> {
+        match of {
+            PieceKey::Volume(_) | PieceKey::Retention(_) | PieceKey::LostVolume(_) | PieceKey::Fork(_) => {
+                self.restore_archive_piece(of, bytes)
             }
-            self.deadlines.insert(scheduled.deadline());
-        }
-        let twice = || restore_error(Table::PhaseChange, 0, "a market has two phase changes at the same time");
-        self.schedule = Schedule::with_rows(&rows).ok_or_else(twice)?;
-        Ok(())
-    }
-
-    fn restore_limits(&mut self, rows: Vec<(Slot, SetTradingLimits)>) -> Result<(), RestoreError> {
-        let rows = in_order(Table::TradingLimits, rows)?;
-        for (slot, row) in &rows {
-            if self.accounts.slot(row.account).is_none() || self.assets.slot(row.asset).is_none() {
-                return Err(restore_error(Table::TradingLimits, *slot, "unknown account or asset"));
+            PieceKey::Profile(_)
+            | PieceKey::AccountsAtClose(_)
+            | PieceKey::LastTypeChange(_)
+            | PieceKey::LocalAccount(_)
+            | PieceKey::OffsetAccount(_)
+            | PieceKey::AssetTerms(_)
+            | PieceKey::EarlyRefund(_)
+            | PieceKey::EarlyRefundsSince(_)
+            | PieceKey::Capture(CaptureKey::Overdraft(_)) => self.restore_books_piece(of, first_piece, bytes),
+            PieceKey::Control(key) => self.restore_control_piece(key, bytes),
+            PieceKey::Terms(key) => self.restore_terms_piece(key, bytes),
+            PieceKey::Capture(key) => self.restore_capture_piece(key, bytes),
+            PieceKey::Details(_)
+            | PieceKey::Allocations(_)
+            | PieceKey::Policy(_)
+            | PieceKey::Capacity(_)
+            | PieceKey::Deviations(_)
+            | PieceKey::Value(_)
+            | PieceKey::Origin(_)
+            | PieceKey::ExpiredLots(_)
+            | PieceKey::PurchasePrice(_) => self.restore_plants_piece(of, bytes),
+            PieceKey::Prefix(_) | PieceKey::TokenSession(_) | PieceKey::GatewaySession(_) => {
+                self.access.restore_access_piece(of, bytes)
             }
         }
-        let twice = || restore_error(Table::TradingLimits, 0, "duplicate limits for an account and asset");
-        self.limits = Limits::with_rows(&rows).ok_or_else(twice)?;
-        Ok(())
     }
-
-    fn restore_orders(&mut self, rows: Vec<(Slot, Order)>, seed: HashSeed) -> Result<(), RestoreError> {
-        let mut entries = Vec::new();
-        for (slot, order) in in_order(Table::Order, rows)? {
-            entries.push((slot, self.order_entry(slot, order)?));
-        }
-        self.orders = Orders::with_rows(entries.iter().copied(), seed);
-        for (slot, entry) in &entries {
-            let Order { id, account, client_order_id, .. } = entry.order;
-            let by_client_id = self.orders.slot_by_client_id(account, client_order_id);
-            if self.orders.slot(id) != Some(*slot) || by_client_id != Some(*slot) {
-                return Err(restore_error(Table::Order, *slot, "duplicate order id or client order id"));
-            }
-        }
-        entries.sort_unstable_by_key(|(_, entry)| entry.order.id);
-        for (slot, entry) in &entries {
-            self.accounts[entry.owner].orders.push_back(&mut self.orders.of_owner, *slot);
-            self.orders.lists.push(*slot, &entry.order);
-            self.deadlines.extend(entry.deadline());
-        }
-        entries.sort_unstable_by_key(|(_, entry)| entry.order.priority);
-        for (slot, entry) in entries.iter().filter(|(_, entry)| !entry.order.waits()) {
-            let market =
-                self.markets.slot(entry.order.market).expect("the market was checked when the entry was built");
-            let side = self.markets[market].book.side_mut(entry.order.side);
-            if side.open().checked_add(entry.order.open.0).is_none() {
-                return Err(restore_error(Table::Order, *slot, "the book's open quantity overflows"));
-            }
-            side.insert(&mut self.orders, *slot);
-            if entry.order.time_in_force.is_for_auction() {
-                self.markets[market].for_auction.insert(entry.order.id);
-            }
-        }
-        Ok(())
-    }
-
-    fn restore_stops(&mut self, rows: Vec<(Slot, Stop)>) -> Result<(), RestoreError> {
-        let mut rows = in_order(Table::Stop, rows)?;
-        // Restore the stops in order of arrival, because a trailing stop's peak price is derived from the records of
-        // newer orders.
-        rows.sort_unstable_by_key(|(_, stop)| stop.trail_order());
-        for (slot, stop) in rows {
-            let order = self.orders.entries.get(slot).map(|entry| entry.order);
-            let order = order.filter(|order| order.id == stop.order);
-            let Some(market) = order.and_then(|order| self.markets.slot(order.market)) else {
-                return Err(restore_error(Table::Stop, slot, "the stop's order is missing"));
-            };
-            self.add_stop(market, slot, stop);
-        }
-        Ok(())
-    }
-
-    fn order_entry(&self, slot: Slot, order: Order) -> Result<OrderEntry, RestoreError> {
-        let owner = self.accounts.slot(order.account);
-        let (Some(owner), Some(market)) = (owner, self.markets.find(order.market)) else {
-            return Err(restore_error(Table::Order, slot, "unknown account or market"));
-        };
-        let is_bounded = order.waits() || order.time_in_force.is_for_auction();
-        let has_limit = matches!(order.pricing, Pricing::Limit(_)) || (is_bounded && order.limit().is_some());
-        if !has_limit {
-            return Err(restore_error(Table::Order, slot, "resting order has no limit price"));
-        }
-        if order.hidden > Quantity(0) && order.hidden >= order.open {
-            return Err(restore_error(Table::Order, slot, "hidden quantity is not below the open quantity"));
-        }
-        let given = self.assets[market.given(order.side)].id;
-        let Some(reservation_slot) = self.balances.entries.slot((order.account, given)) else {
-            return Err(restore_error(Table::Order, slot, "the balance for the order's reservation is missing"));
-        };
-        Ok(OrderEntry::new(order, owner, reservation_slot))
-    }
-
-    fn restore_pendings(&mut self, rows: Vec<(Slot, Pending)>, seed: HashSeed) -> Result<(), RestoreError> {
-        let mut entries = Vec::new();
-        for (slot, pending) in in_order(Table::Pending, rows)? {
-            let owner = self.accounts.slot(pending.debit).filter(|_| self.accounts.slot(pending.credit).is_some());
-            let (Some(debtor), Some(_)) = (owner, self.assets.slot(pending.asset)) else {
-                return Err(restore_error(Table::Pending, slot, "unknown account or asset"));
-            };
-            entries.push((slot, PendingEntry::new(pending, debtor)));
-        }
-        entries.sort_unstable_by_key(|(_, entry)| entry.pending.sequence);
-        self.pendings = Pendings::with_rows(entries.iter().copied(), seed);
-        for (slot, entry) in &entries {
-            self.accounts[entry.debtor].pendings.push_back(&mut self.pendings.of_debtor, *slot);
-            self.deadlines.extend(entry.deadline());
-        }
-        Ok(())
-    }
-}
-
-pub fn put(record: Option<&impl Encode>, out: &mut Vec<u8>) {
-    if let Some(record) = record {
-        out.push(RECORD_VERSION);
-        optional::put_last(record, out);
-    }
-}
-
-pub fn restore_error(table: Table, slot: Slot, reason: impl Into<String>) -> RestoreError {
-    RestoreError { key: RecordKey { table, slot }, reason: reason.into() }
 }
 
 /// The decoded records of the tables that are not [`STREAMED`].
@@ -319,14 +177,8 @@ pub fn restore_error(table: Table, slot: Slot, reason: impl Into<String>) -> Res
 struct Rows {
     headers: Vec<(Slot, Header)>,
     assets: Vec<(Slot, Asset)>,
-    markets: Vec<(Slot, Market)>,
-    orders: Vec<(Slot, Order)>,
-    stops: Vec<(Slot, Stop)>,
-    phases: Vec<(Slot, ScheduledPhase)>,
-    limits: Vec<(Slot, SetTradingLimits)>,
     pendings: Vec<(Slot, Pending)>,
-    market_positions: Vec<(Slot, MarketPosition)>,
-    positions: Vec<(Slot, Position)>,
+    venue: VenueRows,
     production: plants::Rows,
     access: access::Rows,
 }
@@ -336,68 +188,24 @@ impl Rows {
         match key.table {
             Table::Header => read_into(&mut self.headers, key, bytes),
             Table::Asset => read_into(&mut self.assets, key, bytes),
-            Table::Market => read_into(&mut self.markets, key, bytes),
-            Table::Order => read_into(&mut self.orders, key, bytes),
-            Table::Stop => read_into(&mut self.stops, key, bytes),
-            Table::PhaseChange => read_into(&mut self.phases, key, bytes),
-            Table::TradingLimits => read_into(&mut self.limits, key, bytes),
             Table::Pending => read_into(&mut self.pendings, key, bytes),
-            Table::Position => read_into(&mut self.positions, key, bytes),
-            Table::MarketPosition => read_into(&mut self.market_positions, key, bytes),
+            Table::Market
+            | Table::Order
+            | Table::Stop
+            | Table::PhaseChange
+            | Table::TradingLimits
+            | Table::Position
+            | Table::MarketPosition => self.venue.read(key, bytes),
             Table::Principal | Table::Grant | Table::Token => self.access.read(key, bytes),
             _ => self.production.read(key, bytes),
         }
     }
 }
 
-pub fn read_into<T: Decode>(rows: &mut Vec<(Slot, T)>, key: RecordKey, bytes: &[u8]) -> Result<(), RestoreError> {
-    let RecordKey { table, slot } = key;
-    if bytes.len() != table.record_len() {
-        return Err(restore_error(table, slot, format!("invalid record length: {} bytes", bytes.len())));
-    }
-    let is_zero = |bytes: &[u8]| bytes.iter().fold(0, |bits, byte| bits | byte) == 0;
-    if bytes[0] == 0 && is_zero(bytes) {
-        return Ok(());
-    }
-    let (version, rest) = (bytes[0], &bytes[1..]);
-    if version != RECORD_VERSION {
-        return Err(restore_error(table, slot, format!("unknown format version {version}")));
-    }
-    let mut input = Reader::new(rest);
-    let record = optional::take_last(&mut input).map_err(|error| restore_error(table, slot, error.to_string()))?;
-    if !is_zero(input.remaining()) {
-        return Err(restore_error(table, slot, "nonzero bytes after the end of the record"));
-    }
-    rows.push((slot, record));
-    Ok(())
-}
-
-/// Sorts the rows by slot, and fails if a slot appears twice.
-pub fn in_order<T>(table: Table, mut rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
-    // Sorting only the keys lets all tables share one compiled sort.
-    if !rows.is_sorted_by_key(|(slot, _)| *slot) {
-        rows.sort_by_cached_key(|(slot, _)| *slot);
-    }
-    match rows.windows(2).find(|pair| pair[0].0 == pair[1].0) {
-        Some(pair) => Err(restore_error(table, pair[0].0, "duplicate record")),
-        None => Ok(rows),
-    }
-}
-
-/// Sorts the rows by slot, and fails on a duplicate or a gap.
-pub fn dense<T>(table: Table, rows: Vec<(Slot, T)>) -> Result<Vec<(Slot, T)>, RestoreError> {
-    let rows = in_order(table, rows)?;
-    (0..).zip(&rows).try_for_each(|(expected, (slot, _))| check_no_gap(table, expected, *slot))?;
-    Ok(rows)
-}
-
-fn check_no_gap(table: Table, expected: Slot, slot: Slot) -> Result<(), RestoreError> {
-    if slot == expected { Ok(()) } else { Err(restore_error(table, expected, "record is missing")) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::RECORD_VERSION;
     use crate::command::{Body, EnterOrder, OrderTerm, PhaseChange, SetMarketSchedule};
     use crate::fixture::{ANN, BOB, BOLT_USD, Exchange, USD, limit, pending};
     use crate::types::{Phase, Price, Side, Timestamp};

@@ -3,7 +3,9 @@
 //! Rewinding is not a command and never enters the log, where time does not decrease. A restore rewinds the state from
 //! which a new cluster starts.
 
-use super::{Deadline, Due, HEADER_SLOT, Ledger};
+use super::Ledger;
+use crate::base::Due;
+use crate::header::HEADER_SLOT;
 use crate::state::Table;
 use crate::types::{Day, Timestamp};
 
@@ -23,11 +25,8 @@ impl Ledger {
         for timer in self.deadlines.clone() {
             match timer.due {
                 Due::OrdersOf(account) => {
-                    self.deadlines.remove(&timer);
-                    self.deadlines.insert(Deadline { at: earlier(timer.at), ..timer });
-                    let slot = self.accounts.slot(account).expect("accounts are never removed");
-                    self.touch(Table::Account, slot);
-                    self.accounts[slot].account.cancel_all_at = Some(earlier(timer.at));
+                    let slot = self.books.accounts().slot(account).expect("accounts are never removed");
+                    self.set_cancel_all(slot, Some(earlier(timer.at)));
                 }
                 Due::Session(account, session) => self.set_session_timer(account, session, Some(earlier(timer.at))),
                 Due::Lease(account, lease) => self.move_lease(account, lease, earlier),
@@ -37,12 +36,13 @@ impl Ledger {
             }
         }
         // The expiry time of a day order that was waiting for a delayed close may be in the future again.
-        let orders = self.orders.entries.iter().filter_map(|(_, entry)| entry.deadline());
+        let orders = self.venue.orders().entries.iter().filter_map(|(_, entry)| entry.deadline());
         self.deadlines.extend(orders.filter(|deadline| deadline.at > to));
-        for market in 0..self.markets.len() {
+        let markets = self.markets().len() as u32;
+        for market in 0..markets {
             self.rewind_calendar(market, from);
         }
-        (0..self.accounts.len()).for_each(|owner| self.lower_earliest_day(owner, Day::of(to)));
+        (0..self.books.accounts().len()).for_each(|owner| self.lower_earliest_day(owner, Day::of(to)));
         self.unexpire_lots();
     }
 }

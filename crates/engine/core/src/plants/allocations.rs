@@ -9,11 +9,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::hooks::PlantsHooks;
 use super::records::PlanLine;
+use crate::base::{LedgerOf, PieceKey, ReceiverKey};
 use crate::codec::record;
 use crate::event::{DeliveredLine, DeliverySource};
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence};
 
@@ -30,19 +30,6 @@ pub struct Allocations {
     by_receiver: BTreeMap<ReceiverKey, Vec<Allocation>>,
     /// Each receiver's first allocation on a shared line.
     shared: BTreeSet<((AssetId, PlantId), Sequence, AccountId)>,
-}
-
-record! {
-    /// An account that receives an item from a plant.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct ReceiverKey {
-        /// The item.
-        pub item: AssetId,
-        /// The plant.
-        pub plant: PlantId,
-        /// The account.
-        pub receiver: AccountId,
-    }
 }
 
 record! {
@@ -243,7 +230,7 @@ impl Allocation {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Adds the shipment of the event `movement` to a copy of its receiver's allocations, and stores them. Its units
     /// consumed `lines`, belong to the `ended` lines, or are in excess.
     pub(super) fn allocate(
@@ -293,7 +280,7 @@ impl Ledger {
 
     fn ranked(&self, key: ReceiverKey, delivered: &DeliveredLine) -> RankedLine {
         let DeliveredLine { plan, line, .. } = *delivered;
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         let due = plans.lines[plans.line_slot(plan, line).expect("the line was just consumed")].line.due;
         let customer = self.customer_of(plan);
         let is_shared = customer.is_none_or(|it| self.plant_of(it).is_ok());
@@ -333,7 +320,7 @@ impl Ledger {
         lines: &BTreeSet<PlanLineId>,
         mut revise: impl FnMut(&PlanLine, &mut Share, bool) -> u64,
     ) {
-        let (plans, all) = (&self.production.plans, &self.production.allocations);
+        let (plans, all) = (&self.plants.plans, &self.plants.allocations);
         let entry = &plans.entries[plan];
         if entry.plan.state != PlanState::Firmed {
             return;
@@ -361,31 +348,31 @@ impl Ledger {
         let (mut keys, mut shared_since) = (BTreeSet::new(), BTreeMap::new());
         for (key, allocations) in changed {
             keys.insert(key);
-            shared_since.entry(key.of()).or_insert_with(|| self.production.allocations.shared_since(key.of()));
+            shared_since.entry(key.of()).or_insert_with(|| self.plants.allocations.shared_since(key.of()));
             let before = self.store_allocations(key, allocations);
-            self.undo.allocations_changed(key, before);
+            self.record_allocations(key, before);
         }
-        let all = &self.production.allocations;
+        let all = &self.plants.allocations;
         let moved = shared_since.into_iter().filter(|(of, since)| since.is_some() && all.shared_since(*of) != *since);
         keys.extend(moved.flat_map(|(of, _)| all.of_item(of)).map(|(key, _)| *key));
         keys.retain(|key| !all.is_required(*key, all.get(*key)));
         for key in keys {
             let before = self.store_allocations(key, Vec::new());
-            self.undo.allocations_changed(key, before);
+            self.record_allocations(key, before);
         }
     }
 
     /// Replaces the allocations of one receiver, unless there are none and no undo requires the new ones.
     fn set_allocations(&mut self, key: ReceiverKey, allocations: Vec<Allocation>) {
-        let all = &self.production.allocations;
+        let all = &self.plants.allocations;
         if !all.get(key).is_empty() || all.is_required(key, &allocations) {
             self.set_all_allocations([(key, allocations)]);
         }
     }
 
     /// Stores a receiver's allocations, and returns the previous ones.
-    pub(crate) fn store_allocations(&mut self, key: ReceiverKey, allocations: Vec<Allocation>) -> Vec<Allocation> {
+    pub(super) fn store_allocations(&mut self, key: ReceiverKey, allocations: Vec<Allocation>) -> Vec<Allocation> {
         self.put_pieces(PieceKey::Allocations(key), (!allocations.is_empty()).then_some(&allocations));
-        self.production.allocations.replace(key, allocations)
+        self.plants.allocations.replace(key, allocations)
     }
 }

@@ -17,13 +17,15 @@
 
 use std::collections::BTreeSet;
 
-use super::origins::{OrderLot, OriginChange, OriginKey};
+use super::Plants;
+use super::hooks::PlantsHooks;
+use super::origins::OriginChange;
 use super::records::{LotTerms, Requirement, WorkOrder};
+use super::undo::PlantsStep;
+use crate::base::{Context, LedgerOf, OrderLot, OriginKey};
 use crate::command::{LotChange, ReleaseIssuedLot};
-use crate::context::Context;
 use crate::event::{BlockedBalance, BlockedStock, EventBody, LotSet, Posting};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
@@ -79,32 +81,32 @@ fn has_unconsumed(order: &WorkOrder, line: &Requirement) -> bool {
     u128::from(line.issued.0) > finished_share(order, line.required)
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Runs `apply`. All units that issuers supply during the call get this provenance.
     pub(super) fn with_provenance<T>(&mut self, provenance: Provenance, apply: impl FnOnce(&mut Self) -> T) -> T {
-        self.production.transit.provenance = provenance;
+        self.plants.transit.provenance = provenance;
         let result = apply(self);
-        self.production.transit.provenance = Provenance::Unknown;
+        self.plants.transit.provenance = Provenance::Unknown;
         result
     }
 
     /// Returns whether [`Rule::BlocksPropagate`] is in force and the asset has a blocked lot, whether or not that lot
     /// is in stock.
     pub(super) fn has_blocked_lots(&self, asset: AssetId) -> bool {
-        self.has(Rule::BlocksPropagate) && self.production.lots.terms.has_blocked(asset)
+        self.has(Rule::BlocksPropagate) && self.plants.lots.terms.has_blocked(asset)
     }
 
     /// Returns whether a command may move an asset's units without knowing their lot, because no lot has an expiry date
     /// or a block that they could lose. Accounts outside plants pass lots on unseen, so every lot of the asset counts.
     #[must_use]
     pub fn has_interchangeable_lots(&self, asset: AssetId) -> bool {
-        self.has(Rule::NarrowGuards) && !self.production.lots.terms.has_terms_for(asset)
+        self.has(Rule::NarrowGuards) && !self.plants.lots.terms.has_terms_for(asset)
     }
 
     /// Returns the reason to quarantine debited units that come from no stored lot, because the sender is an issuer or
     /// is overdrawn. Returns `None` if they are usable. `is_named` is whether the command specifies a lot number.
     pub(super) fn cause_for_new_lot(&self, debit: &Posting, is_issuer: bool, is_named: bool) -> Option<Cause> {
-        match if is_issuer { self.production.transit.provenance } else { Provenance::Unknown } {
+        match if is_issuer { self.plants.transit.provenance } else { Provenance::Unknown } {
             Provenance::Blocked => Some(Cause::SourceBlocked),
             Provenance::Clean => None,
             _ if is_named || self.has_interchangeable_lots(debit.asset) => None,
@@ -114,11 +116,12 @@ impl Ledger {
                 // Receipts below feature level 3 are not in `origins`. However, an issuer whose balance was positive
                 // before this debit must have received the asset.
                 let was_positive = is_issuer && debit.posted.0 > debit.amount.0;
-                let has_received = was_positive || self.production.origins.has_received(debit.account, debit.asset);
+                let has_received = was_positive || self.plants.origins.has_received(debit.account, debit.asset);
                 if has_received && self.has_blocked_lots(debit.asset) {
                     return Some(Cause::LotUnknown);
                 }
-                let is_customer = was_positive || is_issuer && self.has_unreturned_goods(debit.account, debit.asset);
+                let is_customer =
+                    was_positive || is_issuer && self.plants.has_unreturned_goods(debit.account, debit.asset);
                 (is_customer && self.has(Rule::UndoReplaysRecord)).then_some(Cause::FromCustomer)
             }
         }
@@ -126,7 +129,7 @@ impl Ledger {
 
     /// Quarantines a lot that the preceding event added units to.
     pub(super) fn quarantine(&mut self, asset: AssetId, number: Code, cause: Cause, cx: &mut Context<'_>) {
-        let before = self.production.lots.terms.of(asset, number);
+        let before = self.plants.lots.terms.of(asset, number);
         if before.quarantined {
             return;
         }
@@ -139,7 +142,7 @@ impl Ledger {
             // Unlike `put_terms`, `store_terms` releases no reservations. Reservations cannot be released during
             // matching or in a transfer. None depends on a new lot, unless it was made on credit.
             self.store_terms(terms);
-            self.undo.origin_changed(OriginChange::Quarantined(before));
+            self.record_step(PlantsStep::Origin(OriginChange::Quarantined(before)));
             if suspends_credit && let Err(reason) = self.check_no_credit_reserved(asset, cx) {
                 self.undo.reject(reason);
             }
@@ -169,41 +172,21 @@ impl Ledger {
         slot: Slot,
         mut outputs: impl Iterator<Item = AssetId>,
     ) -> Result<Provenance, Rejection> {
-        if !self.has(Rule::BlocksPropagate) || !self.holds_blocked_lot(slot) {
+        if !self.has(Rule::BlocksPropagate) || !self.plants.holds_blocked_lot(slot) {
             return Ok(Provenance::Clean);
         }
-        if outputs.all(|asset| self.is_tracked(asset)) {
+        if outputs.all(|asset| self.plants.is_tracked(asset)) {
             Ok(Provenance::Blocked)
         } else {
             Err(Rejection::SourceBlocked)
         }
     }
 
-    /// Returns whether a lot blocks an order's products. Material that was consumed before it expired blocks nothing,
-    /// but a quarantine also applies to consumed material, because the ledger cannot tell which units contain it.
-    fn holds_blocked_lot(&self, slot: Slot) -> bool {
-        let (orders, origins) = (&self.production.work_orders, &self.production.origins);
-        let (entry, terms) = (&orders.entries[slot], &self.production.lots.terms);
-        let work_order = entry.order.id;
-        let blocks = |lot: OrderLot, is_unconsumed: bool| {
-            let terms = terms.of(lot.asset, lot.number);
-            (terms.quarantined || terms.expired && is_unconsumed) && !origins.is_released(lot)
-        };
-        let mut lines = entry.lines.iter().map(|&part| orders.line(part)).filter(|it| terms.has_blocked(it.component));
-        let is_material_blocked = lines.any(|line| {
-            let is_unconsumed = has_unconsumed(&entry.order, line);
-            let mut lots = entry.lots.range(super::issued::all_of(line.component));
-            lots.any(|(&(asset, number), _)| blocks(OrderLot { work_order, asset, number }, is_unconsumed))
-        });
-        let mut unused = origins.unconsumed_lots(work_order).chain(origins.undone_lots(work_order));
-        is_material_blocked || unused.any(|lot| blocks(lot, true))
-    }
-
     /// Marks the lots that the next event issues manually (not by backflush) as unconsumed. They keep that mark at
     /// least until the next completion, even if earlier units were completed before their material was issued.
     pub(super) fn remember_unconsumed_lots(&mut self, order: &WorkOrder) {
         if self.has(Rule::BlocksPropagate) {
-            for (asset, number) in self.production.transit.sent_by(order.location).collect::<Vec<_>>() {
+            for (asset, number) in self.plants.transit.sent_by(order.location).collect::<Vec<_>>() {
                 self.put_origin_flag(OriginKey::Unconsumed(OrderLot { work_order: order.id, asset, number }), true);
             }
         }
@@ -217,7 +200,7 @@ impl Ledger {
             lines.iter().filter(|it| !has_unconsumed(order, it)).map(|it| it.component).collect();
         let is_consumed =
             |lot: &OrderLot| used_up.contains(&lot.asset) && !self.lot_terms(lot.asset, lot.number).expired;
-        for lot in self.production.origins.unconsumed_lots(order.id).filter(is_consumed).collect::<Vec<_>>() {
+        for lot in self.plants.origins.unconsumed_lots(order.id).filter(is_consumed).collect::<Vec<_>>() {
             self.put_origin_flag(OriginKey::Unconsumed(lot), false);
         }
     }
@@ -228,7 +211,7 @@ impl Ledger {
         if !self.has(Rule::BlocksPropagate) {
             return;
         }
-        for (asset, number) in self.production.transit.sent_by(order.output).collect::<Vec<_>>() {
+        for (asset, number) in self.plants.transit.sent_by(order.output).collect::<Vec<_>>() {
             let lot = OrderLot { work_order: order.id, asset, number };
             self.put_origin_flag(OriginKey::Undone(lot), true);
             self.put_origin_flag(OriginKey::Released(lot), false);
@@ -243,7 +226,7 @@ impl Ledger {
         let ReleaseIssuedLot { work_order, asset, lot: number, .. } = *release;
         let slot = self.find_work_order(work_order)?;
         let lot = OrderLot { work_order, asset, number };
-        if !self.lots_in_order(slot).any(|held| held == lot) {
+        if !self.plants.lots_in_order(slot).any(|held| held == lot) {
             return Err(Rejection::LotNotIssued);
         }
         self.put_origin_flag(OriginKey::Released(lot), true);
@@ -255,7 +238,7 @@ impl Ledger {
     /// event, so that access control can show it to that location's readers alone.
     #[inline]
     pub(crate) fn emit_blocked_stock(&mut self, cx: &mut Context<'_>) {
-        if self.production.lots.terms.has_any_blocked() && self.has(Rule::BlocksPropagate) {
+        if self.plants.lots.terms.has_any_blocked() && self.has(Rule::BlocksPropagate) {
             self.report_blocked_stock(cx);
         }
     }
@@ -264,9 +247,9 @@ impl Ledger {
     fn report_blocked_stock(&mut self, cx: &mut Context<'_>) {
         let Some(record) = cx.effects.last_record() else { return };
         let changed = record.postings().iter().map(|posting| (posting.account, posting.asset));
-        let terms = &self.production.lots.terms;
+        let terms = &self.plants.lots.terms;
         let changed: BTreeSet<(AccountId, AssetId)> =
-            changed.filter(|(account, asset)| terms.has_blocked(*asset) && self.is_location(*account)).collect();
+            changed.filter(|(account, asset)| terms.has_blocked(*asset) && self.plants.is_location(*account)).collect();
         let blocked = |(account, asset)| {
             let quantity = Quantity(self.blocked_stock(account, asset));
             (quantity > Quantity(0)).then_some(BlockedBalance { account, asset, quantity })
@@ -275,5 +258,27 @@ impl Ledger {
         for balances in balances.chunk_by(|one, next| one.account == next.account) {
             self.emit(EventBody::BlockedStock(BlockedStock { balances: balances.to_vec() }), cx);
         }
+    }
+}
+
+impl Plants {
+    /// Returns whether a lot blocks an order's products. Material that was consumed before it expired blocks nothing,
+    /// but a quarantine also applies to consumed material, because the ledger cannot tell which units contain it.
+    fn holds_blocked_lot(&self, slot: Slot) -> bool {
+        let (orders, origins) = (&self.work_orders, &self.origins);
+        let (entry, terms) = (&orders.entries[slot], &self.lots.terms);
+        let work_order = entry.order.id;
+        let blocks = |lot: OrderLot, is_unconsumed: bool| {
+            let terms = terms.of(lot.asset, lot.number);
+            (terms.quarantined || terms.expired && is_unconsumed) && !origins.is_released(lot)
+        };
+        let mut lines = entry.lines.iter().map(|&part| orders.line(part)).filter(|it| terms.has_blocked(it.component));
+        let is_material_blocked = lines.any(|line| {
+            let is_unconsumed = has_unconsumed(&entry.order, line);
+            let mut lots = entry.lots.range(super::issued::all_of(line.component));
+            lots.any(|(&(asset, number), _)| blocks(OrderLot { work_order, asset, number }, is_unconsumed))
+        });
+        let mut unused = origins.unconsumed_lots(work_order).chain(origins.undone_lots(work_order));
+        is_material_blocked || unused.any(|lot| blocks(lot, true))
     }
 }

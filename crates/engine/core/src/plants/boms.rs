@@ -2,13 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::items::fits;
 use super::records::{Bom, BomPart, Part};
+use crate::base::slots::Keyed;
+use crate::base::{Context, LedgerOf};
 use crate::command::{BomLine, ByProduct, DefineBom, Operation};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -85,35 +86,37 @@ fn check_shape(new: &DefineBom) -> Result<(), Rejection> {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn define_bom(&mut self, new: &DefineBom, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.add_bom(new)?;
+        let slot = self.plants.add_bom(new)?;
         self.touch(Table::Bom, slot);
-        let end = self.production.bom_parts.len() as Slot;
-        for part in end - self.production.boms[slot].bom.parts..end {
+        let end = self.plants.bom_parts.len() as Slot;
+        for part in end - self.plants.boms[slot].bom.parts..end {
             self.touch(Table::BomPart, part);
         }
         self.header.planning_changed = self.next_sequence();
         self.emit(EventBody::BomDefined(Box::new(new.clone())), cx);
         Ok(())
     }
+}
 
+impl Plants {
     /// Validates and adds a BOM version.
     pub(super) fn add_bom(&mut self, new: &DefineBom) -> Result<Slot, Rejection> {
         check_shape(new)?;
         let product = self.known_item(new.product)?;
-        if self.production.boms.slot((new.product, new.version)).is_some() {
+        if self.boms.slot((new.product, new.version)).is_some() {
             return Err(Rejection::BomExists);
         }
-        let boms = &self.production.boms;
-        if self.production.items[product].boms.iter().any(|&slot| boms[slot].bom.from == new.from) {
+        let boms = &self.boms;
+        if self.items[product].boms.iter().any(|&slot| boms[slot].bom.from == new.from) {
             return Err(Rejection::BomDateTaken);
         }
-        let currency = self.production.items[product].item.currency;
+        let currency = self.items[product].item.currency;
         let mut components = Vec::with_capacity(new.lines.len());
         for line in &new.lines {
             let component = self.known_item(line.component)?;
-            if self.production.items[component].item.currency != currency {
+            if self.items[component].item.currency != currency {
                 return Err(Rejection::CurrencyDiffers);
             }
             components.push(component);
@@ -132,18 +135,18 @@ impl Ledger {
 
         let entry = BomEntry::new(new);
         let parts = entry.bom.parts;
-        let slot = self.production.boms.push(entry);
-        self.production.bom_parts.extend((0..parts).map(|index| (slot, index)));
-        self.production.items[product].boms.push(slot);
+        let slot = self.boms.push(entry);
+        self.bom_parts.extend((0..parts).map(|index| (slot, index)));
+        self.items[product].boms.push(slot);
         for component in components {
-            self.production.items[component].used_in.push(slot);
+            self.items[component].used_in.push(slot);
         }
         for by_product in &new.by_products {
             let item = self.known_item(by_product.asset).expect("the by-product was validated");
-            self.production.items[item].yielded_by.push(slot);
+            self.items[item].yielded_by.push(slot);
         }
         for (item, levels) in raised {
-            self.production.items[item].levels = levels;
+            self.items[item].levels = levels;
         }
         Ok(slot)
     }
@@ -152,7 +155,7 @@ impl Ledger {
     /// contains the product must have more BOM levels below it than the product has. Other items are skipped, so most
     /// definitions require no traversal.
     fn check_no_cycle(&self, product: Slot, components: &[Slot]) -> Result<(), Rejection> {
-        let items = &self.production.items;
+        let items = &self.items;
         let mut seen = BTreeSet::new();
         let mut open = components.to_vec();
         while let Some(item) = open.pop() {
@@ -163,7 +166,7 @@ impl Ledger {
                 continue;
             }
             for &bom in &items[item].boms {
-                let below = self.production.boms[bom].components();
+                let below = self.boms[bom].components();
                 open.extend(below.filter_map(|component| items.slot(component)));
             }
         }
@@ -172,7 +175,7 @@ impl Ledger {
 
     /// Returns the items whose depth increases with this version, and their new depths.
     fn raised_levels(&self, product: Slot, components: &[Slot]) -> Result<BTreeMap<Slot, u32>, Rejection> {
-        let items = &self.production.items;
+        let items = &self.items;
         let below = components.iter().map(|&component| items[component].levels + 1).max().unwrap_or(0);
         let mut raised = BTreeMap::new();
         let mut open = vec![(product, below)];
@@ -184,7 +187,7 @@ impl Ledger {
                 return Err(Rejection::BomTooDeep);
             }
             raised.insert(item, levels);
-            let users = items[item].used_in.iter().map(|&bom| self.production.boms[bom].bom.product);
+            let users = items[item].used_in.iter().map(|&bom| self.boms[bom].bom.product);
             open.extend(users.filter_map(|user| items.slot(user)).map(|user| (user, levels + 1)));
         }
         Ok(raised)
@@ -192,8 +195,8 @@ impl Ledger {
 
     /// Returns the item's BOM version in effect on `day`: the latest that has started, or the earliest if none has.
     pub(super) fn bom_in_effect(&self, item: Slot, day: Day) -> Option<Slot> {
-        let from = |slot: &Slot| self.production.boms[*slot].bom.from;
-        let versions = &self.production.items[item].boms;
+        let from = |slot: &Slot| self.boms[*slot].bom.from;
+        let versions = &self.items[item].boms;
         let begun = versions.iter().copied().filter(|slot| from(slot) <= day).max_by_key(from);
         begun.or_else(|| versions.iter().copied().min_by_key(from))
     }

@@ -12,29 +12,30 @@
 //! by-products therefore do not depend on whether a unit was spoilt at an operation, scrapped or lost, or on which
 //! command reported it.
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::materials::{Issue, sum_of_costs};
 use super::records::{Requirement, WorkOrder};
 use super::release::sum_of;
 use super::work_orders::ACTIVE_STATES;
+use crate::base::{Context, LedgerOf};
 use crate::command::{ByProduct, CompleteWorkOrder, CreateWorkOrder, ReportOperation};
-use crate::context::Context;
 use crate::event::{EventBody, OperationReported, WorkOrderCompleted};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, OverIssue, Quantity, WorkOrderState};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Reports progress on an operation. An operation cannot report more units than have passed the previous operation.
     /// Spoilt units always yield their by-products. They also consume their materials if the order backflushes (issues
     /// materials automatically).
     pub(crate) fn report_operation(&mut self, report: &ReportOperation, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(report.work_order)?;
         let mut order = self.reportable_order(slot)?;
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let operations = &orders.entries[slot].operations;
         let index = report.operation as usize;
         let &part = operations.get(index).ok_or(Rejection::UnknownOperation)?;
@@ -47,16 +48,16 @@ impl Ledger {
         if units > reached - reported.good.0 - reported.scrap.0 {
             return Err(Rejection::OperationOutOfOrder);
         }
-        self.production.values.check_room_for_output(order.id)?;
-        let mut lines = self.lines_of(slot);
+        self.plants.values.check_room_for_output(order.id)?;
+        let mut lines = self.plants.lines_of(slot);
         let spoilt = order.done() + report.scrap.0;
         let issues = if order.backflush { self.backflush(&order, &lines, spoilt, cx)? } else { Vec::new() };
-        let by_products = self.yield_of(slot, report.scrap.0)?;
+        let by_products = self.plants.yield_of(slot, report.scrap.0)?;
         self.check_by_products(&order, Quantity(0), 0, &by_products, &issues, cx)?;
         let provenance = self.provenance_of_output(slot, by_products.iter().map(|it| it.asset))?;
         order.cost = sum_of_costs(order.cost, &issues)?;
 
-        let operation = self.production.work_orders.operation_mut(part);
+        let operation = self.plants.work_orders.operation_mut(part);
         operation.good.0 += report.good.0;
         operation.scrap.0 += report.scrap.0;
         self.touch(Table::WorkOrderPart, part);
@@ -85,10 +86,10 @@ impl Ledger {
         let slot = self.find_work_order(complete.work_order)?;
         let mut order = self.reportable_order(slot)?;
         let units = self.check_units(slot, &order, complete, cx)?;
-        let mut lines = self.lines_of(slot);
+        let mut lines = self.plants.lines_of(slot);
         let done = order.done() + units;
         let issues = if order.backflush { self.backflush(&order, &lines, done, cx)? } else { Vec::new() };
-        let by_products = self.yield_of(slot, units)?;
+        let by_products = self.plants.yield_of(slot, units)?;
         let made = self.check_made(&order, complete, cx)?;
         self.check_by_products(&order, complete.good, made, &by_products, &issues, cx)?;
         let stocked = (complete.good > Quantity(0)).then_some(order.product).into_iter();
@@ -119,9 +120,9 @@ impl Ledger {
 
     /// Returns the order if its state allows work to be reported.
     pub(super) fn reportable_order(&self, slot: Slot) -> Result<WorkOrder, Rejection> {
-        let may_overproduce = self.allows_overproduction(&self.production.work_orders.entries[slot].order);
+        let may_overproduce = self.allows_overproduction(&self.plants.work_orders.entries[slot].order);
         let states = [ACTIVE_STATES[0], ACTIVE_STATES[1], WorkOrderState::Completed];
-        self.workable(slot, if may_overproduce { &states } else { &ACTIVE_STATES })
+        self.plants.workable(slot, if may_overproduce { &states } else { &ACTIVE_STATES })
     }
 
     fn allows_overproduction(&self, order: &WorkOrder) -> bool {
@@ -151,23 +152,15 @@ impl Ledger {
             let figures = [Figure::Requested(units.into()), Figure::Maximum(maximum.into())];
             return Err(self.explain_for(Rejection::QuantityAboveOrder, order.location, order.product, figures, cx));
         }
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let operations = &orders.entries[slot].operations;
         if operations
             .last()
-            .is_some_and(|&last| units > orders.operation(last).good.0 - self.units_past_operations(slot))
+            .is_some_and(|&last| units > orders.operation(last).good.0 - self.plants.units_past_operations(slot))
         {
             return Err(Rejection::OperationOutOfOrder);
         }
         Ok(units)
-    }
-
-    /// Returns the number of units that passed all operations and were then completed, scrapped or lost.
-    fn units_past_operations(&self, slot: Slot) -> u64 {
-        let orders = &self.production.work_orders;
-        let entry = &orders.entries[slot];
-        let spoilt: u64 = entry.operations.iter().map(|&part| orders.operation(part).scrap.0).sum();
-        entry.order.done() - spoilt
     }
 
     /// Returns the material issues for a backflush. For each component, the issue brings the total issued quantity up
@@ -192,46 +185,19 @@ impl Ledger {
         Ok(issues)
     }
 
-    /// Returns the by-products of the next `units` units, one entry per asset. Rounding applies to the cumulative
-    /// yield.
-    fn yield_of(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
-        self.yield_after(slot, self.production.work_orders.entries[slot].order.done(), units)
-    }
-
-    /// Returns the by-products that the most recent `units` units yielded.
-    pub(super) fn yielded_by_last(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
-        self.yield_after(slot, self.production.work_orders.entries[slot].order.done() - units, units)
-    }
-
-    /// Returns the by-products of the `units` units that follow the first `before` units.
-    fn yield_after(&self, slot: Slot, before: u64, units: u64) -> Result<Vec<ByProduct>, Rejection> {
-        let orders = &self.production.work_orders;
-        let mut yielded: Vec<ByProduct> = Vec::new();
-        for order_yield in orders.entries[slot].yields.iter().map(|&part| orders.order_yield(part)) {
-            let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
-            let quantity = by(before + units)? - by(before)?;
-            match yielded.iter_mut().find(|existing| existing.asset == order_yield.asset) {
-                _ if quantity == 0 => {}
-                Some(existing) => existing.quantity = Quantity(sum_of(existing.quantity.0, quantity)?),
-                None => yielded.push(ByProduct { asset: order_yield.asset, quantity: Quantity(quantity) }),
-            }
-        }
-        Ok(yielded)
-    }
-
     /// Validates the product's postings and returns the number of units made.
     fn check_made(&self, order: &WorkOrder, complete: &CompleteWorkOrder, cx: &Context<'_>) -> Result<u64, Rejection> {
-        let production = self.active_account(self.production_of(order))?;
+        let production = self.active_account(self.plants.production_of(order))?;
         let output = self.active_account(order.output)?;
-        let scrap = self.active_account(self.scrap_of(order))?;
+        let scrap = self.active_account(self.plants.scrap_of(order))?;
         self.check_allowed(output, order.product)?;
         if complete.scrap > Quantity(0) {
             self.check_allowed(scrap, order.product)?;
         }
-        self.check_tracked(order.product, complete.lot)?;
-        self.production.values.check_room_for_output(order.id)?;
+        self.plants.check_tracked(order.product, complete.lot)?;
+        self.plants.values.check_room_for_output(order.id)?;
         let made = complete.good.0 + complete.scrap.0;
-        self.check_supply(production, self.known_asset(order.product)?, made as i64, cx)?;
+        self.check_supply(production, self.books.known_asset(order.product)?, made as i64, cx)?;
         self.check_position(order.output, order.product, complete.good.0.into(), cx)?;
         Ok(made)
     }
@@ -250,7 +216,7 @@ impl Ledger {
         if by_products.is_empty() {
             return Ok(());
         }
-        let production = self.active_account(self.production_of(order))?;
+        let production = self.active_account(self.plants.production_of(order))?;
         let output = self.active_account(order.output)?;
         for by_product in by_products {
             self.check_allowed(output, by_product.asset)?;
@@ -262,7 +228,7 @@ impl Ledger {
             let made = if by_product.asset == order.product { made } else { 0 };
             let amount = by_product.quantity.0.checked_add(consumed).and_then(|sum| sum.checked_add(made));
             let amount = amount.and_then(|sum| i64::try_from(sum).ok());
-            let asset = self.known_asset(by_product.asset)?;
+            let asset = self.books.known_asset(by_product.asset)?;
             self.check_supply(production, asset, amount.ok_or(Rejection::Overflow)?, cx)?;
             let good = if by_product.asset == order.product { good.0 } else { 0 };
             self.check_position(
@@ -276,22 +242,22 @@ impl Ledger {
     }
 
     fn debit_made(&mut self, order: &WorkOrder, complete: &CompleteWorkOrder, cx: &mut Context<'_>) {
-        let production = self.production_of(order);
+        let production = self.plants.production_of(order);
         let made = complete.good.0 + complete.scrap.0;
         if made > 0 {
-            self.production.transit.name(order.product, complete.lot);
+            self.plants.transit.name(order.product, complete.lot);
             self.post_goods(production, order.product, -(made as i64), cx);
         }
     }
 
     fn credit_made(&mut self, order: &WorkOrder, complete: &CompleteWorkOrder, cx: &mut Context<'_>) {
-        let scrap = self.scrap_of(order);
+        let scrap = self.plants.scrap_of(order);
         self.post_goods(order.output, order.product, complete.good.0 as i64, cx);
         self.post_goods(scrap, order.product, complete.scrap.0 as i64, cx);
     }
 
     fn debit_by_products(&mut self, order: &WorkOrder, by_products: &[ByProduct], cx: &mut Context<'_>) {
-        let production = self.production_of(order);
+        let production = self.plants.production_of(order);
         for by_product in by_products {
             self.post_goods(production, by_product.asset, -(by_product.quantity.0 as i64), cx);
         }
@@ -310,11 +276,6 @@ impl Ledger {
         }
     }
 
-    pub(super) fn scrap_of(&self, order: &WorkOrder) -> AccountId {
-        let plant = self.production.plants.find(order.plant).expect("plants are never deleted");
-        plant.plant.scrap
-    }
-
     /// Stores the order. If nothing is left to make, marks it completed and frees its reservations.
     pub(super) fn finish(&mut self, slot: Slot, order: &mut WorkOrder, cx: &mut Context<'_>) {
         if order.left() == 0 {
@@ -322,6 +283,48 @@ impl Ledger {
             self.release_materials(slot, cx);
         }
         self.put_order(slot, *order);
+    }
+}
+
+impl Plants {
+    /// Returns the number of units that passed all operations and were then completed, scrapped or lost.
+    fn units_past_operations(&self, slot: Slot) -> u64 {
+        let orders = &self.work_orders;
+        let entry = &orders.entries[slot];
+        let spoilt: u64 = entry.operations.iter().map(|&part| orders.operation(part).scrap.0).sum();
+        entry.order.done() - spoilt
+    }
+
+    /// Returns the by-products of the next `units` units, one entry per asset. Rounding applies to the cumulative
+    /// yield.
+    fn yield_of(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
+        self.yield_after(slot, self.work_orders.entries[slot].order.done(), units)
+    }
+
+    /// Returns the by-products that the most recent `units` units yielded.
+    pub(super) fn yielded_by_last(&self, slot: Slot, units: u64) -> Result<Vec<ByProduct>, Rejection> {
+        self.yield_after(slot, self.work_orders.entries[slot].order.done() - units, units)
+    }
+
+    /// Returns the by-products of the `units` units that follow the first `before` units.
+    fn yield_after(&self, slot: Slot, before: u64, units: u64) -> Result<Vec<ByProduct>, Rejection> {
+        let orders = &self.work_orders;
+        let mut yielded: Vec<ByProduct> = Vec::new();
+        for order_yield in orders.entries[slot].yields.iter().map(|&part| orders.order_yield(part)) {
+            let by = |units: u64| order_yield.of(units).ok_or(Rejection::Overflow);
+            let quantity = by(before + units)? - by(before)?;
+            match yielded.iter_mut().find(|existing| existing.asset == order_yield.asset) {
+                _ if quantity == 0 => {}
+                Some(existing) => existing.quantity = Quantity(sum_of(existing.quantity.0, quantity)?),
+                None => yielded.push(ByProduct { asset: order_yield.asset, quantity: Quantity(quantity) }),
+            }
+        }
+        Ok(yielded)
+    }
+
+    pub(super) fn scrap_of(&self, order: &WorkOrder) -> AccountId {
+        let plant = self.entries.find(order.plant).expect("plants are never deleted");
+        plant.plant.scrap
     }
 }
 

@@ -4,8 +4,9 @@
 
 use std::collections::BTreeMap;
 
+use super::hooks::PlantsHooks;
 use super::mrp::{self, CostError, Network, NetworkError, PurchaseCost};
-use crate::ledger::Ledger;
+use crate::base::LedgerOf;
 use crate::rejection::Rejection;
 use crate::types::{Amount, AssetId, Day, Quantity};
 
@@ -103,7 +104,7 @@ impl CostInput {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Collects the input for a product's cost roll-up: the components of the BOM versions in effect on `day`, down to
     /// the bought items. Takes time proportional to the number of items below the product. Other BOM versions, optional
     /// lines and by-products are excluded. By-products carry no cost (see [`mrp`]).
@@ -111,8 +112,8 @@ impl Ledger {
     /// # Errors
     /// Returns an error if the product is not an item, or a component is costed in a different currency.
     pub fn cost_input(&self, product: AssetId, day: Day) -> Result<CostInput, RollUpError> {
-        let items = &self.production.items;
-        let first = self.known_item(product).map_err(RollUpError::Rejected)?;
+        let items = &self.plants.items;
+        let first = self.plants.known_item(product).map_err(RollUpError::Rejected)?;
         let currency = items[first].item.currency;
         let mut below = BTreeMap::new();
         let mut open = vec![first];
@@ -124,7 +125,7 @@ impl Ledger {
             if entry.item.currency != currency {
                 return Err(RollUpError::OtherCurrency(entry.item.asset));
             }
-            let in_effect = self.bom_in_effect(slot, day);
+            let in_effect = self.plants.bom_in_effect(slot, day);
             let mut planned = self.item_to_plan(entry, in_effect.as_slice());
             if let mrp::Source::Make(boms) = &mut planned.source {
                 for bom in boms {

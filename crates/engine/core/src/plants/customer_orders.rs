@@ -4,22 +4,22 @@
 //! Because they are plans, every calculation includes them, the plan commands change and close them, and deliveries are
 //! matched to them automatically.
 
+use super::hooks::PlantsHooks;
 use super::records::{CustomerOrder, PlanLine, ProductionPlan};
+use crate::base::{Context, LedgerOf};
 use crate::command::{PlaceCustomerOrder, SetPlanLines};
-use crate::context::Context;
 use crate::event::{CustomerOrderPlaced, EventBody};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::types::{AccountId, PlanId, PlanLineId, PlanState, Quantity};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn place_customer_order(
         &mut self,
         order: &PlaceCustomerOrder,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        self.known_plant(order.plant)?;
+        self.plants.known_plant(order.plant)?;
         self.active_account(order.customer)?;
         if order.lines.len() > SetPlanLines::LINES_MAX {
             return Err(Rejection::PlanTooLarge);
@@ -42,10 +42,10 @@ impl Ledger {
             changed,
             firming: None,
         };
-        let slot = self.add_plan(plan);
-        self.production.plans.entries[slot].customer = Some(order.customer);
+        let slot = self.plants.add_plan(plan);
+        self.plants.plans.entries[slot].customer = Some(order.customer);
         for line in &order.lines {
-            let plans = &mut self.production.plans;
+            let plans = &mut self.plants.plans;
             let at = plans.lines.insert(PlanLine { plan: plan.id, line: *line, delivered: Quantity(0) });
             plans.entries[slot].lines.insert(line.line, at);
             plans.index_open_line(at);
@@ -63,7 +63,7 @@ impl Ledger {
     /// Returns the customer if the plan is a customer order.
     #[must_use]
     pub fn customer_of(&self, plan: PlanId) -> Option<AccountId> {
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         plans.by_id.get(&plan).and_then(|&slot| plans.entries[slot].customer)
     }
 }

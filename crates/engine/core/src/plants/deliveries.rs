@@ -15,12 +15,14 @@
 
 use std::collections::BTreeMap;
 
-use super::allocations::{ReceiverKey, Shipment};
+use super::Plants;
+use super::allocations::Shipment;
+use super::hooks::PlantsHooks;
 use super::records::PlanLine;
+use super::undo::PlantsStep;
 use super::undone_demand::is_reversal;
-use crate::context::Context;
+use crate::base::{Context, LedgerOf, ReceiverKey};
 use crate::event::{DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, Posting, RecordView};
-use crate::ledger::Ledger;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -92,20 +94,15 @@ fn movements(record: RecordView<'_>) -> impl Iterator<Item = (Sequence, Delivery
     })
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Counts the goods that the current record moved out of plants as deliveries against open demand lines. Emits an
     /// event if any demand was consumed.
     #[inline]
     pub(crate) fn consume_delivered_demand(&mut self, cx: &mut Context<'_>) {
-        let has_demand = !self.production.plans.open_demand.is_empty() || !self.production.allocations.is_empty();
+        let has_demand = !self.plants.plans.open_demand.is_empty() || !self.plants.allocations.is_empty();
         if has_demand && self.has(Rule::DeliveriesConsumeDemand) {
             self.deliver(cx);
         }
-    }
-
-    /// Returns whether a plant has open demand for an asset, or demand that an undo can reopen.
-    pub(super) fn counts_deliveries(&self, of: (AssetId, PlantId)) -> bool {
-        self.production.plans.has_open_demand(of) || self.production.allocations.of_item(of).next().is_some()
     }
 
     #[cold]
@@ -146,10 +143,10 @@ impl Ledger {
     }
 
     /// Counts a shipment of the event `movement` against demand, and notes its lines for an undo.
-    pub(super) fn ship(&mut self, shipment: Shipment, movement: Sequence, consumed: &mut Consumed) {
+    fn ship(&mut self, shipment: Shipment, movement: Sequence, consumed: &mut Consumed) {
         let first = consumed.lines.len();
         self.consume_for(shipment.key, shipment.quantity, consumed);
-        let allocations = self.production.allocations.get(shipment.key).to_vec();
+        let allocations = self.plants.allocations.get(shipment.key).to_vec();
         self.allocate(allocations, shipment, movement, consumed.lines_from(first), Vec::new());
     }
 
@@ -186,19 +183,19 @@ impl Ledger {
     /// own issuers do not count as leaving it. An event's debits precede its credits, so when the loop reaches a credit
     /// to an issuer, it already knows which plant lost the goods.
     fn stock_changes(&self, postings: &[Posting]) -> StockChanges {
-        let production = &self.production;
+        let production = &self.plants;
         let mut taken = StockChanges::new();
         for posting in postings.iter().filter(|posting| posting.amount.0 != 0) {
             let change = i128::from(posting.amount.0);
             if let Some(&plant) = production.locations.get(&posting.account) {
-                let key = (posting.asset, production.plants[plant].plant.id);
-                if self.counts_deliveries(key) {
+                let key = (posting.asset, production.entries[plant].plant.id);
+                if self.plants.counts_deliveries(key) {
                     *taken.entry(key).or_default() += change;
                 }
             } else if change > 0 {
                 let of_asset = (posting.asset, PlantId(0))..=(posting.asset, PlantId(u32::MAX));
                 for ((_, plant), sum) in taken.range_mut(of_asset) {
-                    let own = production.plants.find(*plant).is_some_and(|it| it.plant.is_own_issuer(posting.account));
+                    let own = production.entries.find(*plant).is_some_and(|it| it.plant.is_own_issuer(posting.account));
                     *sum += if own { change } else { 0 };
                 }
             }
@@ -215,7 +212,7 @@ impl Ledger {
         receivers: &mut BTreeMap<AccountId, i128>,
     ) {
         let is_ignored = |account| !self.has(Rule::TransfersFillOrders) && self.is_supplied_by(account, asset, plant);
-        let plant = self.production.plants.find(plant).map(|entry| &entry.plant);
+        let plant = self.plants.entries.find(plant).map(|entry| &entry.plant);
         let is_own = |account| plant.is_some_and(|it| it.locations.contains(&account) || it.is_own_issuer(account));
         let mut left = quantity;
         for posting in postings.iter().filter(|posting| posting.asset == asset && posting.amount.0 > 0) {
@@ -249,7 +246,7 @@ impl Ledger {
     ) -> i128 {
         let mut left = u64::try_from(quantity).unwrap_or(u64::MAX);
         while left > 0 && consumed.lines.len() < consumed.lines_max {
-            let Some(at) = self.production.plans.open_lines((of.0, of.1, customer)).next() else { break };
+            let Some(at) = self.plants.plans.open_lines((of.0, of.1, customer)).next() else { break };
             left -= self.consume_line(at, left, consumed);
         }
         left.into()
@@ -257,13 +254,14 @@ impl Ledger {
 
     /// Counts up to `quantity` units against a line. Returns their number.
     pub(super) fn consume_line(&mut self, at: Slot, quantity: u64, consumed: &mut Consumed) -> u64 {
-        let plans = &mut self.production.plans;
+        let plans = &mut self.plants.plans;
         let row = &mut plans.lines[at];
         let quantity = Quantity(quantity.min(row.open()));
         if quantity.0 == 0 {
             return 0;
         }
-        self.undo.line_delivered(at, row.delivered);
+        self.undo
+            .record(&mut self.plants.undo_log.steps, PlantsStep::LineDelivered { line: at, before: row.delivered });
         row.delivered.0 += quantity.0;
         let PlanLine { plan, line, delivered } = *row;
         if row.open() == 0 {
@@ -273,12 +271,19 @@ impl Ledger {
         consumed.lines.push(DeliveredLine { plan, line: line.line, product: line.product, quantity, delivered });
         quantity.0
     }
+}
+
+impl Plants {
+    /// Returns whether a plant has open demand for an asset, or demand that an undo can reopen.
+    pub(super) fn counts_deliveries(&self, of: (AssetId, PlantId)) -> bool {
+        self.plans.has_open_demand(of) || self.allocations.of_item(of).next().is_some()
+    }
 
     /// Sets a line's delivered quantity, and updates the index of open demand.
-    pub(crate) fn set_delivered(&mut self, line: Slot, delivered: Quantity) {
-        self.production.plans.unindex_line(line);
-        self.production.plans.lines[line].delivered = delivered;
-        self.production.plans.index_open_line(line);
+    pub(super) fn set_delivered(&mut self, line: Slot, delivered: Quantity) {
+        self.plans.unindex_line(line);
+        self.plans.lines[line].delivered = delivered;
+        self.plans.index_open_line(line);
     }
 }
 
@@ -405,7 +410,7 @@ mod tests {
     }
 
     fn open_lines(shop: &Shop) -> u64 {
-        shop.ledger.production.plans.open_demand.len() as u64
+        shop.ledger.plants.plans.open_demand.len() as u64
     }
 
     fn legs(amounts: &[u64], pending: bool) -> Body {

@@ -1,18 +1,17 @@
 //! Item details: names, units of measure, substitutes and suppliers.
 
+use super::hooks::PlantsHooks;
 use super::records::{Item, ItemDetails};
 use super::work_orders::can_be_ordered;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{DescribeItem, Supplier};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AssetId, Price};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the details that the item would have after the command.
     pub(super) fn described(&self, describe: &DescribeItem) -> ItemDetails {
         let DescribeItem { asset, name, description, units, substitutes, suppliers, .. } = describe.clone();
@@ -32,9 +31,9 @@ impl Ledger {
 
     pub(super) fn put_details(&mut self, asset: AssetId, details: ItemDetails) {
         self.put_pieces(PieceKey::Details(asset), Some(&details));
-        self.production.details.insert(asset, details);
-        let slot = self.known_item(asset).expect("only items have details");
-        self.production.search.get_mut().outdate(slot);
+        self.plants.details.insert(asset, details);
+        let slot = self.plants.known_item(asset).expect("only items have details");
+        self.plants.search.get_mut().outdate(slot);
     }
 
     /// Finishes a `DescribeItem` command after its details have been stored: sets the item's standard cost, if the
@@ -43,7 +42,7 @@ impl Ledger {
         if let Some(cost) = describe.fine_cost {
             let (whole, part) = (cost / Item::FINE_COST_UNIT, cost % Item::FINE_COST_UNIT);
             let rounds_up = part >= Item::FINE_COST_UNIT / 2;
-            let item = &mut self.production.items[slot].item;
+            let item = &mut self.plants.items[slot].item;
             item.standard_cost = Price(whole + u64::from(rounds_up));
             item.cost_remainder = part as i32 - if rounds_up { Item::FINE_COST_UNIT as i32 } else { 0 };
             self.touch(Table::Item, slot);
@@ -83,6 +82,6 @@ impl Ledger {
     /// Returns an item's details, if it has any.
     #[must_use]
     pub fn item_details(&self, asset: AssetId) -> Option<&ItemDetails> {
-        self.production.details.get(&asset)
+        self.plants.details.get(&asset)
     }
 }

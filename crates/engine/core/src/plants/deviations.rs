@@ -4,24 +4,23 @@
 //! line like any other. The order stores each deviation, so the deviation still applies after the order's quantity
 //! changes.
 
-use super::EXPLOSION_MAX;
+use super::hooks::PlantsHooks;
 use super::records::{Deviation, Requirement, WorkOrder};
 use super::release::OrderParts;
 use super::work_orders::{ACTIVE_STATES, can_be_ordered};
+use super::{EXPLOSION_MAX, Plants};
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{ChangeMaterials, MaterialChange, Substitute, Substitution};
-use crate::context::Context;
 use crate::event::{EventBody, MaterialsChanged};
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{AssetId, Quantity, WorkOrderId};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn change_materials(&mut self, change: &ChangeMaterials, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ChangeMaterials { work_order, component, change } = *change;
         let slot = self.find_work_order(work_order)?;
-        let mut order = self.workable(slot, &ACTIVE_STATES)?;
-        let OrderParts { mut lines, yields } = self.parts_of(slot);
+        let mut order = self.plants.workable(slot, &ACTIVE_STATES)?;
+        let OrderParts { mut lines, yields } = self.plants.parts_of(slot);
         let changed = match change {
             MaterialChange::Require(Quantity(0)) if lines.iter().all(|line| line.component != component) => {
                 return Err(Rejection::UnknownComponent);
@@ -29,8 +28,8 @@ impl Ledger {
             MaterialChange::Require(quantity) => vec![(component, quantity)],
             MaterialChange::Substitute(substitution) => self.substituted(&lines, component, substitution)?,
         };
-        let by_bill = self.requirements(&order)?.lines;
-        let mut deviations = self.production.deviations.get(&work_order).cloned().unwrap_or_default();
+        let by_bill = self.plants.requirements(&order)?.lines;
+        let mut deviations = self.plants.deviations.get(&work_order).cloned().unwrap_or_default();
         for (component, required) in changed {
             self.check_component(&order, component, required)?;
             let line = line_of(&mut lines, component);
@@ -94,22 +93,10 @@ impl Ledger {
     pub(super) fn put_deviations(&mut self, order: WorkOrderId, deviations: Vec<Deviation>) {
         self.put_pieces(PieceKey::Deviations(order), Some(&deviations).filter(|list| !list.is_empty()));
         if deviations.is_empty() {
-            self.production.deviations.remove(&order);
+            self.plants.deviations.remove(&order);
         } else {
-            self.production.deviations.insert(order, deviations);
+            self.plants.deviations.insert(order, deviations);
         }
-    }
-
-    /// Applies an order's deviations to the requirements derived from its BOM.
-    ///
-    /// Rejects a deviation that removes more of a component than the BOM requires. This happens if the order's quantity
-    /// is reduced after a substitution: the order would keep substitutes for units that it no longer makes.
-    pub(super) fn deviate(&self, order: WorkOrderId, lines: &mut Vec<Requirement>) -> Result<(), Rejection> {
-        for Deviation { component, more } in self.production.deviations.get(&order).into_iter().flatten() {
-            let line = line_of(lines, *component);
-            line.required.0 = line.required.0.checked_add_signed(*more).ok_or(Rejection::QuantityBelowDone)?;
-        }
-        if lines.len() > EXPLOSION_MAX { Err(Rejection::BomTooLarge) } else { Ok(()) }
     }
 
     /// Returns the materials that the BOM requires for the order's good units, plus its remaining units if the order
@@ -129,7 +116,7 @@ impl Ledger {
         let priced = |Requirement { component, required, .. }| {
             Ok((component, required, self.standard_cost(component, required.0).ok_or(Rejection::Overflow)?))
         };
-        self.requirements(&WorkOrder { quantity, ..*order })?.lines.into_iter().map(priced).collect()
+        self.plants.requirements(&WorkOrder { quantity, ..*order })?.lines.into_iter().map(priced).collect()
     }
 }
 
@@ -141,4 +128,18 @@ fn line_of(lines: &mut Vec<Requirement>, component: AssetId) -> &mut Requirement
         lines.push(Requirement { component, required: nothing, reserved: nothing, issued: nothing, cost: 0 });
     }
     &mut lines[index]
+}
+
+impl Plants {
+    /// Applies an order's deviations to the requirements derived from its BOM.
+    ///
+    /// Rejects a deviation that removes more of a component than the BOM requires. This happens if the order's quantity
+    /// is reduced after a substitution: the order would keep substitutes for units that it no longer makes.
+    pub(super) fn deviate(&self, order: WorkOrderId, lines: &mut Vec<Requirement>) -> Result<(), Rejection> {
+        for Deviation { component, more } in self.deviations.get(&order).into_iter().flatten() {
+            let line = line_of(lines, *component);
+            line.required.0 = line.required.0.checked_add_signed(*more).ok_or(Rejection::QuantityBelowDone)?;
+        }
+        if lines.len() > EXPLOSION_MAX { Err(Rejection::BomTooLarge) } else { Ok(()) }
+    }
 }

@@ -8,13 +8,13 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::EXPLOSION_MAX;
 use super::blocking::{Provenance, finished_share};
-use super::origins::{Content, OrderItem};
+use super::hooks::PlantsHooks;
+use super::origins::Content;
+use super::{EXPLOSION_MAX, Plants};
+use crate::base::{Application, Context, LedgerOf, OrderItem};
 use crate::command::{Disassemble, LotResolution, Material, MaterialChange, RecoveredPart};
-use crate::context::{Application, Context};
 use crate::event::{Effects, EventBody, StockMoved};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
@@ -43,7 +43,7 @@ fn raise(parts: &mut Parts, item: AssetId, quantity: u64) {
     *most = quantity.max(*most);
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Moves the product into production and the recovered parts out of it. Parts of a blocked lot are quarantined,
     /// unless the command releases them.
     pub(crate) fn disassemble(&mut self, disassemble: &Disassemble, cx: &mut Context<'_>) -> Result<(), Rejection> {
@@ -54,7 +54,7 @@ impl Ledger {
         }
         let Disassemble { location, product, .. } = *disassemble;
         let lot = self.resolution(cx).and_then(|resolution| resolution.lot).or(product.lot);
-        let is_blocked = self.has(Rule::BlocksPropagate) && self.is_blocked(location, product.component, lot);
+        let is_blocked = self.has(Rule::BlocksPropagate) && self.plants.is_blocked(location, product.component, lot);
         self.take_apart(disassemble, if is_blocked { Provenance::Blocked } else { Provenance::Unknown }, cx)
     }
 
@@ -72,7 +72,8 @@ impl Ledger {
             Some(resolution) => self.check_resolution(&disassemble, resolution, cx)?,
             None => BTreeMap::new(),
         };
-        if provenance == Provenance::Blocked && !disassemble.recovered.iter().all(|part| self.can_be_quarantined(part))
+        if provenance == Provenance::Blocked
+            && !disassemble.recovered.iter().all(|part| self.plants.can_be_quarantined(part))
         {
             return Err(Rejection::SourceBlocked);
         }
@@ -123,15 +124,6 @@ impl Ledger {
         Ok(expiries)
     }
 
-    /// Returns whether a part can be quarantined without blocking other stock.
-    fn can_be_quarantined(&self, part: &Material) -> bool {
-        let lots = &self.production.lots;
-        let is_free = |number| {
-            !lots.terms.of(part.component, number).is_blocked() && lots.holders(part.component, number).next().is_some()
-        };
-        self.is_tracked(part.component) && !part.lot.is_some_and(is_free)
-    }
-
     /// Returns the reason why a disassembly cannot take its products, whatever parts it recovers.
     #[must_use]
     pub fn product_rejection(&self, disassemble: &Disassemble) -> Option<Rejection> {
@@ -170,7 +162,7 @@ impl Ledger {
         // With draws, a part may return to several lots. Limits apply to its total.
         let mut totals = Parts::new();
         for moved in &moves {
-            self.known_item(moved.asset)?;
+            self.plants.known_item(moved.asset)?;
             if totals.contains_key(&moved.asset) && (!has_draws || moved.asset == product.component) {
                 return Err(Rejection::ComponentTwice);
             }
@@ -186,7 +178,7 @@ impl Ledger {
     fn check_built_in(&self, product: Material, recovered: &[Material]) -> Result<(), Rejection> {
         let (asset, units) = (product.component, product.quantity.0);
         let recovered: Parts = recovered.iter().map(|part| (part.component, part.quantity.0)).collect();
-        let versions = &self.production.items[self.known_item(asset)?].boms;
+        let versions = &self.plants.items[self.plants.known_item(asset)?].boms;
         let lists_all = |&bom: &Slot| {
             let contents = self.contents_by_bom(bom, units);
             recovered.iter().all(|(component, quantity)| contents.get(component) >= Some(quantity))
@@ -195,11 +187,11 @@ impl Ledger {
         if versions.iter().rev().any(lists_all) {
             return Ok(());
         }
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let open = orders.by_product.range((asset, WorkOrderId(0))..=(asset, WorkOrderId(u64::MAX)));
         let open = open.flat_map(|(_, id)| self.contents_beyond_bom(orders.by_id[id]));
         let mut beyond = Parts::new();
-        for (component, content) in self.production.origins.contents(asset).chain(open) {
+        for (component, content) in self.plants.origins.contents(asset).chain(open) {
             raise(&mut beyond, component, scaled(units, content.quantity, content.per));
         }
         let fits = |&bom: &Slot| {
@@ -214,7 +206,7 @@ impl Ledger {
     /// lines count, but losses and setup quantities do not. The BOM version that a phantom used is unknown, so each of
     /// its components gets the largest quantity among all of the phantom's versions.
     fn contents_by_bom(&self, bom: Slot, units: u64) -> Parts {
-        let items = &self.production.items;
+        let items = &self.plants.items;
         let is_phantom = |item| self.item(item).is_some_and(|item| item.phantom);
         let mut contents = Parts::new();
         // As in an order's explosion, phantoms with more levels below them come first, and are rounded up.
@@ -222,7 +214,7 @@ impl Ledger {
         let mut next = Some((std::slice::from_ref(&bom), units));
         while let Some((versions, units)) = next {
             let mut most = Parts::new();
-            for entry in versions.iter().map(|&version| &self.production.boms[version]) {
+            for entry in versions.iter().map(|&version| &self.plants.boms[version]) {
                 let mut per_run = Parts::new();
                 entry.lines.iter().for_each(|line| add(&mut per_run, line.component, line.quantity.0));
                 for (component, quantity) in per_run {
@@ -255,7 +247,7 @@ impl Ledger {
         }
         for (item, mut left) in allowance {
             let listed = self.item_details(item).into_iter().flat_map(|details| &details.substitutes);
-            for substitute in listed.chain(self.production.origins.substitutes(item)) {
+            for substitute in listed.chain(self.plants.origins.substitutes(item)) {
                 if let Some(part) = parts.get_mut(&substitute.item) {
                     let covered = (*part).min(scaled(left, substitute.quantity, substitute.per));
                     *part -= covered;
@@ -270,7 +262,7 @@ impl Ledger {
     /// Returns each component that an order's finished units consumed in a larger quantity than the order's BOM version
     /// allows. Material that was issued for units that are still to be made does not count.
     fn contents_beyond_bom(&self, slot: Slot) -> Vec<(AssetId, Content)> {
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let entry = &orders.entries[slot];
         if entry.order.completed == Quantity(0) {
             return Vec::new();
@@ -282,22 +274,10 @@ impl Ledger {
         let (consumed, per): (Parts, _) = (consumed.collect(), Quantity(entry.order.done()));
         let excess = self.excess(consumed.clone(), self.contents_by_bom(entry.bom, per.0));
         let on_average = excess.into_keys().map(|item| (item, Content { quantity: Quantity(consumed[&item]), per }));
-        let added = self.production.origins.additions(entry.order.id);
-        on_average.chain(added.filter_map(|(item, left)| Some((item, self.added_content(slot, item, left)?)))).collect()
-    }
-
-    /// Returns how much of a component the order's last `left` units contain, if the requirement for the component was
-    /// raised when only `left` units remained to be made. These units contain the whole increase plus their share of
-    /// the original requirement, but no more than was issued. Returns `None` until at least one of these units is
-    /// finished.
-    fn added_content(&self, slot: Slot, component: AssetId, left: Quantity) -> Option<Content> {
-        let orders = &self.production.work_orders;
-        let (order, lines) = (&orders.entries[slot].order, &orders.entries[slot].lines);
-        let line = lines.iter().map(|&part| orders.line(part)).find(|line| line.component == component)?;
-        let deviation = self.production.deviations.get(&order.id)?.iter().find(|it| it.component == component)?;
-        let more = u64::try_from(deviation.more).ok().filter(|_| order.left() < left.0)?;
-        let quantity = more.saturating_add(scaled(line.required.0.saturating_sub(more), left, order.quantity));
-        Some(Content { quantity: Quantity(quantity).min(line.issued), per: left })
+        let added = self.plants.origins.additions(entry.order.id);
+        on_average
+            .chain(added.filter_map(|(item, left)| Some((item, self.plants.added_content(slot, item, left)?))))
+            .collect()
     }
 
     /// Records what a later disassembly must know about a material change: the substitute that is used or, if a partly
@@ -312,9 +292,13 @@ impl Ledger {
                 self.note_substitute(component, substitute.expect("the change was validated"));
             }
             MaterialChange::Require(required) => {
-                let order = self.production.work_orders.entries[slot].order;
-                let before =
-                    self.lines_of(slot).iter().find(|it| it.component == component).map_or(0, |it| it.required.0);
+                let order = self.plants.work_orders.entries[slot].order;
+                let before = self
+                    .plants
+                    .lines_of(slot)
+                    .iter()
+                    .find(|it| it.component == component)
+                    .map_or(0, |it| it.required.0);
                 if required.0 > before && order.done() > 0 && order.left() > 0 {
                     self.put_addition(OrderItem { work_order: order.id, component }, Some(Quantity(order.left())));
                 }
@@ -326,10 +310,35 @@ impl Ledger {
     /// may recover them.
     pub(super) fn remember_contents(&mut self, slot: Slot) {
         if self.has(Rule::DisassemblyBounded) {
-            let product = self.production.work_orders.entries[slot].order.product;
+            let product = self.plants.work_orders.entries[slot].order.product;
             for (component, content) in self.contents_beyond_bom(slot) {
                 self.note_content(product, component, content);
             }
         }
+    }
+}
+
+impl Plants {
+    /// Returns whether a part can be quarantined without blocking other stock.
+    fn can_be_quarantined(&self, part: &Material) -> bool {
+        let lots = &self.lots;
+        let is_free = |number| {
+            !lots.terms.of(part.component, number).is_blocked() && lots.holders(part.component, number).next().is_some()
+        };
+        self.is_tracked(part.component) && !part.lot.is_some_and(is_free)
+    }
+
+    /// Returns how much of a component the order's last `left` units contain, if the requirement for the component was
+    /// raised when only `left` units remained to be made. These units contain the whole increase plus their share of
+    /// the original requirement, but no more than was issued. Returns `None` until at least one of these units is
+    /// finished.
+    fn added_content(&self, slot: Slot, component: AssetId, left: Quantity) -> Option<Content> {
+        let orders = &self.work_orders;
+        let (order, lines) = (&orders.entries[slot].order, &orders.entries[slot].lines);
+        let line = lines.iter().map(|&part| orders.line(part)).find(|line| line.component == component)?;
+        let deviation = self.deviations.get(&order.id)?.iter().find(|it| it.component == component)?;
+        let more = u64::try_from(deviation.more).ok().filter(|_| order.left() < left.0)?;
+        let quantity = more.saturating_add(scaled(line.required.0.saturating_sub(more), left, order.quantity));
+        Some(Content { quantity: Quantity(quantity).min(line.issued), per: left })
     }
 }

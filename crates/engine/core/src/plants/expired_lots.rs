@@ -10,9 +10,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::codec::record;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
+use super::hooks::PlantsHooks;
+use crate::base::{BlockKey, LedgerOf, PieceKey};
 use crate::types::{AssetId, Code, Day};
 
 /// The maximum number of lots in a block. A lookup decodes one block.
@@ -20,17 +19,6 @@ const BLOCK_LOTS_MAX: usize = 128;
 
 /// The bit that marks an entry whose day differs from the previous entry's.
 const NEW_DAY: u8 = 0x80;
-
-record! {
-    /// The key of a block of expired lots.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct BlockKey {
-        /// The asset.
-        pub asset: AssetId,
-        /// The block's lowest lot number.
-        pub first: Code,
-    }
-}
 
 /// The lots that have expired and are not quarantined.
 #[derive(Debug, Default)]
@@ -78,10 +66,10 @@ impl ExpiredLots {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Adds a lot to the expired lots, or removes it if `day` is `None`.
     pub(super) fn put_expired_lot(&mut self, asset: AssetId, number: Code, day: Option<Day>) {
-        let expired = &mut self.production.lots.terms.expired;
+        let expired = &mut self.plants.lots.terms.expired;
         if expired.day_of(asset, number) == day {
             return;
         }
@@ -98,7 +86,7 @@ impl Ledger {
             let key = BlockKey { asset, first: lots[0].0 };
             let block = encode(lots);
             self.put_pieces(PieceKey::ExpiredLots(key), Some(&block));
-            self.production.lots.terms.expired.blocks.insert(key, block.into());
+            self.plants.lots.terms.expired.blocks.insert(key, block.into());
         }
     }
 }
@@ -140,6 +128,7 @@ fn decode(mut block: &[u8]) -> impl Iterator<Item = (Code, Day)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ledger::Ledger;
 
     #[test]
     fn blocks_hold_what_a_map_holds_in_a_few_bytes_per_lot() {
@@ -154,7 +143,7 @@ mod tests {
             expected.extend(day.map(|day| ((asset, number), day)));
             ledger.put_expired_lot(asset, number, day);
         }
-        let expired = &ledger.production.lots.terms.expired;
+        let expired = &ledger.plants.lots.terms.expired;
         assert!(expired.iter().eq(expected.iter().map(|(&(asset, number), &day)| (asset, number, day))));
         assert!(expired.blocks.values().map(|block| block.len()).sum::<usize>() < 5 * expected.len());
     }

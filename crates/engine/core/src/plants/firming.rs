@@ -9,12 +9,12 @@
 //! Stock is not part of this check. Stock changes with every trade, and a plan reserves no stock. Stock that was used
 //! in the meantime shows up as a shortage in the next calculation, just as if it had been used after firming.
 
+use super::hooks::PlantsHooks;
 use super::records::{Firming, ProductionPlan, Purchase};
 use super::work_orders::can_be_ordered;
+use crate::base::{Context, LedgerOf};
 use crate::command::{CreateWorkOrder, FirmPlan, OrderToFirm};
-use crate::context::Context;
 use crate::event::{EventBody, OrderPeg, PlanFirmed};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -28,15 +28,15 @@ enum ValidatedOrder {
     Buy,
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn firm_plan(
         &mut self,
         command: CommandId,
         firm: &FirmPlan,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let slot = self.known_plan(firm.plan)?;
-        let mut plan = self.production.plans.entries[slot].plan;
+        let slot = self.plants.known_plan(firm.plan)?;
+        let mut plan = self.plants.plans.entries[slot].plan;
         self.check_up_to_date(&plan, firm)?;
         self.check_location(plan.plant, firm.location)?;
         self.check_location(plan.plant, firm.output)?;
@@ -69,10 +69,10 @@ impl Ledger {
         plan.state = PlanState::Firmed;
         plan.firming = firm.more.then_some(Firming { computed_at: firm.computed_at, last });
         self.header.planning_changed = last;
-        let was_draft = self.production.plans.entries[slot].plan.state == PlanState::Draft;
-        self.production.plans.entries[slot].plan = plan;
+        let was_draft = self.plants.plans.entries[slot].plan.state == PlanState::Draft;
+        self.plants.plans.entries[slot].plan = plan;
         if was_draft {
-            self.production.plans.index_open_lines(slot);
+            self.plants.plans.index_open_lines(slot);
         }
         self.touch(Table::Plan, slot);
         let (computed_at, location, output) = (firm.computed_at, firm.location, firm.output);
@@ -101,7 +101,7 @@ impl Ledger {
     ) -> Result<ValidatedOrder, Rejection> {
         let mut pegged = 0_u64;
         for peg in &order.pegs {
-            let of = &self.production.plans.entries[self.known_plan(peg.plan)?];
+            let of = &self.plants.plans.entries[self.plants.known_plan(peg.plan)?];
             if of.plan.plant != plan.plant || !of.lines.contains_key(&peg.line) {
                 return Err(Rejection::UnknownPlanLine);
             }
@@ -114,7 +114,7 @@ impl Ledger {
             return Err(Rejection::Overflow);
         }
         let Some(version) = order.version else {
-            self.known_item(order.item)?;
+            self.plants.known_item(order.item)?;
             if !can_be_ordered(order.quantity) {
                 return Err(Rejection::Overflow);
             }

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::{Bound, RangeBounds};
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::{ProductionPlan, Purchase, WorkOrder};
-use crate::ledger::Ledger;
+use crate::base::LedgerOf;
 use crate::table::Slot;
 use crate::types::{AssetId, PlanId, PlantId, WorkOrderState};
 
@@ -77,7 +79,7 @@ impl Groups {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns a plant's open work orders within an id range, ordered by id: those for `product` if it is given, or else
     /// those in `state` if it is given.
     pub fn work_orders_in(
@@ -92,7 +94,7 @@ impl Ledger {
             (None, Some(state)) => Group::WorkOrdersInState(plant, state.number()),
             (None, None) => Group::WorkOrders(plant),
         };
-        self.production.groups.slots(group, ids).map(|slot| &self.production.work_orders.entries[slot].order)
+        self.plants.groups.slots(group, ids).map(|slot| &self.plants.work_orders.entries[slot].order)
     }
 
     /// Returns a plant's open purchases within an id range, ordered by id: those of `item` if it is given, or else those
@@ -109,7 +111,7 @@ impl Ledger {
             (None, Some(plan)) => Group::PurchasesOfPlan(plant, plan),
             (None, None) => Group::Purchases(plant),
         };
-        self.production.groups.slots(group, ids).map(|slot| &self.production.purchases.entries[slot])
+        self.plants.groups.slots(group, ids).map(|slot| &self.plants.purchases.entries[slot])
     }
 
     /// Returns a plant's open plans within an id range, ordered by id.
@@ -118,15 +120,17 @@ impl Ledger {
         plant: PlantId,
         ids: impl RangeBounds<u64>,
     ) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
-        self.production.groups.slots(Group::Plans(plant), ids).map(|slot| &self.production.plans.entries[slot].plan)
+        self.plants.groups.slots(Group::Plans(plant), ids).map(|slot| &self.plants.plans.entries[slot].plan)
     }
+}
 
+impl Plants {
     /// Builds the groups from the records.
     pub(super) fn derive_groups(&self) -> Groups {
         let mut groups = Groups::default();
-        self.production.work_orders.entries.iter().for_each(|(slot, entry)| groups.insert(slot, &entry.order));
-        self.production.purchases.entries.iter().for_each(|(slot, purchase)| groups.insert(slot, purchase));
-        self.production.plans.entries.iter().for_each(|(slot, entry)| groups.insert(slot, &entry.plan));
+        self.work_orders.entries.iter().for_each(|(slot, entry)| groups.insert(slot, &entry.order));
+        self.purchases.entries.iter().for_each(|(slot, purchase)| groups.insert(slot, purchase));
+        self.plans.entries.iter().for_each(|(slot, entry)| groups.insert(slot, &entry.plan));
         groups
     }
 }
@@ -157,7 +161,7 @@ mod tests {
             assert_eq!(ids(None, Some(WorkOrderState::Released), 0), []);
             shop.restore();
         }
-        shop.ledger.production.groups = Groups::default();
+        shop.ledger.plants.groups = Groups::default();
         assert!(shop.ledger.check_invariants().is_err());
     }
 }

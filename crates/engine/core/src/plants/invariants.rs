@@ -2,17 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use super::Plants;
 use super::allocations::{Allocation, Share};
+use super::hooks::PlantsHooks;
 use super::items::fits;
 use super::records::{IssuedLot, LotTerms, OperationProgress, OrderYield, PlanLine, Purchase, Requirement, WorkOrder};
 use super::work_orders::WorkOrderEntry;
+use crate::base::{BrokenInvariant, LedgerOf, broken, ensure};
 use crate::command::{CreateWorkOrder, SetPlanLines};
-use crate::ledger::{BrokenInvariant, Ledger, broken, ensure};
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AssetId, OverIssue, PlanState, Quantity, WorkOrderState};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Checks the following invariants:
     ///
     /// - A plant's production, scrap and adjustment accounts are issuers. Its locations are not issuers, and belong to
@@ -29,11 +31,11 @@ impl Ledger {
     pub(crate) fn check_production(&self, held: &mut [i128]) -> Result<(), BrokenInvariant> {
         self.check_plants()?;
         self.check_lots()?;
-        let (mut parts, mut lots, orders) = (0, 0, &self.production.work_orders);
+        let (mut parts, mut lots, orders) = (0, 0, &self.plants.work_orders);
         for (slot, entry) in orders.entries.iter() {
             self.check_order_head(slot, entry)?;
             self.check_order_lines(slot, entry, held)?;
-            self.check_order_operations(slot, entry)?;
+            self.plants.check_order_operations(slot, entry)?;
             self.check_order_yields(entry)?;
             self.check_issued_lots(slot, entry)?;
             parts += entry.parts().count();
@@ -47,20 +49,20 @@ impl Ledger {
         self.check_purchases()?;
         self.check_master_data()?;
         self.check_values()?;
-        let summed = self.production.on_order == self.sum_on_order();
+        let summed = self.plants.on_order == self.plants.sum_on_order();
         ensure!(summed, WorkOrder, 0, "the on-order totals do not match the open orders");
         ensure!(
-            self.production.groups == self.derive_groups(),
+            self.plants.groups == self.plants.derive_groups(),
             WorkOrder,
             0,
             "the groups do not match the open records"
         );
-        ensure!(self.production.usage.includes(&self.derive_usage()), Plant, 0, "an item or account is not indexed");
+        ensure!(self.plants.usage.includes(&self.derive_usage()), Plant, 0, "an item or account is not indexed");
         Ok(())
     }
 
     fn check_plans(&self) -> Result<(), BrokenInvariant> {
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         ensure!(
             self.header.planning_changed <= self.sequence(),
             Header,
@@ -113,7 +115,7 @@ impl Ledger {
         ensure!(open == plans.open_demand.len(), PlanLine, 0, "the open demand index has extra entries");
         ensure!(plans.by_id.len() == plans.entries.len(), Plan, 0, "the id index does not match the table");
         let mut allocated = std::collections::BTreeMap::<_, u128>::new();
-        for (key, allocations) in self.production.allocations.iter() {
+        for (key, allocations) in self.plants.allocations.iter() {
             ensure!(allocations.iter().all(Allocation::is_in_range), Piece, 0, "an allocation has too many units");
             let shares = allocations.iter().filter(|it| !it.is_undone).flat_map(|it| &it.shares);
             for (plan, line, quantity) in shares.filter_map(Share::on_line) {
@@ -129,7 +131,7 @@ impl Ledger {
     }
 
     fn check_purchases(&self) -> Result<(), BrokenInvariant> {
-        let purchases = &self.production.purchases;
+        let purchases = &self.plants.purchases;
         for (slot, purchase) in purchases.entries.iter() {
             let Purchase { id, plan, plant, location, item, quantity, received, release, due, order } = *purchase;
             let terms = purchases.terms.get(&slot);
@@ -163,7 +165,7 @@ impl Ledger {
     }
 
     fn check_master_data(&self) -> Result<(), BrokenInvariant> {
-        let production = &self.production;
+        let production = &self.plants;
         let wrong = |reason: crate::Rejection| broken(Table::Piece, 0, reason.code());
         for (asset, details) in &production.details {
             self.check_details(*asset, details).map_err(wrong)?;
@@ -183,7 +185,7 @@ impl Ledger {
         for (order, deviations) in &production.deviations {
             let are_items = deviations.iter().all(|deviation| self.item(deviation.component).is_some());
             ensure!(
-                self.plant_of_order(*order).is_some() && are_items,
+                self.plants.plant_of_order(*order).is_some() && are_items,
                 Piece,
                 0,
                 "a deviation refers to an unknown work order or item"
@@ -193,13 +195,13 @@ impl Ledger {
     }
 
     fn check_plants(&self) -> Result<(), BrokenInvariant> {
-        for (slot, entry) in (0..).zip(self.production.plants.iter()) {
+        for (slot, entry) in (0..).zip(self.plants.entries.iter()) {
             let plant = &entry.plant;
             let accounts = [plant.production, plant.scrap, plant.adjustment];
-            let issuers = accounts.iter().all(|id| self.issues_goods(*id));
+            let issuers = accounts.iter().all(|id| self.books.issues_goods(*id));
             ensure!(issuers, Plant, slot, "one of its accounts is not an issuer");
             self.check_locations(plant, Some(slot)).map_err(|reason| broken(Table::Plant, slot, reason.code()))?;
-            let own = |location| self.production.locations.get(location) == Some(&slot);
+            let own = |location| self.plants.locations.get(location) == Some(&slot);
             ensure!(plant.locations.iter().all(own), Plant, slot, "a location is missing from the location index");
             ensure!(entry.calendar.plant == plant.id, Calendar, slot, "belongs to a different plant");
             ensure!(entry.calendar.is_whole(), Calendar, slot, "is not a valid calendar");
@@ -208,9 +210,9 @@ impl Ledger {
     }
 
     fn check_lots(&self) -> Result<(), BrokenInvariant> {
-        let lots = &self.production.lots;
+        let lots = &self.plants.lots;
         let mut count = 0;
-        for (slot, entry) in (0..).zip(self.balances.entries.iter()) {
+        for (slot, entry) in (0..).zip(self.books.balances().entries.iter()) {
             let balance = &entry.balance;
             let item = self.item(balance.asset);
             let tracked = item.is_some_and(|item| item.lot_tracked);
@@ -218,7 +220,7 @@ impl Ledger {
             if !tracked {
                 continue;
             }
-            let is_issuer = self.issues_goods(balance.account);
+            let is_issuer = self.books.issues_goods(balance.account);
             let mut sum = 0_i128;
             for index in lots.of_balance(slot) {
                 let lot = &lots.entries()[index];
@@ -259,7 +261,7 @@ impl Ledger {
     fn check_order_head(&self, slot: Slot, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         let order = &entry.order;
         ensure!(order.id.0 > 0 && order.id.0 <= self.sequence().0, WorkOrder, slot, "has a sequence in the future");
-        let found = self.production.work_orders.by_id.get(&order.id) == Some(&slot);
+        let found = self.plants.work_orders.by_id.get(&order.id) == Some(&slot);
         ensure!(found, WorkOrder, slot, "is missing from the id index");
         for location in [order.location, order.output] {
             let own = self.check_location(order.plant, location).is_ok();
@@ -288,14 +290,14 @@ impl Ledger {
         let order = &entry.order;
         let mut cost = Some(0_i128);
         for (index, &part) in entry.lines.iter().enumerate() {
-            let line = self.production.work_orders.line(part);
+            let line = self.plants.work_orders.line(part);
             self.check_line(part, order, line)?;
-            let others = entry.lines[..index].iter().map(|&other| self.production.work_orders.line(other));
+            let others = entry.lines[..index].iter().map(|&other| self.plants.work_orders.line(other));
             let twice = others.into_iter().any(|other| other.component == line.component);
             ensure!(!twice, WorkOrderPart, part, "its component is a duplicate");
             cost = cost.and_then(|sum| sum.checked_add(line.cost));
             if line.reserved > Quantity(0) {
-                let balance = self.balances.entries.slot((order.location, line.component));
+                let balance = self.books.balances().entries.slot((order.location, line.component));
                 let balance = balance.ok_or_else(|| broken(Table::WorkOrderPart, part, "its balance is missing"))?;
                 held[balance as usize] += i128::from(line.reserved.0);
             }
@@ -323,7 +325,7 @@ impl Ledger {
 
     /// Checks that the issued lots of each tracked component add up to its issued quantity.
     fn check_issued_lots(&self, slot: Slot, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let mut issued: BTreeMap<AssetId, u128> = BTreeMap::new();
         for (&(component, number), &at) in &entry.lots {
             let lot: &IssuedLot = &orders.lots[at];
@@ -346,20 +348,22 @@ impl Ledger {
 
     fn check_order_yields(&self, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         for &part in &entry.yields {
-            let OrderYield { asset, quantity, per } = *self.production.work_orders.order_yield(part);
+            let OrderYield { asset, quantity, per } = *self.plants.work_orders.order_yield(part);
             ensure!(self.item(asset).is_some(), WorkOrderPart, part, "its by-product is not an item");
             let can_be = quantity.0 > 0 && fits(quantity) && per.0 > 0 && fits(per);
             ensure!(can_be, WorkOrderPart, part, "has an invalid by-product quantity");
         }
         Ok(())
     }
+}
 
+impl Plants {
     fn check_order_operations(&self, slot: Slot, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         let order = &entry.order;
         let operations: Vec<&OperationProgress> =
-            entry.operations.iter().map(|&part| self.production.work_orders.operation(part)).collect();
+            entry.operations.iter().map(|&part| self.work_orders.operation(part)).collect();
         let planned = order.state == WorkOrderState::Planned;
-        let expected = if planned { 0 } else { self.production.boms[entry.bom].operations.len() };
+        let expected = if planned { 0 } else { self.boms[entry.bom].operations.len() };
         ensure!(operations.len() == expected, WorkOrder, slot, "has {} operations", operations.len());
         let mut reached = if order.over_issue == OverIssue::Warn { u64::MAX } else { order.quantity.0 };
         let mut spoilt = 0_u64;

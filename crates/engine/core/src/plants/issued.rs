@@ -12,28 +12,29 @@
 
 use std::cmp::Reverse;
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::lots::{LOTS_MAX, LotPortion};
-use super::origins::OrderLot;
 use super::records::{IssuedLot, WorkOrder};
+use crate::base::{LedgerOf, OrderLot};
 use crate::event::MaterialMoved;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Rejects an issue after which the order would hold more than [`LOTS_MAX`] lots of the component. Merging them
     /// would hide a lot from a later quarantine.
     pub(super) fn check_room_for_lots(&self, order: &WorkOrder, issue: &MaterialMoved) -> Result<(), Rejection> {
-        if !self.has(Rule::BlocksPropagate) || !self.is_tracked(issue.component) {
+        if !self.has(Rule::BlocksPropagate) || !self.plants.is_tracked(issue.component) {
             return Ok(());
         }
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let held = &orders.entries[orders.by_id[&order.id]].lots;
-        let balance = self.balances.entries.slot((order.location, issue.component));
-        let lots = &self.production.lots;
+        let balance = self.books.balances().entries.slot((order.location, issue.component));
+        let lots = &self.plants.lots;
         let slots = balance.into_iter().flat_map(|balance| lots.in_issue_order(balance, issue.lot, issue.quantity.0));
         let taken: Vec<_> = slots.map(|slot| &lots.entries()[slot]).collect();
         // Units that are taken on credit form one more lot.
@@ -47,17 +48,17 @@ impl Ledger {
     /// Records the lots of a component that were just moved into production. Below feature level 3, lots beyond
     /// [`LOTS_MAX`] are merged into the most recently issued lot.
     pub(super) fn remember_lots(&mut self, order: &WorkOrder, production: AccountId, component: AssetId) {
-        let moved: Vec<LotPortion> = self.production.transit.moved(component, order.location, production).collect();
+        let moved: Vec<LotPortion> = self.plants.transit.moved(component, order.location, production).collect();
         if moved.is_empty() {
             return;
         }
         let issued = self.next_sequence();
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let slot = orders.by_id[&order.id];
         let mut count = orders.entries[slot].lots.range(all_of(component)).count();
         let mut last = None;
         for LotPortion { number, since, quantity } in moved {
-            let orders = &mut self.production.work_orders;
+            let orders = &mut self.plants.work_orders;
             let existing = orders.entries[slot].lots.get(&(component, number)).copied();
             if count >= LOTS_MAX as usize && last.is_none() {
                 last = orders.last_issued(slot, component).next();
@@ -83,6 +84,40 @@ impl Ledger {
         }
     }
 
+    /// Subtracts a return from the order's issued lots, and registers those lots for the postings that follow.
+    pub(super) fn return_lots(&mut self, slot: Slot, parts: &[(Slot, u64)]) {
+        let production = self.plants.production_of(&self.plants.work_orders.entries[slot].order);
+        for &(at, quantity) in parts {
+            let orders = &mut self.plants.work_orders;
+            let lot = &mut orders.lots[at];
+            lot.quantity.0 -= quantity;
+            let IssuedLot { work_order, component, number, since, quantity: left, .. } = *lot;
+            if left == Quantity(0) {
+                orders.lots.remove(at);
+                orders.entries[slot].lots.remove(&(component, number));
+                self.forget_issued_lot(OrderLot { work_order, asset: component, number });
+            }
+            self.plants.transit.queue_return(production, component, LotPortion { number, since, quantity });
+            self.touch(Table::IssuedLot, at);
+        }
+    }
+}
+
+impl super::work_orders::WorkOrders {
+    /// Returns the issued lots of a component, most recent issue first, and within one issue the newest lot first.
+    fn last_issued(&self, slot: Slot, component: AssetId) -> impl Iterator<Item = Slot> {
+        let mut lots: Vec<Slot> = self.entries[slot].lots.range(all_of(component)).map(|(_, &at)| at).collect();
+        lots.sort_unstable_by_key(|&at| Reverse((self.lots[at].issued, self.lots[at].since, self.lots[at].number)));
+        lots.into_iter()
+    }
+}
+
+/// Returns the key range that covers all lots of a component.
+pub(super) fn all_of(component: AssetId) -> std::ops::RangeInclusive<(AssetId, Code)> {
+    (component, Code::FIRST)..=(component, Code::LAST)
+}
+
+impl Plants {
     /// Selects the lots for a return of `quantity`: the specified lot, or the most recently issued lots. Returns none
     /// for a component that is not lot-tracked.
     ///
@@ -97,7 +132,7 @@ impl Ledger {
         quantity: Quantity,
     ) -> Result<Vec<(Slot, u64)>, Rejection> {
         self.check_tracked(component, number)?;
-        let orders = &self.production.work_orders;
+        let orders = &self.work_orders;
         if let Some(number) = number {
             let at = orders.entries[slot].lots.get(&(component, number));
             let &at = at.ok_or(Rejection::LotNotIssued)?;
@@ -116,36 +151,4 @@ impl Ledger {
         }
         Ok(parts)
     }
-
-    /// Subtracts a return from the order's issued lots, and registers those lots for the postings that follow.
-    pub(super) fn return_lots(&mut self, slot: Slot, parts: &[(Slot, u64)]) {
-        let production = self.production_of(&self.production.work_orders.entries[slot].order);
-        for &(at, quantity) in parts {
-            let orders = &mut self.production.work_orders;
-            let lot = &mut orders.lots[at];
-            lot.quantity.0 -= quantity;
-            let IssuedLot { work_order, component, number, since, quantity: left, .. } = *lot;
-            if left == Quantity(0) {
-                orders.lots.remove(at);
-                orders.entries[slot].lots.remove(&(component, number));
-                self.forget_issued_lot(OrderLot { work_order, asset: component, number });
-            }
-            self.production.transit.queue_return(production, component, LotPortion { number, since, quantity });
-            self.touch(Table::IssuedLot, at);
-        }
-    }
-}
-
-impl super::work_orders::WorkOrders {
-    /// Returns the issued lots of a component, most recent issue first, and within one issue the newest lot first.
-    fn last_issued(&self, slot: Slot, component: AssetId) -> impl Iterator<Item = Slot> {
-        let mut lots: Vec<Slot> = self.entries[slot].lots.range(all_of(component)).map(|(_, &at)| at).collect();
-        lots.sort_unstable_by_key(|&at| Reverse((self.lots[at].issued, self.lots[at].since, self.lots[at].number)));
-        lots.into_iter()
-    }
-}
-
-/// Returns the key range that covers all lots of a component.
-pub(super) fn all_of(component: AssetId) -> std::ops::RangeInclusive<(AssetId, Code)> {
-    (component, Code::FIRST)..=(component, Code::LAST)
 }

@@ -1,15 +1,17 @@
 //! Items: the planning data of assets, and their where-used links.
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::Item;
+use crate::base::slots::Keyed;
+use crate::base::{Context, LedgerOf};
 use crate::command::{DefineItem, DescribeItem, UpdateItem};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::AssetId;
+
 pub(super) use crate::types::quantities::fits;
 
 /// The in-memory form of an item.
@@ -42,26 +44,26 @@ impl Keyed for ItemEntry {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn define_item(&mut self, new: &DefineItem, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let asset = self.known_asset(new.asset)?;
-        self.known_asset(new.currency)?;
+        let asset = self.books.known_asset(new.asset)?;
+        self.books.known_asset(new.currency)?;
         let item = Item::from(new);
         if !item.is_whole() {
             return Err(Rejection::Overflow);
         }
-        let existing = self.production.items.slot(new.asset);
+        let existing = self.plants.items.slot(new.asset);
         let slot = match existing {
             Some(slot) => {
-                let old = &mut self.production.items[slot].item;
+                let old = &mut self.plants.items[slot].item;
                 if (old.currency, old.lot_tracked) != (item.currency, item.lot_tracked) {
                     return Err(Rejection::ItemFixed);
                 }
                 *old = item;
                 slot
             }
-            None if item.lot_tracked && !self.balances.track_lots(asset) => return Err(Rejection::AssetInUse),
-            None => self.production.items.push(ItemEntry::new(item)),
+            None if item.lot_tracked && !self.books.track_lots(asset) => return Err(Rejection::AssetInUse),
+            None => self.plants.items.push(ItemEntry::new(item)),
         };
         self.update_usage(|usage, ledger| usage.add_item(ledger, slot));
         self.touch(Table::Item, slot);
@@ -74,8 +76,8 @@ impl Ledger {
     /// clients which predate `UpdateItem` still learn the item's new state.
     pub(crate) fn update_item(&mut self, update: &UpdateItem, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let asset = update.describe.asset;
-        let slot = self.known_item(asset)?;
-        let before = self.production.items[slot].item;
+        let slot = self.plants.known_item(asset)?;
+        let before = self.plants.items[slot].item;
         let definition = DefineItem {
             asset,
             source: update.source.unwrap_or(before.source),
@@ -104,7 +106,7 @@ impl Ledger {
         }
         let mut describe = update.describe.clone();
         if item != before {
-            self.production.items[slot].item = item;
+            self.plants.items[slot].item = item;
             self.update_usage(|usage, ledger| usage.add_item(ledger, slot));
             self.touch(Table::Item, slot);
             self.header.planning_changed = self.next_sequence();
@@ -119,9 +121,15 @@ impl Ledger {
         Ok(())
     }
 
+    pub(crate) fn is_item(&self, asset: AssetId) -> bool {
+        self.item(asset).is_some()
+    }
+}
+
+impl Plants {
     /// Returns the slot of an item.
     pub(super) fn known_item(&self, asset: AssetId) -> Result<Slot, Rejection> {
-        self.production.items.slot(asset).ok_or(Rejection::UnknownItem)
+        self.items.slot(asset).ok_or(Rejection::UnknownItem)
     }
 }
 

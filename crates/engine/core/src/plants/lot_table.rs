@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::lot_terms::Terms;
 use super::records::{Lot, LotTerms};
-use crate::ledger::slots::Slab;
+use crate::base::slots::Slab;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Day, Quantity, Sequence};
 

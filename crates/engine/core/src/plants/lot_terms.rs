@@ -13,14 +13,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Plants;
 use super::blocking::Cause;
 use super::expired_lots::ExpiredLots;
+use super::hooks::PlantsHooks;
 use super::records::{Lot, LotTerms};
+use crate::base::slots::Slab;
+use crate::base::{Context, Deadline, Due, LedgerOf};
 use crate::command::{LotChange, SetLot};
-use crate::context::Context;
 use crate::event::{EventBody, LotExpired, LotSet};
-use crate::ledger::slots::Slab;
-use crate::ledger::{Deadline, Due, Ledger};
+use crate::figures::Figure;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -92,17 +94,17 @@ impl Terms {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn set_lot(&mut self, set: &SetLot, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let SetLot { asset, lot, change } = *set;
-        self.known_asset(asset)?;
-        self.check_tracked(asset, Some(lot))?;
+        self.books.known_asset(asset)?;
+        self.plants.check_tracked(asset, Some(lot))?;
         self.change_lot(asset, lot, change, cx);
         Ok(())
     }
 
     fn change_lot(&mut self, asset: AssetId, number: Code, change: LotChange, cx: &mut Context<'_>) {
-        let before = self.production.lots.terms.of(asset, number);
+        let before = self.plants.lots.terms.of(asset, number);
         let mut terms = before;
         match change {
             LotChange::Expires(day) => {
@@ -135,8 +137,8 @@ impl Ledger {
         day: Day,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        self.check_tracked(asset, Some(number))?;
-        let production = &self.production;
+        self.plants.check_tracked(asset, Some(number))?;
+        let production = &self.plants;
         let is_held = || {
             let orders = (asset, number, WorkOrderId(0))..=(asset, number, WorkOrderId(u64::MAX));
             production.lots.holders(asset, number).next().is_some()
@@ -154,7 +156,7 @@ impl Ledger {
 
     /// Marks a lot as expired after its last day has ended.
     pub(crate) fn expire_lot(&mut self, asset: AssetId, number: Code, cx: &mut Context<'_>) {
-        let terms = LotTerms { expired: true, ..self.production.lots.terms.of(asset, number) };
+        let terms = LotTerms { expired: true, ..self.plants.lots.terms.of(asset, number) };
         self.put_terms(terms, cx);
         self.emit(EventBody::LotExpired(Box::new(LotExpired { terms })), cx);
     }
@@ -162,7 +164,7 @@ impl Ledger {
     /// Clears the expired flag of each lot whose last day has not ended. Called after the ledger's time has been set
     /// back.
     pub(crate) fn unexpire_lots(&mut self) {
-        let all @ Terms { by_lot, expired, .. } = &self.production.lots.terms;
+        let all @ Terms { by_lot, expired, .. } = &self.plants.lots.terms;
         let is_early =
             |terms: &LotTerms| terms.expired && terms.expires.is_some_and(|day| day.end() > self.header.time);
         let lots = by_lot.keys().copied().chain(expired.iter().map(|(asset, number, _)| (asset, number)));
@@ -175,7 +177,7 @@ impl Ledger {
     /// Stores a lot's terms. If the lot becomes blocked, releases the reservations that depend on it.
     pub(super) fn put_terms(&mut self, terms: LotTerms, cx: &mut Context<'_>) {
         let LotTerms { asset, number, .. } = terms;
-        let before = self.production.lots.terms.of(asset, number);
+        let before = self.plants.lots.terms.of(asset, number);
         self.store_terms(terms);
         if terms.expired && !before.expired || terms.quarantined && !before.quarantined {
             self.withdraw_releases(asset, number);
@@ -191,8 +193,8 @@ impl Ledger {
     /// Stores a lot's terms and updates its deadline.
     pub(super) fn store_terms(&mut self, terms: LotTerms) {
         let LotTerms { asset, number, .. } = terms;
-        let before = self.production.lots.terms.of(asset, number);
-        self.production.lots.follow_terms(&before, &terms);
+        let before = self.plants.lots.terms.of(asset, number);
+        self.plants.lots.follow_terms(&before, &terms);
         deadline_of(&before).map(|deadline| self.deadlines.remove(&deadline));
         self.deadlines.extend(deadline_of(&terms));
         let is_packed = terms.expired && !terms.quarantined && self.has(Rule::ExpiredLotsPacked);
@@ -202,22 +204,22 @@ impl Ledger {
 
     fn put_terms_record(&mut self, terms: LotTerms) {
         let LotTerms { asset, number, .. } = terms;
-        self.production.lots.terms.index_blocked(&terms);
-        let existing = self.production.lots.terms.by_lot.get(&(asset, number)).copied();
+        self.plants.lots.terms.index_blocked(&terms);
+        let existing = self.plants.lots.terms.by_lot.get(&(asset, number)).copied();
         let is_any = terms != LotTerms::none(asset, number);
         let slot = match existing {
             Some(slot) if is_any => {
-                self.production.lots.terms.entries[slot] = terms;
+                self.plants.lots.terms.entries[slot] = terms;
                 slot
             }
             Some(slot) => {
-                self.production.lots.terms.entries.remove(slot);
-                self.production.lots.terms.by_lot.remove(&(asset, number));
+                self.plants.lots.terms.entries.remove(slot);
+                self.plants.lots.terms.by_lot.remove(&(asset, number));
                 slot
             }
             None if is_any => {
-                let slot = self.production.lots.terms.entries.insert(terms);
-                self.production.lots.terms.by_lot.insert((asset, number), slot);
+                let slot = self.plants.lots.terms.entries.insert(terms);
+                self.plants.lots.terms.by_lot.insert((asset, number), slot);
                 slot
             }
             None => return,
@@ -229,8 +231,8 @@ impl Ledger {
     /// hold the lot, and the locations whose credit limit for the asset stops applying.
     fn locations_affected_by(&self, asset: AssetId, number: Code) -> Vec<AccountId> {
         let is_affected = |location: &AccountId| {
-            let balance = self.balances.entries.slot((*location, asset));
-            balance.is_some_and(|it| self.has(Rule::BlocksPropagate) || self.production.lots.find(it, number).is_some())
+            let balance = self.books.balances().entries.slot((*location, asset));
+            balance.is_some_and(|it| self.has(Rule::BlocksPropagate) || self.plants.lots.find(it, number).is_some())
         };
         self.locations_holding(asset).filter(is_affected).collect()
     }
@@ -256,8 +258,8 @@ impl Ledger {
     /// Returns an account's stock that is neither reserved nor blocked. Negative if reservations exceed unblocked
     /// stock.
     pub(super) fn unreserved(&self, account: AccountId, asset: AssetId) -> i128 {
-        let Some(slot) = self.balances.entries.slot((account, asset)) else { return 0 };
-        let balance = &self.balances.entries[slot].balance;
+        let Some(slot) = self.books.balances().entries.slot((account, asset)) else { return 0 };
+        let balance = &self.books.balances().entries[slot].balance;
         i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(self.blocked(slot))
     }
 
@@ -268,8 +270,9 @@ impl Ledger {
 
     /// Returns the amount that an account may spend, including its credit limit unless that is suspended.
     pub(super) fn spendable(&self, account: AccountId, asset: AssetId) -> i128 {
-        let balance = self.balances.entries.slot((account, asset)).filter(|&slot| !self.is_credit_suspended(slot));
-        let credit = balance.map_or(0, |slot| self.balances.entries[slot].balance.credit_limit.0);
+        let balance =
+            self.books.balances().entries.slot((account, asset)).filter(|&slot| !self.is_credit_suspended(slot));
+        let credit = balance.map_or(0, |slot| self.books.balances().entries[slot].balance.credit_limit.0);
         (self.unreserved(account, asset) + i128::from(credit)).max(0)
     }
 
@@ -277,42 +280,38 @@ impl Ledger {
     /// lot of the asset suspends a location's credit. Below that level, only a blocked lot in the balance itself
     /// suspends it.
     pub(crate) fn is_credit_suspended(&self, slot: Slot) -> bool {
-        let balance = &self.balances.entries[slot].balance;
-        self.has_blocked_lots(balance.asset) && self.is_location(balance.account) || self.blocked(slot) > 0
+        let balance = &self.books.balances().entries[slot].balance;
+        self.has_blocked_lots(balance.asset) && self.plants.is_location(balance.account) || self.blocked(slot) > 0
     }
 
     /// Returns a plant location's blocked quantity of an asset. Always zero for other accounts.
     #[must_use]
     pub fn blocked_stock(&self, location: AccountId, asset: AssetId) -> u64 {
-        self.balances.entries.slot((location, asset)).map_or(0, |balance| self.blocked(balance))
+        self.books.balances().entries.slot((location, asset)).map_or(0, |balance| self.blocked(balance))
     }
 
-    pub(super) fn blocked(&self, balance: Slot) -> u64 {
-        let (lots, entry) = (&self.production.lots, &self.balances.entries[balance]);
+    fn blocked(&self, balance: Slot) -> u64 {
+        let (lots, entry) = (&self.plants.lots, &self.books.balances().entries[balance]);
         if !entry.tracks_lots
             || !lots.terms.has_blocked(entry.balance.asset)
-            || !self.is_location(entry.balance.account)
+            || !self.plants.is_location(entry.balance.account)
         {
             return 0;
         }
         lots.blocked(balance)
     }
 
-    pub(super) fn is_location(&self, account: AccountId) -> bool {
-        self.production.locations.contains_key(&account)
-    }
-
     /// Returns the lots in a plant's locations that are blocked or whose last day is on or before `by`.
     pub fn expiring_lots(&self, plant: PlantId, by: Day) -> impl Iterator<Item = &Lot> {
         let locations = self.plant(plant).into_iter().flat_map(|plant| &plant.locations);
-        locations.flat_map(move |location| self.production.lots.unusable_after(*location, by))
+        locations.flat_map(move |location| self.plants.lots.unusable_after(*location, by))
     }
 
     /// Returns the key by which [`Self::expiring_lots`] sorts a balance, or `None` if the plant has no such balance.
     #[must_use]
     pub fn stock_rank(&self, plant: PlantId, location: AccountId, asset: AssetId) -> Option<(usize, u32)> {
         let index = self.plant(plant)?.locations.iter().position(|it| *it == location)?;
-        Some((index, self.balances.entries.slot((location, asset))?))
+        Some((index, self.books.balances().entries.slot((location, asset))?))
     }
 
     /// Rejects spending blocked stock, too many lots, or credit that is suspended.
@@ -323,14 +322,40 @@ impl Ledger {
             return Ok(());
         }
         let blocked = self.blocked(balance);
-        let balance = &self.balances.entries[balance].balance;
+        let balance = &self.books.balances().entries[balance].balance;
         let unreserved = i128::from(balance.posted.0) - i128::from(balance.reserved.0) - i128::from(blocked);
         if i128::from(amount) > unreserved { Err(Rejection::InsufficientAvailable) } else { Ok(()) }
     }
 
+    /// Explains a rejection with a lot's expiry date and status.
+    #[cold]
+    pub(super) fn explain_lot(
+        &self,
+        reason: Rejection,
+        asset: AssetId,
+        lot: Option<Code>,
+        cx: &Context<'_>,
+    ) -> Rejection {
+        let Some(number) = lot else { return cx.explain(reason, [Figure::Asset(asset)]) };
+        let terms = self.lot_terms(asset, number);
+        let figures = [
+            Figure::Asset(asset),
+            Figure::Lot(number),
+            Figure::Expired(terms.expired),
+            Figure::Quarantined(terms.quarantined),
+        ];
+        cx.explain(reason, figures.into_iter().chain(terms.expires.map(Figure::Expires)))
+    }
+}
+
+impl Plants {
+    pub(super) fn is_location(&self, account: AccountId) -> bool {
+        self.locations.contains_key(&account)
+    }
+
     /// Returns whether a lot is specified and is blocked in this location.
     pub(super) fn is_blocked(&self, location: AccountId, asset: AssetId, number: Option<Code>) -> bool {
-        let terms = &self.production.lots.terms;
+        let terms = &self.lots.terms;
         number.is_some_and(|number| terms.is_blocked(asset, number)) && self.is_location(location)
     }
 }
@@ -338,7 +363,7 @@ impl Ledger {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::context::Application;
+    use crate::base::Application;
     use crate::event::Effects;
     use crate::fixture::{BOLT, Exchange};
 
@@ -354,10 +379,7 @@ mod tests {
         assert_eq!(exchange.wait_until(Day(400).end().0).len(), 2, "both lots expire");
         exchange.ledger.rewind_time(Day(20).end());
         exchange.ledger.check_invariants().expect("the invariants hold");
-        assert_eq!(
-            lots.map(|(number, _)| exchange.ledger.production.lots.terms.of(BOLT, number).expired),
-            [true, false]
-        );
+        assert_eq!(lots.map(|(number, _)| exchange.ledger.plants.lots.terms.of(BOLT, number).expired), [true, false]);
         assert_eq!(exchange.ledger.next_deadline(), Some(Day(30).end()));
     }
 }

@@ -15,15 +15,16 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use super::Plants;
 use super::blocking::{Cause, Provenance};
+use super::hooks::PlantsHooks;
 use super::materials::Issue;
-use super::origins::SupplierLot;
 use super::records::{Lot, LotTerms, WorkOrder};
-use crate::context::Context;
+use super::undo::PlantsStep;
+use crate::base::{Context, LedgerOf, SupplierLot};
 use crate::event::{EventBody, LotMove, LotsMoved, Posting};
 use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -140,11 +141,11 @@ impl LotTransit {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Moves the lots for a posting to a tracked balance.
     #[cold]
     pub(crate) fn move_lots(&mut self, balance: Slot, posting: &Posting) {
-        let owner = self.accounts.find(posting.account).expect("a balance has an owner");
+        let owner = self.books.accounts().find(posting.account).expect("a balance has an owner");
         let is_issuer = owner.issues_goods();
         match posting.amount {
             Amount(given) if given < 0 => self.debit_lots(balance, posting, given.unsigned_abs(), is_issuer),
@@ -154,62 +155,57 @@ impl Ledger {
 
     fn debit_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let mut left = quantity;
-        while let Some(part) = self.production.transit.next_returned(posting, left) {
+        while let Some(part) = self.plants.transit.next_returned(posting, left) {
             if is_issuer {
-                self.send(posting, Some((part.number, part.since)), part.quantity, None);
+                self.plants.send(posting, Some((part.number, part.since)), part.quantity, None);
             } else {
-                let slot = self.production.lots.find(balance, part.number).expect("the sender's lots were checked");
+                let slot = self.plants.lots.find(balance, part.number).expect("the sender's lots were checked");
                 self.send_stored(balance, slot, posting, part.quantity);
             }
             left -= part.quantity;
         }
-        let named = self.production.transit.named(posting.asset);
-        for slot in self.production.lots.in_issue_order(balance, named, left).collect::<Vec<_>>() {
-            let part = left.min(self.production.lots.entries()[slot].quantity.0);
+        let named = self.plants.transit.named(posting.asset);
+        for slot in self.plants.lots.in_issue_order(balance, named, left).collect::<Vec<_>>() {
+            let part = left.min(self.plants.lots.entries()[slot].quantity.0);
             self.send_stored(balance, slot, posting, part);
             left -= part;
         }
         if left > 0 {
-            let is_bought = self.production.transit.provenance == Provenance::Clean
-                && self.is_supplier(posting.account, posting.asset);
+            let is_bought =
+                self.plants.transit.provenance == Provenance::Clean && self.is_supplier(posting.account, posting.asset);
             let cause = self.cause_for_new_lot(posting, is_issuer || is_bought, named.is_some());
-            self.send(posting, None, left, cause);
+            self.plants.send(posting, None, left, cause);
         }
     }
 
     fn send_stored(&mut self, balance: Slot, slot: Slot, posting: &Posting, quantity: u64) {
-        let lot = self.production.lots.entries()[slot];
+        let lot = self.plants.lots.entries()[slot];
         let left = lot.quantity.0.checked_sub(quantity).expect("the lot has the units");
         self.touch(Table::Lot, slot);
         if left == 0 {
-            self.production.lots.remove(balance, slot);
-            self.undo.lot_removed(balance, slot, lot);
+            self.plants.lots.remove(balance, slot);
+            self.record_step(PlantsStep::LotRemoved { balance, slot, lot });
         } else if !injected_bugs::is_active(Bug::LotNotReduced) {
             self.set_lot_quantity(balance, slot, Quantity(left));
         }
-        self.send(posting, Some((lot.number, lot.since)), quantity, None);
+        self.plants.send(posting, Some((lot.number, lot.since)), quantity, None);
     }
 
     fn set_lot_quantity(&mut self, balance: Slot, slot: Slot, quantity: Quantity) {
-        let before = self.production.lots.set_quantity(balance, slot, quantity);
-        self.undo.lot_changed(balance, slot, before);
-    }
-
-    fn send(&mut self, posting: &Posting, lot: Option<(Code, Sequence)>, quantity: u64, cause: Option<Cause>) {
-        let piece = TransitLot { asset: posting.asset, from: posting.account, lot, quantity, cause };
-        self.production.transit.in_transit.push_back(piece);
+        let before = self.plants.lots.set_quantity(balance, slot, quantity);
+        self.record_step(PlantsStep::LotChanged { balance, slot, before });
     }
 
     fn receive_lots(&mut self, balance: Slot, posting: &Posting, quantity: u64, is_issuer: bool) {
         let since = self.next_sequence();
         let before = posting.posted.0 - posting.amount.0;
         let mut deficit = if before < 0 { before.unsigned_abs() } else { 0 };
-        if (is_issuer || deficit > 0) && self.has(Rule::BlocksPropagate) && !self.production.transit.is_clean_return {
+        if (is_issuer || deficit > 0) && self.has(Rule::BlocksPropagate) && !self.plants.transit.is_clean_return {
             self.note_receiver(posting.account, posting.asset);
         }
         let mut left = quantity;
         while left > 0 {
-            let lots = &mut self.production.transit;
+            let lots = &mut self.plants.transit;
             let index = lots.in_transit.iter().position(|piece| piece.asset == posting.asset);
             let index = index.expect("debits are posted before credits");
             let piece = lots.in_transit[index];
@@ -232,8 +228,8 @@ impl Ledger {
             }
             let portion = LotPortion { number, since, quantity: kept };
             let counted_to = (kept > 0).then(|| self.keep_lot(balance, posting, portion, cause.is_some())).flatten();
-            self.production.transit.ages.push(since);
-            self.production.transit.moves.push(LotMove {
+            self.plants.transit.ages.push(since);
+            self.plants.transit.moves.push(LotMove {
                 asset: posting.asset,
                 lot: number,
                 from: piece.from,
@@ -251,16 +247,16 @@ impl Ledger {
     fn keep_lot(&mut self, balance: Slot, posting: &Posting, portion: LotPortion, is_suspect: bool) -> Option<Code> {
         let LotPortion { number: own, since, quantity } = portion;
         let number = self.storage_number(balance, posting.asset, own, is_suspect);
-        let lots = &mut self.production.lots;
+        let lots = &mut self.plants.lots;
         if let Some(slot) = lots.find(balance, number) {
             self.touch(Table::Lot, slot);
-            let held = self.production.lots.entries()[slot].quantity;
+            let held = self.plants.lots.entries()[slot].quantity;
             self.set_lot_quantity(balance, slot, Quantity(held.0 + quantity));
         } else {
             let Posting { account, asset, .. } = *posting;
             let slot = lots.insert(balance, Lot { account, asset, number, since, quantity: Quantity(quantity) });
             self.touch_new(Table::Lot, slot);
-            self.undo.lot_added(balance, slot);
+            self.record_step(PlantsStep::LotAdded { balance, slot });
         }
         (number != own).then_some(number)
     }
@@ -276,7 +272,7 @@ impl Ledger {
     ///
     /// A merge therefore never blocks stock that is already reserved.
     fn storage_number(&mut self, balance: Slot, asset: AssetId, number: Code, is_suspect: bool) -> Code {
-        let lots = &self.production.lots;
+        let lots = &self.plants.lots;
         if self.has(Rule::LotsNeverMerge) || lots.count(balance) < LOTS_MAX || lots.find(balance, number).is_some() {
             return number;
         }
@@ -297,14 +293,14 @@ impl Ledger {
             return blocked.number;
         }
         let new = Code::numbered(self.next_sequence());
-        self.production.transit.to_quarantine.push((asset, new, Cause::LotMerged));
+        self.plants.transit.to_quarantine.push((asset, new, Cause::LotMerged));
         new
     }
 
     /// Emits the lot movements of the preceding event, and the quarantines that they cause.
     #[cold]
-    pub(crate) fn emit_lot_moves(&mut self, cx: &mut Context<'_>) {
-        let lots = &mut self.production.transit;
+    fn emit_lot_moves(&mut self, cx: &mut Context<'_>) {
+        let lots = &mut self.plants.transit;
         assert!(lots.in_transit.is_empty(), "every debited lot is credited in the same event");
         lots.named.clear();
         lots.returned_lots.clear();
@@ -334,10 +330,10 @@ impl Ledger {
         let Some(number) = number else {
             return Ok(());
         };
-        self.check_tracked(asset, Some(number))?;
-        let balance = self.balances.entries.slot((account, asset));
-        let lot = balance.and_then(|balance| self.production.lots.find(balance, number));
-        let in_stock = lot.map_or(0, |slot| self.production.lots.entries()[slot].quantity.0);
+        self.plants.check_tracked(asset, Some(number))?;
+        let balance = self.books.balances().entries.slot((account, asset));
+        let lot = balance.and_then(|balance| self.plants.lots.find(balance, number));
+        let in_stock = lot.map_or(0, |slot| self.plants.lots.entries()[slot].quantity.0);
         if in_stock < quantity {
             let figures = [Figure::Lot(number), Figure::Required(quantity.into()), Figure::Available(in_stock.into())];
             return Err(self.explain_for(Rejection::LotTooSmall, account, asset, figures, cx));
@@ -358,18 +354,44 @@ impl Ledger {
         taken: impl Iterator<Item = (AccountId, AssetId, Quantity)>,
     ) -> Result<(), Rejection> {
         let balances =
-            taken.filter_map(|(account, asset, it)| Some((self.balances.entries.slot((account, asset))?, it)));
-        let mut lots = balances.flat_map(|(balance, it)| self.production.lots.in_issue_order(balance, None, it.0));
+            taken.filter_map(|(account, asset, it)| Some((self.books.balances().entries.slot((account, asset))?, it)));
+        let mut lots = balances.flat_map(|(balance, it)| self.plants.lots.in_issue_order(balance, None, it.0));
         if lots.nth(LOTS_TAKEN_MAX).is_some() { Err(Rejection::LotsAboveMax) } else { Ok(()) }
     }
 
     /// Rejects spending or reserving an amount that spans more lots than one movement may take.
     pub(crate) fn check_lot_span(&self, balance: Slot, amount: i64) -> Result<(), Rejection> {
-        if amount <= LOTS_TAKEN_MAX as i64 || self.production.lots.count(balance) <= LOTS_TAKEN_MAX as u32 {
+        if amount <= LOTS_TAKEN_MAX as i64 || self.plants.lots.count(balance) <= LOTS_TAKEN_MAX as u32 {
             return Ok(());
         }
-        let balance = &self.balances.entries[balance].balance;
+        let balance = &self.books.balances().entries[balance].balance;
         self.check_lots_taken(std::iter::once((balance.account, balance.asset, Quantity(amount.unsigned_abs()))))
+    }
+
+    /// Emits the lot movements of the preceding event, if it has any.
+    #[inline]
+    pub(crate) fn follow_event(&mut self, cx: &mut Context<'_>) {
+        if self.plants.transit.have_moved() {
+            self.emit_lot_moves(cx);
+        }
+    }
+}
+
+impl Plants {
+    /// Returns the number of lots in a balance.
+    pub(crate) fn lot_count(&self, balance: Slot) -> u32 {
+        self.lots.count(balance)
+    }
+
+    /// Returns the number of lots that the postings since the last event have moved.
+    #[inline]
+    pub(crate) fn moved_lot_count(&self) -> u32 {
+        self.transit.moved_count()
+    }
+
+    fn send(&mut self, posting: &Posting, lot: Option<(Code, Sequence)>, quantity: u64, cause: Option<Cause>) {
+        let piece = TransitLot { asset: posting.asset, from: posting.account, lot, quantity, cause };
+        self.transit.in_transit.push_back(piece);
     }
 
     /// Rejects a lot number for an asset that is not lot-tracked.
@@ -378,6 +400,6 @@ impl Ledger {
     }
 
     pub(crate) fn is_tracked(&self, asset: AssetId) -> bool {
-        self.production.items.find(asset).is_some_and(|entry| entry.item.lot_tracked)
+        self.items.find(asset).is_some_and(|entry| entry.item.lot_tracked)
     }
 }

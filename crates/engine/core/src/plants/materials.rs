@@ -3,14 +3,15 @@
 //! An issue uses the order's reservation first, then available stock. It is valued at the current standard cost without
 //! rounding to the currency's smallest unit, so many small issues cost no more than one large issue.
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::items::fits;
 use super::records::{Item, Requirement, WorkOrder, cost_rounded};
 use super::work_orders::ACTIVE_STATES;
+use crate::base::{Context, LedgerOf};
 use crate::command::{IssueMaterials, Material, ReturnMaterials};
-use crate::context::Context;
 use crate::event::{EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -28,13 +29,13 @@ pub struct Issue {
     pub held: u64,
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn issue_materials(&mut self, issue: &IssueMaterials, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(issue.work_order)?;
         let is_late_allowed = self.has(Rule::IssueAfterCompletion);
         let mut order =
-            if is_late_allowed { self.reportable_order(slot) } else { self.workable(slot, &ACTIVE_STATES) }?;
-        let mut lines = self.lines_of(slot);
+            if is_late_allowed { self.reportable_order(slot) } else { self.plants.workable(slot, &ACTIVE_STATES) }?;
+        let mut lines = self.plants.lines_of(slot);
         let issues = self.requested_issues(&order, &lines, &issue.materials, cx)?;
         self.check_lot_count(&order, &issues)?;
         order.cost = sum_of_costs(order.cost, &issues)?;
@@ -100,14 +101,14 @@ impl Ledger {
         }
         let component = line.component;
         let sender = self.active_account(order.location)?;
-        let production = self.active_account(self.production_of(order))?;
+        let production = self.active_account(self.plants.production_of(order))?;
         self.check_allowed(production, component)?;
         let held = quantity.min(line.reserved.0);
-        let asset = self.known_asset(component)?;
+        let asset = self.books.known_asset(component)?;
         self.check_spend(sender, asset, (quantity - held) as i64, cx)?;
         self.check_consumption(sender, asset, quantity - held, cx)?;
         self.check_lot(order.location, component, lot, quantity, cx)?;
-        if self.is_blocked(order.location, component, lot) {
+        if self.plants.is_blocked(order.location, component, lot) {
             return Err(self.explain_lot(Rejection::LotBlocked, component, lot, cx));
         }
         let cost = self.standard_cost(component, quantity).ok_or(Rejection::Overflow)?;
@@ -125,7 +126,7 @@ impl Ledger {
         cx: &mut Context<'_>,
     ) {
         for Issue { index, moved, held } in issues {
-            self.production.transit.name(moved.component, moved.lot);
+            self.plants.transit.name(moved.component, moved.lot);
             let balance = self.balance_of(order.location, moved.component);
             self.post(balance, -(moved.quantity.0 as i64), -(*held as i64), cx);
             let line = &mut lines[*index];
@@ -137,7 +138,7 @@ impl Ledger {
 
     /// Credits the debited materials to the production account.
     pub(super) fn credit_materials(&mut self, order: &WorkOrder, issues: &[Issue], cx: &mut Context<'_>) {
-        let production = self.production_of(order);
+        let production = self.plants.production_of(order);
         for Issue { moved, .. } in issues {
             let balance = self.balance_of(production, moved.component);
             self.post(balance, moved.quantity.0 as i64, 0, cx);
@@ -154,8 +155,8 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let Material { component, quantity, lot } = return_command.material;
         let slot = self.find_work_order(return_command.work_order)?;
-        let mut order = self.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
-        let mut lines = self.lines_of(slot);
+        let mut order = self.plants.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
+        let mut lines = self.plants.lines_of(slot);
         let line = lines.iter_mut().find(|line| line.component == component);
         let line = line.ok_or(Rejection::UnknownComponent)?;
         if quantity == Quantity(0) {
@@ -165,14 +166,14 @@ impl Ledger {
             let figures = [Figure::Requested(quantity.0.into()), Figure::Maximum(line.issued.0.into())];
             return Err(self.explain_for(Rejection::ReturnAboveIssued, order.location, component, figures, cx));
         }
-        let production = self.active_account(self.production_of(&order))?;
+        let production = self.active_account(self.plants.production_of(&order))?;
         let receiver = self.active_account(order.location)?;
         self.check_allowed(receiver, component)?;
-        let asset = self.known_asset(component)?;
+        let asset = self.books.known_asset(component)?;
         let amount = quantity.0 as i64;
         self.check_supply(production, asset, amount, cx)?;
         let lot = self.resolved_lot(lot, cx)?;
-        let lots = self.lots_to_return(slot, component, lot, quantity)?;
+        let lots = self.plants.lots_to_return(slot, component, lot, quantity)?;
 
         let (kept, issued) = (i128::from(line.issued.0 - quantity.0), i128::from(line.issued.0));
         let cost = line.cost - average(line.cost, kept, issued);
@@ -194,7 +195,7 @@ impl Ledger {
 
     /// Stores an order, and updates its groups and the on-order totals.
     pub(super) fn put_order(&mut self, slot: Slot, order: WorkOrder) {
-        let production = &mut self.production;
+        let production = &mut self.plants;
         let before = std::mem::replace(&mut production.work_orders.entries[slot].order, order);
         if before.state != order.state {
             production.groups.remove(&before);
@@ -207,23 +208,17 @@ impl Ledger {
         self.touch(Table::WorkOrder, slot);
     }
 
-    /// Returns the account that receives an order's materials and supplies its products.
-    pub(super) fn production_of(&self, order: &WorkOrder) -> AccountId {
-        let plant = self.production.plants.find(order.plant).expect("plants are never deleted");
-        plant.plant.production
-    }
-
     /// Returns the slot of a balance that is about to change.
     pub(super) fn balance_of(&mut self, account: AccountId, asset: AssetId) -> Slot {
-        let owner = self.accounts.slot(account).expect("accounts are never deleted");
-        let asset = self.assets.slot(asset).expect("assets are never deleted");
+        let owner = self.books.accounts().slot(account).expect("accounts are never deleted");
+        let asset = self.books.assets().slot(asset).expect("assets are never deleted");
         self.balance_slot(owner, asset)
     }
 
     /// Returns the standard cost of a quantity, in 10⁻¹² of the currency's smallest unit, or `None` on overflow.
     pub(super) fn standard_cost(&self, component: AssetId, quantity: u64) -> Option<i128> {
-        let Item { standard_cost: price, cost_remainder, .. } = self.production.items.find(component)?.item;
-        let unit = 10_i128.checked_pow(u32::from(self.assets.find(component)?.scale))?;
+        let Item { standard_cost: price, cost_remainder, .. } = self.plants.items.find(component)?.item;
+        let unit = 10_i128.checked_pow(u32::from(self.books.assets().find(component)?.scale))?;
         let product = i128::from(quantity).checked_mul(i128::from(price.0))?;
         let rounded = product.checked_mul(WorkOrder::COST_UNIT.checked_div(unit)?)?;
         if cost_remainder == 0 {
@@ -246,6 +241,14 @@ fn average(cost: i128, part: i128, whole: i128) -> i128 {
     let (quotient, rest) = (cost / whole, cost % whole);
     // `whole` is below 2⁶³, and so are `rest` and `part`, so the product cannot overflow.
     quotient * part + rest * part / whole
+}
+
+impl Plants {
+    /// Returns the account that receives an order's materials and supplies its products.
+    pub(super) fn production_of(&self, order: &WorkOrder) -> AccountId {
+        let plant = self.entries.find(order.plant).expect("plants are never deleted");
+        plant.plant.production
+    }
 }
 
 #[cfg(test)]
@@ -362,7 +365,7 @@ mod tests {
         );
         shop.accept(return_body(id, GLUE, 1, Some("B")));
         assert_eq!(shop.expect_rejection(return_body(id, GLUE, 1, None)), Rejection::ReturnAboveIssued);
-        assert_eq!(shop.ledger.production.work_orders.lots.len(), 1, "the other order still has its lot");
+        assert_eq!(shop.ledger.plants.work_orders.lots.len(), 1, "the other order still has its lot");
         shop.ledger.check_invariants().expect("the invariants hold");
     }
 
@@ -388,7 +391,7 @@ mod tests {
         let Some(EventBody::LotsMoved(lots)) = events.last() else { panic!("no lots") };
         assert_eq!(lots.moves.len() as u64, 4 * each);
         shop.accept(complete);
-        assert_eq!(shop.ledger.production.work_orders.lots.len() as u64, 5 * each, "every issued lot is recorded");
+        assert_eq!(shop.ledger.plants.work_orders.lots.len() as u64, 5 * each, "every issued lot is recorded");
         shop.ledger.check_invariants().expect("the invariants hold");
     }
 

@@ -1,11 +1,11 @@
-//! Production and inventory: plants, items, bills of materials (BOMs), stock and work orders.
+//! The plants: items, bills of materials (BOMs), stock, lots, value, work orders and plans. They are built on the books and
+//! read the venue; `hooks.rs` lists all that they change there.
 //!
 //! There is no separate inventory. Materials and products are assets, a plant's locations are accounts, stock is their
 //! balances, and work orders reserve on those balances. Production goes through a plant's issuer accounts, so every
 //! asset sums to zero here as it does elsewhere. Consumed materials move from a location to the production account, and
 //! products come from that account, whose balances therefore show total consumption and output. Trading and production
-//! share the same balances, so goods go to whichever order or work order reserves them first. Trading depends on
-//! production for lots, for blocked stock, and for orders that are linked to a planned purchase.
+//! share the same balances, so goods go to whichever order or work order reserves them first.
 
 mod allocations;
 mod blocking;
@@ -20,6 +20,7 @@ mod disassembly;
 mod expired_lots;
 mod firming;
 mod groups;
+mod hooks;
 mod invariants;
 mod issued;
 mod items;
@@ -51,6 +52,9 @@ mod staging;
 mod stock;
 mod substitution;
 mod supplier_prices;
+mod traded_lots;
+mod undo;
+mod undo_trail;
 mod undone_demand;
 mod usage;
 mod valuation;
@@ -62,13 +66,7 @@ mod write_off;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 
-use crate::command::{Capacity, PolicyKey, StockPolicy, WorkCentreKey};
-use crate::ledger::slots::KeyedTable;
-use crate::table::{HashSeed, Slot};
-use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
-
 use allocations::Allocations;
-pub(crate) use allocations::{Allocation, ReceiverKey};
 use boms::BomEntry;
 use groups::Groups;
 use items::ItemEntry;
@@ -81,17 +79,21 @@ use plant_table::PlantEntry;
 use purchases::Purchases;
 use records::{Deviation, ItemDetails};
 use search::SearchIndex;
-pub(crate) use undone_demand::{DemandChange, undone_delivery};
+use undo::UndoLog;
 use usage::Usage;
 use valuation::Values;
 use work_orders::WorkOrders;
 
+use crate::base::slots::KeyedTable;
+use crate::command::{Capacity, PolicyKey, StockPolicy, WorkCentreKey};
+use crate::table::{HashSeed, Slot};
+use crate::types::{AccountId, AssetId, Code, ExactPrice, PurchaseId, WorkOrderId};
+
+pub use crate::base::{BlockKey, OriginKey, TotalKey, ValueKey};
 pub use costs::{CostInput, RollUpError, RolledUpCost};
 pub use counterfoil_vocabulary::command::UnitError;
 pub use counterfoil_vocabulary::production::{BomView, EXPLOSION_MAX, ItemStock, Shortage, records};
-pub use expired_lots::BlockKey;
-pub(crate) use origins::OriginChange;
-pub use origins::OriginKey;
+pub(crate) use hooks::PlantsHooks;
 pub(crate) use persist::Rows;
 pub use promise::AvailableToPromise;
 pub use query::{GrossNeed, WorkOrderView};
@@ -100,15 +102,16 @@ pub use requirements::{
     RequirementsQuery,
 };
 pub use substitution::ProposedSubstitute;
+pub(crate) use undo_trail::UndoTrail;
+pub(crate) use undone_demand::DemandChange;
 pub use usage::ItemCursor;
-pub(crate) use valuation::{Journal, RecordedCost, is_valued_delivery, recorded_costs};
-pub use valuation::{TotalKey, ValueKey};
+pub(crate) use valuation::Journal;
 pub use value::{MovingAverage, StockValue, UnitCost};
 
-/// The production state, apart from the balances.
+/// The state of the plants, apart from the balances.
 #[derive(Debug)]
-pub(crate) struct Production {
-    plants: KeyedTable<PlantEntry>,
+pub struct Plants {
+    entries: KeyedTable<PlantEntry>,
     /// The slot of each plant, by name.
     plant_names: BTreeMap<Code, Slot>,
     /// The slot of each location's plant.
@@ -117,31 +120,32 @@ pub(crate) struct Production {
     boms: KeyedTable<BomEntry>,
     /// For each slot in the table of BOM parts: the BOM version's slot and the part's index within it.
     bom_parts: Vec<(Slot, u32)>,
-    pub(crate) lots: LotTable,
-    pub(crate) transit: LotTransit,
+    lots: LotTable,
+    transit: LotTransit,
     work_orders: WorkOrders,
     plans: Plans,
-    pub(crate) purchases: Purchases,
+    purchases: Purchases,
     on_order: OnOrder,
     groups: Groups,
     usage: Usage,
     search: RefCell<SearchIndex>,
-    // These are stored as pieces (`ledger/pieces.rs`).
-    pub(crate) details: BTreeMap<AssetId, ItemDetails>,
-    pub(crate) policies: BTreeMap<PolicyKey, StockPolicy>,
-    pub(crate) capacities: BTreeMap<WorkCentreKey, Capacity>,
-    pub(crate) deviations: BTreeMap<WorkOrderId, Vec<Deviation>>,
-    pub(crate) exact_prices: BTreeMap<PurchaseId, ExactPrice>,
-    pub(crate) allocations: Allocations,
-    pub(crate) origins: Origins,
-    pub(crate) values: Values,
+    // These are stored as pieces (`base/pieces.rs`).
+    details: BTreeMap<AssetId, ItemDetails>,
+    policies: BTreeMap<PolicyKey, StockPolicy>,
+    capacities: BTreeMap<WorkCentreKey, Capacity>,
+    deviations: BTreeMap<WorkOrderId, Vec<Deviation>>,
+    exact_prices: BTreeMap<PurchaseId, ExactPrice>,
+    allocations: Allocations,
+    origins: Origins,
+    values: Values,
+    undo_log: UndoLog,
 }
 
-impl Production {
+impl Plants {
     /// Creates an empty state.
     pub(crate) fn new(seed: HashSeed) -> Self {
         Self {
-            plants: KeyedTable::new(seed),
+            entries: KeyedTable::new(seed),
             plant_names: BTreeMap::new(),
             locations: BTreeMap::new(),
             items: KeyedTable::new(seed),
@@ -164,6 +168,7 @@ impl Production {
             allocations: Allocations::default(),
             origins: Origins::default(),
             values: Values::default(),
+            undo_log: UndoLog::default(),
         }
     }
 }

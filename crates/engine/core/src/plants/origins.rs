@@ -6,98 +6,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::LotTerms;
-use crate::codec::{Decode, record, tagged};
+use super::undo::PlantsStep;
+use crate::base::{ItemPair, LedgerOf, OrderItem, OrderLot, OriginKey, PieceKey, Receiver, SupplierLot};
+use crate::codec::{Decode, record};
 use crate::command::Substitute;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Code, Quantity, WorkOrderId};
-
-tagged! {
-    /// The key of a stored fact about the origin of goods. A key that contains a lot number is so long that a piece
-    /// of the maximum size would not fit in the same storage record. This is safe only because the value stored under
-    /// such a key is one byte.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub enum OriginKey {
-        /// An account received a lot-tracked asset without storing its lots, because it is an issuer or was overdrawn.
-        1 => Receiver(Receiver),
-        /// A lot went back into a work order because its completion was undone.
-        2 => Undone(OrderLot),
-        /// A blocked lot was released for one work order.
-        3 => Released(OrderLot),
-        /// The largest [`Content`] of a component (second) in a product (first), where it exceeded the BOM.
-        4 => Content(ItemPair),
-        /// The [`Substitute`] (second) with which a work order last replaced an item (first).
-        5 => Substitute(ItemPair),
-        /// A work order has not used up a lot that was issued to it manually.
-        6 => Unconsumed(OrderLot),
-        /// The [`Quantity`] that a started order still had to make when its requirement for a component last rose.
-        7 => Addition(OrderItem),
-        /// A supplier that is not a `Receiver` took back a lot that is not blocked.
-        8 => SentBack(SupplierLot),
-    }
-}
-
-record! {
-    /// An issuer or an overdrawn account, and an asset that it received.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct Receiver {
-        /// The account.
-        pub account: AccountId,
-        /// The asset.
-        pub asset: AssetId,
-    }
-}
-
-record! {
-    /// A lot that a supplier holds.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct SupplierLot {
-        /// The asset.
-        pub asset: AssetId,
-        /// The lot number.
-        pub number: Code,
-        /// The supplier.
-        pub account: AccountId,
-    }
-}
-
-record! {
-    /// A lot in a work order.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct OrderLot {
-        /// The order.
-        pub work_order: WorkOrderId,
-        /// The asset.
-        pub asset: AssetId,
-        /// The lot number.
-        pub number: Code,
-    }
-}
-
-record! {
-    /// A component of a work order.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct OrderItem {
-        /// The order.
-        pub work_order: WorkOrderId,
-        /// The component.
-        pub component: AssetId,
-    }
-}
-
-record! {
-    /// Two related items.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct ItemPair {
-        /// The product, or the replaced item.
-        pub first: AssetId,
-        /// The component, or the substitute.
-        pub second: AssetId,
-    }
-}
 
 record! {
     /// The quantity of a component in a quantity of a product.
@@ -211,10 +129,10 @@ fn pairs_of(first: AssetId) -> std::ops::RangeInclusive<ItemPair> {
     ItemPair { first, second: AssetId(0) }..=ItemPair { first, second: AssetId(u32::MAX) }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Sets or clears a fact that has no value. Returns whether it changed.
     pub(super) fn put_origin_flag(&mut self, key: OriginKey, is_set: bool) -> bool {
-        let has_changed = self.production.origins.set_flag(key, is_set);
+        let has_changed = self.plants.origins.set_flag(key, is_set);
         if has_changed {
             self.put_pieces(PieceKey::Origin(key), is_set.then_some(&true));
         }
@@ -225,13 +143,13 @@ impl Ledger {
     pub(super) fn note_receiver(&mut self, account: AccountId, asset: AssetId) {
         let receiver = Receiver { account, asset };
         if self.put_origin_flag(OriginKey::Receiver(receiver), true) {
-            self.undo.origin_changed(OriginChange::Received(receiver));
+            self.record_step(PlantsStep::Origin(OriginChange::Received(receiver)));
         }
     }
 
     /// Records that a supplier took back a lot, which may be blocked later.
     pub(super) fn note_sent_back(&mut self, lot: SupplierLot) {
-        if self.has(Rule::UndoReplaysRecord) && !self.production.origins.has_received(lot.account, lot.asset) {
+        if self.has(Rule::UndoReplaysRecord) && !self.plants.origins.has_received(lot.account, lot.asset) {
             self.put_origin_flag(OriginKey::SentBack(lot), true);
         }
     }
@@ -239,7 +157,7 @@ impl Ledger {
     /// Makes receivers of the suppliers that took back a lot which is now blocked.
     pub(super) fn distrust_suppliers_of(&mut self, asset: AssetId, number: Code) {
         let bound = |account| SupplierLot { asset, number, account: AccountId(account) };
-        for lot in self.production.origins.sent_back.range(bound(0)..=bound(u64::MAX)).copied().collect::<Vec<_>>() {
+        for lot in self.plants.origins.sent_back.range(bound(0)..=bound(u64::MAX)).copied().collect::<Vec<_>>() {
             self.put_origin_flag(OriginKey::SentBack(lot), false);
             self.note_receiver(lot.account, asset);
         }
@@ -248,7 +166,7 @@ impl Ledger {
     /// Withdraws the releases of a lot for individual work orders.
     pub(super) fn withdraw_releases(&mut self, asset: AssetId, number: Code) {
         let all = (asset, number, WorkOrderId(0))..=(asset, number, WorkOrderId(u64::MAX));
-        let orders: Vec<WorkOrderId> = self.production.origins.released.range(all).map(|(.., id)| *id).collect();
+        let orders: Vec<WorkOrderId> = self.plants.origins.released.range(all).map(|(.., id)| *id).collect();
         for work_order in orders {
             self.put_origin_flag(OriginKey::Released(OrderLot { work_order, asset, number }), false);
         }
@@ -256,25 +174,25 @@ impl Ledger {
 
     /// Deletes the facts about an order that ends.
     pub(super) fn forget_order_origins(&mut self, slot: Slot) {
-        for lot in self.lots_in_order(slot).collect::<Vec<_>>() {
+        for lot in self.plants.lots_in_order(slot).collect::<Vec<_>>() {
             self.put_origin_flag(OriginKey::Undone(lot), false);
             self.forget_issued_lot(lot);
         }
-        let work_order = self.production.work_orders.entries[slot].order.id;
-        for (component, _) in self.production.origins.additions(work_order).collect::<Vec<_>>() {
+        let work_order = self.plants.work_orders.entries[slot].order.id;
+        for (component, _) in self.plants.origins.additions(work_order).collect::<Vec<_>>() {
             self.put_addition(OrderItem { work_order, component }, None);
         }
     }
 
     /// Deletes the facts and the index entry of an issued lot that its order no longer holds.
     pub(super) fn forget_issued_lot(&mut self, lot: OrderLot) {
-        self.production.work_orders.by_lot.remove(&(lot.asset, lot.number, lot.work_order));
+        self.plants.work_orders.by_lot.remove(&(lot.asset, lot.number, lot.work_order));
         self.put_origin_flag(OriginKey::Released(lot), false);
         self.put_origin_flag(OriginKey::Unconsumed(lot), false);
     }
 
     pub(super) fn put_addition(&mut self, item: OrderItem, left: Option<Quantity>) {
-        let additions = &mut self.production.origins.additions;
+        let additions = &mut self.plants.origins.additions;
         match left {
             Some(left) => additions.insert(item, left),
             None => additions.remove(&item),
@@ -282,19 +200,11 @@ impl Ledger {
         self.put_pieces(PieceKey::Origin(OriginKey::Addition(item)), left.as_ref());
     }
 
-    /// Returns the lots that are in an order: those issued to it, and those whose completion was undone.
-    pub(super) fn lots_in_order(&self, slot: Slot) -> impl Iterator<Item = OrderLot> {
-        let entry = &self.production.work_orders.entries[slot];
-        let work_order = entry.order.id;
-        let issued = entry.lots.keys().map(move |&(asset, number)| OrderLot { work_order, asset, number });
-        issued.chain(self.production.origins.undone_lots(work_order))
-    }
-
     /// Records a component's content in a product, unless a content at least as large is known.
     pub(super) fn note_content(&mut self, product: AssetId, component: AssetId, new: Content) {
         let pair = ItemPair { first: product, second: component };
         let times = |one: Quantity, other: Quantity| u128::from(one.0) * u128::from(other.0);
-        let contents = &mut self.production.origins.contents;
+        let contents = &mut self.plants.origins.contents;
         if contents.get(&pair).is_none_or(|old| times(new.quantity, old.per) > times(old.quantity, new.per)) {
             contents.insert(pair, new);
             self.put_pieces(PieceKey::Origin(OriginKey::Content(pair)), Some(&new));
@@ -305,24 +215,34 @@ impl Ledger {
     /// after the substitute is removed from the item's list.
     pub(super) fn note_substitute(&mut self, item: AssetId, substitute: Substitute) {
         let pair = ItemPair { first: item, second: substitute.item };
-        if self.production.origins.substitutes.insert(pair, substitute) != Some(substitute) {
+        if self.plants.origins.substitutes.insert(pair, substitute) != Some(substitute) {
             self.put_pieces(PieceKey::Origin(OriginKey::Substitute(pair)), Some(&substitute));
         }
     }
 
-    pub(crate) fn undo_origin_change(&mut self, change: OriginChange) {
+    pub(super) fn undo_origin_change(&mut self, change: OriginChange) {
         match change {
             OriginChange::Received(receiver) => _ = self.put_origin_flag(OriginKey::Receiver(receiver), false),
             OriginChange::Quarantined(before) => self.store_terms(before),
         }
     }
+}
 
-    pub(crate) fn restore_origin_piece(&mut self, key: OriginKey, bytes: &[u8]) -> Result<(), String> {
+impl Plants {
+    /// Returns the lots that are in an order: those issued to it, and those whose completion was undone.
+    pub(super) fn lots_in_order(&self, slot: Slot) -> impl Iterator<Item = OrderLot> {
+        let entry = &self.work_orders.entries[slot];
+        let work_order = entry.order.id;
+        let issued = entry.lots.keys().map(move |&(asset, number)| OrderLot { work_order, asset, number });
+        issued.chain(self.origins.undone_lots(work_order))
+    }
+
+    pub(super) fn restore_origin_piece(&mut self, key: OriginKey, bytes: &[u8]) -> Result<(), String> {
         fn read<V: Decode>(bytes: &[u8], is_valid: impl Fn(&V) -> bool) -> Result<V, String> {
             let value = V::from_bytes(bytes).map_err(|error| error.to_string())?;
             if is_valid(&value) { Ok(value) } else { Err("has an invalid value".to_owned()) }
         }
-        let origins = &mut self.production.origins;
+        let origins = &mut self.origins;
         match key {
             OriginKey::Content(pair) => _ = origins.contents.insert(pair, read(bytes, |it: &Content| it.per.0 > 0)?),
             OriginKey::Substitute(pair) => {

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use super::Plants;
 use super::boms::BomEntry;
+use super::hooks::PlantsHooks;
 use super::items::ItemEntry;
 use super::plans::{PlanEntry, Plans};
 use super::purchases::Purchases;
@@ -11,10 +13,9 @@ use super::records::{
     Progress, Purchase, PurchaseTerms, WorkOrder, WorkOrderPart,
 };
 use super::work_orders::{WorkOrderEntry, WorkOrders};
+use crate::base::slots::Slab;
+use crate::base::{Deadline, LedgerOf, PieceKey, dense, in_order, put, read_into, read_value, restore_error};
 use crate::command::DefineBom;
-use crate::ledger::Ledger;
-use crate::ledger::persist::{dense, in_order, put, read_into, restore_error};
-use crate::ledger::slots::Slab;
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::Slot;
 
@@ -62,13 +63,13 @@ impl Rows {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Appends the encoding of a record of a production table. Appends nothing if the slot is empty.
     pub(crate) fn encode_production(&self, key: RecordKey, out: &mut Vec<u8>) {
-        let (production, slot) = (&self.production, key.slot);
+        let (production, slot) = (&self.plants, key.slot);
         match key.table {
-            Table::Plant => put(production.plants.get(slot).map(|entry| &entry.plant), out),
-            Table::Calendar => put(production.plants.get(slot).map(|entry| &entry.calendar), out),
+            Table::Plant => put(production.entries.get(slot).map(|entry| &entry.plant), out),
+            Table::Calendar => put(production.entries.get(slot).map(|entry| &entry.calendar), out),
             Table::Item => put(production.items.get(slot).map(|entry| &entry.item), out),
             Table::Bom => put(production.boms.get(slot).map(|entry| &entry.bom), out),
             Table::BomPart => {
@@ -94,7 +95,7 @@ impl Ledger {
     /// Returns the keys of all production records, table by table.
     pub(crate) fn production_records(&self) -> impl Iterator<Item = RecordKey> {
         let in_table = |table| move |slot| RecordKey { table, slot };
-        let production = &self.production;
+        let production = &self.plants;
         let lots = production.lots.entries().iter().map(|(slot, _)| slot);
         let lot_terms = production.lots.terms.entries.iter().map(|(slot, _)| slot);
         let orders = production.work_orders.entries.iter().map(|(slot, _)| slot);
@@ -105,9 +106,9 @@ impl Ledger {
         let customer_orders = customer_orders.map(|(slot, _)| slot);
         let purchases = production.purchases.entries.iter().map(|(slot, _)| slot);
         let issued_lots = production.work_orders.lots.iter().map(|(slot, _)| slot);
-        (0..production.plants.len())
+        (0..production.entries.len())
             .map(in_table(Table::Plant))
-            .chain((0..production.plants.len()).map(in_table(Table::Calendar)))
+            .chain((0..production.entries.len()).map(in_table(Table::Calendar)))
             .chain((0..production.items.len()).map(in_table(Table::Item)))
             .chain((0..production.boms.len()).map(in_table(Table::Bom)))
             .chain((0..production.bom_parts.len() as Slot).map(in_table(Table::BomPart)))
@@ -126,7 +127,9 @@ impl Ledger {
     /// Restores the items. This must precede the balances, which depend on whether their asset is lot-tracked.
     pub(crate) fn restore_items(&mut self, rows: &mut Rows) -> Result<(), RestoreError> {
         for (slot, item) in dense(Table::Item, std::mem::take(&mut rows.items))? {
-            let (Some(asset), Some(_)) = (self.assets.slot(item.asset), self.assets.slot(item.currency)) else {
+            let (Some(asset), Some(_)) =
+                (self.books.assets().slot(item.asset), self.books.assets().slot(item.currency))
+            else {
                 return Err(restore_error(Table::Item, slot, "its asset or currency is missing"));
             };
             if self.item(item.asset).is_some() {
@@ -135,10 +138,10 @@ impl Ledger {
             if !item.is_whole() {
                 return Err(restore_error(Table::Item, slot, "is not a valid item"));
             }
-            if item.lot_tracked && !self.balances.track_lots(asset) {
+            if item.lot_tracked && !self.books.track_lots(asset) {
                 return Err(restore_error(Table::Item, slot, "was restored after one of its balances"));
             }
-            self.production.items.push(ItemEntry::new(item));
+            self.plants.items.push(ItemEntry::new(item));
         }
         Ok(())
     }
@@ -146,15 +149,15 @@ impl Ledger {
     /// Restores the rest of the production state. This must follow the balances.
     pub(crate) fn restore_production(&mut self, rows: Rows) -> Result<(), RestoreError> {
         self.restore_plants(rows.plants, rows.calendars)?;
-        self.restore_boms(rows.boms, rows.bom_parts)?;
+        self.plants.restore_boms(rows.boms, rows.bom_parts)?;
         self.restore_lot_terms(rows.lot_terms)?;
         self.restore_lots(rows.lots)?;
-        self.restore_work_orders(rows.work_orders, rows.work_order_parts, rows.issued_lots)?;
+        self.plants.restore_work_orders(rows.work_orders, rows.work_order_parts, rows.issued_lots)?;
         self.restore_plans(rows.plans, rows.plan_lines, rows.customer_orders)?;
-        self.restore_purchases(rows.purchases, rows.purchase_terms)?;
-        self.production.on_order = self.sum_on_order();
-        self.production.groups = self.derive_groups();
-        self.production.usage = self.derive_usage();
+        self.plants.restore_purchases(rows.purchases, rows.purchase_terms)?;
+        self.plants.on_order = self.plants.sum_on_order();
+        self.plants.groups = self.plants.derive_groups();
+        self.plants.usage = self.derive_usage();
         Ok(())
     }
 
@@ -180,7 +183,7 @@ impl Ledger {
             }
         }
         for (slot, order) in orders {
-            let is_known = self.accounts.slot(order.customer).is_some();
+            let is_known = self.books.accounts().slot(order.customer).is_some();
             match restored.by_id.get(&order.plan) {
                 Some(&plan) if plan == slot && is_known => restored.entries[plan].customer = Some(order.customer),
                 _ => return Err(restore_error(Table::CustomerOrder, slot, "its plan or its customer is missing")),
@@ -195,33 +198,7 @@ impl Ledger {
             }
             restored.index_open_line(slot);
         }
-        self.production.plans = restored;
-        Ok(())
-    }
-
-    fn restore_purchases(
-        &mut self,
-        rows: Vec<(Slot, Purchase)>,
-        terms: Vec<(Slot, PurchaseTerms)>,
-    ) -> Result<(), RestoreError> {
-        let rows = in_order(Table::Purchase, rows)?;
-        let mut restored = Purchases {
-            entries: Slab::with_rows(rows.iter().copied()),
-            by_id: BTreeMap::new(),
-            by_item: rows.iter().map(|(slot, it)| ((it.item, it.id), *slot)).collect(),
-            by_order: BTreeMap::new(),
-            terms: in_order(Table::PurchaseTerms, terms)?.into_iter().collect(),
-        };
-        for (slot, purchase) in rows {
-            if restored.by_id.insert(purchase.id, slot).is_some() {
-                return Err(restore_error(Table::Purchase, slot, "has a duplicate id"));
-            }
-            let other = purchase.order.and_then(|order| restored.by_order.insert((purchase.location, order), slot));
-            if other.is_some() {
-                return Err(restore_error(Table::Purchase, slot, "its order is linked to another purchase"));
-            }
-        }
-        self.production.purchases = restored;
+        self.plants.plans = restored;
         Ok(())
     }
 
@@ -244,114 +221,58 @@ impl Ledger {
                 return Err(restore_error(Table::Plant, slot, "has a duplicate id"));
             }
             self.check_locations(&plant, None).map_err(|reason| restore_error(Table::Plant, slot, reason.code()))?;
-            self.add_plant(plant);
-            self.production.plants[slot].calendar = calendar;
+            self.plants.add_plant(plant);
+            self.plants.entries[slot].calendar = calendar;
         }
         Ok(())
     }
 
-    fn restore_boms(&mut self, boms: Vec<(Slot, Bom)>, parts: Vec<(Slot, BomPart)>) -> Result<(), RestoreError> {
-        let mut parts = dense(Table::BomPart, parts)?.into_iter().peekable();
-        for (slot, bom) in dense(Table::Bom, boms)? {
-            let mut new = DefineBom {
-                product: bom.product,
-                version: bom.version,
-                from: bom.from,
-                output: bom.output,
-                lines: Vec::new(),
-                by_products: Vec::new(),
-                operations: Vec::new(),
-            };
-            let mut rows = Vec::new();
-            for _ in 0..bom.parts {
-                let (at, row) =
-                    parts.next().ok_or_else(|| restore_error(Table::Bom, slot, "one of its parts is missing"))?;
-                match row.part {
-                    Part::Line(line) => new.lines.push(line),
-                    Part::ByProduct(by_product) => new.by_products.push(by_product),
-                    Part::Operation(operation) => new.operations.push(operation),
-                }
-                rows.push((at, row));
-            }
-            let added = self.add_bom(&new).map_err(|reason| restore_error(Table::Bom, slot, reason.code()))?;
-            let entry: &BomEntry = &self.production.boms[added];
-            let misplaced = (0..).zip(&rows).find(|(index, (_, row))| entry.part(*index) != Some(*row));
-            if let Some((_, (at, _))) = misplaced {
-                return Err(restore_error(Table::BomPart, *at, "is out of order"));
-            }
-        }
-        match parts.next() {
-            Some((at, _)) => Err(restore_error(Table::BomPart, at, "belongs to no BOM version")),
-            None => Ok(()),
-        }
-    }
-
     fn restore_lots(&mut self, rows: Vec<(Slot, Lot)>) -> Result<(), RestoreError> {
         let rows = in_order(Table::Lot, rows)?;
-        self.production.lots.restore(&rows);
+        self.plants.lots.restore(&rows);
         for (slot, lot) in rows {
-            let Some(balance) = self.balances.entries.slot((lot.account, lot.asset)) else {
+            let Some(balance) = self.books.balances().entries.slot((lot.account, lot.asset)) else {
                 return Err(restore_error(Table::Lot, slot, "its balance is missing"));
             };
-            if self.production.lots.find(balance, lot.number).is_some() {
+            if self.plants.lots.find(balance, lot.number).is_some() {
                 return Err(restore_error(Table::Lot, slot, "has a duplicate lot number"));
             }
-            self.production.lots.index(balance, slot);
+            self.plants.lots.index(balance, slot);
         }
         Ok(())
     }
 
     fn restore_lot_terms(&mut self, rows: Vec<(Slot, LotTerms)>) -> Result<(), RestoreError> {
         let rows = in_order(Table::LotTerms, rows)?;
-        self.production.lots.terms.entries = Slab::with_rows(rows.iter().copied());
+        self.plants.lots.terms.entries = Slab::with_rows(rows.iter().copied());
         for (slot, terms) in rows {
-            if self.check_tracked(terms.asset, Some(terms.number)).is_err() {
+            if self.plants.check_tracked(terms.asset, Some(terms.number)).is_err() {
                 return Err(restore_error(Table::LotTerms, slot, "its asset is not lot-tracked"));
             }
-            if self.production.lots.terms.by_lot.insert((terms.asset, terms.number), slot).is_some() {
+            if self.plants.lots.terms.by_lot.insert((terms.asset, terms.number), slot).is_some() {
                 return Err(restore_error(Table::LotTerms, slot, "has a duplicate lot number"));
             }
-            self.production.lots.terms.index_blocked(&terms);
+            self.plants.lots.terms.index_blocked(&terms);
         }
-        self.deadlines.extend(self.production.lots.terms.deadlines());
+        self.deadlines.extend(self.plants.lots.terms.deadlines());
         Ok(())
     }
 
-    fn restore_work_orders(
-        &mut self,
-        orders: Vec<(Slot, WorkOrder)>,
-        parts: Vec<(Slot, WorkOrderPart)>,
-        lots: Vec<(Slot, IssuedLot)>,
-    ) -> Result<(), RestoreError> {
-        let mut entries = Vec::new();
-        for (slot, order) in in_order(Table::WorkOrder, orders)? {
-            let bom = self.production.boms.slot((order.product, order.version));
-            let bom = bom.ok_or_else(|| restore_error(Table::WorkOrder, slot, "its bill of materials is missing"))?;
-            if [order.scrapped.0, order.lost.0].into_iter().try_fold(order.completed.0, u64::checked_add).is_none() {
-                return Err(restore_error(Table::WorkOrder, slot, "its reported quantities overflow"));
-            }
-            entries.push((slot, WorkOrderEntry::new(order, bom)));
+    /// Restores one value that is stored in pieces.
+    pub(crate) fn restore_plants_piece(&mut self, key: PieceKey, bytes: &[u8]) -> Result<(), String> {
+        let production = &mut self.plants;
+        match key {
+            PieceKey::Details(asset) => _ = production.details.insert(asset, read_value(bytes)?),
+            PieceKey::Allocations(key) => _ = production.allocations.replace(key, read_value(bytes)?),
+            PieceKey::Policy(key) => _ = production.policies.insert(key, read_value(bytes)?),
+            PieceKey::Capacity(key) => _ = production.capacities.insert(key, read_value(bytes)?),
+            PieceKey::Deviations(order) => _ = production.deviations.insert(order, read_value(bytes)?),
+            PieceKey::ExpiredLots(key) => production.lots.terms.expired.restore(key, read_value(bytes)?)?,
+            PieceKey::PurchasePrice(id) => _ = production.exact_prices.insert(id, read_value(bytes)?),
+            PieceKey::Value(key) => self.plants.restore_value_piece(key, bytes)?,
+            PieceKey::Origin(key) => self.plants.restore_origin_piece(key, bytes)?,
+            _ => unreachable!("{key:?} is not a key of the plants"),
         }
-        let slotted_orders: Vec<_> = entries.iter().map(|(slot, entry)| (*slot, entry.order)).collect();
-        let parts = in_order(Table::WorkOrderPart, parts)?;
-        let lots = in_order(Table::IssuedLot, lots)?;
-        let mut restored = WorkOrders {
-            entries: Slab::with_rows(entries.into_iter()),
-            parts: Slab::with_rows(parts.iter().copied()),
-            lots: Slab::with_rows(lots.iter().copied()),
-            by_id: BTreeMap::new(),
-            ..WorkOrders::default()
-        };
-        for (slot, order) in slotted_orders {
-            if restored.by_id.insert(order.id, slot).is_some() {
-                return Err(restore_error(Table::WorkOrder, slot, "has a duplicate id"));
-            }
-            restored.by_product.insert((order.product, order.id));
-            restored.by_location.insert((order.location, order.id));
-        }
-        restored.put_parts(parts)?;
-        restored.put_lots(lots)?;
-        self.production.work_orders = restored;
         Ok(())
     }
 }
@@ -394,5 +315,112 @@ impl WorkOrders {
             self.attach(order, slot);
         }
         Ok(())
+    }
+}
+
+impl Plants {
+    fn restore_purchases(
+        &mut self,
+        rows: Vec<(Slot, Purchase)>,
+        terms: Vec<(Slot, PurchaseTerms)>,
+    ) -> Result<(), RestoreError> {
+        let rows = in_order(Table::Purchase, rows)?;
+        let mut restored = Purchases {
+            entries: Slab::with_rows(rows.iter().copied()),
+            by_id: BTreeMap::new(),
+            by_item: rows.iter().map(|(slot, it)| ((it.item, it.id), *slot)).collect(),
+            by_order: BTreeMap::new(),
+            terms: in_order(Table::PurchaseTerms, terms)?.into_iter().collect(),
+        };
+        for (slot, purchase) in rows {
+            if restored.by_id.insert(purchase.id, slot).is_some() {
+                return Err(restore_error(Table::Purchase, slot, "has a duplicate id"));
+            }
+            let other = purchase.order.and_then(|order| restored.by_order.insert((purchase.location, order), slot));
+            if other.is_some() {
+                return Err(restore_error(Table::Purchase, slot, "its order is linked to another purchase"));
+            }
+        }
+        self.purchases = restored;
+        Ok(())
+    }
+
+    fn restore_boms(&mut self, boms: Vec<(Slot, Bom)>, parts: Vec<(Slot, BomPart)>) -> Result<(), RestoreError> {
+        let mut parts = dense(Table::BomPart, parts)?.into_iter().peekable();
+        for (slot, bom) in dense(Table::Bom, boms)? {
+            let mut new = DefineBom {
+                product: bom.product,
+                version: bom.version,
+                from: bom.from,
+                output: bom.output,
+                lines: Vec::new(),
+                by_products: Vec::new(),
+                operations: Vec::new(),
+            };
+            let mut rows = Vec::new();
+            for _ in 0..bom.parts {
+                let (at, row) =
+                    parts.next().ok_or_else(|| restore_error(Table::Bom, slot, "one of its parts is missing"))?;
+                match row.part {
+                    Part::Line(line) => new.lines.push(line),
+                    Part::ByProduct(by_product) => new.by_products.push(by_product),
+                    Part::Operation(operation) => new.operations.push(operation),
+                }
+                rows.push((at, row));
+            }
+            let added = self.add_bom(&new).map_err(|reason| restore_error(Table::Bom, slot, reason.code()))?;
+            let entry: &BomEntry = &self.boms[added];
+            let misplaced = (0..).zip(&rows).find(|(index, (_, row))| entry.part(*index) != Some(*row));
+            if let Some((_, (at, _))) = misplaced {
+                return Err(restore_error(Table::BomPart, *at, "is out of order"));
+            }
+        }
+        match parts.next() {
+            Some((at, _)) => Err(restore_error(Table::BomPart, at, "belongs to no BOM version")),
+            None => Ok(()),
+        }
+    }
+
+    fn restore_work_orders(
+        &mut self,
+        orders: Vec<(Slot, WorkOrder)>,
+        parts: Vec<(Slot, WorkOrderPart)>,
+        lots: Vec<(Slot, IssuedLot)>,
+    ) -> Result<(), RestoreError> {
+        let mut entries = Vec::new();
+        for (slot, order) in in_order(Table::WorkOrder, orders)? {
+            let bom = self.boms.slot((order.product, order.version));
+            let bom = bom.ok_or_else(|| restore_error(Table::WorkOrder, slot, "its bill of materials is missing"))?;
+            if [order.scrapped.0, order.lost.0].into_iter().try_fold(order.completed.0, u64::checked_add).is_none() {
+                return Err(restore_error(Table::WorkOrder, slot, "its reported quantities overflow"));
+            }
+            entries.push((slot, WorkOrderEntry::new(order, bom)));
+        }
+        let slotted_orders: Vec<_> = entries.iter().map(|(slot, entry)| (*slot, entry.order)).collect();
+        let parts = in_order(Table::WorkOrderPart, parts)?;
+        let lots = in_order(Table::IssuedLot, lots)?;
+        let mut restored = WorkOrders {
+            entries: Slab::with_rows(entries.into_iter()),
+            parts: Slab::with_rows(parts.iter().copied()),
+            lots: Slab::with_rows(lots.iter().copied()),
+            by_id: BTreeMap::new(),
+            ..WorkOrders::default()
+        };
+        for (slot, order) in slotted_orders {
+            if restored.by_id.insert(order.id, slot).is_some() {
+                return Err(restore_error(Table::WorkOrder, slot, "has a duplicate id"));
+            }
+            restored.by_product.insert((order.product, order.id));
+            restored.by_location.insert((order.location, order.id));
+        }
+        restored.put_parts(parts)?;
+        restored.put_lots(lots)?;
+        self.work_orders = restored;
+        Ok(())
+    }
+
+    /// Returns the deadlines that the plants' records require.
+    pub(crate) fn plant_deadlines(&self) -> impl Iterator<Item = Deadline> {
+        self.lots.terms.deadlines()
     }
 }

@@ -6,14 +6,15 @@
 
 use std::collections::BTreeMap;
 
+use super::Plants;
 use super::deliveries::{DemandGroup, DemandKey, OpenDemand};
+use super::hooks::PlantsHooks;
 use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
+use crate::base::slots::Slab;
+use crate::base::{Context, LedgerOf};
 use crate::command::{ClosePlan, CreatePlan, DemandLine, SetPlanLines};
-use crate::context::Context;
 use crate::event::{EventBody, PlanClosed, PlanCreated};
-use crate::ledger::Ledger;
-use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -92,18 +93,9 @@ impl Plans {
     }
 }
 
-impl Ledger {
-    /// Adds a plan without lines.
-    pub(super) fn add_plan(&mut self, plan: ProductionPlan) -> Slot {
-        let plans = &mut self.production.plans;
-        let slot = plans.entries.insert(PlanEntry { plan, lines: BTreeMap::new(), customer: None });
-        plans.by_id.insert(plan.id, slot);
-        self.production.groups.insert(slot, &plan);
-        slot
-    }
-
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn create_plan(&mut self, new: &CreatePlan, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        self.known_plant(new.plant)?;
+        self.plants.known_plant(new.plant)?;
         let plan = ProductionPlan {
             id: PlanId(self.next_sequence().0),
             plant: new.plant,
@@ -113,24 +105,24 @@ impl Ledger {
             changed: self.next_sequence(),
             firming: None,
         };
-        let slot = self.add_plan(plan);
+        let slot = self.plants.add_plan(plan);
         self.touch(Table::Plan, slot);
         self.emit(EventBody::PlanCreated(Box::new(PlanCreated { plan })), cx);
         Ok(())
     }
 
     pub(crate) fn set_plan_lines(&mut self, set: &SetPlanLines, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.known_plan(set.plan)?;
+        let slot = self.plants.known_plan(set.plan)?;
         self.check_plan_lines(slot, set)?;
 
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         let old = |new: &DemandLine| plans.line_slot(set.plan, new.line).map(|at| plans.lines[at].line);
         let replaced = set.set.iter().filter(|new| old(new).is_some_and(|old| old.product != new.product));
         let rescheduled = set.set.iter().filter(|new| old(new).is_some_and(|old| old.due != new.due));
         let rescheduled = rescheduled.map(|new| new.line).collect();
         self.end_allocated_lines(slot, &replaced.map(|new| new.line).chain(set.remove.iter().copied()).collect());
         for line in &set.remove {
-            let plans = &mut self.production.plans;
+            let plans = &mut self.plants.plans;
             let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
             plans.unindex_line(at);
             plans.lines.remove(at);
@@ -138,7 +130,7 @@ impl Ledger {
         }
         for line in &set.set {
             let row = PlanLine { plan: set.plan, line: *line, delivered: Quantity(0) };
-            let plans = &mut self.production.plans;
+            let plans = &mut self.plants.plans;
             let at = match plans.entries[slot].lines.get(&line.line) {
                 Some(&at) => {
                     plans.unindex_line(at);
@@ -154,12 +146,12 @@ impl Ledger {
                     at
                 }
             };
-            self.production.plans.index_open_line(at);
+            self.plants.plans.index_open_line(at);
             self.touch(Table::PlanLine, at);
         }
         self.reschedule_allocated_lines(slot, &rescheduled);
         let changed = self.next_sequence();
-        let entry = &mut self.production.plans.entries[slot];
+        let entry = &mut self.plants.plans.entries[slot];
         entry.plan.lines = entry.lines.len() as u32;
         entry.plan.changed = changed;
         if entry.plan.state == PlanState::Firmed {
@@ -174,7 +166,7 @@ impl Ledger {
         if set.set.len() + set.remove.len() > SetPlanLines::LINES_MAX {
             return Err(Rejection::PlanTooLarge);
         }
-        let entry = &self.production.plans.entries[slot];
+        let entry = &self.plants.plans.entries[slot];
         let mut named: Vec<PlanLineId> =
             set.set.iter().map(|line| line.line).chain(set.remove.iter().copied()).collect();
         named.sort_unstable();
@@ -194,7 +186,7 @@ impl Ledger {
 
     /// Rejects lines beyond the limit for all plans.
     pub(super) fn check_added_lines(&self, added: usize) -> Result<(), Rejection> {
-        let room = SetPlanLines::ALL_LINES_MAX.saturating_sub(self.production.plans.lines.len());
+        let room = SetPlanLines::ALL_LINES_MAX.saturating_sub(self.plants.plans.lines.len());
         if added > room && self.has(Rule::UndoRestoresDemand) { Err(Rejection::PlanTooLarge) } else { Ok(()) }
     }
 
@@ -202,9 +194,9 @@ impl Ledger {
     /// that is due on a non-working day is planned for the preceding working day. At feature level 1, such demand is
     /// rejected.
     pub(super) fn check_demand(&self, plant: PlantId, line: &DemandLine) -> Result<(), Rejection> {
-        let item = self.known_item(line.product)?;
-        let is_made = self.production.items[item].item.source == Source::Make;
-        if is_made && self.bom_in_effect(item, line.due).is_none() {
+        let item = self.plants.known_item(line.product)?;
+        let is_made = self.plants.items[item].item.source == Source::Make;
+        if is_made && self.plants.bom_in_effect(item, line.due).is_none() {
             return Err(Rejection::UnknownBom);
         }
         if !can_be_ordered(line.quantity) {
@@ -216,19 +208,19 @@ impl Ledger {
     }
 
     pub(crate) fn close_plan(&mut self, close: &ClosePlan, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.known_plan(close.plan)?;
-        self.end_allocated_lines(slot, &self.production.plans.entries[slot].lines.keys().copied().collect());
-        let lines: Vec<Slot> = self.production.plans.entries[slot].lines.values().copied().collect();
-        lines.into_iter().for_each(|line| self.production.plans.unindex_line(line));
-        let entry = self.production.plans.entries.remove(slot);
-        self.production.plans.by_id.remove(&close.plan);
-        self.production.groups.remove(&entry.plan);
+        let slot = self.plants.known_plan(close.plan)?;
+        self.end_allocated_lines(slot, &self.plants.plans.entries[slot].lines.keys().copied().collect());
+        let lines: Vec<Slot> = self.plants.plans.entries[slot].lines.values().copied().collect();
+        lines.into_iter().for_each(|line| self.plants.plans.unindex_line(line));
+        let entry = self.plants.plans.entries.remove(slot);
+        self.plants.plans.by_id.remove(&close.plan);
+        self.plants.groups.remove(&entry.plan);
         self.touch(Table::Plan, slot);
         if entry.customer.is_some() {
             self.touch(Table::CustomerOrder, slot);
         }
         for line in entry.lines.into_values() {
-            self.production.plans.lines.remove(line);
+            self.plants.plans.lines.remove(line);
             self.touch(Table::PlanLine, line);
         }
         if entry.plan.state == PlanState::Firmed {
@@ -237,10 +229,21 @@ impl Ledger {
         self.emit(EventBody::PlanClosed(Box::new(PlanClosed { plan: entry.plan })), cx);
         Ok(())
     }
+}
+
+impl Plants {
+    /// Adds a plan without lines.
+    pub(super) fn add_plan(&mut self, plan: ProductionPlan) -> Slot {
+        let plans = &mut self.plans;
+        let slot = plans.entries.insert(PlanEntry { plan, lines: BTreeMap::new(), customer: None });
+        plans.by_id.insert(plan.id, slot);
+        self.groups.insert(slot, &plan);
+        slot
+    }
 
     /// Returns the slot of an open plan.
     pub(super) fn known_plan(&self, id: PlanId) -> Result<Slot, Rejection> {
-        self.production.plans.by_id.get(&id).copied().ok_or(Rejection::UnknownPlan)
+        self.plans.by_id.get(&id).copied().ok_or(Rejection::UnknownPlan)
     }
 }
 

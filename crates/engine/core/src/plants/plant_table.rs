@@ -1,15 +1,18 @@
 //! Plants and their calendars.
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::{Calendar, Plant};
+use crate::base::slots::Keyed;
+use crate::base::{Context, LedgerOf};
+use crate::books::BooksHooks;
 use crate::command::{DefinePlant, SetCalendar};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, PlantId};
+use crate::venue::Venue;
 
 /// The in-memory form of a plant.
 #[derive(Debug)]
@@ -28,18 +31,26 @@ impl Keyed for PlantEntry {
     }
 }
 
-impl Ledger {
+impl<P: BooksHooks<Venue = Venue, Plants = Plants>> LedgerOf<P> {
+    /// Returns the plant that a location belongs to.
+    pub(crate) fn plant_of(&self, location: AccountId) -> Result<&Plant, Rejection> {
+        self.known_account(location)?;
+        self.plant_at(location).ok_or(Rejection::NotALocation)
+    }
+}
+
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Creates or redefines a plant. A redefinition can change the name and accounts and add locations, but cannot
     /// remove a location. Names must be unique, because users refer to plants by name.
     pub(crate) fn define_plant(&mut self, new: &DefinePlant, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let new = DefinePlant { plant: self.production.plants.id_or_unused(new.plant.0, PlantId), ..new.clone() };
+        let new = DefinePlant { plant: self.plants.entries.id_or_unused(new.plant.0, PlantId), ..new.clone() };
         let offset_accounts = [new.production, new.scrap, new.adjustment];
         for account in offset_accounts {
             self.check_offset_account(self.active_account(account)?)?;
         }
         // Existing locations stay, even if they are closed.
-        let existing = self.production.plants.slot(new.plant);
-        let kept = existing.map_or(&[][..], |slot| &self.production.plants[slot].plant.locations);
+        let existing = self.plants.entries.slot(new.plant);
+        let kept = existing.map_or(&[][..], |slot| &self.plants.entries[slot].plant.locations);
         for location in new.locations.iter().filter(|location| !kept.contains(location)) {
             self.active_account(*location)?;
         }
@@ -51,7 +62,7 @@ impl Ledger {
             adjustment: new.adjustment,
             locations: new.locations.clone(),
         };
-        if self.production.plant_names.get(&new.name).is_some_and(|&of| Some(of) != existing) {
+        if self.plants.plant_names.get(&new.name).is_some_and(|&of| Some(of) != existing) {
             return Err(Rejection::PlantNameTaken);
         }
         self.check_locations(&plant, existing)?;
@@ -63,10 +74,10 @@ impl Ledger {
         offset_accounts.into_iter().for_each(|account| self.add_offset_account(account));
         let slot = match existing {
             Some(slot) => {
-                self.put_plant(slot, plant);
+                self.plants.put_plant(slot, plant);
                 slot
             }
-            None => self.add_plant(plant),
+            None => self.plants.add_plant(plant),
         };
         self.update_usage(|usage, ledger| usage.add_plant(ledger, slot));
         self.touch(Table::Plant, slot);
@@ -87,10 +98,10 @@ impl Ledger {
         for (index, location) in plant.locations.iter().enumerate() {
             let owner = self.known_account(*location)?;
             let is_own = [plant.production, plant.scrap, plant.adjustment].contains(location);
-            if is_own || self.accounts[owner].issues_goods() {
+            if is_own || self.books.accounts()[owner].issues_goods() {
                 return Err(Rejection::IssuerAsLocation);
             }
-            let others = self.production.locations.get(location).is_some_and(|&of| Some(of) != slot);
+            let others = self.plants.locations.get(location).is_some_and(|&of| Some(of) != slot);
             if others || plant.locations[..index].contains(location) {
                 return Err(Rejection::LocationInUse);
             }
@@ -98,48 +109,44 @@ impl Ledger {
         Ok(())
     }
 
-    /// Adds a plant with the default calendar.
-    pub(super) fn add_plant(&mut self, plant: Plant) -> Slot {
-        let (name, locations) = (plant.name, plant.locations.clone());
-        let calendar = Calendar::every_day(plant.id);
-        let slot = self.production.plants.push(PlantEntry { plant, calendar });
-        self.production.plant_names.insert(name, slot);
-        self.production.locations.extend(locations.into_iter().map(|location| (location, slot)));
-        slot
-    }
-
-    fn put_plant(&mut self, slot: Slot, plant: Plant) {
-        let locations = plant.locations.iter().map(|location| (*location, slot));
-        self.production.locations.extend(locations);
-        self.production.plant_names.remove(&self.production.plants[slot].plant.name);
-        self.production.plant_names.insert(plant.name, slot);
-        self.production.plants[slot].plant = plant;
-    }
-
     /// Sets a plant's calendar. It affects only future calculations.
     pub(crate) fn set_calendar(&mut self, set: &SetCalendar, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.known_plant(set.plant)?;
+        let slot = self.plants.known_plant(set.plant)?;
         let SetCalendar { plant, weekdays, seconds_per_day, .. } = *set;
         let calendar = Calendar { plant, weekdays, holidays: set.holidays.clone(), seconds_per_day };
         if !calendar.is_whole() {
             return Err(Rejection::Overflow);
         }
-        self.production.plants[slot].calendar = calendar;
+        self.plants.entries[slot].calendar = calendar;
         self.touch(Table::Calendar, slot);
         self.header.planning_changed = self.next_sequence();
         self.emit(EventBody::CalendarSet(set.clone()), cx);
         Ok(())
     }
+}
+
+impl Plants {
+    /// Adds a plant with the default calendar.
+    pub(super) fn add_plant(&mut self, plant: Plant) -> Slot {
+        let (name, locations) = (plant.name, plant.locations.clone());
+        let calendar = Calendar::every_day(plant.id);
+        let slot = self.entries.push(PlantEntry { plant, calendar });
+        self.plant_names.insert(name, slot);
+        self.locations.extend(locations.into_iter().map(|location| (location, slot)));
+        slot
+    }
+
+    fn put_plant(&mut self, slot: Slot, plant: Plant) {
+        let locations = plant.locations.iter().map(|location| (*location, slot));
+        self.locations.extend(locations);
+        self.plant_names.remove(&self.entries[slot].plant.name);
+        self.plant_names.insert(plant.name, slot);
+        self.entries[slot].plant = plant;
+    }
 
     /// Returns the slot of a plant.
     pub(super) fn known_plant(&self, id: PlantId) -> Result<Slot, Rejection> {
-        self.production.plants.slot(id).ok_or(Rejection::UnknownPlant)
-    }
-
-    /// Returns the plant that a location belongs to.
-    pub(crate) fn plant_of(&self, location: AccountId) -> Result<&Plant, Rejection> {
-        self.known_account(location)?;
-        self.plant_at(location).ok_or(Rejection::NotALocation)
+        self.entries.slot(id).ok_or(Rejection::UnknownPlant)
     }
 }
 

@@ -6,22 +6,22 @@
 
 use std::ops::RangeBounds;
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::{Item, Purchase};
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{PolicyKey, SetStockPolicy, StockPolicy};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, AssetId, LotRule, PlantId, Quantity};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn set_stock_policy(&mut self, set: &SetStockPolicy, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.check_policy(set.key, &set.policy.unwrap_or_default())?;
 
         match set.policy {
-            Some(policy) => self.production.policies.insert(set.key, policy),
-            None => self.production.policies.remove(&set.key),
+            Some(policy) => self.plants.policies.insert(set.key, policy),
+            None => self.plants.policies.remove(&set.key),
         };
         if let Some(policy) = &set.policy {
             self.update_usage(|usage, ledger| usage.add_policy(ledger, set.key, policy));
@@ -33,8 +33,8 @@ impl Ledger {
     }
 
     pub(super) fn check_policy(&self, key: PolicyKey, policy: &StockPolicy) -> Result<(), Rejection> {
-        self.known_plant(key.plant)?;
-        self.known_item(key.item)?;
+        self.plants.known_plant(key.plant)?;
+        self.plants.known_item(key.item)?;
         for location in key.location.into_iter().chain(policy.from.filter(|_| key.location.is_some())) {
             self.check_location(key.plant, location)?;
         }
@@ -44,14 +44,14 @@ impl Ledger {
         // Follow the chain of replenishment sources. A chain without a cycle has at most as many steps as there are
         // policies.
         let mut from = policy.from;
-        for _ in 0..self.production.policies.len() + 2 {
+        for _ in 0..self.plants.policies.len() + 2 {
             let Some(location) = from else { return Ok(()) };
             let plant = self.plant_of(location)?.id;
             let supplying = PolicyKey { plant, item: key.item, location: key.location.and(from) };
             if supplying == key {
                 break;
             }
-            from = self.production.policies.get(&supplying).and_then(|policy| policy.from);
+            from = self.plants.policies.get(&supplying).and_then(|policy| policy.from);
         }
         Err(Rejection::TransferCycle)
     }
@@ -61,7 +61,7 @@ impl Ledger {
         &self,
         keys: impl RangeBounds<PolicyKey>,
     ) -> impl DoubleEndedIterator<Item = (&PolicyKey, &StockPolicy)> {
-        self.production.policies.range(keys)
+        self.plants.policies.range(keys)
     }
 
     /// Returns the policies of a plant and its locations for an item, with the plant's first.
@@ -99,19 +99,14 @@ impl Ledger {
         let Some(location) = key.location else {
             return self.policy_in(key.plant, item).replenishment(self.item_stock(key.plant, key.item), lot);
         };
-        let policy = self.production.policies.get(&key).copied().unwrap_or_default();
+        let policy = self.plants.policies.get(&key).copied().unwrap_or_default();
         let lot = if policy.from.is_some() { LotRule::LotForLot } else { lot };
         policy.replenishment(self.stock_in(&[location], key.item), lot)
     }
 
-    /// Returns the location in another plant that supplies an item to this plant.
-    pub(super) fn transferred_from(&self, plant: PlantId, item: AssetId) -> Option<AccountId> {
-        self.production.policies.get(&PolicyKey { plant, item, location: None })?.from
-    }
-
     /// Returns whether the plant `supplying` supplies an item to the plant of `location`.
     pub(super) fn is_supplied_by(&self, location: AccountId, item: AssetId, supplying: PlantId) -> bool {
-        let from = self.plant_of(location).ok().and_then(|plant| self.transferred_from(plant.id, item));
+        let from = self.plant_of(location).ok().and_then(|plant| self.plants.transferred_from(plant.id, item));
         from.is_some_and(|from| self.check_location(supplying, from).is_ok())
     }
 
@@ -121,5 +116,12 @@ impl Ledger {
         purchase.order.is_none()
             && self.is_supplied_by(purchase.location, purchase.item, plant)
             && self.purchase_terms(purchase.id).is_none_or(|terms| self.check_location(plant, terms.supplier).is_ok())
+    }
+}
+
+impl Plants {
+    /// Returns the location in another plant that supplies an item to this plant.
+    pub(super) fn transferred_from(&self, plant: PlantId, item: AssetId) -> Option<AccountId> {
+        self.policies.get(&PolicyKey { plant, item, location: None })?.from
     }
 }

@@ -6,24 +6,24 @@
 //! an ordered purchase stays open until it is closed, because received goods may turn out to be defective and be
 //! returned.
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::items::fits;
 use super::records::{Purchase, PurchaseTerms};
 use super::work_orders::can_be_ordered;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{
     ConfirmPurchase, OrderRef, PlacePricedOrder, PlacePurchaseOrder, PurchaseOrderLine, ReturnPurchase,
 };
-use crate::context::Context;
 use crate::event::{EventBody, PurchaseConfirmed, PurchaseOrdered, PurchasePriced, PurchaseReturned, StockMoved};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{Day, ExactPrice, PlanId, PurchaseId, Quantity, StockMoveKind};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Orders every line or none.
     pub(crate) fn place_priced_order(
         &mut self,
@@ -33,7 +33,7 @@ impl Ledger {
         if prices.len() != order.lines.len() || !prices.iter().flatten().all(|price| price.is_valid()) {
             return Err(Rejection::Overflow);
         }
-        self.known_plant(order.plant)?;
+        self.plants.known_plant(order.plant)?;
         self.check_location(order.plant, order.location)?;
         self.active_account(order.supplier)?;
         if order.lines.is_empty() || order.lines.len() > PlacePurchaseOrder::LINES_MAX {
@@ -60,13 +60,13 @@ impl Ledger {
         order: &PlacePurchaseOrder,
         line: &PurchaseOrderLine,
     ) -> Result<Option<Slot>, Rejection> {
-        self.known_item(line.item)?;
+        self.plants.known_item(line.item)?;
         if !can_be_ordered(line.quantity) {
             return Err(Rejection::Overflow);
         }
         let Some(id) = line.planned else { return Ok(None) };
-        let slot = self.known_purchase(id)?;
-        let Purchase { plant, item, location, order: by, .. } = self.production.purchases.entries[slot];
+        let slot = self.plants.known_purchase(id)?;
+        let Purchase { plant, item, location, order: by, .. } = self.plants.purchases.entries[slot];
         if (plant, item) != (order.plant, line.item) {
             return Err(Rejection::NotThePurchase);
         }
@@ -74,14 +74,8 @@ impl Ledger {
         if by.is_some_and(|id| !(self.has(Rule::PurchaseChecks) && has_ended(id))) {
             return Err(Rejection::PurchaseLinked);
         }
-        self.check_not_ordered(slot)?;
+        self.plants.check_not_ordered(slot)?;
         Ok(Some(slot))
-    }
-
-    /// Rejects a purchase that has already been ordered from a supplier.
-    pub(super) fn check_not_ordered(&self, slot: Slot) -> Result<(), Rejection> {
-        let is_ordered = self.production.purchases.terms.contains_key(&slot);
-        if is_ordered { Err(Rejection::PurchaseOrdered) } else { Ok(()) }
     }
 
     fn order_purchase(
@@ -107,9 +101,9 @@ impl Ledger {
             order: None,
         };
         let slot = planned.unwrap_or_else(|| self.add_purchase(new));
-        let before = self.production.purchases.entries[slot];
+        let before = self.plants.purchases.entries[slot];
         if let Some(ended) = before.order {
-            self.production.purchases.by_order.remove(&(before.location, ended));
+            self.plants.purchases.by_order.remove(&(before.location, ended));
         }
         let purchase = Purchase { location, quantity, due, release: before.release.min(due), order: None, ..before };
         let scale = self.asset(item).map_or(0, |asset| asset.scale);
@@ -128,22 +122,15 @@ impl Ledger {
         self.emit(EventBody::PurchaseOrdered(Box::new(PurchaseOrdered { purchase, terms })), cx);
         if let Some(price) = exact.filter(|price| price.as_price(scale).is_none()) {
             self.put_pieces(PieceKey::PurchasePrice(purchase.id), Some(&price));
-            self.production.exact_prices.insert(purchase.id, price);
+            self.plants.exact_prices.insert(purchase.id, price);
             self.emit(EventBody::PurchasePriced(PurchasePriced { purchase: purchase.id, price }), cx);
         }
     }
 
     fn put_ordered(&mut self, slot: Slot, purchase: Purchase, terms: PurchaseTerms) {
         self.put_purchase(slot, purchase);
-        self.production.purchases.terms.insert(slot, terms);
+        self.plants.purchases.terms.insert(slot, terms);
         self.touch(Table::PurchaseTerms, slot);
-    }
-
-    fn ordered_purchase(&self, id: PurchaseId) -> Result<(Slot, Purchase, PurchaseTerms), Rejection> {
-        let slot = self.known_purchase(id)?;
-        let purchases = &self.production.purchases;
-        let terms = purchases.terms.get(&slot).ok_or(Rejection::PurchaseNotOrdered)?;
-        Ok((slot, purchases.entries[slot], *terms))
     }
 
     pub(crate) fn confirm_purchase(
@@ -151,7 +138,7 @@ impl Ledger {
         confirm: &ConfirmPurchase,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let (slot, mut purchase, mut terms) = self.ordered_purchase(confirm.purchase)?;
+        let (slot, mut purchase, mut terms) = self.plants.ordered_purchase(confirm.purchase)?;
         if !can_be_ordered(confirm.quantity) {
             return Err(Rejection::Overflow);
         }
@@ -170,7 +157,7 @@ impl Ledger {
         return_command: &ReturnPurchase,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let (slot, mut purchase, mut terms) = self.ordered_purchase(return_command.purchase)?;
+        let (slot, mut purchase, mut terms) = self.plants.ordered_purchase(return_command.purchase)?;
         if return_command.quantity > purchase.received {
             let figures =
                 [Figure::Requested(return_command.quantity.0.into()), Figure::Maximum(purchase.received.0.into())];
@@ -210,5 +197,20 @@ impl Ledger {
         self.emit(EventBody::PurchaseReturned(Box::new(returned)), cx);
         self.emit_resolution(cx);
         Ok(())
+    }
+}
+
+impl Plants {
+    /// Rejects a purchase that has already been ordered from a supplier.
+    pub(super) fn check_not_ordered(&self, slot: Slot) -> Result<(), Rejection> {
+        let is_ordered = self.purchases.terms.contains_key(&slot);
+        if is_ordered { Err(Rejection::PurchaseOrdered) } else { Ok(()) }
+    }
+
+    fn ordered_purchase(&self, id: PurchaseId) -> Result<(Slot, Purchase, PurchaseTerms), Rejection> {
+        let slot = self.known_purchase(id)?;
+        let purchases = &self.purchases;
+        let terms = purchases.terms.get(&slot).ok_or(Rejection::PurchaseNotOrdered)?;
+        Ok((slot, purchases.entries[slot], *terms))
     }
 }

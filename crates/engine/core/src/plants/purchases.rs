@@ -6,20 +6,20 @@
 
 use std::collections::BTreeMap;
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::items::fits;
 use super::records::{Purchase, PurchaseTerms};
+use crate::base::slots::Slab;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{BuyPurchase, ClosePurchase, LinkPurchase, NewOrder, OrderRef, ReceivePurchase, ReceiveStock};
-use crate::context::Context;
 use crate::event::{EventBody, PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
-use crate::ledger::records::Order;
-use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CommandId, ExactPrice, MarketId, PurchaseId, Quantity, Side};
+use crate::venue::records::Order;
 
 /// All open purchases.
 #[derive(Debug, Default)]
@@ -44,18 +44,18 @@ impl Purchases {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(super) fn plan_purchase(&mut self, purchase: Purchase, cx: &mut Context<'_>) {
         self.add_purchase(purchase);
         self.emit(EventBody::PurchasePlanned(Box::new(PurchasePlanned { purchase })), cx);
     }
 
     pub(super) fn add_purchase(&mut self, purchase: Purchase) -> Slot {
-        let slot = self.production.purchases.entries.insert(purchase);
-        self.production.purchases.by_id.insert(purchase.id, slot);
-        self.production.purchases.by_item.insert((purchase.item, purchase.id), slot);
-        self.production.on_order.expect_bought(&purchase);
-        self.production.groups.insert(slot, &purchase);
+        let slot = self.plants.purchases.entries.insert(purchase);
+        self.plants.purchases.by_id.insert(purchase.id, slot);
+        self.plants.purchases.by_item.insert((purchase.item, purchase.id), slot);
+        self.plants.on_order.expect_bought(&purchase);
+        self.plants.groups.insert(slot, &purchase);
         self.update_usage(|usage, ledger| usage.add_use(ledger, purchase.plant, purchase.item));
         self.touch(Table::Purchase, slot);
         slot
@@ -63,9 +63,9 @@ impl Ledger {
 
     /// Stores a purchase and updates the on-order totals.
     pub(super) fn put_purchase(&mut self, slot: Slot, purchase: Purchase) {
-        let before = std::mem::replace(&mut self.production.purchases.entries[slot], purchase);
-        self.production.on_order.forget_bought(&before);
-        self.production.on_order.expect_bought(&purchase);
+        let before = std::mem::replace(&mut self.plants.purchases.entries[slot], purchase);
+        self.plants.on_order.forget_bought(&before);
+        self.plants.on_order.expect_bought(&purchase);
         self.touch(Table::Purchase, slot);
     }
 
@@ -78,8 +78,8 @@ impl Ledger {
         allow_excess: bool,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let slot = self.known_purchase(receive.purchase)?;
-        let mut purchase = self.production.purchases.entries[slot];
+        let slot = self.plants.known_purchase(receive.purchase)?;
+        let mut purchase = self.plants.purchases.entries[slot];
         let received = purchase.received.0.checked_add(receive.quantity.0).map(Quantity);
         let received = received.filter(|&sum| receive.quantity > Quantity(0) && fits(sum));
         purchase.received = received.ok_or(Rejection::Overflow)?;
@@ -99,43 +99,43 @@ impl Ledger {
     }
 
     pub(crate) fn close_purchase(&mut self, close: &ClosePurchase, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.known_purchase(close.purchase)?;
-        let purchase = self.production.purchases.entries[slot];
+        let slot = self.plants.known_purchase(close.purchase)?;
+        let purchase = self.plants.purchases.entries[slot];
         self.forget_purchase(slot);
         self.touch(Table::Purchase, slot);
         self.emit(EventBody::PurchaseClosed(Box::new(PurchaseClosed { purchase })), cx);
         Ok(())
     }
 
-    /// Enters an order and, if it is accepted, links it to a purchase. This never replaces the purchase's link to
+    /// Returns the purchase to which a new order will be linked. The order never replaces the purchase's link to
     /// another open order, because that order's trades would silently stop counting as receipts. Only an explicit
     /// [`LinkPurchase`] can replace such a link.
-    pub(crate) fn buy_purchase(
-        &mut self,
+    pub(crate) fn purchase_to_buy(
+        &self,
         id: CommandId,
         buy: &BuyPurchase,
-        cx: &mut Context<'_>,
-    ) -> Result<(), Rejection> {
-        let slot = self.known_purchase(buy.purchase)?;
-        self.check_not_ordered(slot)?;
+        cx: &Context<'_>,
+    ) -> Result<Slot, Rejection> {
+        let slot = self.plants.known_purchase(buy.purchase)?;
+        self.plants.check_not_ordered(slot)?;
         let BuyPurchase { order: NewOrder { account, market, side, .. }, .. } = buy;
         self.check_buys(slot, *account, *market, *side)?;
-        self.check_unlinked(slot, Some(id))?;
-        let Purchase { location, order: before, .. } = self.production.purchases.entries[slot];
+        self.plants.check_unlinked(slot, Some(id))?;
+        let Purchase { location, order: before, .. } = self.plants.purchases.entries[slot];
         if before.is_some_and(|order| self.find_open(location, OrderRef::ClientOrderId(order), cx).is_ok()) {
             return Err(Rejection::PurchaseLinked);
         }
-        self.new_order(id, &buy.order, Some(slot), cx)
+        Ok(slot)
     }
 
     pub(crate) fn link_purchase(&mut self, link: &LinkPurchase, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.known_purchase(link.purchase)?;
-        self.check_not_ordered(slot)?;
-        self.check_unlinked(slot, link.order)?;
+        let slot = self.plants.known_purchase(link.purchase)?;
+        self.plants.check_not_ordered(slot)?;
+        self.plants.check_unlinked(slot, link.order)?;
         if let Some(id) = link.order {
-            let location = self.production.purchases.entries[slot].location;
+            let location = self.plants.purchases.entries[slot].location;
             let at = self.find_open(location, OrderRef::ClientOrderId(id), cx)?;
-            let Order { account, market, side, .. } = self.orders.entries[at].order;
+            let Order { account, market, side, .. } = self.venue.orders().entries[at].order;
             self.check_buys(slot, account, market, side)?;
         }
         self.set_link(slot, link.order, cx);
@@ -144,23 +144,15 @@ impl Ledger {
 
     /// Rejects an order that does not buy the purchase's item for the purchase's location.
     fn check_buys(&self, slot: Slot, account: AccountId, market: MarketId, side: Side) -> Result<(), Rejection> {
-        let Purchase { location, item, .. } = self.production.purchases.entries[slot];
-        let base = self.markets.find(market).ok_or(Rejection::UnknownMarket)?.market.base;
+        let Purchase { location, item, .. } = self.plants.purchases.entries[slot];
+        let base = self.market(market).ok_or(Rejection::UnknownMarket)?.base;
         let buys = (account, side, base) == (location, Side::Buy, item);
         if buys { Ok(()) } else { Err(Rejection::NotThePurchase) }
     }
 
-    /// Rejects an order that is linked to another purchase.
-    fn check_unlinked(&self, slot: Slot, order: Option<CommandId>) -> Result<(), Rejection> {
-        let purchases = &self.production.purchases;
-        let location = purchases.entries[slot].location;
-        let other = order.and_then(|order| purchases.by_order.get(&(location, order)));
-        if other.is_some_and(|&other| other != slot) { Err(Rejection::OrderLinked) } else { Ok(()) }
-    }
-
     /// Links a purchase to an order, or unlinks it if `order` is `None`.
     pub(crate) fn set_link(&mut self, slot: Slot, order: Option<CommandId>, cx: &mut Context<'_>) {
-        let purchases = &mut self.production.purchases;
+        let purchases = &mut self.plants.purchases;
         let mut purchase = purchases.entries[slot];
         let key = |order| (purchase.location, order);
         purchase.order.map(|order| purchases.by_order.remove(&key(order)));
@@ -180,7 +172,7 @@ impl Ledger {
         quantity: Quantity,
         cx: &mut Context<'_>,
     ) -> bool {
-        let purchases = &self.production.purchases;
+        let purchases = &self.plants.purchases;
         let Some(&slot) = purchases.by_order.get(&(buyer, order)) else {
             return false;
         };
@@ -196,31 +188,51 @@ impl Ledger {
 
     fn put_received(&mut self, slot: Slot, purchase: Purchase, quantity: Quantity, cx: &mut Context<'_>) {
         self.put_purchase(slot, purchase);
-        if purchase.outstanding() == 0 && !self.production.purchases.terms.contains_key(&slot) {
+        if purchase.outstanding() == 0 && !self.plants.purchases.terms.contains_key(&slot) {
             self.forget_purchase(slot);
         }
         self.emit(EventBody::PurchaseReceived(Box::new(PurchaseReceived { purchase, quantity })), cx);
     }
 
     fn forget_purchase(&mut self, slot: Slot) {
-        let purchases = &mut self.production.purchases;
+        let purchases = &mut self.plants.purchases;
         let purchase = purchases.entries.remove(slot);
         let was_ordered = purchases.terms.remove(&slot).is_some();
-        self.production.on_order.forget_bought(&purchase);
-        self.production.groups.remove(&purchase);
+        self.plants.on_order.forget_bought(&purchase);
+        self.plants.groups.remove(&purchase);
         purchases.by_id.remove(&purchase.id);
         purchases.by_item.remove(&(purchase.item, purchase.id));
         purchase.order.map(|order| purchases.by_order.remove(&(purchase.location, order)));
         if was_ordered {
             self.touch(Table::PurchaseTerms, slot);
         }
-        if self.production.exact_prices.remove(&purchase.id).is_some() {
+        if self.plants.exact_prices.remove(&purchase.id).is_some() {
             self.put_pieces(PieceKey::PurchasePrice(purchase.id), None::<&ExactPrice>);
         }
     }
+}
+
+impl Plants {
+    /// Returns whether any order is linked to a purchase.
+    #[inline]
+    pub(crate) fn has_linked_orders(&self) -> bool {
+        self.purchases.has_links()
+    }
+
+    pub(crate) fn is_linked_order(&self, account: AccountId, id: CommandId) -> bool {
+        self.purchases.by_order.contains_key(&(account, id))
+    }
+
+    /// Rejects an order that is linked to another purchase.
+    fn check_unlinked(&self, slot: Slot, order: Option<CommandId>) -> Result<(), Rejection> {
+        let purchases = &self.purchases;
+        let location = purchases.entries[slot].location;
+        let other = order.and_then(|order| purchases.by_order.get(&(location, order)));
+        if other.is_some_and(|&other| other != slot) { Err(Rejection::OrderLinked) } else { Ok(()) }
+    }
 
     pub(super) fn known_purchase(&self, id: PurchaseId) -> Result<Slot, Rejection> {
-        self.production.purchases.by_id.get(&id).copied().ok_or(Rejection::UnknownPurchase)
+        self.purchases.by_id.get(&id).copied().ok_or(Rejection::UnknownPurchase)
     }
 }
 

@@ -6,17 +6,20 @@ use std::ops::RangeBounds;
 
 use super::boms::BomEntry;
 use super::groups::Group;
+use super::hooks::PlantsHooks;
 use super::records::{
     Bom, Calendar, IssuedLot, Item, Lot, LotTerms, OperationProgress, OrderYield, PlanLine, Plant, ProductionPlan,
     Purchase, PurchaseTerms, Requirement, WorkOrder,
 };
 use super::work_orders::WorkOrderEntry;
-use super::{BomView, ItemStock, Shortage};
+use super::{BomView, ItemStock, Plants, Shortage};
+use crate::base::LedgerOf;
+use crate::books::BooksHooks;
 use crate::command::BomLine;
-use crate::ledger::Ledger;
 use crate::types::{
     AccountId, Amount, AssetId, BomVersion, Code, Day, PlanId, PlantId, PurchaseId, Quantity, Source, WorkOrderId,
 };
+use crate::venue::Venue;
 
 /// An open work order with its parts.
 #[derive(Debug, Clone)]
@@ -42,58 +45,74 @@ pub struct GrossNeed {
     pub leaf: bool,
 }
 
-impl Ledger {
+impl<P: BooksHooks<Venue = Venue, Plants = Plants>> LedgerOf<P> {
     /// Returns the plant with this id.
     #[must_use]
     pub fn plant(&self, id: PlantId) -> Option<&Plant> {
-        self.production.plants.find(id).map(|entry| &entry.plant)
-    }
-
-    /// Returns all plants, in order of definition.
-    pub fn plants(&self) -> impl DoubleEndedIterator<Item = &Plant> + ExactSizeIterator {
-        self.production.plants.iter().map(|entry| &entry.plant)
-    }
-
-    /// Returns a plant's calendar.
-    #[must_use]
-    pub fn calendar(&self, plant: PlantId) -> Option<&Calendar> {
-        self.production.plants.find(plant).map(|entry| &entry.calendar)
+        self.plants.entries.find(id).map(|entry| &entry.plant)
     }
 
     /// Returns an asset's item.
     #[must_use]
     pub fn item(&self, asset: AssetId) -> Option<&Item> {
-        self.production.items.find(asset).map(|entry| &entry.item)
+        self.plants.items.find(asset).map(|entry| &entry.item)
+    }
+
+    /// Returns the plan with this id, if it is open.
+    #[must_use]
+    pub fn plan(&self, id: PlanId) -> Option<&ProductionPlan> {
+        let plans = &self.plants.plans;
+        plans.by_id.get(&id).map(|&slot| &plans.entries[slot].plan)
+    }
+
+    /// Returns the purchase with this id, if it is open.
+    #[must_use]
+    pub fn purchase(&self, id: PurchaseId) -> Option<&Purchase> {
+        let purchases = &self.plants.purchases;
+        purchases.by_id.get(&id).map(|&slot| &purchases.entries[slot])
+    }
+}
+
+impl<P: PlantsHooks> LedgerOf<P> {
+    /// Returns all plants, in order of definition.
+    pub fn plants(&self) -> impl DoubleEndedIterator<Item = &Plant> + ExactSizeIterator {
+        self.plants.entries.iter().map(|entry| &entry.plant)
+    }
+
+    /// Returns a plant's calendar.
+    #[must_use]
+    pub fn calendar(&self, plant: PlantId) -> Option<&Calendar> {
+        self.plants.entries.find(plant).map(|entry| &entry.calendar)
     }
 
     /// Returns all items, in order of definition.
     pub fn items(&self) -> impl DoubleEndedIterator<Item = &Item> + ExactSizeIterator {
-        self.production.items.iter().map(|entry| &entry.item)
+        self.plants.items.iter().map(|entry| &entry.item)
     }
 
     /// Returns a version of an item's BOM.
     #[must_use]
     pub fn bom(&self, product: AssetId, version: BomVersion) -> Option<BomView<'_>> {
-        self.production.boms.find((product, version)).map(view)
+        self.plants.boms.find((product, version)).map(view)
     }
 
     /// Returns the item's BOM version in effect on `day`.
     #[must_use]
     pub fn bom_on(&self, product: AssetId, day: Day) -> Option<BomView<'_>> {
-        let item = self.production.items.slot(product)?;
-        self.bom_in_effect(item, day).map(|slot| view(&self.production.boms[slot]))
+        let item = self.plants.items.slot(product)?;
+        self.plants.bom_in_effect(item, day).map(|slot| view(&self.plants.boms[slot]))
     }
 
     /// Returns an item's BOM versions, in order of definition.
     pub fn boms(&self, product: AssetId) -> impl Iterator<Item = BomView<'_>> {
-        let item = self.production.items.find(product).into_iter();
-        item.flat_map(|item| &item.boms).map(|&slot| view(&self.production.boms[slot]))
+        let item = self.plants.items.find(product).into_iter();
+        item.flat_map(|item| &item.boms).map(|&slot| view(&self.plants.boms[slot]))
     }
 
     /// Returns the lines that use an item as a component, each with its BOM version, in order of definition.
     pub fn where_used(&self, component: AssetId) -> impl Iterator<Item = (&Bom, &BomLine)> {
-        let item = self.production.items.find(component).into_iter();
-        let boms = item.flat_map(|item| &item.used_in).map(|&slot| &self.production.boms[slot]);
+        let item = self.plants.items.find(component).into_iter();
+        let boms = item.flat_map(|item| &item.used_in).map(|&slot| &self.plants.boms[slot]);
         boms.flat_map(move |entry| {
             let lines = entry.lines.iter().filter(move |line| line.component == component);
             lines.map(|line| (&entry.bom, line))
@@ -108,7 +127,7 @@ impl Ledger {
     /// # Errors
     /// Returns the id of an item whose requirement does not fit in 63 bits.
     pub fn gross_needs(&self, product: AssetId, quantity: Quantity, day: Day) -> Result<Vec<GrossNeed>, AssetId> {
-        let items = &self.production.items;
+        let items = &self.plants.items;
         let Some(first) = items.slot(product) else {
             return Ok(Vec::new());
         };
@@ -116,7 +135,7 @@ impl Ledger {
         let mut open = BTreeMap::from([((Reverse(items[first].levels), first), quantity.0)]);
         let mut needs = Vec::new();
         while let Some(((_, slot), quantity)) = open.pop_first() {
-            let bom = self.bom_in_effect(slot, day).map(|bom| &self.production.boms[bom]);
+            let bom = self.plants.bom_in_effect(slot, day).map(|bom| &self.plants.boms[bom]);
             for (entry, line) in bom.iter().flat_map(|entry| entry.lines.iter().map(move |line| (entry, line))) {
                 let component = items.slot(line.component).ok_or(line.component)?;
                 let needed = if line.optional { Some(0) } else { line.needed(quantity, entry.bom.output.0) };
@@ -141,39 +160,39 @@ impl Ledger {
     /// Returns a lot's expiry and quarantine status.
     #[must_use]
     pub fn lot_terms(&self, asset: AssetId, number: Code) -> LotTerms {
-        self.production.lots.terms.of(asset, number)
+        self.plants.lots.terms.of(asset, number)
     }
 
     /// Returns the lots of a balance, oldest first.
     pub fn lots(&self, account: AccountId, asset: AssetId) -> impl Iterator<Item = &Lot> {
-        let balance = self.balances.entries.slot((account, asset)).into_iter();
-        let lots = &self.production.lots;
+        let balance = self.books.balances().entries.slot((account, asset)).into_iter();
+        let lots = &self.plants.lots;
         balance.flat_map(|balance| lots.of_balance(balance)).map(|slot| &lots.entries()[slot])
     }
 
     /// Returns the holdings of a lot, ordered by account.
     pub fn lot_holders(&self, asset: AssetId, number: Code) -> impl Iterator<Item = &Lot> {
-        let lots = &self.production.lots;
+        let lots = &self.plants.lots;
         lots.holders(asset, number).map(|slot| &lots.entries()[slot])
     }
 
     /// Returns the work order with this id, if it is open.
     #[must_use]
     pub fn work_order(&self, id: WorkOrderId) -> Option<WorkOrderView<'_>> {
-        let slot = *self.production.work_orders.by_id.get(&id)?;
-        Some(self.work_order_view(&self.production.work_orders.entries[slot]))
+        let slot = *self.plants.work_orders.by_id.get(&id)?;
+        Some(self.plants.work_order_view(&self.plants.work_orders.entries[slot]))
     }
 
     /// Returns the lots that were issued to an open work order and not returned, by component and lot number.
     pub fn issued_lots(&self, id: WorkOrderId) -> impl Iterator<Item = &IssuedLot> {
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let entry = orders.by_id.get(&id).map(|&slot| &orders.entries[slot]).into_iter();
         entry.flat_map(|entry| entry.lots.values()).map(|&slot| &orders.lots[slot])
     }
 
     /// Returns the open work orders that hold a lot, each with its units of that lot.
     pub fn orders_holding(&self, asset: AssetId, number: Code) -> impl Iterator<Item = (&WorkOrder, &IssuedLot)> {
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let holding = orders.by_lot.range((asset, number, WorkOrderId(0))..=(asset, number, WorkOrderId(u64::MAX)));
         let entries = holding.map(|(.., id)| &orders.entries[orders.by_id[id]]);
         entries.filter_map(move |entry| Some((&entry.order, &orders.lots[*entry.lots.get(&(asset, number))?])))
@@ -181,38 +200,13 @@ impl Ledger {
 
     /// Returns a plant's open work orders, ordered by id.
     pub fn work_orders(&self, plant: PlantId) -> impl Iterator<Item = WorkOrderView<'_>> {
-        self.entries_of(plant).map(|entry| self.work_order_view(entry))
+        self.plants.entries_of(plant).map(|entry| self.plants.work_order_view(entry))
     }
 
     /// Like [`Self::work_orders`], but without each order's requirements, by-products and operations. This is cheaper
     /// when most orders are only counted.
     pub fn work_order_heads(&self, plant: PlantId) -> impl Iterator<Item = &WorkOrder> {
-        self.entries_of(plant).map(|entry| &entry.order)
-    }
-
-    fn entries_of(&self, plant: PlantId) -> impl Iterator<Item = &WorkOrderEntry> {
-        let orders = &self.production.work_orders;
-        self.production.groups.slots(Group::WorkOrders(plant), ..).map(|slot| &orders.entries[slot])
-    }
-
-    fn work_order_view<'a>(&'a self, entry: &'a WorkOrderEntry) -> WorkOrderView<'a> {
-        let orders = &self.production.work_orders;
-        let lines = entry.lines.iter().map(|&part| orders.line(part)).collect();
-        let operations = entry.operations.iter().map(|&part| orders.operation(part)).collect();
-        let yields = entry.yields.iter().map(|&part| orders.order_yield(part)).collect();
-        WorkOrderView { order: &entry.order, lines, yields, operations }
-    }
-
-    /// Returns the work orders' reservations on an account, ordered by work order id, with component and amount.
-    pub(crate) fn work_order_holds(&self, account: AccountId) -> impl Iterator<Item = (&WorkOrder, AssetId, Amount)> {
-        let orders = &self.production.work_orders;
-        let of_account = (account, WorkOrderId(0))..=(account, WorkOrderId(u64::MAX));
-        let entries = orders.by_location.range(of_account).filter_map(|(_, id)| orders.by_id.get(id));
-        entries.map(|&slot| &orders.entries[slot]).flat_map(|entry| {
-            let lines = entry.lines.iter().map(|&part| orders.line(part));
-            let held = lines.filter(|line| line.reserved.0 > 0);
-            held.map(|line| (&entry.order, line.component, Amount(line.reserved.0 as i64)))
-        })
+        self.plants.entries_of(plant).map(|entry| &entry.order)
     }
 
     /// Returns a plant's stock and on-order quantity of an item.
@@ -228,7 +222,7 @@ impl Ledger {
     /// Returns the stock and on-order quantity of an item in these locations.
     #[must_use]
     pub fn stock_in(&self, locations: &[AccountId], asset: AssetId) -> ItemStock {
-        ItemStock { on_order: self.on_order(locations, asset), ..self.stock_without_orders(locations, asset) }
+        ItemStock { on_order: self.plants.on_order(locations, asset), ..self.stock_without_orders(locations, asset) }
     }
 
     /// Returns the stock of an item in these locations, leaving the on-order quantity at zero.
@@ -263,28 +257,21 @@ impl Ledger {
             && !self.is_stocked_elsewhere(plant, item.asset)
     }
 
-    /// Returns the plan with this id, if it is open.
-    #[must_use]
-    pub fn plan(&self, id: PlanId) -> Option<&ProductionPlan> {
-        let plans = &self.production.plans;
-        plans.by_id.get(&id).map(|&slot| &plans.entries[slot].plan)
-    }
-
     /// Returns the open plans of all plants, ordered by id.
     pub fn plans(&self) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         plans.by_id.values().map(|&slot| &plans.entries[slot].plan)
     }
 
     /// Returns the open plans of all plants within an id range, ordered by id.
     pub fn plans_in(&self, ids: impl RangeBounds<PlanId>) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         plans.by_id.range(ids).map(|(_, &slot)| &plans.entries[slot].plan)
     }
 
     /// Returns a plan's demand lines, ordered by line number.
     pub fn plan_lines(&self, id: PlanId) -> impl DoubleEndedIterator<Item = &PlanLine> {
-        let plans = &self.production.plans;
+        let plans = &self.plants.plans;
         let entry = plans.by_id.get(&id).map(|&slot| &plans.entries[slot]).into_iter();
         entry.flat_map(|entry| entry.lines.values()).map(|&line| &plans.lines[line])
     }
@@ -292,15 +279,8 @@ impl Ledger {
     /// Returns a purchase's terms, if it has been ordered from a supplier.
     #[must_use]
     pub fn purchase_terms(&self, id: PurchaseId) -> Option<&PurchaseTerms> {
-        let purchases = &self.production.purchases;
+        let purchases = &self.plants.purchases;
         purchases.terms.get(purchases.by_id.get(&id)?)
-    }
-
-    /// Returns the purchase with this id, if it is open.
-    #[must_use]
-    pub fn purchase(&self, id: PurchaseId) -> Option<&Purchase> {
-        let purchases = &self.production.purchases;
-        purchases.by_id.get(&id).map(|&slot| &purchases.entries[slot])
     }
 
     /// Returns a plant's open purchases, ordered by id.
@@ -328,6 +308,33 @@ impl Ledger {
 
 fn view(entry: &BomEntry) -> BomView<'_> {
     BomView { bom: &entry.bom, lines: &entry.lines, by_products: &entry.by_products, operations: &entry.operations }
+}
+
+impl Plants {
+    fn entries_of(&self, plant: PlantId) -> impl Iterator<Item = &WorkOrderEntry> {
+        let orders = &self.work_orders;
+        self.groups.slots(Group::WorkOrders(plant), ..).map(|slot| &orders.entries[slot])
+    }
+
+    fn work_order_view<'a>(&'a self, entry: &'a WorkOrderEntry) -> WorkOrderView<'a> {
+        let orders = &self.work_orders;
+        let lines = entry.lines.iter().map(|&part| orders.line(part)).collect();
+        let operations = entry.operations.iter().map(|&part| orders.operation(part)).collect();
+        let yields = entry.yields.iter().map(|&part| orders.order_yield(part)).collect();
+        WorkOrderView { order: &entry.order, lines, yields, operations }
+    }
+
+    /// Returns the work orders' reservations on an account, ordered by work order id, with component and amount.
+    pub(crate) fn work_order_holds(&self, account: AccountId) -> impl Iterator<Item = (&WorkOrder, AssetId, Amount)> {
+        let orders = &self.work_orders;
+        let of_account = (account, WorkOrderId(0))..=(account, WorkOrderId(u64::MAX));
+        let entries = orders.by_location.range(of_account).filter_map(|(_, id)| orders.by_id.get(id));
+        entries.map(|&slot| &orders.entries[slot]).flat_map(|entry| {
+            let lines = entry.lines.iter().map(|&part| orders.line(part));
+            let held = lines.filter(|line| line.reserved.0 > 0);
+            held.map(|line| (&entry.order, line.component, Amount(line.reserved.0 as i64)))
+        })
+    }
 }
 
 #[cfg(test)]

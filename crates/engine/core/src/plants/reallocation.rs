@@ -6,17 +6,19 @@
 
 use std::collections::BTreeMap;
 
-use super::allocations::{Allocation, RankedLine, ReceiverKey, Share, Shipment, normalise, take_last, total};
+use super::Plants;
+use super::allocations::{Allocation, RankedLine, Share, Shipment, normalise, take_last, total};
 use super::deliveries::Consumed;
+use super::hooks::PlantsHooks;
+use crate::base::{LedgerOf, ReceiverKey};
 use crate::event::DeliverySource;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{PlanId, PlanLineId, Sequence};
 
 /// The allocations and lines as they are after one or more undos. It does not change the ledger.
-pub(super) struct Reallocation<'a> {
-    ledger: &'a Ledger,
+pub(super) struct Reallocation<'a, P: PlantsHooks> {
+    ledger: &'a LedgerOf<P>,
     /// The receivers whose allocations have changed.
     pub changed: BTreeMap<ReceiverKey, Vec<Allocation>>,
     /// The units that the undos remove from each line.
@@ -31,17 +33,17 @@ pub(super) struct Removal {
     pub reopened: Vec<Share>,
 }
 
-impl<'a> Reallocation<'a> {
-    pub const fn new(ledger: &'a Ledger) -> Self {
+impl<'a, P: PlantsHooks> Reallocation<'a, P> {
+    pub const fn new(ledger: &'a LedgerOf<P>) -> Self {
         Self { ledger, changed: BTreeMap::new(), reopened: BTreeMap::new() }
     }
 
     fn get(&self, key: ReceiverKey) -> &[Allocation] {
-        self.changed.get(&key).map_or_else(|| self.ledger.production.allocations.get(key), Vec::as_slice)
+        self.changed.get(&key).map_or_else(|| self.ledger.plants.allocations.get(key), Vec::as_slice)
     }
 
     pub fn get_mut(&mut self, key: ReceiverKey) -> &mut Vec<Allocation> {
-        self.changed.entry(key).or_insert_with(|| self.ledger.production.allocations.get(key).to_vec())
+        self.changed.entry(key).or_insert_with(|| self.ledger.plants.allocations.get(key).to_vec())
     }
 
     /// Removes a shipment, as the last units of its original.
@@ -96,7 +98,7 @@ impl<'a> Reallocation<'a> {
         let DeliverySource::Event(original) = shipment.source else { return Err(Rejection::DemandRefilled) };
         if original <= ledger.level_4_after()
             || original > summary.last
-            || ledger.became_location_after(shipment.sender, original)
+            || ledger.plants.became_location_after(shipment.sender, original)
         {
             return Ok(false);
         }
@@ -115,7 +117,7 @@ impl<'a> Reallocation<'a> {
 
     /// Turns the free units that exceed the quantity of their line into excess, because they leave no room on it.
     fn remove_surplus(&mut self, free: &mut Vec<Share>, reopened: &mut Vec<Share>) {
-        let (plans, mut excess) = (&self.ledger.production.plans, 0);
+        let (plans, mut excess) = (&self.ledger.plants.plans, 0);
         for share in free.iter_mut() {
             let Some((plan, line, quantity)) = share.on_line() else { continue };
             let row = &plans.lines[plans.line_slot(plan, line).expect("an allocated line exists")];
@@ -133,7 +135,7 @@ impl<'a> Reallocation<'a> {
     /// Returns the allocations after a receiver's allocation `index` that may move up, oldest first. Those of other
     /// receivers matter only if a shared line is free, or can become free.
     fn later_than(&self, key: ReceiverKey, index: usize, free: &[Share]) -> Vec<(Sequence, ReceiverKey, usize)> {
-        let (own, all) = (self.get(key), &self.ledger.production.allocations);
+        let (own, all) = (self.get(key), &self.ledger.plants.allocations);
         let mut later: Vec<_> = (index + 1..own.len()).map(|at| (own[at].first, key, at)).collect();
         let mut shares = free.iter().chain(own[index + 1..].iter().flat_map(|it| &it.shares));
         if shares.any(|share| share.line.is_some_and(|line| line.is_shared)) {
@@ -192,20 +194,14 @@ impl Allocation {
     }
 }
 
-impl Ledger {
-    /// Returns the number of units of a shipment's original that are in undone allocations.
-    pub(super) fn undone_units(&self, shipment: &Shipment) -> u64 {
-        let undone = self.production.allocations.get(shipment.key).iter().filter(|it| it.undoes(shipment));
-        undone.fold(0, |sum, it| total(&it.shares).saturating_add(sum))
-    }
-
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Delivers units of an original again, by putting back the shares that its undos freed, latest undo first. The
     /// original has had `earlier` more units than it has now. Only units beyond those, and units whose line has since
     /// been filled or has ended, are a new delivery.
     pub(super) fn ship_again(&mut self, shipment: Shipment, earlier: u64, movement: Sequence, consumed: &mut Consumed) {
         let (key, first) = (shipment.key, consumed.lines_from(0).len());
-        let mut allocations = self.production.allocations.get(key).to_vec();
-        let forgotten = earlier.saturating_sub(self.undone_units(&shipment)).min(shipment.quantity);
+        let mut allocations = self.plants.allocations.get(key).to_vec();
+        let forgotten = earlier.saturating_sub(self.plants.undone_units(&shipment)).min(shipment.quantity);
         let (mut left, mut ended, mut undone) =
             (shipment.quantity - forgotten, vec![Share::forgotten(forgotten)], Vec::new());
         for allocation in allocations.iter_mut().rev().filter(|it| it.undoes(&shipment)) {
@@ -226,7 +222,7 @@ impl Ledger {
         self.consume_for(key, left, consumed);
         // Excess units would have moved up to the lines that later undos have reopened.
         for (undo, mut quantity) in excess {
-            for share in self.freed_after(key, undo) {
+            for share in self.plants.freed_after(key, undo) {
                 quantity -= self.refill(key, share.with_quantity(quantity.min(share.quantity.0)), consumed);
             }
         }
@@ -239,13 +235,21 @@ impl Ledger {
     fn refill(&mut self, key: ReceiverKey, share: Share, consumed: &mut Consumed) -> u64 {
         let is_eligible = share.line.is_some_and(|line| self.group_of(key, line.customer).is_some());
         let Some((plan, line, quantity)) = share.on_line().filter(|_| is_eligible) else { return 0 };
-        let at = self.production.plans.line_slot(plan, line).expect("an allocated line exists");
+        let at = self.plants.plans.line_slot(plan, line).expect("an allocated line exists");
         self.consume_line(at, quantity.0, consumed)
+    }
+}
+
+impl Plants {
+    /// Returns the number of units of a shipment's original that are in undone allocations.
+    pub(super) fn undone_units(&self, shipment: &Shipment) -> u64 {
+        let undone = self.allocations.get(shipment.key).iter().filter(|it| it.undoes(shipment));
+        undone.fold(0, |sum, it| total(&it.shares).saturating_add(sum))
     }
 
     /// Returns the shares that were freed after the event `undo`, and that may concern a receiver, oldest first.
     fn freed_after(&self, key: ReceiverKey, undo: Sequence) -> Vec<Share> {
-        let all = &self.production.allocations;
+        let all = &self.allocations;
         let others =
             all.shared_since(key.of()).into_iter().flat_map(|_| all.of_item(key.of())).filter(|it| *it.0 != key);
         let allocations = all.get(key).iter().chain(others.flat_map(|it| it.1));

@@ -1,13 +1,13 @@
 //! Receipts, which may have an expiry date, a price or, for returned goods, a reference to their original delivery.
 
+use super::hooks::PlantsHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::{Receipt, ReceiptTerms, ReceiveGoods};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
     /// original delivery from that event.
     pub(crate) fn receive_goods(&mut self, receive: &ReceiveGoods, cx: &mut Context<'_>) -> Result<(), Rejection> {
@@ -21,7 +21,7 @@ impl Ledger {
         };
         if let Some(price) = price {
             // Only an item has a currency.
-            self.known_item(asset)?;
+            self.plants.known_item(asset)?;
             if !price.is_valid() || i64::try_from(price.total(quantity)).is_err() {
                 return Err(Rejection::Overflow);
             }

@@ -6,14 +6,14 @@
 
 use std::collections::BTreeMap;
 
+use super::hooks::PlantsHooks;
 use super::lots::{LOTS_TAKEN_MAX, LotPortion};
-use crate::context::Context;
-use crate::ledger::Ledger;
+use crate::base::{Context, LedgerOf};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, Day};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Rejects giving back lots that an account neither holds nor can replace or, unless `may_be_blocked`, that it may
     /// not use.
     pub(crate) fn check_recorded_lots(
@@ -29,14 +29,14 @@ impl Ledger {
         if lots.len() > LOTS_TAKEN_MAX {
             return Err(Rejection::LotsAboveMax);
         }
-        if lots.is_empty() || self.issues_goods(account) {
+        if lots.is_empty() || self.books.issues_goods(account) {
             return Ok(());
         }
         let mut totals = BTreeMap::new();
         lots.iter().for_each(|part| *totals.entry(part.number).or_insert(0) += part.quantity);
         for (number, quantity) in totals {
             self.check_lot(account, asset, Some(number), quantity, cx)?;
-            if !may_be_blocked && self.is_blocked(account, asset, Some(number)) {
+            if !may_be_blocked && self.plants.is_blocked(account, asset, Some(number)) {
                 return Err(self.explain_lot(Rejection::LotBlocked, asset, Some(number), cx));
             }
         }
@@ -48,9 +48,9 @@ impl Ledger {
     pub(crate) fn queue_recorded_lots(&mut self, account: AccountId, asset: AssetId, lots: &[LotPortion]) {
         let replaced = self.with_replacements(account, asset, lots);
         let lots = replaced.as_deref().unwrap_or(lots);
-        let is_issuer = self.issues_goods(account);
+        let is_issuer = self.books.issues_goods(account);
         for part in lots.iter().filter(|part| !is_issuer || part.number != Code::numbered(part.since)) {
-            self.production.transit.queue_return(account, asset, *part);
+            self.plants.transit.queue_return(account, asset, *part);
         }
     }
 
@@ -62,11 +62,11 @@ impl Ledger {
         asset: AssetId,
         recorded: &[LotPortion],
     ) -> Option<Vec<LotPortion>> {
-        if recorded.is_empty() || !self.has(Rule::NarrowGuards) || self.issues_goods(account) {
+        if recorded.is_empty() || !self.has(Rule::NarrowGuards) || self.books.issues_goods(account) {
             return None;
         }
-        let table = &self.production.lots;
-        let slot = self.balances.entries.slot((account, asset))?;
+        let table = &self.plants.lots;
+        let slot = self.books.balances().entries.slot((account, asset))?;
         let mut selection = Selection::default();
         let mut missing = BTreeMap::<Option<Day>, u64>::new();
         for part in recorded {
@@ -90,7 +90,7 @@ impl Ledger {
             }
         }
         // Credit supplies a new lot without a date, once the account's own lots are used up.
-        let balance = &self.balances.entries[slot].balance;
+        let balance = &self.books.balances().entries[slot].balance;
         let taken: u64 = selection.taken.values().sum();
         if balance.credit_limit.0 > 0 && i128::from(taken) >= balance.posted.0.into() {
             missing.remove(&None);

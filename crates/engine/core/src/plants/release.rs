@@ -3,14 +3,14 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use super::EXPLOSION_MAX;
 use super::boms::BomEntry;
+use super::hooks::PlantsHooks;
 use super::records::{OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
 use super::work_orders::ACTIVE_STATES;
+use super::{EXPLOSION_MAX, Plants};
+use crate::base::{Context, LedgerOf};
 use crate::command::{ByProduct, ReleaseWorkOrder};
-use crate::context::Context;
 use crate::event::{EventBody, StockMoved, WorkOrderReleased};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -29,7 +29,7 @@ pub(super) struct Hold {
     pub staged: Vec<StockMoved>,
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Reserves an order's outstanding, unreserved materials. This is all or nothing unless a partial release is
     /// requested. Releasing an order again reserves stock that has arrived since the previous release. Materials that
     /// are short in the order's location are [staged](super::staging) from other locations.
@@ -39,10 +39,10 @@ impl Ledger {
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let slot = self.find_work_order(release.work_order)?;
-        let mut order = self.workable(slot, &[WorkOrderState::Planned, ACTIVE_STATES[0], ACTIVE_STATES[1]])?;
+        let mut order = self.plants.workable(slot, &[WorkOrderState::Planned, ACTIVE_STATES[0], ACTIVE_STATES[1]])?;
         self.active_account(order.location)?;
         let is_new = order.state == WorkOrderState::Planned;
-        let OrderParts { mut lines, yields } = self.parts_to_release(slot)?;
+        let OrderParts { mut lines, yields } = self.plants.parts_to_release(slot)?;
         let mut holds = Vec::with_capacity(lines.len());
         for line in &lines {
             holds.push(self.check_hold(&order, line, release.partial, cx)?);
@@ -54,9 +54,9 @@ impl Ledger {
         }
         if is_new {
             order.state = WorkOrderState::Released;
-            let bom = self.production.work_orders.entries[slot].bom;
+            let bom = self.plants.work_orders.entries[slot].bom;
             let fresh = OperationProgress { good: Quantity(0), scrap: Quantity(0) };
-            let operations = vec![fresh; self.production.boms[bom].operations.len()];
+            let operations = vec![fresh; self.plants.boms[bom].operations.len()];
             self.add_parts(slot, &mut order, &lines, &yields, &operations);
         } else {
             self.put_lines(slot, &lines);
@@ -72,12 +72,6 @@ impl Ledger {
         self.put_order(slot, order);
         self.emit(EventBody::WorkOrderReleased(Box::new(WorkOrderReleased { order, lines, yields })), cx);
         Ok(())
-    }
-
-    /// Returns an order's requirements and by-products, whether or not it has been released.
-    pub(super) fn parts_to_release(&self, slot: Slot) -> Result<OrderParts, Rejection> {
-        let order = &self.production.work_orders.entries[slot].order;
-        if order.state == WorkOrderState::Planned { self.requirements(order) } else { Ok(self.parts_of(slot)) }
     }
 
     /// Determines how much of a line can be reserved now, and the movements needed for that.
@@ -98,7 +92,7 @@ impl Ledger {
             return Ok(Hold { quantity: free.clamp(0, short.into()) as i64, staged });
         }
         let owner = self.known_account(order.location)?;
-        let asset = self.known_asset(line.component)?;
+        let asset = self.books.known_asset(line.component)?;
         self.check_spend(owner, asset, short - more, cx)?;
         Ok(Hold { quantity: short, staged })
     }
@@ -108,70 +102,11 @@ impl Ledger {
         self.post(balance, 0, hold, cx);
     }
 
-    /// Returns an order's by-products and its requirements, one per component, in order of first appearance.
-    ///
-    /// A phantom is replaced by its lines once its total quantity in the order is known, so its setup and rounding
-    /// apply once. The phantom's by-products belong to the order too, because a phantom is never stocked and is
-    /// therefore made within the order. SAP treats a phantom's by-products (lines with a negative quantity) in the same
-    /// way, and [`mrp`](super::mrp) uses the same rule. A phantom's yield is based on its total quantity in the order,
-    /// and is posted in proportion to the order's units.
-    pub(super) fn requirements(&self, order: &WorkOrder) -> Result<OrderParts, Rejection> {
-        let items = &self.production.items;
-        let mut lines: Vec<Requirement> = Vec::new();
-        let mut yields: Vec<OrderYield> = Vec::new();
-        // The phantoms still to expand. Those with more levels below them come first, so parents precede components.
-        let mut phantoms: BTreeMap<(Reverse<u32>, Slot), u64> = BTreeMap::new();
-        let bom = self.production.boms.slot((order.product, order.version)).ok_or(Rejection::UnknownBom)?;
-        let (own, mut next) = (bom, Some((bom, order.quantity.0)));
-        let mut line_total = 0;
-        while let Some((bom, quantity)) = next {
-            let entry: &BomEntry = &self.production.boms[bom];
-            let is_phantom = bom != own;
-            for by_product in &entry.by_products {
-                add_yield(&mut yields, by_product, entry.bom.output, is_phantom.then_some((quantity, order)))?;
-            }
-            line_total += entry.lines.len();
-            if line_total.max(yields.len()) > EXPLOSION_MAX {
-                return Err(Rejection::BomTooLarge);
-            }
-            for line in entry.lines.iter().filter(|line| order.optional || !line.optional) {
-                let needed = line.needed(quantity, entry.bom.output.0).ok_or(Rejection::Overflow)?;
-                let component = self.known_item(line.component)?;
-                if items[component].item.phantom {
-                    let sum = phantoms.entry((Reverse(items[component].levels), component)).or_default();
-                    *sum = sum_of(*sum, needed)?;
-                } else {
-                    require(&mut lines, line.component, needed)?;
-                }
-            }
-            next = match phantoms.pop_first() {
-                None => None,
-                Some(((_, phantom), quantity)) => {
-                    Some((self.bom_in_effect(phantom, order.due).ok_or(Rejection::UnknownBom)?, quantity))
-                }
-            };
-        }
-        Ok(OrderParts { lines, yields })
-    }
-
-    /// Returns a copy of an order's current requirements.
-    pub(super) fn lines_of(&self, slot: Slot) -> Vec<Requirement> {
-        let orders = &self.production.work_orders;
-        orders.entries[slot].lines.iter().map(|&part| *orders.line(part)).collect()
-    }
-
-    /// Returns a copy of an order's current requirements and by-products.
-    pub(super) fn parts_of(&self, slot: Slot) -> OrderParts {
-        let orders = &self.production.work_orders;
-        let yields = orders.entries[slot].yields.iter().map(|&part| *orders.order_yield(part)).collect();
-        OrderParts { lines: self.lines_of(slot), yields }
-    }
-
     /// Stores those of an order's lines that changed.
     pub(super) fn put_lines(&mut self, slot: Slot, lines: &[Requirement]) {
         for (index, line) in lines.iter().enumerate() {
-            let part = self.production.work_orders.entries[slot].lines[index];
-            let old = self.production.work_orders.line_mut(part);
+            let part = self.plants.work_orders.entries[slot].lines[index];
+            let old = self.plants.work_orders.line_mut(part);
             if old != line {
                 *old = *line;
                 self.touch(Table::WorkOrderPart, part);
@@ -191,7 +126,7 @@ impl Ledger {
         let (lines, yields) = (lines.iter().copied().map(Progress::Line), yields.iter().copied().map(Progress::Yield));
         let parts = lines.chain(yields).chain(operations.iter().copied().map(Progress::Operation));
         for (index, part) in (0..).zip(parts) {
-            let orders = &mut self.production.work_orders;
+            let orders = &mut self.plants.work_orders;
             let at = orders.parts.insert(WorkOrderPart { work_order: order.id, index, part });
             orders.attach(slot, at);
             self.touch(Table::WorkOrderPart, at);
@@ -241,6 +176,73 @@ fn require(lines: &mut Vec<Requirement>, component: AssetId, quantity: u64) -> R
 /// Adds two 63-bit quantities, failing if the sum does not fit in 63 bits.
 pub(super) fn sum_of(one: u64, other: u64) -> Result<u64, Rejection> {
     i64::try_from(one + other).map(i64::unsigned_abs).map_err(|_| Rejection::Overflow)
+}
+
+impl Plants {
+    /// Returns an order's requirements and by-products, whether or not it has been released.
+    pub(super) fn parts_to_release(&self, slot: Slot) -> Result<OrderParts, Rejection> {
+        let order = &self.work_orders.entries[slot].order;
+        if order.state == WorkOrderState::Planned { self.requirements(order) } else { Ok(self.parts_of(slot)) }
+    }
+
+    /// Returns an order's by-products and its requirements, one per component, in order of first appearance.
+    ///
+    /// A phantom is replaced by its lines once its total quantity in the order is known, so its setup and rounding
+    /// apply once. The phantom's by-products belong to the order too, because a phantom is never stocked and is
+    /// therefore made within the order. SAP treats a phantom's by-products (lines with a negative quantity) in the same
+    /// way, and [`mrp`](super::mrp) uses the same rule. A phantom's yield is based on its total quantity in the order,
+    /// and is posted in proportion to the order's units.
+    pub(super) fn requirements(&self, order: &WorkOrder) -> Result<OrderParts, Rejection> {
+        let items = &self.items;
+        let mut lines: Vec<Requirement> = Vec::new();
+        let mut yields: Vec<OrderYield> = Vec::new();
+        // The phantoms still to expand. Those with more levels below them come first, so parents precede components.
+        let mut phantoms: BTreeMap<(Reverse<u32>, Slot), u64> = BTreeMap::new();
+        let bom = self.boms.slot((order.product, order.version)).ok_or(Rejection::UnknownBom)?;
+        let (own, mut next) = (bom, Some((bom, order.quantity.0)));
+        let mut line_total = 0;
+        while let Some((bom, quantity)) = next {
+            let entry: &BomEntry = &self.boms[bom];
+            let is_phantom = bom != own;
+            for by_product in &entry.by_products {
+                add_yield(&mut yields, by_product, entry.bom.output, is_phantom.then_some((quantity, order)))?;
+            }
+            line_total += entry.lines.len();
+            if line_total.max(yields.len()) > EXPLOSION_MAX {
+                return Err(Rejection::BomTooLarge);
+            }
+            for line in entry.lines.iter().filter(|line| order.optional || !line.optional) {
+                let needed = line.needed(quantity, entry.bom.output.0).ok_or(Rejection::Overflow)?;
+                let component = self.known_item(line.component)?;
+                if items[component].item.phantom {
+                    let sum = phantoms.entry((Reverse(items[component].levels), component)).or_default();
+                    *sum = sum_of(*sum, needed)?;
+                } else {
+                    require(&mut lines, line.component, needed)?;
+                }
+            }
+            next = match phantoms.pop_first() {
+                None => None,
+                Some(((_, phantom), quantity)) => {
+                    Some((self.bom_in_effect(phantom, order.due).ok_or(Rejection::UnknownBom)?, quantity))
+                }
+            };
+        }
+        Ok(OrderParts { lines, yields })
+    }
+
+    /// Returns a copy of an order's current requirements.
+    pub(super) fn lines_of(&self, slot: Slot) -> Vec<Requirement> {
+        let orders = &self.work_orders;
+        orders.entries[slot].lines.iter().map(|&part| *orders.line(part)).collect()
+    }
+
+    /// Returns a copy of an order's current requirements and by-products.
+    pub(super) fn parts_of(&self, slot: Slot) -> OrderParts {
+        let orders = &self.work_orders;
+        let yields = orders.entries[slot].yields.iter().map(|&part| *orders.order_yield(part)).collect();
+        OrderParts { lines: self.lines_of(slot), yields }
+    }
 }
 
 #[cfg(test)]

@@ -16,10 +16,11 @@ mod stock;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use procurement::Procurement;
 use stock::{PlantStock, Reservation};
 
+use super::Plants;
 use super::boms::BomEntry;
+use super::hooks::PlantsHooks;
 use super::items::ItemEntry;
 use super::mrp::{
     self, Advice, Network, NetworkError, PlanError, Presence, Receipt, Schedule, Scheduling, Situation, Workshop,
@@ -27,14 +28,16 @@ use super::mrp::{
 use super::query::WorkOrderView;
 use super::records::{PlanLine, Purchase, WorkOrder};
 use super::substitution::{self, ProposedSubstitute};
+use crate::base::LedgerOf;
 use crate::command::{DemandLine, Substitute};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{
     AssetId, BomVersion, Day, PlanId, PlanLineId, PlanState, PlantId, PurchaseId, Quantity, Sequence, WorkOrderId,
     WorkOrderState,
 };
+
+pub use procurement::Procurement;
 
 /// The parameters of a requirements calculation.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -264,7 +267,7 @@ impl RequirementsInput {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Collects the input of a calculation. Takes time proportional to the number of items, demand lines and open
     /// orders. The calculation itself then runs without the ledger.
     ///
@@ -272,7 +275,7 @@ impl Ledger {
     /// Returns an error if the parameters refer to something that does not exist, the demand requires a phantom that
     /// has no BOM, a work order's requirements cannot be determined, or an item's stock overflows.
     pub fn requirements_input(&self, mrp_query: &RequirementsQuery) -> Result<RequirementsInput, RequirementsError> {
-        self.input_for_items(mrp_query, &(0..self.production.items.len()).collect::<Vec<_>>())
+        self.input_for_items(mrp_query, &(0..self.plants.items.len()).collect::<Vec<_>>())
     }
 
     /// Collects the input for the items in these slots.
@@ -281,7 +284,7 @@ impl Ledger {
         mrp_query: &RequirementsQuery,
         slots: &[Slot],
     ) -> Result<RequirementsInput, RequirementsError> {
-        self.known_plant(mrp_query.plant)?;
+        self.plants.known_plant(mrp_query.plant)?;
         let mut items = self.items_to_plan(mrp_query, slots)?;
         let procurement =
             items.iter_mut().filter_map(|item| Some((item.id, self.adapt(mrp_query.plant, item)?))).collect();
@@ -289,7 +292,7 @@ impl Ledger {
         let stocked_elsewhere = kept.filter(|asset| self.is_stocked_elsewhere(mrp_query.plant, *asset)).collect();
         let assets = || items.iter().map(|item| item.id);
         let stock = self.stock_to_plan(mrp_query.plant, mrp_query.planning_date, assets())?;
-        let mut purchases: Vec<_> = assets().flat_map(|item| self.purchases_of_item(item)).collect();
+        let mut purchases: Vec<_> = assets().flat_map(|item| self.plants.purchases_of_item(item)).collect();
         purchases.sort_by_cached_key(|purchase| purchase.id);
         let mut input =
             self.input_of_orders(mrp_query, stock, self.work_orders(mrp_query.plant), purchases.into_iter())?;
@@ -311,7 +314,7 @@ impl Ledger {
             input.add_demand(DemandSource::WhatIf(line.line), line.product, line.quantity, line.due);
         }
         self.merge_depot_demand(&mut input);
-        self.check_phantoms(&input)?;
+        self.plants.check_phantoms(&input)?;
         Ok(input)
     }
 
@@ -320,15 +323,6 @@ impl Ledger {
         let plans = self.plans_of(mrp_query.plant, ..);
         let included = plans.filter(|plan| plan.state == PlanState::Firmed || Some(plan.id) == mrp_query.draft);
         included.flat_map(|plan| self.plan_lines(plan.id))
-    }
-
-    /// Returns an item's open purchases in all plants.
-    fn purchases_of_item(&self, item: AssetId) -> impl Iterator<Item = &Purchase> {
-        let purchases = &self.production.purchases;
-        purchases
-            .by_item
-            .range((item, PurchaseId(0))..=(item, PurchaseId(u64::MAX)))
-            .map(|(_, slot)| &purchases.entries[*slot])
     }
 
     /// Starts an input with the demand and receipts of a plant's work orders, and of any plant's purchases.
@@ -374,28 +368,6 @@ impl Ledger {
         Ok(input)
     }
 
-    /// Rejects demand that requires a phantom without a BOM, because the resulting orders could be neither exploded nor
-    /// released.
-    fn check_phantoms(&self, input: &RequirementsInput) -> Result<(), Rejection> {
-        let items = &self.production.items;
-        let mut seen = vec![false; items.len() as usize];
-        let mut open: Vec<_> = input.situation.demands.iter().filter_map(|demand| items.slot(demand.item)).collect();
-        while let Some(slot) = open.pop() {
-            if std::mem::replace(&mut seen[slot as usize], true) {
-                continue;
-            }
-            let boms = items[slot].boms.iter().map(|&bom| &self.production.boms[bom]);
-            for line in boms.flat_map(|bom| &bom.lines).filter(|line| !line.optional) {
-                let component = self.known_item(line.component)?;
-                if items[component].item.phantom && items[component].boms.is_empty() {
-                    return Err(Rejection::UnknownBom);
-                }
-                open.push(component);
-            }
-        }
-        Ok(())
-    }
-
     fn calendar_to_plan(&self, plant: PlantId) -> mrp::Calendar {
         let calendar = self.calendar(plant).expect("every plant has a calendar");
         let week = std::array::from_fn(|day| calendar.weekdays >> day & 1 == 1);
@@ -406,7 +378,7 @@ impl Ledger {
     fn items_to_plan(&self, mrp_query: &RequirementsQuery, slots: &[Slot]) -> Result<Vec<mrp::Item>, Rejection> {
         let mut chosen = BTreeMap::new();
         for &(product, version) in &mrp_query.versions {
-            let bom = self.production.boms.slot((product, version)).ok_or(Rejection::UnknownBom)?;
+            let bom = self.plants.boms.slot((product, version)).ok_or(Rejection::UnknownBom)?;
             chosen.insert(product, bom);
         }
         let planned = |entry: &ItemEntry| {
@@ -416,7 +388,7 @@ impl Ledger {
             };
             self.item_to_plan(entry, &boms)
         };
-        Ok(slots.iter().map(|slot| planned(&self.production.items[*slot])).collect())
+        Ok(slots.iter().map(|slot| planned(&self.plants.items[*slot])).collect())
     }
 
     /// Converts an item for planning, with these BOM versions.
@@ -424,7 +396,7 @@ impl Ledger {
         let item = &entry.item;
         let is_made = !boms.is_empty() && self.is_planned_as_made(item);
         let source = if is_made {
-            mrp::Source::Make(boms.iter().map(|&bom| bom_to_plan(&self.production.boms[bom])).collect())
+            mrp::Source::Make(boms.iter().map(|&bom| bom_to_plan(&self.plants.boms[bom])).collect())
         } else {
             mrp::Source::Buy { lead_days: item.lead_days }
         };
@@ -451,7 +423,8 @@ impl Ledger {
         let order = view.order;
         let reservation = |component| reservations.get(&(order.id, component));
         let (demands, receipts) = (input.demand_sources.len() as u32, input.receipt_sources.len() as u32);
-        let planned = if order.state == WorkOrderState::Planned { Some(self.requirements(order)?) } else { None };
+        let planned =
+            if order.state == WorkOrderState::Planned { Some(self.plants.requirements(order)?) } else { None };
         let (demand_source, receipt_source) = (DemandSource::WorkOrder(order.id), ReceiptSource::WorkOrder(order.id));
         let needs: Vec<_> = match &planned {
             Some(planned) => planned.lines.iter().map(|line| (line.component, line.required)).collect(),
@@ -537,3 +510,36 @@ fn bom_to_plan(entry: &BomEntry) -> mrp::Bom {
 
 #[cfg(test)]
 mod tests;
+
+impl Plants {
+    /// Returns an item's open purchases in all plants.
+    fn purchases_of_item(&self, item: AssetId) -> impl Iterator<Item = &Purchase> {
+        let purchases = &self.purchases;
+        purchases
+            .by_item
+            .range((item, PurchaseId(0))..=(item, PurchaseId(u64::MAX)))
+            .map(|(_, slot)| &purchases.entries[*slot])
+    }
+
+    /// Rejects demand that requires a phantom without a BOM, because the resulting orders could be neither exploded nor
+    /// released.
+    fn check_phantoms(&self, input: &RequirementsInput) -> Result<(), Rejection> {
+        let items = &self.items;
+        let mut seen = vec![false; items.len() as usize];
+        let mut open: Vec<_> = input.situation.demands.iter().filter_map(|demand| items.slot(demand.item)).collect();
+        while let Some(slot) = open.pop() {
+            if std::mem::replace(&mut seen[slot as usize], true) {
+                continue;
+            }
+            let boms = items[slot].boms.iter().map(|&bom| &self.boms[bom]);
+            for line in boms.flat_map(|bom| &bom.lines).filter(|line| !line.optional) {
+                let component = self.known_item(line.component)?;
+                if items[component].item.phantom && items[component].boms.is_empty() {
+                    return Err(Rejection::UnknownBom);
+                }
+                open.push(component);
+            }
+        }
+        Ok(())
+    }
+}

@@ -4,17 +4,17 @@
 //! level 4, the leader reads them from the history (`lots/` in the server crate). It admits no other production command
 //! between that read and the resolved command. A command without a resolution is applied as it was sent.
 
+use super::hooks::PlantsHooks;
 use super::lots::LotPortion;
 use super::records::WorkOrder;
+use crate::base::{Context, LedgerOf};
 use crate::command::{ByProduct, LotResolution, Material};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, Quantity, Sequence};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the resolution of the command that is being applied.
     #[inline]
     pub(super) fn resolution<'a>(&self, cx: &Context<'a>) -> Option<&'a LotResolution> {
@@ -59,9 +59,9 @@ impl Ledger {
     /// Returns what an issue without a lot number would take of each unblocked lot. The sum may be below `quantity`.
     #[must_use]
     pub fn next_lots(&self, location: AccountId, asset: AssetId, quantity: Quantity) -> Vec<Material> {
-        let Some(balance) = self.balances.entries.slot((location, asset)) else { return Vec::new() };
-        let slots = self.production.lots.in_issue_order(balance, None, quantity.0);
-        let lots = slots.map(|slot| self.production.lots.entries()[slot]);
+        let Some(balance) = self.books.balances().entries.slot((location, asset)) else { return Vec::new() };
+        let slots = self.plants.lots.in_issue_order(balance, None, quantity.0);
+        let lots = slots.map(|slot| self.plants.lots.entries()[slot]);
         let mut left = quantity.0;
         let mut taken = Vec::new();
         for lot in lots.filter(|lot| !self.lot_terms(asset, lot.number).is_blocked()) {

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use super::Plants;
 use super::blocking::Provenance;
+use super::hooks::PlantsHooks;
 use super::lots::LotPortion;
+use crate::base::{Context, LedgerOf};
 use crate::command::ReceiveStock;
-use crate::context::Context;
 use crate::event::{EventBody, RecordView, ReturnedUnits};
 use crate::history::Original;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, CommandId, Quantity, Sequence};
@@ -33,7 +34,7 @@ struct Delivery {
 }
 
 impl Delivery {
-    fn read(ledger: &Ledger, receipt: &ReceiveStock, event: Sequence, cx: &Context<'_>) -> Self {
+    fn read(ledger: &LedgerOf<impl PlantsHooks>, receipt: &ReceiveStock, event: Sequence, cx: &Context<'_>) -> Self {
         if let Some(lots) = ledger.lots_of_corrected_trade(event, (receipt.from, receipt.asset), cx) {
             return Self { event, lots: Some(lots), is_issue: false, may_be_reversed: false, repeats: None };
         }
@@ -67,7 +68,7 @@ impl Delivery {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Rejects taking lots back from an issuer that returned them below feature level 4. Such a return left no mark, and
     /// may have taken the cost of another lot's delivery.
     pub(crate) fn check_no_earlier_return(
@@ -76,7 +77,7 @@ impl Ledger {
         lots: &[LotPortion],
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let is_issuer = || self.issues_goods(account);
+        let is_issuer = || self.books.issues_goods(account);
         let mut reads = 0..EARLIER_MOVES_MAX;
         for part in lots.iter().filter(|part| part.since <= self.level_4_after() && is_issuer()) {
             let mut held = 0;
@@ -116,8 +117,11 @@ impl Ledger {
             return self.receive_stock(receipt, cx);
         }
         let delivery = Delivery::read(self, receipt, event, cx);
-        let lots =
-            if self.is_tracked(receipt.asset) { self.lots_of_return(receipt, &delivery, cx)? } else { Vec::new() };
+        let lots = if self.plants.is_tracked(receipt.asset) {
+            self.lots_of_return(receipt, &delivery, cx)?
+        } else {
+            Vec::new()
+        };
         self.receive_returned(receipt, &lots, cx)?;
         self.remember_return(receipt, &delivery, cx);
         Ok(())
@@ -129,25 +133,25 @@ impl Ledger {
         receipt: &ReceiveStock,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        if !self.has(Rule::UndoReplaysRecord) || self.production.locations.contains_key(&receipt.from) {
+        if !self.has(Rule::UndoReplaysRecord) || self.plants.locations.contains_key(&receipt.from) {
             return self.receive_stock(receipt, cx);
         }
         let is_customer = self.balance(receipt.from, receipt.asset).is_some_and(|it| it.posted.0 > 0)
-            || self.has_unreturned_goods(receipt.from, receipt.asset);
+            || self.plants.has_unreturned_goods(receipt.from, receipt.asset);
         let provenance = if is_customer { Provenance::Returned } else { Provenance::Unknown };
         let event = self.next_sequence();
         self.with_provenance(provenance, |ledger| ledger.receive_stock(receipt, cx))?;
         let moves = cx.effects.last_record().expect("the command has a record").lot_moves(event);
-        let keeps_lots = !self.issues_goods(receipt.from);
+        let keeps_lots = !self.books.issues_goods(receipt.from);
         let has_lots = (keeps_lots || receipt.lot.is_some()) && (1..=MATCHED_LOTS_MAX).contains(&moves.len());
         let by_lot = moves.iter().map(|it| ReceiveStock { lot: Some(it.lot), quantity: it.quantity, ..*receipt });
         let parts = if has_lots { by_lot.collect() } else { vec![receipt.clone()] };
         let mut matched: Vec<_> = parts.iter().flat_map(|part| self.match_return(part, cx)).collect();
         let rest = i128::from(receipt.quantity.0) - matched.iter().map(|it| it.quantity).sum::<i128>();
-        let merged = self.production.values.return_merged(receipt, rest);
+        let merged = self.plants.values.return_merged(receipt, rest);
         if has_lots {
-            matched.extend([merged, self.production.values.return_displaced(receipt, rest - merged.quantity)]);
-            self.production.values.matched = matched;
+            matched.extend([merged, self.plants.values.return_displaced(receipt, rest - merged.quantity)]);
+            self.plants.values.matched = matched;
         }
         Ok(())
     }
@@ -157,11 +161,11 @@ impl Ledger {
         if receipt.lot.is_none() || !self.has(Rule::UndoReplaysRecord) {
             return;
         }
-        let recent = self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot);
+        let recent = self.plants.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot);
         let mut deliveries = recent.into_iter().map(|(event, _)| Delivery::read(self, receipt, event, cx));
-        let newest = deliveries.find(|it| self.unreturned_lots(receipt, it).is_none_or(|lots| !lots.is_empty()));
+        let newest = deliveries.find(|it| self.plants.unreturned_lots(receipt, it).is_none_or(|lots| !lots.is_empty()));
         if let Some(delivery) = newest.filter(|it| !it.is_issue) {
-            self.production.values.forbid_undo(delivery.event);
+            self.plants.values.forbid_undo(delivery.event);
         }
     }
 
@@ -170,12 +174,11 @@ impl Ledger {
         let mut matched = Vec::new();
         let mut missing = receipt.quantity.0;
         let mut is_uncertain = false;
-        for (event, left) in self.production.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot) {
+        for (event, left) in self.plants.values.recent_deliveries(receipt.from, receipt.asset, receipt.lot) {
             let delivery = Delivery::read(self, receipt, event, cx);
-            let lots = self.unreturned_lots(receipt, &delivery).filter(|_| receipt.lot.is_some());
+            let lots = self.plants.unreturned_lots(receipt, &delivery).filter(|_| receipt.lot.is_some());
             // An archived delivery may not have had the lot, so the goods may be those of any older one.
-            is_uncertain |=
-                receipt.lot.is_some() && lots.is_none() && !self.production.values.has_one_lot(receipt, event);
+            is_uncertain |= receipt.lot.is_some() && lots.is_none() && !self.plants.values.has_one_lot(receipt, event);
             let of_lot = lots.map_or(missing, |lots| lots.iter().map(|part| part.quantity).sum());
             let units = of_lot.min(missing).min(u64::try_from(left).unwrap_or(u64::MAX));
             if units > 0 {
@@ -184,7 +187,7 @@ impl Ledger {
                 matched.push(ReturnedUnits { event, quantity: units.into() });
                 missing -= units;
             } else if is_uncertain {
-                self.production.values.forbid_undo(event);
+                self.plants.values.forbid_undo(event);
             }
             if missing == 0 && !is_uncertain {
                 break;
@@ -196,13 +199,13 @@ impl Ledger {
     fn remember_return(&mut self, receipt: &ReceiveStock, delivery: &Delivery, cx: &Context<'_>) {
         if !delivery.is_issue {
             // An undo takes the last units, which may be the returned ones. That matters only if their lots differ.
-            if self.is_tracked(receipt.asset) && !delivery.has_one_lot() {
-                self.production.values.forbid_undo(delivery.event);
+            if self.plants.is_tracked(receipt.asset) && !delivery.has_one_lot() {
+                self.plants.values.forbid_undo(delivery.event);
             } else {
                 self.limit_undo(delivery.event);
             }
         }
-        let values = &mut self.production.values;
+        let values = &mut self.plants.values;
         values.note_return(receipt, delivery.event);
         if let Some(payment) = delivery.repeats {
             // A payment that is archived cannot be marked, but its goods may still return.
@@ -229,7 +232,7 @@ impl Ledger {
         let requires_lot = lot.is_none() && !self.has_interchangeable_lots(asset);
         let unknown = if requires_lot { Err(Rejection::LotRequired) } else { Ok(Vec::new()) };
         // If the delivery is archived, only the user knows the lot.
-        let Some(delivered) = self.unreturned_lots(receipt, delivery) else { return unknown };
+        let Some(delivered) = self.plants.unreturned_lots(receipt, delivery) else { return unknown };
         let total: u64 = delivered.iter().map(|part| part.quantity).sum();
         match (lot, delivered.first()) {
             (Some(_), _) if total < quantity => Err(self.explain_lot(Rejection::UnknownDelivery, asset, lot, cx)),
@@ -241,20 +244,21 @@ impl Ledger {
             (None, _) => unknown,
         }
     }
+}
 
+impl Plants {
     /// Returns the units of a delivery that a receipt can bring back, unless the delivery is archived.
     fn unreturned_lots(&self, receipt: &ReceiveStock, delivery: &Delivery) -> Option<Vec<LotPortion>> {
         let mut delivered = delivery.lots.clone()?;
         if delivery.may_be_reversed && receipt.lot.is_some() {
             // A partial reversal has taken the last units.
-            let mut left =
-                u64::try_from(self.production.values.unreversed(receipt, delivery.event)).unwrap_or(u64::MAX);
+            let mut left = u64::try_from(self.values.unreversed(receipt, delivery.event)).unwrap_or(u64::MAX);
             for part in &mut delivered {
                 part.quantity = part.quantity.min(left);
                 left -= part.quantity;
             }
         }
-        let returned = self.production.values.returned_lots(receipt, delivery.event);
+        let returned = self.values.returned_lots(receipt, delivery.event);
         let mut returned: BTreeMap<_, _> = returned.map(|it| (it.number, it.quantity.0)).collect();
         for part in &mut delivered {
             let Some(returned) = returned.get_mut(&part.number) else { continue };

@@ -6,9 +6,10 @@
 use std::collections::BTreeSet;
 
 use super::ItemCursor;
+use super::hooks::PlantsHooks;
 use super::records::Item;
+use crate::base::LedgerOf;
 use crate::digest::hash64;
-use crate::ledger::Ledger;
 use crate::table::Slot;
 use crate::types::AssetId;
 
@@ -55,10 +56,10 @@ impl SearchIndex {
     }
 
     /// Indexes changed and new items. Returns whether the index is complete.
-    fn update(&mut self, ledger: &Ledger, normalise: fn(&str) -> String) -> bool {
+    fn update(&mut self, ledger: &LedgerOf<impl PlantsHooks>, normalise: fn(&str) -> String) -> bool {
         for _ in 0..STEP_ITEMS_MAX {
             let slot = self.outdated.pop_first().unwrap_or(self.hashes.len() as Slot);
-            let Some(entry) = ledger.production.items.get(slot) else { return true };
+            let Some(entry) = ledger.plants.items.get(slot) else { return true };
             self.hashes.resize(self.hashes.len().max(slot as usize + 1), Vec::new());
             self.trigrams.resize(self.hashes.len(), Trigrams::default());
             let texts: Vec<String> = ledger.item_texts(entry.item.asset).map(normalise).collect();
@@ -74,7 +75,7 @@ impl SearchIndex {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the texts by which an item can be found.
     pub fn item_texts(&self, item: AssetId) -> impl Iterator<Item = &str> {
         let described = self.item_details(item).into_iter().flat_map(|details| {
@@ -93,14 +94,14 @@ impl Ledger {
         normalise: fn(&str) -> String,
         mut cursor: ItemCursor,
     ) -> Option<impl Iterator<Item = (usize, &Item)>> {
-        let index = &self.production.search;
+        let index = &self.plants.search;
         let hash = hash64(key.as_bytes());
         let part = Trigrams::of([key]);
         let slots = std::iter::from_fn(move || match is_partial {
             true => cursor.advance_to(&index.borrow().trigrams, |trigrams| trigrams.contains(&part)),
             false => cursor.advance(&index.borrow().by_hash, &[hash]),
         });
-        index.borrow_mut().update(self, normalise).then(|| slots.map(|slot| self.indexed_item(slot)))
+        index.borrow_mut().update(self, normalise).then(|| slots.map(|slot| self.plants.indexed_item(slot)))
     }
 }
 

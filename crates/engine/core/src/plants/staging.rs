@@ -4,17 +4,17 @@
 //! from the other locations, in the order in which the plant lists them, as stock movements in the same record. Frozen
 //! locations supply nothing, and assets that the order's location may not hold are not moved.
 
+use super::hooks::PlantsHooks;
 use super::records::WorkOrder;
 use super::release::Hold;
+use crate::base::{Context, LedgerOf};
 use crate::command::{Body, ReleaseWorkOrder};
-use crate::context::Context;
 use crate::event::{EventBody, MaterialsMissing, MissingMaterial, StockMoved};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AssetId, Quantity, StockMoveKind};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the movements that bring up to `wanted` units of a component to the order's location.
     pub(super) fn staging_moves(
         &self,
@@ -33,7 +33,7 @@ impl Ledger {
             self.check_outflow(
                 self.known_account(from)?,
                 Some(self.known_account(to)?),
-                self.known_asset(component)?,
+                self.books.known_asset(component)?,
                 amount,
                 cx,
             )
@@ -82,9 +82,9 @@ impl Ledger {
 
     /// Returns the quantities of an order's requirements that no location of the plant can supply.
     fn missing_materials(&self, id: crate::types::WorkOrderId, cx: &Context<'_>) -> Vec<MissingMaterial> {
-        let parts = self.find_work_order(id).and_then(|slot| Ok((slot, self.parts_to_release(slot)?)));
+        let parts = self.find_work_order(id).and_then(|slot| Ok((slot, self.plants.parts_to_release(slot)?)));
         let Ok((slot, parts)) = parts else { return Vec::new() };
-        let order = &self.production.work_orders.entries[slot].order;
+        let order = &self.plants.work_orders.entries[slot].order;
         let missing = parts.lines.iter().map(|line| {
             let own = self.spendable(order.location, line.component);
             let wanted = i128::from(line.short()) - own;

@@ -5,17 +5,17 @@
 //! stock.
 
 use super::blocking::Provenance;
+use super::hooks::PlantsHooks;
 use super::lots::LotPortion;
+use crate::base::{Context, LedgerOf};
 use crate::command::{AdjustStock, CountStock, IssueStock, MoveStock, ReceiveStock, ScrapStock};
-use crate::context::Context;
 use crate::event::{EventBody, StockMoved};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, Quantity, StockMoveKind};
 
-impl Ledger {
-    pub(crate) fn receive_stock(&mut self, receive: &ReceiveStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
+impl<P: PlantsHooks> LedgerOf<P> {
+    pub(super) fn receive_stock(&mut self, receive: &ReceiveStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.receive_returned(receive, &[], cx)
     }
 
@@ -84,8 +84,8 @@ impl Ledger {
     pub(crate) fn count_stock(&mut self, count: &CountStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let CountStock { location, asset, counted, lot, reason } = *count;
         self.plant_of(location)?;
-        self.known_asset(asset)?;
-        self.check_tracked(asset, lot)?;
+        self.books.known_asset(asset)?;
+        self.plants.check_tracked(asset, lot)?;
         let in_stock = self.on_hand(location, asset, lot);
         let found = i64::try_from(counted.0).map_err(|_| Rejection::Overflow)?;
         let difference = i128::from(found) - i128::from(in_stock);
@@ -108,14 +108,14 @@ impl Ledger {
 
     /// Returns an account's posted quantity of an asset, or of one of its lots.
     fn on_hand(&self, account: AccountId, asset: AssetId, lot: Option<Code>) -> i64 {
-        let Some(balance) = self.balances.entries.slot((account, asset)) else {
+        let Some(balance) = self.books.balances().entries.slot((account, asset)) else {
             return 0;
         };
         match lot {
-            None => self.balances.entries[balance].balance.posted.0,
+            None => self.books.balances().entries[balance].balance.posted.0,
             Some(number) => {
-                let slot = self.production.lots.find(balance, number);
-                slot.map_or(0, |slot| self.production.lots.entries()[slot].quantity.0 as i64)
+                let slot = self.plants.lots.find(balance, number);
+                slot.map_or(0, |slot| self.plants.lots.entries()[slot].quantity.0 as i64)
             }
         }
     }
@@ -145,10 +145,10 @@ impl Ledger {
         blocked: bool,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let (owner, of) = (self.known_account(from)?, self.known_asset(asset)?);
+        let (owner, of) = (self.known_account(from)?, self.books.known_asset(asset)?);
         if blocked {
-            let balance = self.balances.entries.slot((from, asset));
-            let checked = self.balances.check_spend(balance, of, amount, false);
+            let balance = self.books.balances().entries.slot((from, asset));
+            let checked = self.books.balances().check_spend(balance, of, amount, false);
             return checked.map_err(|reason| self.explain_spend(reason, from, asset, amount, true, cx));
         }
         self.check_supply(owner, of, amount, cx)
@@ -159,10 +159,10 @@ impl Ledger {
         if held > 0 {
             self.release_reservations(moved.from, moved.asset, held, cx);
         }
-        self.production.transit.is_clean_return =
-            moved.kind == StockMoveKind::Return && !self.is_blocked(moved.from, moved.asset, moved.lot);
+        self.plants.transit.is_clean_return =
+            moved.kind == StockMoveKind::Return && !self.plants.is_blocked(moved.from, moved.asset, moved.lot);
         self.put_goods(moved, cx);
-        self.production.transit.is_clean_return = false;
+        self.plants.transit.is_clean_return = false;
         Ok(())
     }
 
@@ -176,15 +176,15 @@ impl Ledger {
         if from == to {
             return Err(Rejection::SameAccount);
         }
-        let asset = self.known_asset(id)?;
+        let asset = self.books.known_asset(id)?;
         let sender = self.active_account(from)?;
         let receiver = self.active_account(to)?;
         self.check_allowed(receiver, id)?;
-        let is_blocked = self.is_blocked(from, id, lot);
+        let is_blocked = self.plants.is_blocked(from, id, lot);
         if is_blocked && !kind.is_for_blocked() {
             return Err(self.explain_lot(Rejection::LotBlocked, id, lot, cx));
         }
-        if let Some(balance) = self.balances.entries.slot((from, id)).filter(|_| lot.is_none()) {
+        if let Some(balance) = self.books.balances().entries.slot((from, id)).filter(|_| lot.is_none()) {
             self.check_lot_span(balance, amount)?;
         }
         let is_supplier = kind == StockMoveKind::Receipt && self.is_supplier(from, id);
@@ -201,8 +201,8 @@ impl Ledger {
             self.check_outflow(sender, Some(receiver), asset, amount, cx)?;
         }
         // A supplier's stored lots leave first, so it can name a new lot only if it has none.
-        if self.accounts[sender].issues_goods() || is_supplier && self.on_hand(from, id, None) <= 0 {
-            self.check_tracked(id, lot)?;
+        if self.books.accounts()[sender].issues_goods() || is_supplier && self.on_hand(from, id, None) <= 0 {
+            self.plants.check_tracked(id, lot)?;
         } else {
             self.check_lot(from, id, lot, quantity.0, cx)?;
         }
@@ -221,7 +221,7 @@ impl Ledger {
     pub(super) fn put_goods(&mut self, moved: StockMoved, cx: &mut Context<'_>) {
         let StockMoved { from, to, asset, quantity, lot, .. } = moved;
         let amount = quantity.0 as i64;
-        self.production.transit.name(asset, lot);
+        self.plants.transit.name(asset, lot);
         let [debit, credit] = [from, to].map(|account| self.balance_of(account, asset));
         self.post(debit, -amount, 0, cx);
         self.post(credit, amount, 0, cx);

@@ -2,12 +2,13 @@
 //!
 //! A [`Price`] holds most of them. The rest, such as prices per pack, are stored separately as [`ExactPrice`]s.
 
+use super::hooks::PlantsHooks;
+use crate::base::LedgerOf;
 use crate::command::SupplierPrice;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, AssetId, ExactPrice, PurchaseId, Quantity};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns a supplier's price for an order of this size, or `None` below the first price break.
     #[must_use]
     pub fn list_price(&self, item: AssetId, supplier: AccountId, quantity: Quantity) -> Option<ExactPrice> {
@@ -34,12 +35,12 @@ impl Ledger {
     /// Returns the agreed price of an ordered purchase, if the price in its terms is rounded.
     #[must_use]
     pub fn exact_purchase_price(&self, id: PurchaseId) -> Option<ExactPrice> {
-        self.production.exact_prices.get(&id).copied()
+        self.plants.exact_prices.get(&id).copied()
     }
 
     /// Checks that every stored exact price is valid and belongs to an ordered purchase.
     pub(super) fn check_purchase_prices(&self) -> Result<(), Rejection> {
-        self.production.exact_prices.iter().try_for_each(|(id, price)| {
+        self.plants.exact_prices.iter().try_for_each(|(id, price)| {
             self.purchase_terms(*id).ok_or(Rejection::PurchaseNotOrdered)?;
             if price.is_valid() { Ok(()) } else { Err(Rejection::Overflow) }
         })

@@ -5,15 +5,16 @@
 
 use std::ops::Range;
 
-use super::allocations::{Allocation, ReceiverKey, Share, Shipment, total};
+use super::allocations::{Allocation, Share, Shipment, total};
 use super::deliveries::Consumed;
+use super::hooks::PlantsHooks;
 use super::reallocation::{Reallocation, Removal};
-use crate::context::Context;
+use super::undo::PlantsStep;
+use crate::base::{Context, LedgerOf, ReceiverKey};
 use crate::event::{
     DeliveredLine, DeliverySource, DemandDelivered, EventBody, RecordView, SettledTrade, TradeTerms, UndoneDelivery,
 };
 use crate::history::RecordArchived;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -71,10 +72,10 @@ fn largest_version(
     Err(Rejection::DemandRefilled)
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns whether a movement of an asset to or from an account can change demand.
     pub(crate) fn affects_demand(&self, account: AccountId, asset: AssetId) -> bool {
-        self.plant_of(account).is_ok_and(|plant| self.counts_deliveries((asset, plant.id)))
+        self.plant_of(account).is_ok_and(|plant| self.plants.counts_deliveries((asset, plant.id)))
     }
 
     /// Returns the change of a reversal that moves an item from `debit` to `credit`.
@@ -121,7 +122,9 @@ impl Ledger {
                     let size = |terms: &TradeTerms| units(&shipments(terms));
                     let largest = match delivers.then(|| largest_version(trade, size, &earlier)) {
                         // The versions are required only if the allocations do not account for the increase.
-                        Some(Err(reason)) if self.undone_units(&shipment) < shipment.quantity => return Err(reason),
+                        Some(Err(reason)) if self.plants.undone_units(&shipment) < shipment.quantity => {
+                            return Err(reason);
+                        }
                         largest => largest.and_then(Result::ok).unwrap_or(0),
                     };
                     let earlier = Some(largest.saturating_sub(common));
@@ -207,11 +210,11 @@ impl Ledger {
         }
         self.set_all_allocations(reallocation.changed);
         let reopen = |(plan, line, quantity): (_, _, Quantity)| {
-            let at = self.production.plans.line_slot(plan, line).expect("an allocated line exists");
-            let before = self.production.plans.lines[at].delivered;
+            let at = self.plants.plans.line_slot(plan, line).expect("an allocated line exists");
+            let before = self.plants.plans.lines[at].delivered;
             let delivered = Quantity(before.0 - quantity.0);
-            self.undo.line_delivered(at, before);
-            self.set_delivered(at, delivered);
+            self.record_step(PlantsStep::LineDelivered { line: at, before });
+            self.plants.set_delivered(at, delivered);
             self.touch(Table::PlanLine, at);
             DeliveredLine { plan, line, product: shipment.key.item, quantity, delivered }
         };

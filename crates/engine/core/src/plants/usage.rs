@@ -6,11 +6,15 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::{Item, Plant};
+use crate::base::LedgerOf;
+use crate::books::BooksHooks;
 use crate::command::{PolicyKey, StockPolicy};
-use crate::ledger::Ledger;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, PlantId, ValueStage};
+use crate::venue::Venue;
 
 /// The candidates.
 #[derive(Debug, Default)]
@@ -30,12 +34,12 @@ pub struct Usage {
 }
 
 impl Usage {
-    pub fn add_use(&mut self, ledger: &Ledger, plant: PlantId, asset: AssetId) {
-        self.items.extend(ledger.production.items.slot(asset).map(|item| (plant, item)));
+    pub fn add_use(&mut self, ledger: &LedgerOf<impl PlantsHooks>, plant: PlantId, asset: AssetId) {
+        self.items.extend(ledger.plants.items.slot(asset).map(|item| (plant, item)));
     }
 
-    pub fn add_plant(&mut self, ledger: &Ledger, slot: Slot) {
-        let plant = &ledger.production.plants[slot].plant;
+    pub fn add_plant(&mut self, ledger: &LedgerOf<impl PlantsHooks>, slot: Slot) {
+        let plant = &ledger.plants.entries[slot].plant;
         self.issuers.extend(plant.issuers().map(|account| (account, slot)));
         for &location in &plant.locations {
             if Arc::make_mut(&mut self.locations).insert(location) {
@@ -47,8 +51,8 @@ impl Usage {
         }
     }
 
-    pub fn add_item(&mut self, ledger: &Ledger, slot: Slot) {
-        let item = &ledger.production.items[slot].item;
+    pub fn add_item(&mut self, ledger: &LedgerOf<impl PlantsHooks>, slot: Slot) {
+        let item = &ledger.plants.items[slot].item;
         if item.safety_stock.0 > 0 || item.reorder_point.0 > 0 {
             self.replenished.insert((None, slot));
         }
@@ -56,9 +60,9 @@ impl Usage {
         self.items.extend(plants.map(|plant| (plant.id, slot)));
     }
 
-    pub fn add_policy(&mut self, ledger: &Ledger, key: PolicyKey, policy: &StockPolicy) {
+    pub fn add_policy(&mut self, ledger: &LedgerOf<impl PlantsHooks>, key: PolicyKey, policy: &StockPolicy) {
         self.policies.insert((key.item, key.plant));
-        self.replenished.extend(ledger.production.items.slot(key.item).map(|item| (Some(key.plant), item)));
+        self.replenished.extend(ledger.plants.items.slot(key.item).map(|item| (Some(key.plant), item)));
         if let Some(supplying) = policy.from.and_then(|location| ledger.plant_at(location)) {
             self.add_use(ledger, supplying.id, key.item);
         }
@@ -118,41 +122,42 @@ impl ItemCursor {
     }
 }
 
-impl Ledger {
+impl<P: BooksHooks<Venue = Venue, Plants = Plants>> LedgerOf<P> {
     /// Returns the plant that has this account as a location.
     #[must_use]
     pub fn plant_at(&self, location: AccountId) -> Option<&Plant> {
-        self.production.locations.get(&location).map(|slot| &self.production.plants[*slot].plant)
+        self.plants.locations.get(&location).map(|slot| &self.plants.entries[*slot].plant)
     }
+}
 
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the first plant that uses an issuer for production, scrap or adjustments.
     #[must_use]
     pub fn plant_with_issuer(&self, issuer: AccountId) -> Option<&Plant> {
-        let candidates = self.production.usage.issuers.range((issuer, 0)..=(issuer, Slot::MAX));
-        candidates.map(|(_, slot)| &self.production.plants[*slot].plant).find(|plant| plant.issuers().contains(&issuer))
+        let candidates = self.plants.usage.issuers.range((issuer, 0)..=(issuer, Slot::MAX));
+        candidates.map(|(_, slot)| &self.plants.entries[*slot].plant).find(|plant| plant.issuers().contains(&issuer))
     }
 
     /// Returns the locations of all plants.
     #[must_use]
     pub fn all_locations(&self) -> Arc<BTreeSet<AccountId>> {
-        Arc::clone(&self.production.usage.locations)
+        Arc::clone(&self.plants.usage.locations)
     }
 
     /// Returns the locations that have or had stock of an asset, ordered by id.
     pub(super) fn locations_holding(&self, asset: AssetId) -> impl Iterator<Item = AccountId> {
-        holders_of(&self.production.usage.holders, asset)
-            .filter(move |location| self.balance(*location, asset).is_some())
+        holders_of(&self.plants.usage.holders, asset).filter(move |location| self.balance(*location, asset).is_some())
     }
 
     /// Returns the plants that have or had stock of an asset, in order of definition.
     pub fn plants_holding(&self, asset: AssetId) -> impl Iterator<Item = &Plant> {
-        let slots: BTreeSet<Slot> = self.locations_holding(asset).map(|it| self.production.locations[&it]).collect();
-        slots.into_iter().map(|slot| &self.production.plants[slot].plant)
+        let slots: BTreeSet<Slot> = self.locations_holding(asset).map(|it| self.plants.locations[&it]).collect();
+        slots.into_iter().map(|slot| &self.plants.entries[slot].plant)
     }
 
     /// Returns whether any plant has a policy for an item, or has or had stock of it.
     pub(super) fn is_stocked_anywhere(&self, item: AssetId) -> bool {
-        let mut plants = self.production.usage.policies.range((item, PlantId(0))..=(item, PlantId(u32::MAX)));
+        let mut plants = self.plants.usage.policies.range((item, PlantId(0))..=(item, PlantId(u32::MAX)));
         self.locations_holding(item).next().is_some()
             || plants.any(|(_, plant)| self.policies_for(*plant, item).next().is_some())
     }
@@ -160,41 +165,37 @@ impl Ledger {
     /// Returns the items that a plant may hold, have on order, have worked on or supply, with their indexes in
     /// [`Self::items`].
     pub fn items_used_by(&self, plant: PlantId, mut cursor: ItemCursor) -> impl Iterator<Item = (usize, &Item)> {
-        std::iter::from_fn(move || cursor.advance(&self.production.usage.items, &[plant]))
-            .map(|slot| self.indexed_item(slot))
+        std::iter::from_fn(move || cursor.advance(&self.plants.usage.items, &[plant]))
+            .map(|slot| self.plants.indexed_item(slot))
     }
 
     /// Like [`Self::items_used_by`], for the items that may have a stock policy, safety stock or reorder point.
     pub fn items_replenished_in(&self, plant: PlantId, mut cursor: ItemCursor) -> impl Iterator<Item = (usize, &Item)> {
-        let next = move || cursor.advance(&self.production.usage.replenished, &[None, Some(plant)]);
-        std::iter::from_fn(next).map(|slot| self.indexed_item(slot))
-    }
-
-    pub(super) fn indexed_item(&self, slot: Slot) -> (usize, &Item) {
-        (slot as usize, &self.production.items[slot].item)
+        let next = move || cursor.advance(&self.plants.usage.replenished, &[None, Some(plant)]);
+        std::iter::from_fn(next).map(|slot| self.plants.indexed_item(slot))
     }
 
     /// Indexes a new balance, if its account is a location.
     pub(crate) fn index_location_balance(&mut self, account: AccountId, asset: AssetId) {
         if let Some(plant) = self.plant_at(account).map(|plant| plant.id) {
-            self.production.usage.holders.insert((asset, account));
+            self.plants.usage.holders.insert((asset, account));
             self.update_usage(|usage, ledger| usage.add_use(ledger, plant, asset));
         }
     }
 
     /// Adds candidates. `update` must not read them through the ledger.
     pub(super) fn update_usage(&mut self, update: impl FnOnce(&mut Usage, &Self)) {
-        let mut usage = std::mem::take(&mut self.production.usage);
+        let mut usage = std::mem::take(&mut self.plants.usage);
         update(&mut usage, self);
-        self.production.usage = usage;
+        self.plants.usage = usage;
     }
 
     /// Returns the candidates that the state requires.
     pub(super) fn derive_usage(&self) -> Usage {
-        let production = &self.production;
+        let production = &self.plants;
         let mut usage = Usage::default();
         (0..production.items.len()).for_each(|slot| usage.add_item(self, slot));
-        (0..production.plants.len()).for_each(|slot| usage.add_plant(self, slot));
+        (0..production.entries.len()).for_each(|slot| usage.add_plant(self, slot));
         production.policies.iter().for_each(|(key, policy)| usage.add_policy(self, *key, policy));
         production.work_orders.entries.iter().for_each(|(_, it)| usage.add_use(self, it.order.plant, it.order.product));
         production.purchases.entries.iter().for_each(|(_, it)| usage.add_use(self, it.plant, it.item));
@@ -202,6 +203,12 @@ impl Ledger {
             usage.add_use(self, key.stock.plant, key.stock.item);
         }
         usage
+    }
+}
+
+impl Plants {
+    pub(super) fn indexed_item(&self, slot: Slot) -> (usize, &Item) {
+        (slot as usize, &self.items[slot].item)
     }
 }
 
@@ -230,7 +237,7 @@ mod tests {
             assert!(shop.ledger.items_replenished_in(PLANT, ItemCursor::default()).any(|(_, item)| item.asset == DUST));
             shop.restore();
         }
-        shop.ledger.production.usage.items.pop_first();
+        shop.ledger.plants.usage.items.pop_first();
         assert!(shop.ledger.check_invariants().is_err());
     }
 

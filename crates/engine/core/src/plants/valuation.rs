@@ -28,26 +28,26 @@ mod trades;
 
 use std::ops::Bound;
 
+use layers::LayersMax;
+
+use super::Plants;
+use super::hooks::PlantsHooks;
+use crate::base::{Context, LedgerOf, StockKey, TotalKey};
 use crate::command::{Revaluation, RevalueStock};
-use crate::context::Context;
 use crate::event::{EventBody, RecordView, StockValued, Valuation, ValueChange};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AssetId, PlantId, Quantity, Sequence, StockCause, ValueStage};
-pub(crate) use recorded::{RecordedCost, recorded_costs};
-pub(crate) use returns::is_valued_delivery;
 
 pub(crate) use late_cost::Journal;
-use layers::LayersMax;
-use state::StockKey;
+pub(crate) use recorded::{RecordedCost, recorded_costs};
+pub(crate) use returns::is_valued_delivery;
 pub(crate) use state::Values;
-pub use state::{TotalKey, ValueKey};
 
 /// The maximum number of changes in one `StockValued` event.
 const CHANGES_MAX: usize = 1_000;
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the sum of all changes to an item's value in a plant, for each cause that has occurred.
     pub fn value_totals(
         &self,
@@ -55,13 +55,13 @@ impl Ledger {
         item: AssetId,
         stage: ValueStage,
     ) -> impl Iterator<Item = (StockCause, Valuation)> {
-        self.production.values.totals_of(StockKey { plant, item }, stage)
+        self.plants.values.totals_of(StockKey { plant, item }, stage)
     }
 
     /// Returns all running totals after a key, in the order of their keys.
     pub fn value_totals_after(&self, after: Option<TotalKey>) -> impl Iterator<Item = (TotalKey, Valuation)> {
         let start = after.map_or(Bound::Unbounded, Bound::Excluded);
-        self.production.values.totals.range((start, Bound::Unbounded)).map(|(key, total)| (*key, *total))
+        self.plants.values.totals.range((start, Bound::Unbounded)).map(|(key, total)| (*key, *total))
     }
 
     /// Returns the quantity and value of a plant's stock of an item, or the value of its work in progress.
@@ -74,25 +74,25 @@ impl Ledger {
     /// Returns `None` if the feature level has no valuation.
     #[must_use]
     pub fn valued_since(&self) -> Option<Sequence> {
-        self.has(Rule::StockValued).then_some(self.production.values.since)
+        self.has(Rule::StockValued).then_some(self.plants.values.since)
     }
 
     /// Returns the stock whose value from before [`Self::valued_since`] has not been carried over yet.
     pub fn provisional_values(&self) -> impl Iterator<Item = (PlantId, AssetId)> {
-        self.production.values.provisional.keys().map(|key| (key.plant, key.item))
+        self.plants.values.provisional.keys().map(|key| (key.plant, key.item))
     }
 
     /// Returns whether the stock is one of [`Self::provisional_values`].
     #[must_use]
     pub fn is_value_provisional(&self, plant: PlantId, item: AssetId) -> bool {
-        self.production.values.provisional.contains_key(&StockKey { plant, item })
+        self.plants.values.provisional.contains_key(&StockKey { plant, item })
     }
 
     pub(crate) fn revalue_stock(&mut self, revalue: &RevalueStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        self.known_plant(revalue.plant)?;
-        self.known_item(revalue.item)?;
+        self.plants.known_plant(revalue.plant)?;
+        self.plants.known_item(revalue.item)?;
         let key = StockKey { plant: revalue.plant, item: revalue.item };
-        let held = self.production.values.held(key);
+        let held = self.plants.values.held(key);
         let value = match revalue.change {
             Revaluation::Price(price) if !price.is_valid() => return Err(Rejection::Overflow),
             Revaluation::Price(price) => {
@@ -104,15 +104,9 @@ impl Ledger {
         if held.quantity <= 0 || value < 0 {
             return Err(Rejection::NothingToRevalue);
         }
-        self.production.values.book(key, StockCause::Revalued, Valuation::of_value(value - held.value));
+        self.plants.values.book(key, StockCause::Revalued, Valuation::of_value(value - held.value));
         self.emit(EventBody::StockRevalued(Box::new(*revalue)), cx);
         Ok(())
-    }
-
-    /// Returns whether any account is a location of a plant.
-    #[inline]
-    pub(crate) fn has_locations(&self) -> bool {
-        !self.production.locations.is_empty()
     }
 
     /// Values the events of the current record, and emits the resulting changes.
@@ -121,7 +115,7 @@ impl Ledger {
         if !self.has(Rule::StockValued) {
             return;
         }
-        self.production.values.layers_max =
+        self.plants.values.layers_max =
             if self.has(Rule::ValueInBooks) { LayersMax::FromLevel4 } else { LayersMax::AtLevel3 };
         if let Some(record) = cx.effects.last_record() {
             let journal = cx
@@ -131,13 +125,13 @@ impl Ledger {
                 .map(|it| Journal::new(it.view(), cx.effects));
             self.value_events(record, journal.as_ref());
         }
-        self.production.values.undone.clear();
-        if self.production.values.has_changes() {
-            let changes = self.production.values.take_changes();
+        self.plants.values.undone.clear();
+        if self.plants.values.has_changes() {
+            let changes = self.plants.values.take_changes();
             self.emit_value_changes(&changes, cx);
         }
-        debug_assert!(self.production.values.repriced_items.is_empty(), "an event lists the shares of each late price");
-        debug_assert!(self.production.values.matched.is_empty(), "a return changes the stock");
+        debug_assert!(self.plants.values.repriced_items.is_empty(), "an event lists the shares of each late price");
+        debug_assert!(self.plants.values.matched.is_empty(), "a return changes the stock");
         // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
         // totals, so their proposal stores those once.
         let is_stored_later = self.undo.is_active() || cx.history.is_some() && self.has(Rule::ValueInBooks);
@@ -167,8 +161,8 @@ impl Ledger {
                     self.price_earlier_receipts(record, received, journal);
                 }
                 // The goods came with an earlier event of this record: a stock movement, or a trade of a linked order.
-                EventBody::PurchaseReceived(received) => self.claim_trade(record, sequence, received),
-                EventBody::PurchaseClosed(closed) => self.production.values.purchases.remove(closed.purchase.id),
+                EventBody::PurchaseReceived(received) => self.plants.claim_trade(record, sequence, received),
+                EventBody::PurchaseClosed(closed) => self.plants.values.purchases.remove(closed.purchase.id),
                 EventBody::PlantDefined(plant) => self.open_plant(plant.plant),
                 EventBody::ItemDefined(item) => self.open_item(item.asset),
                 _ => self.value_transfer(record, sequence, body, postings, reversed, journal),
@@ -180,9 +174,17 @@ impl Ledger {
     /// that may read an event sees the whole event.
     fn emit_value_changes(&mut self, changes: &[ValueChange], cx: &mut Context<'_>) {
         for changes in changes.chunk_by(|one, next| one.plant == next.plant).flat_map(|it| it.chunks(CHANGES_MAX)) {
-            let returned = std::mem::take(&mut self.production.values.matched);
-            let repriced = std::mem::take(&mut self.production.values.repriced_items);
+            let returned = std::mem::take(&mut self.plants.values.matched);
+            let repriced = std::mem::take(&mut self.plants.values.repriced_items);
             self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned, repriced }), cx);
         }
+    }
+}
+
+impl Plants {
+    /// Returns whether any account is a location of a plant.
+    #[inline]
+    pub(crate) fn has_locations(&self) -> bool {
+        !self.locations.is_empty()
     }
 }

@@ -2,29 +2,28 @@
 
 use std::ops::Range;
 
+use super::hooks::PlantsHooks;
 use super::mrp::{OpenOrder, Step};
 use super::query::WorkOrderView;
+use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{Capacity, SetWorkCentre, WorkCentreKey};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::types::{Code, PlantId};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Sets a work centre's capacity. Capacities do not affect planned orders, so this does not invalidate a
     /// calculation that is being firmed.
     pub(crate) fn set_work_centre(&mut self, set: &SetWorkCentre, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        self.known_plant(set.key.plant)?;
+        self.plants.known_plant(set.key.plant)?;
         let others = self.work_centres(set.key.plant).filter(|(name, _)| *name != set.key.name).count();
         if set.capacity.as_ref().is_some_and(|it| !it.is_whole() || others >= SetWorkCentre::WORK_CENTRES_MAX) {
             return Err(Rejection::Overflow);
         }
 
         match &set.capacity {
-            Some(capacity) => self.production.capacities.insert(set.key, capacity.clone()),
-            None => self.production.capacities.remove(&set.key),
+            Some(capacity) => self.plants.capacities.insert(set.key, capacity.clone()),
+            None => self.plants.capacities.remove(&set.key),
         };
         self.put_pieces(PieceKey::Capacity(set.key), set.capacity.as_ref());
         self.emit(EventBody::WorkCentreSet(Box::new(set.clone())), cx);
@@ -34,7 +33,7 @@ impl Ledger {
     /// Returns a plant's work centres that have their own capacity, ordered by name.
     pub fn work_centres(&self, plant: PlantId) -> impl Iterator<Item = (Code, &Capacity)> {
         let all = WorkCentreKey { plant, name: Code::FIRST }..=WorkCentreKey { plant, name: Code::LAST };
-        self.production.capacities.range(all).map(|(key, capacity)| (key.name, capacity))
+        self.plants.capacities.range(all).map(|(key, capacity)| (key.name, capacity))
     }
 
     /// Returns the remaining work of a work order. `demands` and `receipts` are the indexes of the order's entries in

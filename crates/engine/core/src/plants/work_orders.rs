@@ -2,20 +2,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Plants;
+use super::hooks::PlantsHooks;
 use super::records::{IssuedLot, OperationProgress, OrderYield, Progress, Requirement, WorkOrder, WorkOrderPart};
-pub use crate::command::can_be_ordered;
+use crate::base::slots::{Links, List, Slab};
+use crate::base::{Context, LedgerOf};
 use crate::command::{BomLine, ByProduct, CreateWorkOrder, SetWorkOrder};
-use crate::context::Context;
 use crate::event::{EventBody, WorkOrderChanged, WorkOrderCreated};
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::Ledger;
-use crate::ledger::slots::{Links, List, Slab};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{
     AccountId, AssetId, Code, CommandId, PlanId, PlantId, Quantity, WorkOrderChange, WorkOrderId, WorkOrderState,
 };
+
+pub use crate::command::can_be_ordered;
 
 /// The list tag for the requirements of one component in one location.
 const COMPONENT_LINES: u8 = 5;
@@ -156,7 +158,7 @@ impl WorkOrders {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Creates a work order. Its BOM version is fixed from then on.
     pub(crate) fn create_work_order(
         &mut self,
@@ -172,14 +174,14 @@ impl Ledger {
 
     /// Validates a new order and returns the slot of its BOM version.
     pub(super) fn check_work_order(&self, new: &CreateWorkOrder) -> Result<Slot, Rejection> {
-        self.known_plant(new.plant)?;
+        self.plants.known_plant(new.plant)?;
         for location in [new.location, new.output] {
             self.check_location(new.plant, location)?;
         }
-        let item = self.known_item(new.product)?;
+        let item = self.plants.known_item(new.product)?;
         let bom = match new.version {
-            Some(version) => self.production.boms.slot((new.product, version)),
-            None => self.bom_in_effect(item, new.due),
+            Some(version) => self.plants.boms.slot((new.product, version)),
+            None => self.plants.bom_in_effect(item, new.due),
         };
         if !can_be_ordered(new.quantity) {
             return Err(Rejection::Overflow);
@@ -197,7 +199,7 @@ impl Ledger {
     /// pass. If the total is too large or there are phantoms, each component is checked separately, with phantoms
     /// expanded.
     fn check_size(&self, new: &CreateWorkOrder, bom: Slot) -> Result<(), Rejection> {
-        let entry = &self.production.boms[bom];
+        let entry = &self.plants.boms[bom];
         let is_phantom = |line: &BomLine| self.item(line.component).is_some_and(|item| item.phantom);
         let (quantity, output) = (new.quantity.0, entry.bom.output);
         let mut sum = Some(0_u128);
@@ -214,7 +216,7 @@ impl Ledger {
         }
         let draft = self.draft_work_order(CommandId(0), new, bom, None);
         // Any other problem is reported when the order is released.
-        let parts = match self.requirements(&draft) {
+        let parts = match self.plants.requirements(&draft) {
             Err(Rejection::Overflow) => return Err(Rejection::Overflow),
             Err(_) => return Ok(()),
             Ok(parts) => parts,
@@ -237,7 +239,7 @@ impl Ledger {
             command,
             plant: new.plant,
             product: new.product,
-            version: self.production.boms[bom].bom.version,
+            version: self.plants.boms[bom].bom.version,
             location: new.location,
             output: new.output,
             quantity: new.quantity,
@@ -259,9 +261,9 @@ impl Ledger {
 
     pub(super) fn add_work_order(&mut self, order: WorkOrder, bom: Slot, cx: &mut Context<'_>) {
         let entry = WorkOrderEntry::new(order, bom);
-        let slot = self.production.work_orders.insert(entry);
-        self.production.on_order.expect_made(&order);
-        self.production.groups.insert(slot, &order);
+        let slot = self.plants.work_orders.insert(entry);
+        self.plants.on_order.expect_made(&order);
+        self.plants.groups.insert(slot, &order);
         self.update_usage(|usage, ledger| usage.add_use(ledger, order.plant, order.product));
         self.touch(Table::WorkOrder, slot);
         self.emit(EventBody::WorkOrderCreated(Box::new(WorkOrderCreated { order })), cx);
@@ -276,11 +278,11 @@ impl Ledger {
     /// stock and at most frees reservations.
     pub(crate) fn set_work_order(&mut self, set: &SetWorkOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(set.work_order)?;
-        let order = &self.production.work_orders.entries[slot].order;
+        let order = &self.plants.work_orders.entries[slot].order;
         let (state, held) = (order.state, order.held);
         let (possible, next) = match set.change {
             WorkOrderChange::Start => {
-                self.workable(slot, &[WorkOrderState::Released])?;
+                self.plants.workable(slot, &[WorkOrderState::Released])?;
                 (true, WorkOrderState::InProgress)
             }
             WorkOrderChange::Hold if held => return Err(Rejection::WorkOrderOnHold),
@@ -300,7 +302,7 @@ impl Ledger {
         if ends {
             self.release_materials(slot, cx);
         }
-        let mut order = self.production.work_orders.entries[slot].order;
+        let mut order = self.plants.work_orders.entries[slot].order;
         order.state = next;
         order.held = match set.change {
             WorkOrderChange::Hold => true,
@@ -317,10 +319,10 @@ impl Ledger {
 
     /// Frees all of an order's reservations.
     pub(super) fn release_materials(&mut self, slot: Slot, cx: &mut Context<'_>) {
-        let location = self.production.work_orders.entries[slot].order.location;
-        for index in 0..self.production.work_orders.entries[slot].lines.len() {
-            let part = self.production.work_orders.entries[slot].lines[index];
-            let line = self.production.work_orders.line_mut(part);
+        let location = self.plants.work_orders.entries[slot].order.location;
+        for index in 0..self.plants.work_orders.entries[slot].lines.len() {
+            let part = self.plants.work_orders.entries[slot].lines[index];
+            let line = self.plants.work_orders.line_mut(part);
             let reserved = std::mem::take(&mut line.reserved);
             if reserved == Quantity(0) {
                 continue;
@@ -330,7 +332,7 @@ impl Ledger {
             if injected_bugs::is_active(Bug::ReservationKept) {
                 continue;
             }
-            let balance = self.balances.entries.slot(key).expect("a reservation has a balance");
+            let balance = self.books.balances().entries.slot(key).expect("a reservation has a balance");
             self.post(balance, 0, -(reserved.0 as i64), cx);
         }
     }
@@ -338,19 +340,19 @@ impl Ledger {
     fn forget_work_order(&mut self, slot: Slot) {
         self.remember_contents(slot);
         self.forget_order_origins(slot);
-        let orders = &mut self.production.work_orders;
+        let orders = &mut self.plants.work_orders;
         let entry = orders.entries.remove(slot);
-        self.production.on_order.forget_made(&entry.order);
-        self.production.groups.remove(&entry.order);
+        self.plants.on_order.forget_made(&entry.order);
+        self.plants.groups.remove(&entry.order);
         orders.by_id.remove(&entry.order.id);
         orders.by_product.remove(&(entry.order.product, entry.order.id));
         orders.by_location.remove(&(entry.order.location, entry.order.id));
         for part in entry.parts() {
-            self.production.work_orders.remove_part(entry.order.location, part);
+            self.plants.work_orders.remove_part(entry.order.location, part);
             self.touch(Table::WorkOrderPart, part);
         }
         for lot in entry.lots.into_values() {
-            self.production.work_orders.lots.remove(lot);
+            self.plants.work_orders.lots.remove(lot);
             self.touch(Table::IssuedLot, lot);
         }
         self.put_deviations(entry.order.id, Vec::new());
@@ -365,27 +367,29 @@ impl Ledger {
     pub(super) fn find_work_order(&self, id: WorkOrderId) -> Result<Slot, Rejection> {
         let past = id > WorkOrderId(0) && id.0 <= self.sequence().0;
         let missing = if past { Rejection::WorkOrderNotOpen } else { Rejection::UnknownWorkOrder };
-        self.production.work_orders.by_id.get(&id).copied().ok_or(missing)
+        self.plants.work_orders.by_id.get(&id).copied().ok_or(missing)
     }
+}
 
+/// The states in which work is done on an order.
+pub const ACTIVE_STATES: [WorkOrderState; 2] = [WorkOrderState::Released, WorkOrderState::InProgress];
+
+impl Plants {
     /// Returns the plant of an open work order.
     pub(crate) fn plant_of_order(&self, id: WorkOrderId) -> Option<PlantId> {
-        let orders = &self.production.work_orders;
+        let orders = &self.work_orders;
         orders.by_id.get(&id).map(|&slot| orders.entries[slot].order.plant)
     }
 
     /// Returns the order, or rejects it if it is on hold or not in one of `states`.
     pub(super) fn workable(&self, slot: Slot, states: &[WorkOrderState]) -> Result<WorkOrder, Rejection> {
-        let order = self.production.work_orders.entries[slot].order;
+        let order = self.work_orders.entries[slot].order;
         if order.held {
             return Err(Rejection::WorkOrderOnHold);
         }
         if states.contains(&order.state) { Ok(order) } else { Err(Rejection::WorkOrderInOtherState) }
     }
 }
-
-/// The states in which work is done on an order.
-pub const ACTIVE_STATES: [WorkOrderState; 2] = [WorkOrderState::Released, WorkOrderState::InProgress];
 
 #[cfg(test)]
 mod tests {
@@ -426,7 +430,7 @@ mod tests {
     fn cancellation_frees_exactly_the_reservations() {
         let mut shop = Shop::stocked();
         let books = |shop: &Shop| {
-            let balances = shop.ledger.balances.entries.iter().map(|entry| entry.balance);
+            let balances = shop.ledger.books.balances().entries.iter().map(|entry| entry.balance);
             let balances = balances.map(|it| (it.account, it.asset, it.posted, it.reserved)).collect::<Vec<_>>();
             (balances, shop.ledger.records().count())
         };

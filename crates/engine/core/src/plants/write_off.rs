@@ -9,17 +9,18 @@
 
 use std::cmp::Reverse;
 
-use crate::context::Context;
+use super::Plants;
+use super::hooks::PlantsHooks;
+use crate::base::{Context, LedgerOf};
 use crate::event::{EventBody, ReservationLost};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, CancelReason, Quantity};
+use crate::types::{AccountId, AssetId, Quantity};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the reserved quantity that must be released to write off `amount`. Blocked (expired or quarantined)
     /// stock is written off last, unless the command specifies a blocked lot, which `blocked` indicates. That lot's
     /// units are then written off directly, and no reservation is released because blocked units are never reserved.
@@ -34,21 +35,22 @@ impl Ledger {
         blocked: bool,
         cx: &Context<'_>,
     ) -> Result<i64, Rejection> {
-        let account = &self.accounts[owner].account;
-        let is_issuer = self.accounts[owner].issues_goods();
-        let balance = self.balance(account.id, self.assets[asset].id);
+        let account = &self.books.accounts()[owner].account;
+        let is_issuer = self.books.accounts()[owner].issues_goods();
+        let balance = self.balance(account.id, self.books.assets()[asset].id);
         let Some(balance) = balance.filter(|_| !is_issuer && self.has(Rule::WriteOffReserved)) else {
             let spent = if blocked {
-                let slot = self.balances.entries.slot((account.id, self.assets[asset].id));
-                let checked = self.balances.check_spend(slot, asset, amount, is_issuer);
-                checked
-                    .map_err(|reason| self.explain_spend(reason, account.id, self.assets[asset].id, amount, true, cx))
+                let slot = self.books.balances().entries.slot((account.id, self.books.assets()[asset].id));
+                let checked = self.books.balances().check_spend(slot, asset, amount, is_issuer);
+                checked.map_err(|reason| {
+                    self.explain_spend(reason, account.id, self.books.assets()[asset].id, amount, true, cx)
+                })
             } else {
                 self.check_supply(owner, asset, amount, cx)
             };
             return spent.map(|()| 0);
         };
-        let is_suspended = self.has_blocked_lots(balance.asset) && self.is_location(account.id);
+        let is_suspended = self.has_blocked_lots(balance.asset) && self.plants.is_location(account.id);
         let credit = if is_suspended { 0 } else { i128::from(balance.credit_limit.0) };
         if i128::from(amount) > i128::from(balance.posted.0) + credit {
             let figures = [Figure::Required(amount.into()), Figure::Available(balance.posted.0.into())];
@@ -61,8 +63,8 @@ impl Ledger {
         // Both values are at most `amount` and are not negative, so the casts are lossless.
         let written_off = usable.min(amount.into()).max(0) as i64;
         let spent = free.min(written_off.into()) as i64;
-        let slot = self.balances.entries.slot((account.id, balance.asset));
-        self.balances.check_spend(slot, asset, spent, false)?;
+        let slot = self.books.balances().entries.slot((account.id, balance.asset));
+        self.books.balances().check_spend(slot, asset, spent, false)?;
         Ok(written_off - spent)
     }
 
@@ -75,16 +77,16 @@ impl Ledger {
         cx: &mut Context<'_>,
     ) {
         let mut missing = missing.unsigned_abs();
-        let balance = self.balances.entries.slot((location, asset)).expect("a reservation has a balance");
-        for (order, part) in self.holding_work_orders(location, asset) {
+        let balance = self.books.balances().entries.slot((location, asset)).expect("a reservation has a balance");
+        for (order, part) in self.plants.holding_work_orders(location, asset) {
             if missing == 0 {
                 return;
             }
-            let line = self.production.work_orders.line_mut(part);
+            let line = self.plants.work_orders.line_mut(part);
             let lost = missing.min(line.reserved.0);
             line.reserved.0 -= lost;
             missing -= lost;
-            let (line, order) = (*line, self.production.work_orders.entries[order].order);
+            let (line, order) = (*line, self.plants.work_orders.entries[order].order);
             self.touch(Table::WorkOrderPart, part);
             self.post(balance, 0, -(lost as i64), cx);
             let lost = ReservationLost { order, line, lost: Quantity(lost) };
@@ -93,28 +95,23 @@ impl Ledger {
         if missing == 0 {
             return;
         }
-        let owner = self.accounts.slot(location).expect("a location is an account");
-        let mut orders = self.orders_reserving(owner, balance);
-        orders.sort_unstable_by_key(|&slot| Reverse(self.orders.entries[slot].order.id));
-        for slot in orders {
-            let held = self.orders.entries[slot].order.reserved.0.unsigned_abs();
-            if missing > 0 && held > 0 {
-                missing = missing.saturating_sub(held);
-                self.cancel_resting(slot, CancelReason::GoodsGone, cx);
-            }
-        }
+        let owner = self.books.accounts().slot(location).expect("a location is an account");
+        let missing = P::cancel_newest_orders(self, owner, balance, missing, cx);
         if missing == 0 {
             return;
         }
-        let reserved = |ledger: &Self| ledger.balances.entries[balance].balance.reserved.0;
+        let reserved = |ledger: &Self| ledger.books.balances().entries[balance].balance.reserved.0;
         let before = reserved(self);
-        self.void_newest(owner, self.balances.entries[balance].asset, missing, cx);
-        self.fail_newest_reports(location, asset, missing.saturating_sub(before.abs_diff(reserved(self))), cx);
+        self.void_newest(owner, self.books.balances().entries[balance].asset, missing, cx);
+        let missing = missing.saturating_sub(before.abs_diff(reserved(self)));
+        P::fail_newest_reports(self, location, asset, missing, cx);
     }
+}
 
+impl Plants {
     /// Returns the work orders that reserve an asset in a location, each with its line's slot, latest start first.
     fn holding_work_orders(&self, location: AccountId, asset: AssetId) -> Vec<(Slot, Slot)> {
-        let orders = &self.production.work_orders;
+        let orders = &self.work_orders;
         let lines = orders.by_component.get(&(location, asset)).copied().unwrap_or_default();
         let reserving = lines.iter(&orders.of_component).filter(|&part| orders.line(part).reserved > Quantity(0));
         let mut holding: Vec<_> = reserving.map(|part| (orders.by_id[&orders.parts[part].work_order], part)).collect();
@@ -132,7 +129,7 @@ mod tests {
     use crate::command::{AdjustStock, Body, CountStock, CreateWorkOrder, NewOrder, ReleaseWorkOrder, ScrapStock};
     use crate::fixture::{ANN, limit, pending};
     use crate::shop::{PLANT, SHELF, Shop, WHEEL, cart, code};
-    use crate::types::{Amount, Day, Side};
+    use crate::types::{Amount, CancelReason, Day, Side};
 
     fn count(counted: u64) -> Body {
         let (location, asset, counted, lot) = (SHELF, WHEEL, Quantity(counted), None);

@@ -4,14 +4,14 @@
 //! proposal, before any other work, and the market accepts no orders or phase changes in between. A new tick or lot
 //! size takes effect when the bulk cancellation finishes, so every open order always fits its market.
 
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
-use super::terms::TermsKey;
+use super::records::{Order, Stop};
+use crate::base::{Context, LedgerOf, TermsKey};
 use crate::codec::record;
 use crate::command::{AmendMarket, CancelMarketOrders, DelistMarket, FeeRates, FeeSchedule, UnitFees};
-use crate::context::Context;
 use crate::event::{EventBody, MassCancelled};
-use crate::ledger::Ledger;
-use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -98,18 +98,18 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns whether a market is delisted.
     #[must_use]
     pub fn is_delisted(&self, market: MarketId) -> bool {
-        self.markets.find(market).is_some_and(|entry| entry.listing == Listing::Delisted)
+        self.venue.markets.find(market).is_some_and(|entry| entry.listing == Listing::Delisted)
     }
 
     #[cold]
     pub(crate) fn amend_market(&mut self, amend: &AmendMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.markets.slot(amend.market).ok_or(Rejection::UnknownMarket)?;
-        self.markets[slot].check_listed()?;
-        let old = self.markets[slot].market;
+        let slot = self.venue.markets.slot(amend.market).ok_or(Rejection::UnknownMarket)?;
+        self.venue.markets[slot].check_listed()?;
+        let old = self.venue.markets[slot].market;
         // The rest of the auction must trade under the terms for which its price was determined.
         if old.is_uncrossing {
             return Err(Rejection::MarketHalted);
@@ -119,20 +119,20 @@ impl Ledger {
             return Err(Rejection::TickLotInexact);
         }
         let (maker, taker) = (amend.maker_fee.unwrap_or(old.maker_fee), amend.taker_fee.unwrap_or(old.taker_fee));
-        let unit_fees = amend.unit_fees.unwrap_or(self.markets[slot].unit_fees);
+        let unit_fees = amend.unit_fees.unwrap_or(self.venue.markets[slot].unit_fees);
         FeeSchedule { rates: FeeRates { maker, taker }, unit_fees }.check()?;
 
         self.touch(Table::Market, slot);
-        let market = &mut self.markets[slot].market;
+        let market = &mut self.venue.markets[slot].market;
         (market.maker_fee, market.taker_fee) = (maker, taker);
         market.quantity_max = amend.quantity_max.unwrap_or(old.quantity_max);
         market.notional_max = amend.notional_max.unwrap_or(old.notional_max);
         self.store_original_rates(slot);
-        self.markets[slot].unit_fees = unit_fees;
+        self.venue.markets[slot].unit_fees = unit_fees;
         self.store_term(TermsKey::UnitFees(old.id), Some(unit_fees).filter(|fees| *fees != UnitFees::default()));
         self.emit(EventBody::MarketAmended(Box::new(amend.clone())), cx);
         if (steps.tick, steps.lot) != (old.tick, old.lot) {
-            self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: false });
+            self.venue.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: false });
             self.cancel_in_bulk(slot, &self.orders_to_cancel(slot), cx);
         }
         Ok(())
@@ -140,11 +140,11 @@ impl Ledger {
 
     #[cold]
     pub(crate) fn delist_market(&mut self, delist: &DelistMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.markets.slot(delist.market).ok_or(Rejection::UnknownMarket)?;
+        let slot = self.venue.markets.slot(delist.market).ok_or(Rejection::UnknownMarket)?;
         if self.is_delisted(delist.market) {
             return Err(Rejection::MarketDelisted);
         }
-        self.markets[slot].listing = Listing::Delisted;
+        self.venue.markets[slot].listing = Listing::Delisted;
         self.emit(EventBody::MarketDelisted(delist.clone()), cx);
         self.close_permanently(slot, cx);
         self.end_unconfirmed_reports(delist.market, cx);
@@ -158,14 +158,14 @@ impl Ledger {
         cancel: &CancelMarketOrders,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let slot = self.controlled_market(cancel.market)?;
-        let market = self.markets[slot].market;
+        let slot = self.venue.controlled_market(cancel.market)?;
+        let market = self.venue.markets[slot].market;
         // An auction whose price was determined must finish trading.
         if market.is_uncrossing {
             return Err(Rejection::MarketHalted);
         }
         let steps = Steps { tick: market.tick, lot: market.lot };
-        self.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: true });
+        self.venue.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: true });
         let orders = self.orders_to_cancel(slot);
         let count = u32::try_from(orders.len()).expect("each order has a 32-bit slot");
         let event = MassCancelled { account: AccountId(0), market: Some(market.id), side: None, count };
@@ -174,16 +174,12 @@ impl Ledger {
         Ok(())
     }
 
-    /// Returns whether a bulk cancellation is unfinished.
-    #[inline]
-    pub(crate) fn has_bulk_cancellation(&self) -> bool {
-        !self.terms.bulk_cancellations.is_empty()
-    }
-
     /// Continues one unfinished bulk cancellation, in a record of its own.
     #[cold]
     pub(crate) fn continue_bulk_cancellation(&mut self, cx: &mut Context<'_>) {
-        let Some(slot) = self.terms.bulk_cancellations.first().and_then(|market| self.markets.slot(*market)) else {
+        let Some(slot) =
+            self.venue.terms.bulk_cancellations.first().and_then(|market| self.venue.markets.slot(*market))
+        else {
             return;
         };
         let orders = self.orders_to_cancel(slot);
@@ -193,18 +189,18 @@ impl Ledger {
         }
         self.cancel_in_bulk(slot, &orders, cx);
         // Release the stops that were held back during the bulk cancellation.
-        if self.markets[slot].triggers_stops() {
+        if self.venue.markets[slot].triggers_stops() {
             self.recheck_stops(slot);
         }
     }
 
     /// Returns the orders that a market's bulk cancellation ends, oldest first.
     fn orders_to_cancel(&self, market: Slot) -> Vec<OrderId> {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let stays = |order: &Order| {
-            let stop = (order.waits() || order.has_stop_leg()).then(|| self.stop_of(order.id)).flatten();
+            let stop = (order.waits() || order.has_stop_leg()).then(|| self.venue.stop_of(order.id)).flatten();
             let Listing::Cancelling(bulk) = entry.listing else { return false };
-            !bulk.all_orders && bulk.steps.fits(entry, order, stop, self.is_protected_stop(order))
+            !bulk.all_orders && bulk.steps.fits(entry, order, stop, self.venue.is_protected_stop(order))
         };
         let ending = self.market_open_orders(entry.market.id).filter(|order| !stays(order));
         let mut orders: Vec<OrderId> = ending.map(|order| order.id).collect();
@@ -214,32 +210,40 @@ impl Ledger {
 
     /// Cancels as many of the orders as fit in one record, and stores whether any remain.
     fn cancel_in_bulk(&mut self, market: Slot, orders: &[OrderId], cx: &mut Context<'_>) {
-        let (id, listing) = (self.markets[market].market.id, self.markets[market].listing);
+        let (id, listing) = (self.venue.markets[market].market.id, self.venue.markets[market].listing);
         let reason = match listing {
             Listing::Delisted => CancelReason::MarketDelisted,
             Listing::Cancelling(bulk) if bulk.all_orders => CancelReason::MassCancel,
             _ => CancelReason::MarketAmended,
         };
         for order in orders.iter().take(CANCELLATIONS_MAX) {
-            let slot = self.orders.slot(*order).expect("cancelling an order ends no other order");
+            let slot = self.venue.orders.slot(*order).expect("cancelling an order ends no other order");
             self.cancel_resting(slot, reason, cx);
         }
         let continues = orders.len() > CANCELLATIONS_MAX;
-        self.terms.bulk_cancellations.remove(&id);
-        self.terms.bulk_cancellations.extend(continues.then_some(id));
+        self.venue.terms.bulk_cancellations.remove(&id);
+        self.venue.terms.bulk_cancellations.extend(continues.then_some(id));
         self.delete_term(TermsKey::BulkCancellation(id));
         match listing {
             Listing::Cancelling(bulk) if continues => self.store_term(TermsKey::BulkCancellation(id), Some(bulk)),
             Listing::Cancelling(BulkCancellation { steps, .. }) => {
                 self.touch(Table::Market, market);
-                let entry = &mut self.markets[market];
+                let entry = &mut self.venue.markets[market];
                 (entry.market.tick, entry.market.lot) = (steps.tick, steps.lot);
                 (entry.fractions, entry.listing) = (steps.give_fractions(entry.base_unit), Listing::Listed);
-                self.orders.entries.forget_summaries();
+                self.venue.orders.entries.forget_summaries();
             }
             Listing::Delisted => self.store_term(TermsKey::Delisted(id), Some(continues)),
             Listing::Listed => unreachable!("a bulk cancellation pauses or delists its market"),
         }
+    }
+}
+
+impl Venue {
+    /// Returns whether a bulk cancellation is unfinished.
+    #[inline]
+    pub(crate) fn has_bulk_cancellation(&self) -> bool {
+        !self.terms.bulk_cancellations.is_empty()
     }
 }
 

@@ -6,13 +6,14 @@
 
 use std::ops::RangeInclusive;
 
+use super::Venue;
 use super::control::{Collar, Uncrossing};
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::matching::MATCHES_MAX;
-use crate::context::Context;
+use super::records::Order;
+use crate::base::{Context, LedgerOf};
 use crate::event::{AuctionEnded, EventBody};
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -58,7 +59,7 @@ pub(super) fn self_trade_reductions(maker: &Order, taker: &Order) -> [Quantity; 
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Starts uncrossing. If `trades` is set, the collected orders trade before any orders are cancelled. `day_orders`
     /// selects the day orders that expire; see [`Uncrossing::day_orders`].
     pub(super) fn start_uncrossing(
@@ -68,24 +69,24 @@ impl Ledger {
         day_orders: Option<Sequence>,
         cx: &mut Context<'_>,
     ) {
-        if self.markets[market].market.is_uncrossing {
+        if self.venue.markets[market].market.is_uncrossing {
             return self.update_control(market, |state| {
                 state.uncrossing =
                     state.uncrossing.map(|it| Uncrossing { day_orders: it.day_orders.max(day_orders), ..it });
             });
         }
         if self.has(Rule::BandsBoundAllTrades) {
-            let (lowest, highest) = self.markets[market].price_range().into_inner();
+            let (lowest, highest) = self.venue.markets[market].price_range().into_inner();
             let collar = trades.then_some(Collar { lowest, highest });
             self.update_control(market, |state| {
                 state.uncrossing = Some(Uncrossing { collar, price: None, day_orders })
             });
         }
         self.touch(Table::Market, market);
-        let entry = &mut self.markets[market].market;
+        let entry = &mut self.venue.markets[market].market;
         entry.is_uncrossing = true;
         let id = entry.id;
-        self.uncrossing.insert(id);
+        self.venue.uncrossing.insert(id);
         let mut matches = 0;
         if trades {
             matches = self.cancel_orders_for_other_auction(market, cx);
@@ -97,9 +98,9 @@ impl Ledger {
 
     /// Cancels the orders that must not trade in the auction that is ending, up to the match limit. Returns their number.
     fn cancel_orders_for_other_auction(&mut self, market: Slot, cx: &mut Context<'_>) -> u32 {
-        let entry = &self.markets[market];
-        let slots = entry.for_auction.iter().map(|id| self.orders.slot(*id).expect("the order is open"));
-        let misplaced = slots.filter(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
+        let entry = &self.venue.markets[market];
+        let slots = entry.for_auction.iter().map(|id| self.venue.orders.slot(*id).expect("the order is open"));
+        let misplaced = slots.filter(|slot| entry.is_for_other_auction(&self.venue.orders.entries[*slot].order));
         let misplaced: Vec<Slot> = misplaced.take(MATCHES_MAX as usize).collect();
         for &slot in &misplaced {
             self.cancel_resting(slot, CancelReason::NotFilled, cx);
@@ -108,35 +109,35 @@ impl Ledger {
     }
 
     fn determine_price(&mut self, market: Slot, cx: &mut Context<'_>) {
-        let id = self.markets[market].market.id;
+        let id = self.venue.markets[market].market.id;
         let clearing = self.indication(id);
         let price = clearing.map(|clearing| clearing.price);
-        match self.markets[market].control.state.uncrossing {
+        match self.venue.markets[market].control.state.uncrossing {
             Some(it) => self.update_control(market, |state| state.uncrossing = Some(Uncrossing { price, ..it })),
-            None => self.markets[market].market.auction_price = price,
+            None => self.venue.markets[market].market.auction_price = price,
         }
         let quantity = clearing.map_or(Quantity(0), |clearing| clearing.quantity);
         self.emit(EventBody::AuctionEnded(AuctionEnded { market: id, price, quantity }), cx);
     }
 
     /// Does as much of the uncrossing as fits in one record. The rest is done at the start of the next proposal.
-    pub(crate) fn uncross(&mut self, id: MarketId, cx: &mut Context<'_>) {
+    fn uncross(&mut self, id: MarketId, cx: &mut Context<'_>) {
         self.uncross_after(id, 0, cx);
     }
 
     /// Like [`Self::uncross`], for a record that has already used `matches` of its match limit.
     fn uncross_after(&mut self, id: MarketId, mut matches: u32, cx: &mut Context<'_>) {
-        let market = self.markets.slot(id).expect("markets are never removed");
+        let market = self.venue.markets.slot(id).expect("markets are never removed");
         // An auction that ended below feature level 3 has no stored `Uncrossing`. Its collected orders always trade.
-        let plan = self.markets[market].control.state.uncrossing;
+        let plan = self.venue.markets[market].control.state.uncrossing;
         let trades = plan.is_none_or(|plan| plan.collar.is_some());
-        while trades && let Some((prices, sides)) = self.markets[market].crossing_pair() {
+        while trades && let Some((prices, sides)) = self.venue.markets[market].crossing_pair() {
             if matches >= MATCHES_MAX {
                 return;
             }
             matches += 1 + self.resolve_pair(market, &prices, sides, cx);
         }
-        let for_auction = self.markets[market].for_auction.iter().map(|order| (*order, CancelReason::NotFilled));
+        let for_auction = self.venue.markets[market].for_auction.iter().map(|order| (*order, CancelReason::NotFilled));
         let day_orders = plan.and_then(|plan| plan.day_orders).map(|entered_by| self.ended_day_orders(id, entered_by));
         let expired = day_orders.into_iter().flatten().map(|order| (order, CancelReason::Expired));
         let ending: Vec<_> = for_auction.chain(expired).take(MATCHES_MAX as usize + 1).collect();
@@ -145,14 +146,14 @@ impl Ledger {
                 return;
             }
             matches += 1;
-            let slot = self.orders.slot(order).expect("the order is open");
+            let slot = self.venue.orders.slot(order).expect("the order is open");
             self.cancel_resting(slot, reason, cx);
         }
         self.stop_uncrossing(market);
         if trades {
             self.centre_static_band(market);
         }
-        if self.markets[market].market.phase == Phase::Continuous {
+        if self.venue.markets[market].market.phase == Phase::Continuous {
             self.start_continuous_trading(market, cx);
         }
     }
@@ -160,15 +161,15 @@ impl Ledger {
     pub(super) fn stop_uncrossing(&mut self, market: Slot) {
         self.update_control(market, |state| state.uncrossing = None);
         self.touch(Table::Market, market);
-        let entry = &mut self.markets[market].market;
+        let entry = &mut self.venue.markets[market].market;
         entry.is_uncrossing = false;
-        self.uncrossing.remove(&entry.id);
+        self.venue.uncrossing.remove(&entry.id);
     }
 
     /// Prepares a market whose phase is continuous, and that is not uncrossing, for matching on arrival.
     pub(super) fn start_continuous_trading(&mut self, market: Slot, cx: &mut Context<'_>) {
         // The book is still crossed if the market reopened while the orders of its last close were being cancelled.
-        if self.markets[market].has_collected() {
+        if self.venue.markets[market].has_collected() {
             self.start_uncrossing(market, true, None, cx);
         } else {
             self.recheck_stops(market);
@@ -179,7 +180,7 @@ impl Ledger {
     /// `entered_by`, in id order.
     fn ended_day_orders(&self, market: MarketId, entered_by: Sequence) -> impl Iterator<Item = OrderId> {
         let has_ended = move |order: &&Order| order.id.0 <= entered_by.0 || order.expires_at <= Some(self.time());
-        self.day_orders(market).filter(has_ended).map(|order| order.id)
+        self.venue.day_orders(market).filter(has_ended).map(|order| order.id)
     }
 
     /// Trades, reduces or cancels the best buy order and the best sell order of a crossed book. `prices` is the range
@@ -191,8 +192,8 @@ impl Ledger {
         sides @ [buy, sell]: [Slot; 2],
         cx: &mut Context<'_>,
     ) -> u32 {
-        let entry = &self.markets[market];
-        let [buyer, seller] = sides.map(|slot| &self.orders.entries[slot].order);
+        let entry = &self.venue.markets[market];
+        let [buyer, seller] = sides.map(|slot| &self.venue.orders.entries[slot].order);
         let (ask, bid) = (*prices.start(), *prices.end());
         let Some(plan) = entry.control.state.uncrossing else {
             // Below feature level 3, the auction price ignores self-trade prevention. Two orders may therefore cross
@@ -202,7 +203,8 @@ impl Ledger {
             return self.cross(market, sides, price.unwrap_or(of_first), cx);
         };
         let range = entry.price_range();
-        let misplaced = sides.into_iter().find(|slot| entry.is_for_other_auction(&self.orders.entries[*slot].order));
+        let misplaced =
+            sides.into_iter().find(|slot| entry.is_for_other_auction(&self.venue.orders.entries[*slot].order));
         if let Some(slot) = misplaced {
             self.cancel_resting(slot, CancelReason::NotFilled, cx);
         } else if self.is_self_trade(buyer, seller) {
@@ -223,7 +225,7 @@ impl Ledger {
 
     /// Returns the maker and the taker of a buy order and a sell order.
     fn maker_and_taker(&self, [buy, sell]: [Slot; 2]) -> [Slot; 2] {
-        let [buyer, seller] = [buy, sell].map(|slot| &self.orders.entries[slot].order);
+        let [buyer, seller] = [buy, sell].map(|slot| &self.venue.orders.entries[slot].order);
         let by_priority = self.has(Rule::AuctionTakerByPriority);
         let buyer_takes = if by_priority { is_auction_taker(buyer, seller) } else { buyer.id > seller.id };
         if buyer_takes { [sell, buy] } else { [buy, sell] }
@@ -232,8 +234,8 @@ impl Ledger {
     /// Trades two resting orders. Returns the number of inventory lots moved, plus one if the trade was a purchase
     /// receipt, as [`Self::trade`] does.
     fn cross(&mut self, market: Slot, sides @ [_, sell]: [Slot; 2], price: Price, cx: &mut Context<'_>) -> u32 {
-        let entry = &self.markets[market];
-        let [buyer, seller] = sides.map(|slot| &self.orders.entries[slot]);
+        let entry = &self.venue.markets[market];
+        let [buyer, seller] = sides.map(|slot| &self.venue.orders.entries[slot]);
         let quantity = buyer.order.shown().min(seller.order.shown());
         if let Some(reason) = self.reason_against_sale(entry, &seller.order, price, quantity, cx) {
             self.cancel_resting(sell, reason, cx);
@@ -245,11 +247,11 @@ impl Ledger {
         }
         let [maker_slot, taker_slot] = self.maker_and_taker(sides);
         self.touch(Table::Order, taker_slot);
-        let mut taker = self.orders.entries[taker_slot];
-        self.markets[market].book.side_mut(taker.order.side).reduce(taker.level, quantity);
+        let mut taker = self.venue.orders.entries[taker_slot];
+        self.venue.markets[market].book.side_mut(taker.order.side).reduce(taker.level, quantity);
         let others = self.trade(market, &mut taker, maker_slot, quantity, price, cx);
         self.drop_reference_price(market);
-        self.orders.entries[taker_slot].order = taker.order;
+        self.venue.orders.entries[taker_slot].order = taker.order;
         if taker.order.open == Quantity(0) {
             self.delist(market, taker_slot);
         } else if taker.order.shown() == Quantity(0) {
@@ -260,10 +262,31 @@ impl Ledger {
 
     fn prevent_auction_self_trade(&mut self, market: Slot, sides: [Slot; 2], cx: &mut Context<'_>) {
         let slots = self.maker_and_taker(sides);
-        let [maker, taker] = slots.map(|slot| &self.orders.entries[slot].order);
+        let [maker, taker] = slots.map(|slot| &self.venue.orders.entries[slot].order);
         for (slot, less) in slots.into_iter().zip(self_trade_reductions(maker, taker)) {
             self.prevent_resting(market, slot, less, cx);
         }
+    }
+
+    /// Writes the next record of an uncrossing.
+    #[cold]
+    pub(crate) fn continue_uncrossing(&mut self, market: MarketId, cx: &mut Context<'_>) {
+        let (mark, before) = (cx.effects.mark(), self.sequence());
+        self.begin_record(None, cx);
+        self.uncross(market, cx);
+        P::finish_record(self, cx);
+        // Discard the record if it has no events, because a record must not be empty. This happens if commands have
+        // cancelled all remaining orders since the previous record of the uncrossing.
+        if self.sequence() == before {
+            cx.effects.rewind(&mark);
+        }
+    }
+}
+
+impl Venue {
+    /// Returns a market whose auction has ended but still has trades to execute.
+    pub(crate) fn next_uncrossing(&self) -> Option<MarketId> {
+        self.uncrossing.first().copied()
     }
 }
 

@@ -8,13 +8,13 @@
 //! During a delay the market stays in the auction, and `Market::reopens_at` has the time of the next attempt.
 
 use super::control::ControlState;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
+use super::records::{Market, Order};
+use crate::base::{Context, Deadline, Due, LedgerOf};
 use crate::command::{AuctionRules, SetAuctionRules, SetMarketPhase};
-use crate::context::Context;
 use crate::digest::hash64;
 use crate::event::{AuctionExtended, AuctionRulesSet, EventBody};
-use crate::ledger::records::{Market, Order};
-use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -86,9 +86,9 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     pub(crate) fn set_auction_rules(&mut self, set: &SetAuctionRules, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let market = self.controlled_market(set.market)?;
+        let market = self.venue.controlled_market(set.market)?;
         self.update_control(market, |state| (state.rules, state.seed) = (set.rules, set.seed));
         self.emit(EventBody::AuctionRulesSet(AuctionRulesSet { market: set.market, rules: set.rules }), cx);
         Ok(())
@@ -96,15 +96,15 @@ impl Ledger {
 
     /// Tries to end a timed auction whose deadline is due.
     pub(crate) fn end_timed_auction(&mut self, id: MarketId, at: Timestamp, cx: &mut Context<'_>) {
-        let market = self.markets.slot(id).expect("markets are never removed");
-        let entry = &self.markets[market];
+        let market = self.venue.markets.slot(id).expect("markets are never removed");
+        let entry = &self.venue.markets[market];
         let cause = if entry.control.state.random_end.is_some() { Cause::RandomEnd } else { Cause::Timer(at) };
         self.request_phase(market, entry.target_phase(), cause, cx);
     }
 
     /// Moves a market to another phase, unless a safeguard delays the end of its auction.
     pub(super) fn request_phase(&mut self, market: Slot, phase: Phase, cause: Cause, cx: &mut Context<'_>) {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let state = entry.control.state;
         let is_forced = cause == Cause::Operator && entry.market.reopens_at.is_some() && state.extensions > 0;
         // A change that overrides a postponed close is never delayed. The market may hold day orders that are past
@@ -141,7 +141,7 @@ impl Ledger {
             Phase::Closed => Some(AuctionKind::Closing),
             _ => kind.filter(|kind| *kind == AuctionKind::Opening),
         });
-        let market = self.markets[market].market.id;
+        let market = self.venue.markets[market].market.id;
         self.emit(EventBody::AuctionExtended(AuctionExtended { market, until, price, next_phase: phase }), cx);
     }
 
@@ -149,7 +149,7 @@ impl Ledger {
     pub(super) fn set_auction_timer(&mut self, market: Slot, at: Option<Timestamp>) {
         self.update_control(market, |state| (state.closes, state.random_end) = (false, None));
         self.touch(Table::Market, market);
-        let record = &mut self.markets[market].market;
+        let record = &mut self.venue.markets[market].market;
         if let Some(deadline) = record.reopening() {
             self.deadlines.remove(&deadline);
         }
@@ -160,9 +160,9 @@ impl Ledger {
     /// Applies `moved` to both end times of a timed auction: the latest possible end, and the actual end after the
     /// random delay.
     pub(crate) fn move_auction_timer(&mut self, id: MarketId, moved: impl Fn(Timestamp) -> Timestamp) {
-        let market = self.markets.slot(id).expect("markets are never removed");
-        let before = self.markets[market].control.state;
-        self.set_auction_timer(market, self.markets[market].market.reopens_at.map(&moved));
+        let market = self.venue.markets.slot(id).expect("markets are never removed");
+        let before = self.venue.markets[market].control.state;
+        self.set_auction_timer(market, self.venue.markets[market].market.reopens_at.map(&moved));
         self.update_control(market, |state| {
             *state = ControlState { random_end: before.random_end.map(moved), ..before }
         });
@@ -171,7 +171,7 @@ impl Ledger {
     /// Sets and reports a market's phase, and does nothing to its orders.
     pub(super) fn set_phase(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
         self.set_auction_timer(market, None);
-        let record = &mut self.markets[market].market;
+        let record = &mut self.venue.markets[market].market;
         record.phase = phase;
         let market = record.id;
         self.emit(EventBody::MarketPhaseSet(SetMarketPhase { market, phase }), cx);
@@ -179,7 +179,7 @@ impl Ledger {
 
     /// Moves a market to another phase now. If the market opens or closes after an auction, the collected orders trade.
     pub(super) fn change_phase(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let trades = entry.ends_auction(phase);
         let day_orders = match phase {
             Phase::Closed if self.has(Rule::ScheduledHalts) => Some(self.sequence()),
@@ -188,7 +188,7 @@ impl Ledger {
         self.set_phase(market, phase, cx);
         if trades || day_orders.is_some() {
             self.start_uncrossing(market, trades, day_orders, cx);
-        } else if phase == Phase::Continuous && !self.markets[market].market.is_uncrossing {
+        } else if phase == Phase::Continuous && !self.venue.markets[market].market.is_uncrossing {
             self.start_continuous_trading(market, cx);
         }
         if matches!(phase, Phase::Continuous | Phase::Closed) {
@@ -204,14 +204,14 @@ impl Ledger {
 
     /// Returns whether this is a day order that stays past its expiry time because its market has not finished closing.
     /// Such an order has no deadline: the close cancels it.
-    pub(crate) fn is_expiry_deferred(&self, order: &Order) -> bool {
+    pub(super) fn is_expiry_deferred(&self, order: &Order) -> bool {
         let is_closing = |entry: &MarketEntry| {
             let state = &entry.control.state;
             state.closes || state.uncrossing.is_some_and(|it| it.day_orders.is_some()) || self.is_delisted(order.market)
         };
         order.time_in_force == TimeInForce::Day
             && order.expires_at <= Some(self.time())
-            && self.markets.find(order.market).is_some_and(is_closing)
+            && self.venue.markets.find(order.market).is_some_and(is_closing)
     }
 
     /// Removes the earliest deadline if it is the expiry of an order for which [`Self::is_expiry_deferred`] holds.

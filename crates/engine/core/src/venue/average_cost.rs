@@ -4,8 +4,8 @@
 //! of all values given and received. Profit follows from those: `realised + unrealised` is always that sum plus the
 //! value of the balance, however the average was rounded or revised.
 
+use crate::base::slots::Keyed;
 use crate::codec::record;
-use crate::ledger::slots::Keyed;
 use crate::types::{AccountId, AssetId, Sequence};
 
 /// The number of parts into which a [`FinePrice`] divides a quote unit, and the weight of a whole average.

@@ -6,13 +6,13 @@
 use std::ops::RangeInclusive;
 
 use super::auction_end::plus_seconds;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
+use super::records::Order;
+use crate::base::{Context, LedgerOf};
 use crate::command::{PriceBands, SetPriceBands};
-use crate::context::Context;
 use crate::event::{AuctionCalled, EventBody};
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -64,17 +64,17 @@ fn around(reference: Option<Price>, band: u64) -> RangeInclusive<Price> {
     Price(price.saturating_sub(width))..=Price(price.saturating_add(width))
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the prices at which the market's book may trade now, or `None` if no band applies.
     #[must_use]
     pub fn band_range(&self, market: MarketId) -> Option<RangeInclusive<Price>> {
-        Some(self.markets.find(market)?.price_range()).filter(|range| *range != UNBOUNDED)
+        Some(self.venue.markets.find(market)?.price_range()).filter(|range| *range != UNBOUNDED)
     }
 
     pub(crate) fn set_price_bands(&mut self, set: &SetPriceBands, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.controlled_market(set.market)?;
+        let slot = self.venue.controlled_market(set.market)?;
         self.touch(Table::Market, slot);
-        self.markets[slot].market.bands = set.bands;
+        self.venue.markets[slot].market.bands = set.bands;
         self.emit(EventBody::PriceBandsSet(set.clone()), cx);
         Ok(())
     }
@@ -121,7 +121,7 @@ impl Ledger {
     /// Handles an order that would trade outside the bands: cancels the order or starts an auction.
     #[cold]
     pub(super) fn handle_band_breach(&mut self, market: Slot, taker: &mut OrderEntry, cx: &mut Context<'_>) {
-        let seconds = self.markets[market].market.bands.auction_seconds;
+        let seconds = self.venue.markets[market].market.bands.auction_seconds;
         // An order that cannot rest in the book would not take part in the auction. Its owner would risk nothing by
         // causing an auction, so such an order is cancelled instead of interrupting trading.
         if !taker.order.rests() || seconds == 0 {

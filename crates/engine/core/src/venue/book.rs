@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use super::orders::{LEVEL_QUEUE, Orders};
-use crate::ledger::records::Order;
-use crate::ledger::slots::{List, Slab};
+use super::records::Order;
+use crate::base::slots::{List, Slab};
 use crate::table::{Hash, HashSeed, Index, Slot};
 use crate::types::{Price, Quantity, Side};
 

@@ -1,21 +1,60 @@
 //! Order cancellation, and the bookkeeping for adding orders to the book and removing them.
 
+use std::cmp::Reverse;
+
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::orders::OrderEntry;
-use crate::command::{CancelAllAfter, CancelOrder, CommandKey, MassCancel, OrderRef, Scope};
-use crate::context::Context;
+use super::records::Order;
+use crate::base::{Context, Deadline, Due, LedgerOf};
+use crate::books::BooksHooks;
+use crate::command::{CancelAllAfter, CancelOrder, CommandKey, MassCancel, OrderRef, Scope, SuspendPrincipal};
 use crate::event::{CancelAllSet, EventBody, MassCancelled, OrderCancelled};
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::records::Order;
-use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, Amount, CancelReason, OrderId, Quantity, SessionId, Side, Timestamp};
+use crate::types::{AccountId, Amount, CancelReason, OrderId, PrincipalId, Quantity, SessionId, Side, Timestamp};
 
 /// Nanoseconds per second.
 const NANOS_PER_SECOND: u64 = 1_000_000_000;
 
-impl Ledger {
+/// The result of cancelling a principal's orders.
+#[derive(Debug, Default)]
+pub struct CancelledOrders {
+    pub cancelled: u32,
+    /// The number of orders that are still open.
+    pub left: u32,
+}
+
+impl<P: BooksHooks<Venue = Venue>> LedgerOf<P> {
+    /// Returns the slot of an account's open order.
+    ///
+    /// # Errors
+    /// Returns [`Rejection::OrderNotOpen`] if the order is not open but may once have existed. Order ids are event
+    /// sequences and the ledger does not store closed orders, so any past sequence may have been an order id. Returns
+    /// [`Rejection::UnknownOrder`] otherwise, or if the open order belongs to another account.
+    pub(crate) fn find_open(
+        &self,
+        account: AccountId,
+        selected: OrderRef,
+        cx: &Context<'_>,
+    ) -> Result<Slot, Rejection> {
+        let existed = || match selected {
+            OrderRef::OrderId(id) => id > OrderId(0) && id.0 <= self.sequence().0,
+            OrderRef::ClientOrderId(id) => {
+                cx.history().find(&CommandKey { scope: Scope::Trading, account, id }).is_some()
+            }
+        };
+        match self.open_order(account, selected) {
+            Some(slot) if self.venue.orders.entries[slot].order.account == account => Ok(slot),
+            None if existed() => Err(Rejection::OrderNotOpen),
+            _ => Err(Rejection::UnknownOrder),
+        }
+    }
+}
+
+impl<P: VenueHooks> LedgerOf<P> {
     /// Cancels an order. This is allowed in every market phase.
     pub(crate) fn cancel_order(&mut self, cancel: &CancelOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_account(cancel.account)?;
@@ -27,7 +66,7 @@ impl Ledger {
     /// Cancels the account's orders in the selected market and side, in id order.
     pub(crate) fn mass_cancel(&mut self, cancel: &MassCancel, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let owner = self.known_account(cancel.account)?;
-        if cancel.market.is_some_and(|market| self.markets.slot(market).is_none()) {
+        if cancel.market.is_some_and(|market| self.venue.markets.slot(market).is_none()) {
             return Err(Rejection::UnknownMarket);
         }
         let MassCancel { account, market, side } = *cancel;
@@ -59,11 +98,10 @@ impl Ledger {
         Ok(())
     }
 
-    fn set_cancel_all(&mut self, owner: Slot, at: Option<Timestamp>) {
-        self.touch(Table::Account, owner);
-        let account = &mut self.accounts[owner].account;
-        let before = std::mem::replace(&mut account.cancel_all_at, at);
-        let deadline = |at| Deadline { at, due: Due::OrdersOf(account.id) };
+    pub(crate) fn set_cancel_all(&mut self, owner: Slot, at: Option<Timestamp>) {
+        let before = self.replace_cancel_all_time(owner, at);
+        let due = Due::OrdersOf(self.books.accounts()[owner].account.id);
+        let deadline = |at| Deadline { at, due };
         let (before, next) = (before.map(deadline), at.map(deadline));
         if let Some(before) = before {
             self.deadlines.remove(&before);
@@ -73,7 +111,7 @@ impl Ledger {
 
     /// Cancels the open orders of an account whose cancel-all timer has expired.
     pub(crate) fn cancel_on_timer_expiry(&mut self, account: AccountId, cx: &mut Context<'_>) {
-        let owner = self.accounts.slot(account).expect("accounts are never removed");
+        let owner = self.books.accounts().slot(account).expect("accounts are never removed");
         self.set_cancel_all(owner, None);
         let count = self.cancel_all(owner, CancelReason::NotCalledAgain, cx);
         let (market, side) = (None, None);
@@ -82,7 +120,7 @@ impl Ledger {
 
     /// Cancels all of an account's open orders, in id order. Returns their number.
     pub(crate) fn cancel_all(&mut self, owner: Slot, reason: CancelReason, cx: &mut Context<'_>) -> u32 {
-        let open = self.accounts[owner].orders.iter(&self.orders.of_owner);
+        let open = self.books.accounts()[owner].orders.iter(&self.venue.orders.of_owner);
         let selected: Vec<Slot> = open.collect();
         self.cancel_each(&selected, reason, cx)
     }
@@ -95,9 +133,9 @@ impl Ledger {
     }
 
     /// Removes an order from the book and cancels it.
-    pub(crate) fn cancel_resting(&mut self, slot: Slot, reason: CancelReason, cx: &mut Context<'_>) {
-        let order = &self.orders.entries[slot].order;
-        let market = self.markets.slot(order.market).expect("markets are never removed");
+    pub(super) fn cancel_resting(&mut self, slot: Slot, reason: CancelReason, cx: &mut Context<'_>) {
+        let order = &self.venue.orders.entries[slot].order;
+        let market = self.venue.markets.slot(order.market).expect("markets are never removed");
         if order.waits() || order.has_stop_leg() {
             self.report_trailed_price(slot, cx);
         }
@@ -122,31 +160,6 @@ impl Ledger {
         }
     }
 
-    /// Returns the slot of an account's open order.
-    ///
-    /// # Errors
-    /// Returns [`Rejection::OrderNotOpen`] if the order is not open but may once have existed. Order ids are event
-    /// sequences and the ledger does not store closed orders, so any past sequence may have been an order id. Returns
-    /// [`Rejection::UnknownOrder`] otherwise, or if the open order belongs to another account.
-    pub(crate) fn find_open(
-        &self,
-        account: AccountId,
-        selected: OrderRef,
-        cx: &Context<'_>,
-    ) -> Result<Slot, Rejection> {
-        let existed = || match selected {
-            OrderRef::OrderId(id) => id > OrderId(0) && id.0 <= self.sequence().0,
-            OrderRef::ClientOrderId(id) => {
-                cx.history().find(&CommandKey { scope: Scope::Trading, account, id }).is_some()
-            }
-        };
-        match self.open_order(account, selected) {
-            Some(slot) if self.orders.entries[slot].order.account == account => Ok(slot),
-            None if existed() => Err(Rejection::OrderNotOpen),
-            _ => Err(Rejection::UnknownOrder),
-        }
-    }
-
     /// Adds an order that is still open after matching to the open orders and to the book.
     pub(super) fn add_resting(&mut self, market: Slot, entry: OrderEntry, cx: &mut Context<'_>) {
         let slot = self.register_order(entry);
@@ -155,10 +168,10 @@ impl Ledger {
 
     /// Adds an order to the open orders, but not to the book.
     pub(super) fn register_order(&mut self, entry: OrderEntry) -> Slot {
-        let slot = self.orders.insert(entry);
+        let slot = self.venue.orders.insert(entry);
         self.touch_new(Table::Order, slot);
-        self.accounts[entry.owner].orders.push_back(&mut self.orders.of_owner, slot);
-        self.orders.lists.push(slot, &entry.order);
+        self.books.order_list_mut(entry.owner).push_back(&mut self.venue.orders.of_owner, slot);
+        self.venue.orders.lists.push(slot, &entry.order);
         self.deadlines.extend(entry.deadline());
         if entry.order.fee_class != 0 {
             self.count_in_fee_class(&entry.order, 1);
@@ -170,7 +183,7 @@ impl Ledger {
     pub(super) fn requeue_or_remove(&mut self, market: Slot, slot: Slot, matched: &OrderEntry, cx: &mut Context<'_>) {
         if matched.order.open > Quantity(0) {
             self.touch(Table::Order, slot);
-            self.orders.entries[slot].order = matched.order;
+            self.venue.orders.entries[slot].order = matched.order;
             self.enqueue(market, slot, cx);
         } else {
             self.unregister_order(slot);
@@ -179,28 +192,28 @@ impl Ledger {
 
     /// Adds an open order to the book, at the back of the queue at its price.
     pub(super) fn enqueue(&mut self, market: Slot, slot: Slot, cx: &mut Context<'_>) {
-        let Order { id, side, display, time_in_force, .. } = self.orders.entries[slot].order;
+        let Order { id, side, display, time_in_force, .. } = self.venue.orders.entries[slot].order;
         if display > Quantity(0) {
             self.cut_slice(slot, cx);
         }
         if time_in_force.is_for_auction() {
-            self.markets[market].for_auction.insert(id);
+            self.venue.markets[market].for_auction.insert(id);
         }
-        self.markets[market].book.side_mut(side).insert(&mut self.orders, slot);
+        self.venue.markets[market].book.side_mut(side).insert(&mut self.venue.orders, slot);
     }
 
     /// Removes an order from the book or from the waiting stop orders. The order stays open.
     pub(super) fn dequeue(&mut self, market: Slot, slot: Slot) {
-        let order = &self.orders.entries[slot].order;
+        let order = &self.venue.orders.entries[slot].order;
         if order.waits() {
             self.end_wait(market, slot);
             return;
         }
         let Order { id, side, time_in_force, .. } = *order;
         if time_in_force.is_for_auction() {
-            self.markets[market].for_auction.remove(&id);
+            self.venue.markets[market].for_auction.remove(&id);
         }
-        self.markets[market].book.side_mut(side).remove(&mut self.orders, slot);
+        self.venue.markets[market].book.side_mut(side).remove(&mut self.venue.orders, slot);
     }
 
     /// Removes an order from the book and from the open orders.
@@ -210,26 +223,65 @@ impl Ledger {
     }
 
     /// Removes an order that is not in the book from the open orders.
-    pub(super) fn unregister_order(&mut self, slot: Slot) -> OrderEntry {
-        if self.orders.entries[slot].order.has_stop_leg() {
+    fn unregister_order(&mut self, slot: Slot) -> OrderEntry {
+        if self.venue.orders.entries[slot].order.has_stop_leg() {
             self.drop_stop_leg(slot);
         }
-        let owner = self.orders.entries[slot].owner;
-        self.accounts[owner].orders.remove(&mut self.orders.of_owner, slot);
+        let owner = self.venue.orders.entries[slot].owner;
+        self.books.order_list_mut(owner).remove(&mut self.venue.orders.of_owner, slot);
         self.touch(Table::Order, slot);
-        let entry = self.orders.remove(slot);
-        self.orders.lists.remove(slot, &entry.order);
+        let entry = self.venue.orders.remove(slot);
+        self.venue.orders.lists.remove(slot, &entry.order);
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
         }
-        if entry.order.fee_class != 0 || !self.terms.sessions.orders.is_empty() || !self.terms.leases.orders.is_empty()
+        if entry.order.fee_class != 0
+            || !self.venue.terms.sessions.orders.is_empty()
+            || !self.venue.terms.leases.orders.is_empty()
         {
             self.count_in_fee_class(&entry.order, -1);
             self.untag_order(entry.order.account, entry.order.id);
         }
-        if !self.terms.protections.is_empty() {
+        if !self.venue.terms.protections.is_empty() {
             self.drop_protection(entry.order.id);
         }
         entry
+    }
+
+    pub(crate) fn expire_order(&mut self, id: OrderId, cx: &mut Context<'_>) {
+        let slot = self.venue.orders.slot(id).expect("an order's deadline is removed when the order ends");
+        self.cancel_resting(slot, CancelReason::Expired, cx);
+    }
+
+    /// Cancels the orders that reserve from a balance, newest first, until `missing` is released. Returns what is still
+    /// missing.
+    pub(crate) fn cancel_newest_orders(
+        &mut self,
+        owner: Slot,
+        balance: Slot,
+        mut missing: u64,
+        cx: &mut Context<'_>,
+    ) -> u64 {
+        let mut orders = self.orders_reserving(owner, balance);
+        orders.sort_unstable_by_key(|&slot| Reverse(self.venue.orders.entries[slot].order.id));
+        for slot in orders {
+            let held = self.venue.orders.entries[slot].order.reserved.0.unsigned_abs();
+            if missing > 0 && held > 0 {
+                missing = missing.saturating_sub(held);
+                self.cancel_resting(slot, CancelReason::GoodsGone, cx);
+            }
+        }
+        missing
+    }
+
+    /// Cancels the orders of a suspended principal, up to the limit of one command.
+    pub(crate) fn cancel_orders_of(&mut self, principal: PrincipalId, cx: &mut Context<'_>) -> CancelledOrders {
+        let (count, slots) = self.venue.orders.lists.entered_by(principal);
+        let open: Vec<Slot> = slots.take(SuspendPrincipal::ORDERS_MAX).collect();
+        for &slot in &open {
+            self.cancel_resting(slot, CancelReason::PrincipalSuspended, cx);
+        }
+        let cancelled = open.len() as u32;
+        CancelledOrders { cancelled, left: count - cancelled }
     }
 }

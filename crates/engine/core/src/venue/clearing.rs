@@ -14,11 +14,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::auction::{is_auction_taker, self_trade_reductions};
 use super::groups::Trader;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::matching::MATCHES_MAX;
+use super::records::Order;
+use crate::base::LedgerOf;
 use crate::command::Pricing;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rules::Rule;
 use crate::types::{MarketId, OrderId, Price, Quantity, Side};
 
@@ -114,7 +115,7 @@ impl Crossing {
 ///
 /// The simulation ends after [`MATCHES_MAX`] pairs. If self-trades beyond those pairs invalidate the auction price,
 /// uncrossing computes a new price.
-fn self_trade_losses(ledger: &Ledger, bids: &[&Order], asks: &[&Order]) -> BTreeMap<OrderId, u64> {
+fn self_trade_losses(ledger: &LedgerOf<impl VenueHooks>, bids: &[&Order], asks: &[&Order]) -> BTreeMap<OrderId, u64> {
     let (mut losses, mut sequence) = (BTreeMap::new(), ledger.sequence());
     // The numbers of buy orders and sell orders of each trader that still has both.
     let mut on_both_sides: BTreeMap<Trader, [usize; 2]> = BTreeMap::new();
@@ -164,11 +165,11 @@ fn self_trade_losses(ledger: &Ledger, bids: &[&Order], asks: &[&Order]) -> BTree
     losses
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the result that the market's auction would have if it ended now, or `None` if nothing would trade.
     #[must_use]
     pub fn indication(&self, market: MarketId) -> Option<Clearing> {
-        let entry = self.markets.find(market)?;
+        let entry = self.venue.markets.find(market)?;
         let range = if self.has(Rule::BandsBoundAllTrades) { entry.price_range() } else { Price(0)..=Price(u64::MAX) };
         let crossing = self.crossing(entry).filter(|_| !range.is_empty())?;
         // The executable quantity never rises with the distance from the unbounded price, so the nearest price in the
@@ -184,7 +185,8 @@ impl Ledger {
     fn crossing(&self, entry: &MarketEntry) -> Option<Crossing> {
         let orders = |side: Side| {
             let opposite = entry.book.side(side.opposite()).best_price()?;
-            let orders = entry.book.side(side).slots(&self.orders).map(|slot| &self.orders.entries[slot].order);
+            let orders =
+                entry.book.side(side).slots(&self.venue.orders).map(|slot| &self.venue.orders.entries[slot].order);
             Some(orders.take_while(|order| order.accepts(opposite)).collect::<Vec<_>>())
         };
         let (bids, asks) = (orders(Side::Buy)?, orders(Side::Sell)?);

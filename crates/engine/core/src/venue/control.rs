@@ -5,25 +5,16 @@
 
 use std::collections::BTreeSet;
 
-use crate::codec::{Decode, record, tagged};
+use super::Venue;
+use super::hooks::VenueHooks;
+use crate::base::{BrokenInvariant, ControlKey, Deadline, Due, LedgerOf, PieceKey, ensure};
+use crate::codec::{Decode, record};
 use crate::command::{AuctionRules, TradingCalendar};
-use crate::ledger::pieces::PieceKey;
-use crate::ledger::{BrokenInvariant, Deadline, Due, Ledger, ensure};
 use crate::rejection::Rejection;
 use crate::table::Slot;
-pub(super) use crate::types::PhaseSetter;
 use crate::types::{AuctionKind, Day, MarketId, Phase, Price, Sequence, Timestamp};
 
-tagged! {
-    /// The key of a stored part of a [`MarketControl`].
-    #[derive(Copy, PartialOrd, Ord)]
-    pub enum ControlKey {
-        /// The market's [`ControlState`].
-        1 => State(MarketId),
-        /// The market's [`TradingCalendar`].
-        2 => Calendar(MarketId),
-    }
-}
+pub(super) use crate::types::PhaseSetter;
 
 /// The markets that have a [`PeakSearch`].
 #[derive(Debug, Default)]
@@ -51,7 +42,7 @@ impl PeakSearches {
 /// The controls of one market.
 #[derive(Debug, Default)]
 pub struct MarketControl {
-    /// All controls except the calendar. Change them only through [`Ledger::update_control`].
+    /// All controls except the calendar. Change them only through [`LedgerOf::update_control`].
     pub(super) state: ControlState,
     /// The trading calendar. It is stored separately from `state`, because it is large and rarely changes.
     pub(super) calendar: Option<TradingCalendar>,
@@ -160,42 +151,42 @@ impl ControlState {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the rules for the end of a market's auctions.
     #[must_use]
     pub fn auction_rules(&self, market: MarketId) -> AuctionRules {
-        self.markets.find(market).map(|entry| entry.control.state.rules).unwrap_or_default()
+        self.venue.markets.find(market).map(|entry| entry.control.state.rules).unwrap_or_default()
     }
 
     /// Returns a market's trading hours.
     #[must_use]
     pub fn calendar_of(&self, market: MarketId) -> Option<&TradingCalendar> {
-        self.markets.find(market)?.control.calendar.as_ref()
+        self.venue.markets.find(market)?.control.calendar.as_ref()
     }
 
     /// Returns the kind of a market's current auction, if it is the opening or the closing auction.
     #[must_use]
     pub fn auction_kind(&self, market: MarketId) -> Option<AuctionKind> {
-        self.markets.find(market).filter(|entry| entry.market.phase == Phase::Auction)?.control.state.auction
+        self.venue.markets.find(market).filter(|entry| entry.market.phase == Phase::Auction)?.control.state.auction
     }
 
     /// Returns the current or last trading day of a market that follows a calendar.
     #[must_use]
     pub fn trading_day(&self, market: MarketId) -> Option<TradingDay> {
-        self.markets.find(market)?.control.state.day
+        self.venue.markets.find(market)?.control.state.day
     }
 
     /// Returns whether any of a market's trades can have a trading date.
     #[must_use]
     pub fn has_trading_dates(&self, market: MarketId) -> bool {
-        self.markets.find(market).is_some_and(|it| it.control.state.day.is_some() || it.control.state.had_days)
+        self.venue.markets.find(market).is_some_and(|it| it.control.state.day.is_some() || it.control.state.had_days)
     }
 
     /// Returns the cause of a market's phase, or `None` if the phase has not changed since the market's creation or since
     /// feature level 4.
     #[must_use]
     pub fn phase_set_by(&self, market: MarketId) -> Option<PhaseSetter> {
-        let entry = self.markets.find(market)?;
+        let entry = self.venue.markets.find(market)?;
         match entry.control.state {
             ControlState { resumes_in: Some(_), .. } => Some(PhaseSetter::Operator),
             _ if self.is_delisted(market) => Some(PhaseSetter::Operator),
@@ -206,17 +197,10 @@ impl Ledger {
         }
     }
 
-    /// Returns the slot of a market. Rejects a market that is unknown or delisted, or whose amendment still has orders
-    /// to cancel.
-    pub(super) fn controlled_market(&self, id: MarketId) -> Result<Slot, Rejection> {
-        let slot = self.markets.slot(id).ok_or(Rejection::UnknownMarket)?;
-        self.markets[slot].check_listed().map(|()| slot)
-    }
-
     /// Changes a market's controls, and stores them if they differ.
     #[cold]
     pub(super) fn update_control(&mut self, market: Slot, change: impl FnOnce(&mut ControlState)) {
-        let entry = &mut self.markets[market];
+        let entry = &mut self.venue.markets[market];
         let (id, before) = (entry.market.id, entry.control.state);
         change(&mut entry.control.state);
         let state = entry.control.state;
@@ -227,13 +211,13 @@ impl Ledger {
             self.deadlines.remove(&deadline);
         }
         self.deadlines.extend(state.random_end_deadline(id));
-        self.peak_searches.note(id, state.peak_search);
+        self.venue.peak_searches.note(id, state.peak_search);
         let stored = (state != ControlState::default()).then_some(&state);
         self.put_pieces(PieceKey::Control(ControlKey::State(id)), stored);
     }
 
     pub(super) fn set_trading_calendar(&mut self, market: Slot, calendar: Option<&TradingCalendar>) {
-        let entry = &mut self.markets[market];
+        let entry = &mut self.venue.markets[market];
         entry.control.calendar = calendar.cloned();
         let key = ControlKey::Calendar(entry.market.id);
         self.put_pieces(PieceKey::Control(key), calendar);
@@ -242,19 +226,28 @@ impl Ledger {
     /// Restores a stored part of a market's controls. The markets must have been restored.
     pub(crate) fn restore_control_piece(&mut self, key: ControlKey, bytes: &[u8]) -> Result<(), String> {
         let (ControlKey::State(id) | ControlKey::Calendar(id)) = key;
-        let slot = self.markets.slot(id).ok_or("unknown market")?;
-        let control = &mut self.markets[slot].control;
+        let slot = self.venue.markets.slot(id).ok_or("unknown market")?;
+        let control = &mut self.venue.markets[slot].control;
         let decoded = match key {
             ControlKey::State(_) => ControlState::from_bytes(bytes).map(|state| control.state = state),
             ControlKey::Calendar(_) => TradingCalendar::from_bytes(bytes).map(|it| control.calendar = Some(it)),
         };
         self.deadlines.extend(control.state.random_end_deadline(id));
-        self.peak_searches.note(id, control.state.peak_search);
+        self.venue.peak_searches.note(id, control.state.peak_search);
         decoded.map_err(|error| error.to_string())
+    }
+}
+
+impl Venue {
+    /// Returns the slot of a market. Rejects a market that is unknown or delisted, or whose amendment still has orders
+    /// to cancel.
+    pub(super) fn controlled_market(&self, id: MarketId) -> Result<Slot, Rejection> {
+        let slot = self.markets.slot(id).ok_or(Rejection::UnknownMarket)?;
+        self.markets[slot].check_listed().map(|()| slot)
     }
 
     /// Returns a deadline for the actual end time of each auction that is in its random delay.
-    pub(crate) fn random_end_deadlines(&self) -> impl Iterator<Item = Deadline> {
+    pub(super) fn random_end_deadlines(&self) -> impl Iterator<Item = Deadline> {
         self.markets.iter().filter_map(|entry| entry.control.state.random_end_deadline(entry.market.id))
     }
 
@@ -278,5 +271,13 @@ impl Ledger {
             ensure!(market.is_uncrossing || state.uncrossing.is_none(), Market, slot, "unexpected uncrossing state");
         }
         Ok(())
+    }
+
+    /// Returns whether work did not fit in an earlier record. Such work is due immediately.
+    pub(crate) fn has_unfinished_trading(&self) -> bool {
+        self.has_reached_stops()
+            || !self.uncrossing.is_empty()
+            || self.has_bulk_cancellation()
+            || self.peak_searches.are_in_progress()
     }
 }

@@ -5,16 +5,16 @@
 //! quantity, price, size, expiry, whether the account may hold the received asset, number of open orders, post-only,
 //! overflow of totals, buying power or stock, trading limits, stop terms, display quantity, fill-or-kill.
 
+use super::hooks::VenueHooks;
 use super::iceberg::check_display;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
+use super::records::{Order, Stop};
 use super::reservation::reservation;
+use crate::base::{Context, LedgerOf};
 use crate::command::{EnterOrder, NewOrder, OrderTerms, Pricing};
-use crate::context::Context;
 use crate::event::{EventBody, OrderAccepted, OrderTermsSet};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::{NO_SLOT, Slot};
@@ -24,7 +24,7 @@ use crate::types::{Amount, CommandId, OrderId, Price, Quantity, Side, TimeInForc
 /// enough to store and send.
 pub const OPEN_ORDERS_MAX: u32 = 1 << 16;
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Enters an order. If `purchase` is set, all of the order's trades are receipts against that planned purchase.
     pub(crate) fn new_order(
         &mut self,
@@ -34,13 +34,13 @@ impl Ledger {
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let (market, mut taker) = self.admit(id, new, &OrderTerms::default(), cx)?;
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         if taker.order.time_in_force == TimeInForce::FillOrKill {
             self.check_fillable(entry, &taker.order, purchase.is_some(), cx)?;
         }
         self.accept(id, new, &mut taker, cx);
         if let Some(purchase) = purchase {
-            self.set_link(purchase, Some(id), cx);
+            P::link_order(self, purchase, id, cx);
         }
         self.match_new(market, &mut taker, cx);
         Ok(())
@@ -55,11 +55,11 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let terms = OrderTerms::of(&enter.terms);
         if let Some(lease) = terms.lease {
-            self.check_lease(enter.order.account, lease)?;
+            self.venue.check_lease(enter.order.account, lease)?;
         }
         let new = self.with_protection(&enter.order, &terms, cx)?;
         let (market, mut taker) = self.admit(id, &new, &terms, cx)?;
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         check_stop(self, entry, &taker.order, &terms, self.stop_value(market, &Stop::of(taker.order.id, &terms)), cx)?;
         check_display(self, &taker.order, &entry.market, cx)?;
         if taker.order.time_in_force == TimeInForce::FillOrKill {
@@ -98,10 +98,10 @@ impl Ledger {
         OrderTerms {
             stop: self.stop_price(id),
             display: self.order(id).map(|order| order.display).filter(|display| *display > Quantity(0)),
-            session: self.terms.sessions.orders.get(id),
-            lease: self.terms.leases.orders.get(id),
-            protection: self.terms.protections.get(&id).copied(),
-            ..self.stop_of(id).map(Stop::terms).unwrap_or_default()
+            session: self.venue.terms.sessions.orders.get(id),
+            lease: self.venue.terms.leases.orders.get(id),
+            protection: self.venue.terms.protections.get(&id).copied(),
+            ..self.venue.stop_of(id).map(Stop::terms).unwrap_or_default()
         }
     }
 
@@ -116,7 +116,7 @@ impl Ledger {
 
     /// Validates a new order, and returns its market's slot and its entry. Nothing is reserved yet.
     #[inline(always)]
-    pub(super) fn admit(
+    fn admit(
         &mut self,
         id: CommandId,
         new: &NewOrder,
@@ -124,19 +124,19 @@ impl Ledger {
         cx: &Context<'_>,
     ) -> Result<(Slot, OrderEntry), Rejection> {
         let owner = self.active_account(new.account)?;
-        let market = self.open_market(new.market)?;
+        let market = self.venue.open_market(new.market)?;
         let order = Order::entered(self.next_sequence(), id, new);
         let (waits, display) = (terms.has_stop(), terms.display.unwrap_or_default());
         let leg_price = terms.stop_leg.and_then(Pricing::limit).unwrap_or_default();
         let mut order = Order { entered_by: cx.caller, display, leg_price, ..order };
         if order.time_in_force == TimeInForce::Day {
-            order.expires_at = Some(self.closing_time(new.market).ok_or(Rejection::NoClosingTime)?);
+            order.expires_at = Some(self.venue.closing_time(new.market).ok_or(Rejection::NoClosingTime)?);
         }
         order.fee_class = self.current_fee_class(market, &order)?;
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         // Prefetch the index bucket for the order id, in case the order rests in the book. The prefetch pipeline could
         // not do this, because the id was not assigned yet.
-        self.orders.prefetch(order.id);
+        self.venue.orders.prefetch(order.id);
         entry.check_phase(&order, waits).map_err(|reason| self.explain_bands(reason, &entry.market, cx))?;
         let stop_value = if waits { self.stop_value(market, &Stop::of(order.id, terms)) } else { Price(0) };
         check_terms(self, entry, &order, stop_value, None, cx)?;
@@ -144,7 +144,7 @@ impl Ledger {
             self.check_future(at)?;
         }
         self.check_allowed(owner, entry.received_asset(order.side))?;
-        if (waits || order.rests()) && self.accounts[owner].orders.len() >= OPEN_ORDERS_MAX {
+        if (waits || order.rests()) && self.books.accounts()[owner].orders.len() >= OPEN_ORDERS_MAX {
             return Err(cx.explain(Rejection::OpenOrdersAboveMax, [Figure::MaximumCount(OPEN_ORDERS_MAX.into())]));
         }
         // A market order cannot be post-only, even during an auction, because its purpose is to take liquidity.
@@ -160,8 +160,9 @@ impl Ledger {
 
     /// Accepts a validated order and reserves its maximum cost.
     #[inline(always)]
-    pub(super) fn accept(&mut self, id: CommandId, new: &NewOrder, entry: &mut OrderEntry, cx: &mut Context<'_>) {
+    fn accept(&mut self, id: CommandId, new: &NewOrder, entry: &mut OrderEntry, cx: &mut Context<'_>) {
         let given = self
+            .venue
             .markets
             .find(new.market)
             .map(|market| market.given(new.side))
@@ -178,7 +179,7 @@ impl Ledger {
 
 /// Rejects a stop price, trailing distance, activation price or stop leg that is not valid in this market.
 fn check_stop(
-    ledger: &Ledger,
+    ledger: &LedgerOf<impl VenueHooks>,
     entry: &MarketEntry,
     order: &Order,
     terms: &OrderTerms,
@@ -203,17 +204,18 @@ fn check_stop(
         _ => {
             let mut prices = [terms.stop, terms.trail, terms.activation].into_iter().flatten();
             let off_tick = prices.find(|price| !price.0.is_multiple_of(entry.market.tick.0));
-            Err(off_tick.map_or(Rejection::PriceNotOnTick, |price| ledger.price_not_on_tick(&entry.market, price, cx)))
+            Err(off_tick
+                .map_or(Rejection::PriceNotOnTick, |price| ledger.venue.price_not_on_tick(&entry.market, price, cx)))
         }
     }
 }
 
-/// Rejects a quantity or price that is not valid in this market. `stop_value` is from [`Ledger::stop_value`], or zero.
+/// Rejects a quantity or price that is not valid in this market. `stop_value` is from [`LedgerOf::stop_value`], or zero.
 ///
 /// For a replace, `before` is the existing order. The market's size limits may have been lowered since its entry, so
 /// they apply only to an order that grows.
 pub(super) fn check_terms(
-    ledger: &Ledger,
+    ledger: &LedgerOf<impl VenueHooks>,
     entry: &MarketEntry,
     order: &Order,
     stop_value: Price,
@@ -225,7 +227,7 @@ pub(super) fn check_terms(
         return Err(Rejection::Overflow);
     }
     if order.quantity == Quantity(0) || !order.quantity.0.is_multiple_of(market.lot.0) {
-        return Err(ledger.quantity_not_in_lots(market, order.quantity, cx));
+        return Err(ledger.venue.quantity_not_in_lots(market, order.quantity, cx));
     }
     if order.quantity > market.quantity_max && before.is_none_or(|before| order.quantity > before.quantity) {
         let figures = [
@@ -238,7 +240,7 @@ pub(super) fn check_terms(
     let notional = match (order.pricing, order.side) {
         (Pricing::Limit(price) | Pricing::MarketToPrice(price), _) => {
             if price.0 == 0 || !price.0.is_multiple_of(market.tick.0) {
-                return Err(ledger.price_not_on_tick(market, price, cx));
+                return Err(ledger.venue.price_not_on_tick(market, price, cx));
             }
             if !entry.is_worth_a_unit(order, price, stop_value) {
                 return Err(Rejection::NotionalBelowUnit);

@@ -1,26 +1,14 @@
 //! The details of rejections that a market's terms cause.
 
-use crate::context::Context;
+use super::Venue;
+use super::hooks::VenueHooks;
+use super::records::Market;
+use crate::base::{Context, LedgerOf};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::Market;
 use crate::rejection::Rejection;
 use crate::types::{Price, Quantity};
 
-impl Ledger {
-    #[cold]
-    pub(crate) fn price_not_on_tick(&self, market: &Market, price: Price, cx: &Context<'_>) -> Rejection {
-        let figures = [Figure::Market(market.id), Figure::Price(price), Figure::TickSize(market.tick)];
-        cx.explain(Rejection::PriceNotOnTick, figures)
-    }
-
-    #[cold]
-    pub(super) fn quantity_not_in_lots(&self, market: &Market, quantity: Quantity, cx: &Context<'_>) -> Rejection {
-        let figures =
-            [Figure::Asset(market.base), Figure::Requested(quantity.0.into()), Figure::LotSize(market.lot.0.into())];
-        cx.explain(Rejection::QuantityNotInLots, figures)
-    }
-
+impl<P: VenueHooks> LedgerOf<P> {
     /// Explains a rejection with the market's price bands, and with the end of an auction that they have started.
     #[cold]
     pub(super) fn explain_bands(&self, reason: Rejection, market: &Market, cx: &Context<'_>) -> Rejection {
@@ -32,5 +20,20 @@ impl Ledger {
             range.into_iter().flat_map(|range| [Figure::BandLow(*range.start()), Figure::BandHigh(*range.end())]);
         let figures = [Figure::Market(market.id)].into_iter().chain(bands);
         cx.explain(reason, figures.chain(market.reopens_at.map(Figure::ReopensAt)))
+    }
+}
+
+impl Venue {
+    #[cold]
+    pub(super) fn price_not_on_tick(&self, market: &Market, price: Price, cx: &Context<'_>) -> Rejection {
+        let figures = [Figure::Market(market.id), Figure::Price(price), Figure::TickSize(market.tick)];
+        cx.explain(Rejection::PriceNotOnTick, figures)
+    }
+
+    #[cold]
+    pub(super) fn quantity_not_in_lots(&self, market: &Market, quantity: Quantity, cx: &Context<'_>) -> Rejection {
+        let figures =
+            [Figure::Asset(market.base), Figure::Requested(quantity.0.into()), Figure::LotSize(market.lot.0.into())];
+        cx.explain(Rejection::QuantityNotInLots, figures)
     }
 }

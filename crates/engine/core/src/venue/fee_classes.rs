@@ -6,13 +6,13 @@
 
 use std::collections::BTreeMap;
 
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
-use super::terms::{FeeClassKey, TermsKey};
+use super::records::Order;
 use super::unit_fees::{FeeTotals, new_order_fees};
+use crate::base::{FeeClassKey, LedgerOf, TermsKey};
 use crate::command::{FeeRates, FeeSchedule, UnitFees};
 use crate::event::{OrderFees, TradeUnitFees};
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{OrderId, Price, Quantity, Side};
@@ -127,13 +127,14 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the class of the rates that the order's account now has in the market. An order that has fills keeps its
     /// class if either class has fees per unit, because their bounds apply to all of its fills.
     #[inline]
     pub(super) fn current_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
-        let entry = &self.markets[market];
-        let is_plain = !self.terms.tiers.are_assigned() && entry.schedule() == FeeSchedule::of(entry.fees.original);
+        let entry = &self.venue.markets[market];
+        let is_plain =
+            !self.venue.terms.tiers.are_assigned() && entry.schedule() == FeeSchedule::of(entry.fees.original);
         if is_plain && order.fee_class == 0 { Ok(0) } else { self.find_fee_class(market, order) }
     }
 
@@ -141,11 +142,11 @@ impl Ledger {
     fn find_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
         let schedule = self.fee_schedule(order.account, order.market).expect("markets are never removed");
         let has_unit_fees =
-            schedule.unit_fees != UnitFees::default() || self.markets[market].unit_fees(order).is_some();
+            schedule.unit_fees != UnitFees::default() || self.venue.markets[market].unit_fees(order).is_some();
         if has_unit_fees && order.filled > Quantity(0) {
             return Ok(order.fee_class);
         }
-        self.markets[market].fees.class_for(schedule).ok_or(Rejection::FeeTiersAboveMax)
+        self.venue.markets[market].fees.class_for(schedule).ok_or(Rejection::FeeTiersAboveMax)
     }
 
     /// Counts an order that joins (`change` is 1) or leaves (-1) its class.
@@ -155,8 +156,8 @@ impl Ledger {
         if class == 0 {
             return;
         }
-        let slot = self.markets.slot(market).expect("markets are never removed");
-        let entry = self.markets[slot].fees.other_mut(class);
+        let slot = self.venue.markets.slot(market).expect("markets are never removed");
+        let entry = self.venue.markets[slot].fees.other_mut(class);
         let before = entry.orders;
         entry.orders = before.checked_add_signed(change).expect("an order leaves only the class that it joined");
         if before == 0 || entry.orders == 0 {
@@ -167,7 +168,7 @@ impl Ledger {
 
     /// Stores the rates of class 0 separately if an amendment has changed the rates in the market's record.
     pub(super) fn store_original_rates(&mut self, market: Slot) {
-        let MarketEntry { market, ref fees, .. } = self.markets[market];
+        let MarketEntry { market, ref fees, .. } = self.venue.markets[market];
         let rates = Some(fees.original).filter(|original| *original != market.rates());
         self.store_term(TermsKey::FeeClass(FeeClassKey { market: market.id, class: 0 }), rates);
     }
@@ -175,12 +176,12 @@ impl Ledger {
     pub(super) fn restore_fee_class(&mut self, market: Slot, class: u8, schedule: FeeSchedule) -> Result<(), String> {
         schedule.check().map_err(|reason| reason.code())?;
         if class == 0 {
-            self.markets[market].fees.original = schedule.rates;
+            self.venue.markets[market].fees.original = schedule.rates;
             return Ok(());
         }
-        let id = self.markets[market].market.id;
+        let id = self.venue.markets[market].market.id;
         let orders = self.market_open_orders(id).filter(|order| order.fee_class == class).count();
-        *self.markets[market].fees.other_mut(class) = FeeClass { schedule, orders };
+        *self.venue.markets[market].fees.other_mut(class) = FeeClass { schedule, orders };
         if orders > 0 { Ok(()) } else { Err("no open order uses the fee class".into()) }
     }
 }

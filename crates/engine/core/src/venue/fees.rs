@@ -8,12 +8,13 @@
 //! accrued and lowers the later fees of the maker's order. The fee account never pays a rebate from its own balance.
 
 use super::markets::MarketEntry;
+use super::records::Order;
 use super::unit_fees::{self, Role};
 use crate::command::FeeRates;
+use crate::types::{Amount, FeeRate, Quantity};
+
 pub use crate::command::check_rates;
 pub use crate::event::rounded_up;
-use crate::ledger::records::Order;
-use crate::types::{Amount, FeeRate, Quantity};
 
 /// The fee of one side of a trade, and the order's accrued fee afterwards.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -3,14 +3,14 @@
 
 use std::collections::BTreeMap;
 
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::matching::{MATCHES_MAX, fill_quantity};
+use super::records::Order;
 use super::search::Search;
 use super::settle::terms;
 use super::unit_fees::FeeFunds;
-use crate::context::Context;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
+use crate::base::{Context, LedgerOf};
 use crate::rejection::Rejection;
 use crate::types::{AccountId, Quantity, SelfTradePrevention};
 
@@ -18,7 +18,7 @@ use crate::types::{AccountId, Quantity, SelfTradePrevention};
 /// is divided between the maker and the fee account.
 const SPLIT_LOTS_PER_TRADE: u32 = 3;
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Rejects an order that would not be filled.
     pub(super) fn check_fillable(
         &self,
@@ -27,7 +27,7 @@ impl Ledger {
         buys_purchase: bool,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let mut search = self.begin_search(cx);
+        let mut search = self.venue.begin_search(cx);
         if self.can_fill(market, order, buys_purchase, &mut search, cx) {
             return Ok(());
         }
@@ -63,16 +63,15 @@ impl Ledger {
         let mut taker = *order;
         // `match_steps` is an upper bound on what real matching counts towards the match limit: orders, inventory lots
         // and purchase receipts. If the bound is within the limit, matching cannot stop before the order is filled.
-        let tracked = [market.base, market.quote].into_iter().any(|asset| self.balances.tracks_lots(asset));
-        let given = self.assets[market.given(order.side)].id;
-        let own = self.balances.entries.slot((order.account, given));
-        let mut match_steps = own.filter(|_| tracked).map_or(0, |balance| self.production.lots.count(balance));
-        let may_be_receipts = buys_purchase || self.production.purchases.has_links();
+        let tracked = [market.base, market.quote].into_iter().any(|asset| self.books.balances().tracks_lots(asset));
+        let given = self.books.assets()[market.given(order.side)].id;
+        let own = self.books.balances().entries.slot((order.account, given));
+        let mut match_steps = own.filter(|_| tracked).map_or(0, |balance| P::lot_count(self, balance));
+        let may_be_receipts = buys_purchase || P::has_linked_orders(self);
         let mut gains: BTreeMap<AccountId, i128> = BTreeMap::new();
-        for (slot, offered, slices) in others.offers(&self.orders).take_while(|_| search.step()) {
-            let entry = &self.orders.entries[slot];
-            let lots =
-                if tracked { SPLIT_LOTS_PER_TRADE + self.production.lots.count(entry.reservation_slot) } else { 0 };
+        for (slot, offered, slices) in others.offers(&self.venue.orders).take_while(|_| search.step()) {
+            let entry = &self.venue.orders.entries[slot];
+            let lots = if tracked { SPLIT_LOTS_PER_TRADE + P::lot_count(self, entry.reservation_slot) } else { 0 };
             match_steps = slices.saturating_mul(1 + u32::from(may_be_receipts) + lots).saturating_add(match_steps);
             if match_steps > MATCHES_MAX {
                 return false;

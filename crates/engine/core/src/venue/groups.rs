@@ -1,11 +1,10 @@
 //! Self-trade groups: accounts that self-trade prevention treats as one, such as the desks of a firm.
 
-use super::terms::TermsKey;
+use super::hooks::VenueHooks;
+use super::records::Order;
+use crate::base::{Context, LedgerOf, TermsKey};
 use crate::command::AssignSelfTradeGroup;
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, Code};
 
@@ -16,11 +15,11 @@ pub(super) enum Trader {
     Group(Code),
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns an account's self-trade group.
     #[must_use]
     pub fn self_trade_group(&self, account: AccountId) -> Option<Code> {
-        self.terms.groups.get(&account).copied()
+        self.venue.terms.groups.get(&account).copied()
     }
 
     pub(super) fn trader(&self, order: &Order) -> Trader {
@@ -34,7 +33,7 @@ impl Ledger {
     /// Returns whether self-trade prevention applies to two orders.
     #[inline]
     pub(super) fn is_self_trade(&self, one: &Order, other: &Order) -> bool {
-        one.account == other.account || (!self.terms.groups.is_empty() && self.trader(one) == self.trader(other))
+        one.account == other.account || (!self.venue.terms.groups.is_empty() && self.trader(one) == self.trader(other))
     }
 
     /// Changes an account's group. The change also applies to its open orders.
@@ -45,9 +44,9 @@ impl Ledger {
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         self.known_account(assign.account)?;
-        self.indications.clear();
-        self.terms.groups.remove(&assign.account);
-        self.terms.groups.extend(assign.group.map(|group| (assign.account, group)));
+        self.venue.indications.clear();
+        self.venue.terms.groups.remove(&assign.account);
+        self.venue.terms.groups.extend(assign.group.map(|group| (assign.account, group)));
         self.store_term(TermsKey::GroupOf(assign.account), assign.group);
         self.emit(EventBody::SelfTradeGroupAssigned(Box::new(assign.clone())), cx);
         Ok(())

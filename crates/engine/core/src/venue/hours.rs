@@ -3,30 +3,27 @@
 //! A market has either a fixed schedule, which a client computed, or a *running* calendar. With a running calendar, the
 //! stored schedule holds only the changes up to the next close, and that close schedules the next session.
 
+use super::Venue;
+use super::hooks::VenueHooks;
+use crate::base::{Context, LedgerOf};
 use crate::codec::Form as _;
 use crate::command::{EditTradingCalendar, PhaseChange, SetMarketSchedule, SetTradingHours, TradingCalendar};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{Day, MarketId, Phase, Timestamp};
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     pub(super) fn running_calendar(&self, market: MarketId) -> Option<&TradingCalendar> {
         self.calendar_of(market).filter(|calendar| !calendar.offsets.is_empty())
-    }
-
-    fn last_stored_change(&self, market: MarketId) -> Option<Timestamp> {
-        self.schedule.of(market).next_back().map(|change| change.at)
     }
 
     /// Returns the time of a market's last scheduled change. A calendar without a last date is always scheduled
     /// [`TradingCalendar::HORIZON_DAYS`] ahead.
     #[must_use]
     pub fn schedule_ends_at(&self, market: MarketId) -> Option<Timestamp> {
-        let stored = self.last_stored_change(market)?;
+        let stored = self.venue.last_stored_change(market)?;
         let computed = self.running_calendar(market).and_then(|calendar| calendar.last_listed_close(self.time()));
         computed.max(Some(stored))
     }
@@ -34,15 +31,15 @@ impl Ledger {
     /// Returns up to [`SetMarketSchedule::CHANGES_MAX`] scheduled changes of a market, in time order.
     pub fn schedule(&self, market: MarketId) -> impl Iterator<Item = PhaseChange> + '_ {
         let end = self.schedule_ends_at(market);
-        let running = self.running_calendar(market).zip(self.last_stored_change(market));
+        let running = self.running_calendar(market).zip(self.venue.last_stored_change(market));
         let computed = running.into_iter().flat_map(|(calendar, stored)| calendar.changes_after(stored));
-        let all = self.schedule.of(market).chain(computed);
+        let all = self.venue.schedule.of(market).chain(computed);
         all.take_while(move |change| Some(change.at) <= end).take(SetMarketSchedule::CHANGES_MAX)
     }
 
     #[cold]
     pub(crate) fn set_trading_hours(&mut self, set: &SetTradingHours, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let market = self.controlled_market(set.market)?;
+        let market = self.venue.controlled_market(set.market)?;
         if let Some(calendar) = &set.calendar
             && set.changes.is_empty()
             && self.has(Rule::RunningCalendars)
@@ -91,7 +88,7 @@ impl Ledger {
         edit: &EditTradingCalendar,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let market = self.controlled_market(edit.market)?;
+        let market = self.venue.controlled_market(edit.market)?;
         let mut calendar = self.calendar_of(edit.market).ok_or(Rejection::NoCalendar)?.clone();
         let now = self.time();
         let running_phase = self.running_calendar(edit.market).map(|running| running.phase_at(now));
@@ -104,7 +101,7 @@ impl Ledger {
             _ => return Err(Rejection::NoCalendar),
         }
         if is_fixed {
-            calendar.end_with_schedule(self.last_stored_change(edit.market));
+            calendar.end_with_schedule(self.venue.last_stored_change(edit.market));
             // A schedule that has run out stays ended.
             calendar.last_day = calendar.last_day.or(Some(Day(calendar.date_at(now).0 - 1)));
         }
@@ -128,7 +125,7 @@ impl Ledger {
         phase_before: Option<Phase>,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let id = self.markets[market].market.id;
+        let id = self.venue.markets[market].market.id;
         let now = self.time();
         // The event keeps the command's past dates, so that the result can report them.
         let requested = calendar.clone();
@@ -136,7 +133,7 @@ impl Ledger {
         calendar.check(now)?;
         let phase = calendar.phase_at(now);
         let scheduled_before = self.running_calendar(id).map(|running| running.phase_at(now));
-        let enters = match scheduled_before.filter(|scheduled| self.markets[market].is_overridden(*scheduled)) {
+        let enters = match scheduled_before.filter(|scheduled| self.venue.markets[market].is_overridden(*scheduled)) {
             Some(scheduled) => phase == Phase::Closed && scheduled != Phase::Closed,
             None => phase_before != Some(phase),
         };
@@ -148,7 +145,7 @@ impl Ledger {
         self.adjust_trading_day(market, Some(phase));
         if enters {
             self.enter_scheduled_phase(market, phase, cx);
-        } else if phase == Phase::Auction && self.markets[market].is_in_scheduled_auction() {
+        } else if phase == Phase::Auction && self.venue.markets[market].is_in_scheduled_auction() {
             self.record_scheduled_auction(market, phase);
         }
         Ok(())
@@ -157,7 +154,7 @@ impl Ledger {
     /// Continues a running calendar after the ledger's time was set back from `from`. If the calendar has another phase
     /// for the new time, that phase is due at once.
     pub(crate) fn rewind_calendar(&mut self, market: Slot, from: Timestamp) {
-        let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
+        let Some(calendar) = self.running_calendar(self.venue.markets[market].market.id) else { return };
         let at = Timestamp(self.time().0 + 1);
         let phase = calendar.phase_at(at);
         let mut changes = calendar.next_session(at);
@@ -169,9 +166,15 @@ impl Ledger {
     }
 
     /// If the market has a running calendar, replaces its schedule with the changes from `after` to the next close.
-    pub(crate) fn schedule_session(&mut self, market: Slot, after: Timestamp) {
-        let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
+    pub(super) fn schedule_session(&mut self, market: Slot, after: Timestamp) {
+        let Some(calendar) = self.running_calendar(self.venue.markets[market].market.id) else { return };
         let session = calendar.next_session(after);
         self.replace_schedule(market, &session);
+    }
+}
+
+impl Venue {
+    fn last_stored_change(&self, market: MarketId) -> Option<Timestamp> {
+        self.schedule.of(market).next_back().map(|change| change.at)
     }
 }

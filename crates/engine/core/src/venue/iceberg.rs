@@ -4,12 +4,13 @@
 //! at its price. Hidden quantity therefore trades only after all displayed quantity at that price. An incoming iceberg
 //! order matches with its full quantity, and only the resting remainder is sliced.
 
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::orders::OrderEntry;
-use crate::context::Context;
+use super::records::{Market, Order};
+use crate::base::{Context, LedgerOf};
 use crate::event::{EventBody, OrderDisplayed};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::{Market, Order};
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::Quantity;
@@ -20,7 +21,7 @@ const SLICES_MAX: u64 = 100;
 
 /// Rejects a display quantity that is not a multiple of the lot size, or that would give too many slices.
 pub(super) fn check_display(
-    ledger: &Ledger,
+    ledger: &LedgerOf<impl VenueHooks>,
     order: &Order,
     market: &Market,
     cx: &Context<'_>,
@@ -30,7 +31,7 @@ pub(super) fn check_display(
         return Ok(());
     }
     if !display.0.is_multiple_of(market.lot.0) {
-        return Err(ledger.quantity_not_in_lots(market, display, cx));
+        return Err(ledger.venue.quantity_not_in_lots(market, display, cx));
     }
     let minimum = quantity.0.div_ceil(SLICES_MAX);
     if display.0 < minimum {
@@ -41,15 +42,15 @@ pub(super) fn check_display(
     Ok(())
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Hides everything except one slice of an order that is about to rest.
     #[cold]
     pub(super) fn cut_slice(&mut self, slot: Slot, cx: &mut Context<'_>) {
         let priority = self.next_sequence();
-        let order = &mut self.orders.entries[slot].order;
+        let order = &mut self.venue.orders.entries[slot].order;
         order.hidden = Quantity(order.open.0.saturating_sub(order.display.0));
         order.priority = priority;
-        self.emit(displayed(&self.orders.entries[slot].order, true), cx);
+        self.emit(displayed(&self.venue.orders.entries[slot].order, true), cx);
     }
 
     /// Displays the next slice of a resting order whose current slice has traded.
@@ -58,7 +59,15 @@ impl Ledger {
         self.dequeue(market, slot);
         self.enqueue(market, slot, cx);
     }
+}
 
+/// Builds the event that reports an order's displayed quantity.
+pub(super) fn displayed(order: &Order, queued: bool) -> EventBody {
+    let (Order { id, account, market, open, .. }, shown) = (*order, order.shown());
+    EventBody::OrderDisplayed(Box::new(OrderDisplayed { order: id, account, market, shown, open, queued }))
+}
+
+impl Venue {
     /// Removes quantity of a resting order from the book, hidden quantity first. Returns whether the hidden quantity
     /// changed, in which case the caller must emit [`displayed`].
     pub(super) fn reduce_in_book(&mut self, market: Slot, entry: &mut OrderEntry, by: Quantity) -> bool {
@@ -69,12 +78,6 @@ impl Ledger {
         side.reduce_hidden(entry.level, hidden);
         hidden > Quantity(0)
     }
-}
-
-/// Builds the event that reports an order's displayed quantity.
-pub(super) fn displayed(order: &Order, queued: bool) -> EventBody {
-    let (Order { id, account, market, open, .. }, shown) = (*order, order.shown());
-    EventBody::OrderDisplayed(Box::new(OrderDisplayed { order: id, account, market, shown, open, queued }))
 }
 
 #[cfg(test)]

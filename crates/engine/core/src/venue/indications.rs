@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use super::clearing::Clearing;
-use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use super::hooks::VenueHooks;
+use crate::base::{BrokenInvariant, LedgerOf, ensure};
 use crate::types::{MarketId, Price};
 
 /// Everything that a result depends on, except for the self-trade groups.
@@ -29,11 +30,11 @@ impl Indications {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Like [`Self::indication`], but repeats the previous result if the auction has not changed.
     #[must_use]
     pub fn cached_indication(&self, market: MarketId) -> Option<Clearing> {
-        let entry = self.markets.find(market).filter(|entry| entry.book.is_crossed())?;
+        let entry = self.venue.markets.find(market).filter(|entry| entry.book.is_crossed())?;
         let inputs = Inputs {
             book_version: entry.book.version,
             range: entry.price_range(),
@@ -42,7 +43,7 @@ impl Ledger {
             nearest_limit: entry.control.state.rules.nearest_limit,
             feature_level: self.header.feature_level,
         };
-        let mut cache = self.indications.0.borrow_mut();
+        let mut cache = self.venue.indications.0.borrow_mut();
         if cache.get(&market).is_none_or(|(cached, _)| *cached != inputs) {
             cache.insert(market, (inputs, self.indication(market)));
         }
@@ -51,7 +52,7 @@ impl Ledger {
 
     /// Also fills the cache, so that the next check finds any change that the inputs omit.
     pub(crate) fn check_indications(&self) -> Result<(), BrokenInvariant> {
-        for (slot, entry) in (0..).zip(self.markets.iter()).filter(|(_, entry)| entry.book.is_crossed()) {
+        for (slot, entry) in (0..).zip(self.venue.markets.iter()).filter(|(_, entry)| entry.book.is_crossed()) {
             let is_current = self.cached_indication(entry.market.id) == self.indication(entry.market.id);
             ensure!(is_current, Market, slot, "the cached auction result is outdated");
         }

@@ -13,15 +13,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::tags::OrderTags;
-use super::terms::{LeaseKey, TermsKey};
+use crate::base::{Context, Deadline, Due, LeaseKey, LedgerOf, TermsKey};
 use crate::codec::record;
 use crate::command::CancelSessionAfter;
-use crate::context::Context;
 use crate::event::{EventBody, SessionTimerSet};
 use crate::figures::Figure;
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, LeaseId, OrderId, PrincipalId, SessionId, Term, Timestamp};
@@ -112,21 +112,17 @@ impl LeaseKey {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the id, the session and the end of each lease that can cancel an account's orders, in id order.
     pub fn leases(&self, account: AccountId) -> impl Iterator<Item = (LeaseId, SessionId, Timestamp)> {
-        let enabled = self.terms.leases.of(account).filter(|(_, lease)| !lease.is_disabled);
+        let enabled = self.venue.terms.leases.of(account).filter(|(_, lease)| !lease.is_disabled);
         enabled.map(|(id, lease)| (id, lease.session, lease.ends_at))
     }
 
     /// Returns the Raft term in which a lease was last renewed or extended.
     #[must_use]
     pub fn lease_term(&self, account: AccountId, lease: LeaseId) -> Option<Term> {
-        self.terms.leases.by_key.get(&LeaseKey { account, lease }).map(|lease| lease.term)
-    }
-
-    pub(crate) fn lease_deadlines(&self) -> impl Iterator<Item = Deadline> {
-        self.terms.leases.by_key.iter().map(|(key, lease)| key.deadline(lease))
+        self.venue.terms.leases.by_key.get(&LeaseKey { account, lease }).map(|lease| lease.term)
     }
 
     /// Grants, renews or releases a lease. The orders of a released lease stay open.
@@ -142,11 +138,11 @@ impl Ledger {
             self.remove_lease(key, session, cx);
             return Ok(());
         };
-        let before = self.terms.leases.by_key.get(&key).copied();
+        let before = self.venue.terms.leases.by_key.get(&key).copied();
         if before.is_none() && set.renew_only {
             return Err(Rejection::LeaseEnded);
         }
-        let evicted = if before.is_none() { self.lease_to_evict(account, cx)? } else { None };
+        let evicted = if before.is_none() { self.venue.lease_to_evict(account, cx)? } else { None };
         let is_recent = |it: &Successor| self.time().0 - it.at.0 <= SILENT_RENEWALS;
         let successor = before.and_then(|before| before.successor).filter(is_recent);
         let lease = Lease {
@@ -170,21 +166,10 @@ impl Ledger {
         Ok(())
     }
 
-    /// Returns the lease that must make room for a new one, if any. A client that often reconnects leaves many leases.
-    fn lease_to_evict(&self, account: AccountId, cx: &Context<'_>) -> Result<Option<(LeaseId, Lease)>, Rejection> {
-        if self.terms.leases.of(account).count() < LEASES_MAX {
-            return Ok(None);
-        }
-        let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.successor.is_some());
-        let evicted = unused.min_by_key(|(_, lease)| lease.ends_at);
-        let figures = [Figure::MaximumCount(LEASES_MAX as u64)];
-        evicted.map(Some).ok_or_else(|| cx.explain(Rejection::SessionTimersAboveMax, figures))
-    }
-
     /// Makes a new lease replace its session's timer, and supersede its holder's other anonymous leases of the session.
     fn take_over_session(&mut self, key: LeaseKey, session: SessionId, cx: &mut Context<'_>) {
         self.stop_running_timer(key.account, session, cx);
-        for (id, older) in self.terms.leases.anonymous(key.account, session) {
+        for (id, older) in self.venue.terms.leases.anonymous(key.account, session) {
             let may_be_same_client = older.holder == cx.caller && !id.is_of_client() && !key.lease.is_of_client();
             if id != key.lease && may_be_same_client {
                 let superseded = Lease { successor: Some(Successor { lease: key.lease, at: self.time() }), ..older };
@@ -195,25 +180,19 @@ impl Ledger {
 
     /// Disables a session's anonymous leases until their next renewals. They stand for the session's timer.
     pub(super) fn disable_anonymous_leases(&mut self, account: AccountId, session: SessionId, cx: &mut Context<'_>) {
-        for (id, lease) in self.terms.leases.anonymous(account, session) {
+        for (id, lease) in self.venue.terms.leases.anonymous(account, session) {
             self.publish_lease(LeaseKey { account, lease: id }, Lease { is_disabled: true, ..lease }, cx);
         }
-    }
-
-    /// Rejects an order whose lease has ended.
-    pub(super) fn check_lease(&self, account: AccountId, lease: LeaseId) -> Result<(), Rejection> {
-        let exists = self.terms.leases.by_key.contains_key(&LeaseKey { account, lease });
-        if exists || injected_bugs::is_active(Bug::OrderOutlivesLease) { Ok(()) } else { Err(Rejection::LeaseEnded) }
     }
 
     /// Records the lease of a new order, if the order is still open. The order shows that the lease's client is alive.
     pub(super) fn join_lease(&mut self, account: AccountId, order: OrderId, id: LeaseId) {
         let key = LeaseKey { account, lease: id };
-        if let Some(&lease) = self.terms.leases.by_key.get(&key).filter(|lease| lease.successor.is_some()) {
+        if let Some(&lease) = self.venue.terms.leases.by_key.get(&key).filter(|lease| lease.successor.is_some()) {
             self.store_lease(key, Some(Lease { successor: None, ..lease }));
         }
         if self.order(order).is_some() {
-            self.terms.leases.orders.insert(account, id, order);
+            self.venue.terms.leases.orders.insert(account, id, order);
             self.store_term(TermsKey::LeaseOf(order), Some(id));
         }
     }
@@ -222,18 +201,18 @@ impl Ledger {
     /// shows every change of the state.
     pub(crate) fn extend_leases_after_election(&mut self, cx: &mut Context<'_>) {
         if !self.has(Rule::LeasesExtendedAtElection)
-            || self.terms.leases.common_term.replace(cx.stamp.term) == Some(cx.stamp.term)
+            || self.venue.terms.leases.common_term.replace(cx.stamp.term) == Some(cx.stamp.term)
         {
             return;
         }
-        let mut earlier = self.terms.leases.by_key.clone();
+        let mut earlier = self.venue.terms.leases.by_key.clone();
         earlier.retain(|_, lease| lease.term != cx.stamp.term && !lease.is_disabled);
         for (key, lease) in earlier {
             // A reconnection in this same entry must get the later end, or its lease could not inherit the orders.
             let ends_at = lease.ends_at.max(Timestamp(self.end_of_grace(&lease).0 - 1));
             self.begin_record(None, cx);
             self.publish_lease(key, Lease { ends_at, term: cx.stamp.term, ..lease }, cx);
-            self.finish_record(cx);
+            P::finish_record(self, cx);
         }
     }
 
@@ -245,7 +224,7 @@ impl Ledger {
     /// Ends a lease whose time has come, or extends it if the cluster may have prevented its renewal.
     pub(crate) fn lease_due(&mut self, account: AccountId, id: LeaseId, cx: &mut Context<'_>) {
         let key = LeaseKey { account, lease: id };
-        let lease = self.terms.leases.by_key[&key];
+        let lease = self.venue.terms.leases.by_key[&key];
         if lease.is_disabled {
             return self.remove_lease(key, lease.session, cx);
         }
@@ -255,18 +234,21 @@ impl Ledger {
         }
         if !self.hand_over(account, id, lease) {
             let is_last =
-                !self.terms.leases.of(account).any(|(other, it)| other != id && it.covers(other, lease.session));
-            let mut orders: BTreeSet<_> = self.terms.leases.orders.orders(account, id).collect();
+                !self.venue.terms.leases.of(account).any(|(other, it)| other != id && it.covers(other, lease.session));
+            let mut orders: BTreeSet<_> = self.venue.terms.leases.orders.orders(account, id).collect();
             if lease.covers(id, lease.session) && is_last {
                 let of_session = self.orders_of_session(account, lease.session).into_iter();
-                let protected = self.terms.leases.sessions_beside(account, id);
+                let protected = self.venue.terms.leases.sessions_beside(account, id);
                 let is_protected =
-                    |order| self.terms.sessions.orders.get(order).is_some_and(|it| protected.contains(&it));
-                orders.extend(of_session.filter(|it| !self.terms.leases.is_owned(account, *it) && !is_protected(*it)));
+                    |order| self.venue.terms.sessions.orders.get(order).is_some_and(|it| protected.contains(&it));
+                orders.extend(
+                    of_session.filter(|it| !self.venue.terms.leases.is_owned(account, *it) && !is_protected(*it)),
+                );
             }
             if injected_bugs::is_active(Bug::LeaseCancelsOthers) {
-                orders
-                    .extend(self.orders(account).filter_map(|it| self.terms.leases.orders.get(it.id).and(Some(it.id))));
+                orders.extend(
+                    self.orders(account).filter_map(|it| self.venue.terms.leases.orders.get(it.id).and(Some(it.id))),
+                );
             }
             self.cancel_on_timeout(account, orders, cx);
         }
@@ -275,7 +257,7 @@ impl Ledger {
 
     /// Passes the orders of a superseded lease to its successor. Returns `false` if there is none, or it has ended.
     fn hand_over(&mut self, account: AccountId, id: LeaseId, lease: Lease) -> bool {
-        let leases = &self.terms.leases;
+        let leases = &self.venue.terms.leases;
         let is_alive = |heir: &LeaseId| {
             leases.by_key.get(&LeaseKey { account, lease: *heir }).is_some_and(|it| it.covers(*heir, lease.session))
         };
@@ -283,8 +265,8 @@ impl Ledger {
             return false;
         };
         for order in leases.orders.orders(account, id).collect::<Vec<_>>() {
-            self.terms.leases.orders.remove(account, order);
-            self.terms.leases.orders.insert(account, heir, order);
+            self.venue.terms.leases.orders.remove(account, order);
+            self.venue.terms.leases.orders.insert(account, heir, order);
             self.store_term(TermsKey::LeaseOf(order), Some(heir));
         }
         true
@@ -293,7 +275,7 @@ impl Ledger {
     /// Moves a lease's times, when the ledger's time is set back.
     pub(crate) fn move_lease(&mut self, account: AccountId, id: LeaseId, moved: impl Fn(Timestamp) -> Timestamp) {
         let key = LeaseKey { account, lease: id };
-        let lease = self.terms.leases.by_key[&key];
+        let lease = self.venue.terms.leases.by_key[&key];
         let successor = lease.successor.map(|it| Successor { at: moved(it.at), ..it });
         self.store_lease(key, Some(Lease { ends_at: moved(lease.ends_at), successor, ..lease }));
     }
@@ -317,11 +299,34 @@ impl Ledger {
     }
 
     pub(super) fn index_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {
-        if let Some(before) = self.terms.leases.by_key.remove(&key) {
+        if let Some(before) = self.venue.terms.leases.by_key.remove(&key) {
             self.deadlines.remove(&key.deadline(&before));
         }
-        self.terms.leases.by_key.extend(lease.map(|lease| (key, lease)));
+        self.venue.terms.leases.by_key.extend(lease.map(|lease| (key, lease)));
         self.deadlines.extend(lease.map(|lease| key.deadline(&lease)));
+    }
+}
+
+impl Venue {
+    pub(super) fn lease_deadlines(&self) -> impl Iterator<Item = Deadline> {
+        self.terms.leases.by_key.iter().map(|(key, lease)| key.deadline(lease))
+    }
+
+    /// Returns the lease that must make room for a new one, if any. A client that often reconnects leaves many leases.
+    fn lease_to_evict(&self, account: AccountId, cx: &Context<'_>) -> Result<Option<(LeaseId, Lease)>, Rejection> {
+        if self.terms.leases.of(account).count() < LEASES_MAX {
+            return Ok(None);
+        }
+        let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.successor.is_some());
+        let evicted = unused.min_by_key(|(_, lease)| lease.ends_at);
+        let figures = [Figure::MaximumCount(LEASES_MAX as u64)];
+        evicted.map(Some).ok_or_else(|| cx.explain(Rejection::SessionTimersAboveMax, figures))
+    }
+
+    /// Rejects an order whose lease has ended.
+    pub(super) fn check_lease(&self, account: AccountId, lease: LeaseId) -> Result<(), Rejection> {
+        let exists = self.terms.leases.by_key.contains_key(&LeaseKey { account, lease });
+        if exists || injected_bugs::is_active(Bug::OrderOutlivesLease) { Ok(()) } else { Err(Rejection::LeaseEnded) }
     }
 }
 

@@ -10,14 +10,16 @@
 
 use std::collections::BTreeMap;
 
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
+use super::records::Order;
+use crate::base::slots::Slab;
+use crate::base::{Context, LedgerOf};
+use crate::books::Inflow;
 use crate::command::{SetTradingLimits, TradingLimits};
-use crate::context::Context;
 use crate::event::EventBody;
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
-use crate::ledger::slots::Slab;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -33,19 +35,6 @@ pub struct Limits {
     /// The limit records.
     pub entries: Slab<SetTradingLimits>,
     by_key: BTreeMap<(AccountId, AssetId), Slot>,
-    /// The maximum balances in the accounts' terms. Unlike position limits, they count holds and apply to reversals.
-    pub balance_maxima: BTreeMap<(AccountId, AssetId), Amount>,
-}
-
-/// The cause of a balance's increase, which determines the limits that apply.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Inflow {
-    /// Both the position limit and the maximum balance apply.
-    New,
-    /// Both apply, but holds do not count, because this one has reserved its room.
-    Capture,
-    /// Only the maximum balance applies.
-    HoldOrReversal,
 }
 
 impl Limits {
@@ -53,16 +42,7 @@ impl Limits {
     /// one asset.
     pub fn with_rows(rows: &[(Slot, SetTradingLimits)]) -> Option<Self> {
         let by_key: BTreeMap<_, _> = rows.iter().map(|(slot, row)| ((row.account, row.asset), *slot)).collect();
-        (by_key.len() == rows.len()).then(|| Self {
-            entries: Slab::with_rows(rows.iter().cloned()),
-            by_key,
-            ..Self::default()
-        })
-    }
-
-    #[inline]
-    fn is_empty(&self) -> bool {
-        self.by_key.is_empty() && self.balance_maxima.is_empty()
+        (by_key.len() == rows.len()).then(|| Self { entries: Slab::with_rows(rows.iter().cloned()), by_key })
     }
 
     /// Returns all limits of an account, in asset order.
@@ -82,18 +62,18 @@ fn is_exceeded(limit: Amount, amount: i128) -> bool {
     limit > Amount(0) && amount > i128::from(limit.0)
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     pub(crate) fn set_trading_limits(&mut self, set: &SetTradingLimits, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_account(set.account)?;
-        self.known_asset(set.asset)?;
+        self.books.known_asset(set.asset)?;
         let key = (set.account, set.asset);
-        if let Some(slot) = self.limits.by_key.remove(&key) {
+        if let Some(slot) = self.venue.limits.by_key.remove(&key) {
             self.touch(Table::TradingLimits, slot);
-            self.limits.entries.remove(slot);
+            self.venue.limits.entries.remove(slot);
         }
         if set.limits != TradingLimits::default() {
-            let slot = self.limits.entries.insert(set.clone());
-            self.limits.by_key.insert(key, slot);
+            let slot = self.venue.limits.entries.insert(set.clone());
+            self.venue.limits.by_key.insert(key, slot);
             self.touch_new(Table::TradingLimits, slot);
         }
         self.emit(EventBody::TradingLimitsSet(set.clone()), cx);
@@ -111,7 +91,7 @@ impl Ledger {
         waits: bool,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        if self.limits.is_empty() { Ok(()) } else { self.check_account_limits(market, order, before, waits, cx) }
+        if self.has_no_limits() { Ok(()) } else { self.check_account_limits(market, order, before, waits, cx) }
     }
 
     #[cold]
@@ -124,10 +104,10 @@ impl Ledger {
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
         let follows_exposure = self.has(Rule::LimitsFollowExposure);
-        let given = self.assets[market.given(order.side)].id;
+        let given = self.books.assets()[market.given(order.side)].id;
         let held = i128::from(order.reserved.0);
         let more = held - before.map_or(0, |before| i128::from(before.reserved.0));
-        if let Some(limits) = self.limits.of(order.account, given).filter(|_| more > 0 || !follows_exposure) {
+        if let Some(limits) = self.venue.limits.of(order.account, given).filter(|_| more > 0 || !follows_exposure) {
             let all = self.balance(order.account, given).map_or(0, |balance| i128::from(balance.reserved.0)) + more;
             if is_exceeded(limits.order_max, held) {
                 let figures = [Figure::Requested(held), Figure::OrderLimit(limits.order_max.0.into())];
@@ -149,18 +129,6 @@ impl Ledger {
         }
     }
 
-    /// Rejects an increase of an account's position in an asset beyond its position limit.
-    #[inline]
-    pub(crate) fn check_position(
-        &self,
-        account: AccountId,
-        asset: AssetId,
-        increase: i128,
-        cx: &Context<'_>,
-    ) -> Result<(), Rejection> {
-        self.check_inflow(account, asset, increase, Inflow::New, cx)
-    }
-
     /// Like [`Self::check_position`], for any cause.
     #[inline]
     pub(crate) fn check_inflow(
@@ -171,7 +139,7 @@ impl Ledger {
         inflow: Inflow,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let is_checked = !self.limits.is_empty() && increase > 0 && self.has(Rule::LimitsFollowExposure);
+        let is_checked = !self.has_no_limits() && increase > 0 && self.has(Rule::LimitsFollowExposure);
         if is_checked { self.check_exposure(account, asset, increase, inflow, cx) } else { Ok(()) }
     }
 
@@ -184,8 +152,8 @@ impl Ledger {
         inflow: Inflow,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let limit = self.position_limit(account, asset).filter(|_| inflow != Inflow::HoldOrReversal);
-        let max = self.balance_max(account, asset);
+        let limit = self.venue.position_limit(account, asset).filter(|_| inflow != Inflow::HoldOrReversal);
+        let max = self.books.balance_max(account, asset);
         if limit.is_none() && max.is_none() {
             return Ok(());
         }
@@ -195,7 +163,7 @@ impl Ledger {
         let sides = if self.has(Rule::LimitsFollowExposure) { Side::ALL } else { &[Side::Buy] };
         let ordered = self.ordered(self.known_account(account)?, asset, sides);
         let position = self.position_without_orders(account, asset) + ordered + increase;
-        let held = if inflow == Inflow::Capture { 0 } else { self.pendings.incoming(account, asset) };
+        let held = if inflow == Inflow::Capture { 0 } else { self.books.pendings().incoming(account, asset) };
         if let Some(max) = max.filter(|max| position + held > *max) {
             let figures = [Figure::Requested(position + held), Figure::Maximum(max)];
             return Err(self.explain_for(Rejection::BalanceAboveMax, account, asset, figures, cx));
@@ -207,18 +175,10 @@ impl Ledger {
         Ok(())
     }
 
-    fn position_limit(&self, account: AccountId, asset: AssetId) -> Option<i128> {
-        self.limits.of(account, asset).map(|limits| limits.position_max.0.into()).filter(|limit| *limit > 0)
-    }
-
-    pub(crate) fn balance_max(&self, account: AccountId, asset: AssetId) -> Option<i128> {
-        self.limits.balance_maxima.get(&(account, asset)).map(|max| max.0.into())
-    }
-
     /// Returns an account's balance plus what it will receive from its reports.
     fn position_without_orders(&self, account: AccountId, asset: AssetId) -> i128 {
         let posted = self.balance(account, asset).map_or(0, |balance| i128::from(balance.posted.0));
-        posted + self.incoming_reported(account, asset)
+        posted + self.venue.incoming_reported(account, asset)
     }
 
     /// Returns whether an open sell would exceed its account's position limit by trading a quantity at a price. The
@@ -230,7 +190,7 @@ impl Ledger {
         quantity: Quantity,
         cx: &Context<'_>,
     ) -> bool {
-        let market = (!self.limits.is_empty()).then(|| self.markets.find(seller.market)).flatten();
+        let market = (!self.has_no_limits()).then(|| self.venue.markets.find(seller.market)).flatten();
         market.is_some_and(|market| {
             let increase = market.receives(seller, Some(price), quantity) - market.receives(seller, None, quantity);
             let (account, asset) = (seller.account, market.market.quote);
@@ -239,10 +199,11 @@ impl Ledger {
                 Err(Rejection::OpenOrdersAboveMax) => {
                     let ordered = market.receives(seller, None, seller.open);
                     let position = self.position_without_orders(account, asset) + ordered + increase;
-                    self.position_limit(account, asset).is_some_and(|limit| position > limit)
+                    self.venue.position_limit(account, asset).is_some_and(|limit| position > limit)
                         || self
+                            .books
                             .balance_max(account, asset)
-                            .is_some_and(|max| position + self.pendings.incoming(account, asset) > max)
+                            .is_some_and(|max| position + self.books.pendings().incoming(account, asset) > max)
                 }
                 result => result.is_err(),
             }
@@ -253,6 +214,12 @@ impl Ledger {
     pub(super) fn bids_exceed_position(&self, market: &MarketEntry, order: &Order, cx: &Context<'_>) -> bool {
         let bid = market.book.side(Side::Buy).best_price().filter(|_| order.side == Side::Sell);
         bid.is_some_and(|bid| self.proceeds_exceed_position(order, bid, order.open, cx))
+    }
+
+    /// Returns whether no account has a trading limit or a maximum balance.
+    #[inline]
+    fn has_no_limits(&self) -> bool {
+        self.venue.limits.by_key.is_empty() && !self.books.has_balance_maxima()
     }
 }
 
@@ -265,6 +232,12 @@ impl MarketEntry {
         }
         let price = order.limit().max(price).unwrap_or_default().max(order.leg_price);
         self.notional(price, quantity).unwrap_or(i64::MAX).into()
+    }
+}
+
+impl Venue {
+    fn position_limit(&self, account: AccountId, asset: AssetId) -> Option<i128> {
+        self.limits.of(account, asset).map(|limits| limits.position_max.0.into()).filter(|limit| *limit > 0)
     }
 }
 

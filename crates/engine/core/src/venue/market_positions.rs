@@ -10,10 +10,11 @@
 
 use super::average_cost::scaled;
 use super::earlier_trades::EarlierTrades;
+use super::hooks::VenueHooks;
+use crate::base::LedgerOf;
+use crate::base::slots::{Keyed, KeyedTable};
 use crate::codec::record;
 use crate::event::{SettledTrade, Trade, TradeTerms};
-use crate::ledger::Ledger;
-use crate::ledger::slots::{Keyed, KeyedTable};
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::HashSeed;
@@ -149,7 +150,7 @@ impl From<TradeTotals> for EarlierTrades {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     #[inline]
     pub(super) fn queue_book_fills(&mut self, trade: &Trade) {
         let fill = |side, fee| Fill::new(side, trade.quantity, trade.notional, trade.price, fee);
@@ -168,16 +169,16 @@ impl Ledger {
             return;
         }
         assert!(!self.undo.is_active(), "a trade is never rolled back");
-        if self.market_positions.queue.len() == BATCH_FILLS {
+        if self.venue.market_positions.queue.len() == BATCH_FILLS {
             self.add_queued_fills();
         }
-        self.market_positions.entries.prefetch(key);
-        self.market_positions.queue.push((key, fill));
+        self.venue.market_positions.entries.prefetch(key);
+        self.venue.market_positions.queue.push((key, fill));
     }
 
     pub(crate) fn add_queued_fills(&mut self) {
-        let mut queue = std::mem::take(&mut self.market_positions.queue);
-        let entries = &self.market_positions.entries;
+        let mut queue = std::mem::take(&mut self.venue.market_positions.queue);
+        let entries = &self.venue.market_positions.entries;
         queue.iter().for_each(|(key, _)| _ = entries.guess(entries.prefetch(*key)));
         for (key, fill) in queue.drain(..) {
             let position = self.market_position_mut(key);
@@ -185,7 +186,7 @@ impl Ledger {
             position.totals.add(fill);
             position.is_revised &= position.totals.quantity.signum() == side;
         }
-        self.market_positions.queue = queue;
+        self.venue.market_positions.queue = queue;
     }
 
     /// Replaces a trade with its correction, or with nothing. The fees of `old` are those that are refunded.
@@ -205,14 +206,14 @@ impl Ledger {
     }
 
     fn market_position_mut(&mut self, (account, market): (AccountId, MarketId)) -> &mut MarketPosition {
-        if let Some(slot) = self.market_positions.entries.slot((account, market)) {
+        if let Some(slot) = self.venue.market_positions.entries.slot((account, market)) {
             self.touch(Table::MarketPosition, slot);
-            return &mut self.market_positions.entries[slot];
+            return &mut self.venue.market_positions.entries[slot];
         }
         let position = MarketPosition { account, market, totals: TradeTotals::default(), is_revised: false };
-        let slot = self.market_positions.entries.push(position);
+        let slot = self.venue.market_positions.entries.push(position);
         self.touch_new(Table::MarketPosition, slot);
-        &mut self.market_positions.entries[slot]
+        &mut self.venue.market_positions.entries[slot]
     }
 
     /// Returns the totals of an account's trades after [`Self::positions_upgraded_at`], in one market or in all, in id order.
@@ -226,7 +227,8 @@ impl Ledger {
             || self.balances(account).flat_map(|balance| self.markets_of(balance.asset)).map(|it| it.id).collect();
         let mut markets = market.map_or_else(of_balances, |market| vec![market]);
         markets.sort_unstable();
-        let positions = markets.into_iter().filter_map(|market| self.market_positions.entries.find((account, market)));
+        let positions =
+            markets.into_iter().filter_map(|market| self.venue.market_positions.entries.find((account, market)));
         positions.map(|position| (!position.is_revised).then_some((position.market, position.totals))).collect()
     }
 }

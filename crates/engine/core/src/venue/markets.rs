@@ -2,26 +2,26 @@
 
 use std::collections::BTreeSet;
 
+use super::Venue;
 use super::amend::{Listing, Steps};
 use super::book::Book;
 use super::control::MarketControl;
 use super::fee_classes::FeeClasses;
 use super::fees::check_rates;
+use super::hooks::VenueHooks;
+use super::records::{Market, Order};
 use super::stops::Stops;
-use super::terms::TermsKey;
+use crate::base::slots::Keyed;
+use crate::base::{Context, LedgerOf, TermsKey};
 use crate::codec::record;
 use crate::command::{CreateAsset, CreateMarket, FeeSchedule, PriceBands, UnitFees};
-use crate::context::Context;
 use crate::event::EventBody;
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::{Market, Order};
-use crate::ledger::slots::Keyed;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AssetId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side};
+use crate::types::{AccountId, AssetId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side};
 
 record! {
     /// The price of a reported trade.
@@ -150,9 +150,9 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     pub(crate) fn create_market(&mut self, new: &CreateMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let new = CreateMarket { market: self.markets.id_or_unused(new.market.0, MarketId), ..*new };
+        let new = CreateMarket { market: self.venue.markets.id_or_unused(new.market.0, MarketId), ..*new };
         self.check_price_decimals([new.base, new.quote], new.price_decimals, cx)?;
         let slot = self.add_market(Market {
             id: new.market,
@@ -176,7 +176,7 @@ impl Ledger {
         })?;
         self.touch(Table::Market, slot);
         if new.price_decimals > 0 {
-            self.set_price_decimals(slot, new.price_decimals);
+            self.venue.set_price_decimals(slot, new.price_decimals);
             self.store_term(TermsKey::PriceDecimals(new.market), Some(new.price_decimals));
         }
         self.emit(EventBody::MarketCreated(new), cx);
@@ -198,62 +198,41 @@ impl Ledger {
         Err(cx.explain(Rejection::PriceDecimalsAboveMax, [Figure::MaximumCount(most.into())]))
     }
 
-    /// Rejects a new price for an order or a trade, if its sender does not know the market's decimal places.
-    #[inline]
-    pub(crate) fn check_price_is_understood(
-        &self,
-        market: Slot,
-        price: Option<Price>,
-        cx: &Context<'_>,
-    ) -> Result<(), Rejection> {
-        let is_misread = cx.is_coarse && price.is_some() && self.markets[market].price_decimals > 0;
-        if is_misread { Err(Rejection::FinePrices) } else { Ok(()) }
-    }
-
-    /// Gives the prices of a market that was just added further decimal places, which must have been checked.
-    pub(super) fn set_price_decimals(&mut self, market: Slot, decimals: u8) {
-        let entry = &mut self.markets[market];
-        entry.price_decimals = decimals;
-        entry.base_unit *= 10_u64.pow(decimals.into());
-        entry.fractions = Steps { tick: entry.market.tick, lot: entry.market.lot }.give_fractions(entry.base_unit);
-        self.terms.fine_markets.push(entry.market.id);
-    }
-
     /// Returns the decimal places that a market's prices have beyond those of its quote asset.
     #[must_use]
     pub fn price_decimals(&self, market: MarketId) -> u8 {
-        self.markets.find(market).map_or(0, |entry| entry.price_decimals)
+        self.venue.markets.find(market).map_or(0, |entry| entry.price_decimals)
     }
 
     /// Returns the markets that have [`Self::price_decimals`], in no particular order. The list only grows.
     #[must_use]
     pub fn fine_markets(&self) -> &[MarketId] {
-        &self.terms.fine_markets
+        &self.venue.terms.fine_markets
     }
 
     /// Returns the number by which a market's price × quantity is divided to give quote units.
     #[must_use]
     pub fn notional_divisor(&self, market: MarketId) -> Option<u64> {
-        Some(self.markets.find(market)?.base_unit)
+        Some(self.venue.markets.find(market)?.base_unit)
     }
 
     /// Returns the fees per unit of a market's new orders, unless their account has a tier.
     #[must_use]
     pub fn unit_fees(&self, market: MarketId) -> UnitFees {
-        self.markets.find(market).map(|entry| entry.unit_fees).unwrap_or_default()
+        self.venue.markets.find(market).map(|entry| entry.unit_fees).unwrap_or_default()
     }
 
     /// Validates a market and adds it with an empty book.
-    pub(crate) fn add_market(&mut self, market: Market) -> Result<Slot, Rejection> {
-        if self.markets.slot(market.id).is_some() || self.market_by_symbol(market.symbol).is_some() {
+    pub(super) fn add_market(&mut self, market: Market) -> Result<Slot, Rejection> {
+        if self.venue.markets.slot(market.id).is_some() || self.market_by_symbol(market.symbol).is_some() {
             return Err(Rejection::MarketExists);
         }
-        let base = self.known_asset(market.base)?;
-        let quote = self.known_asset(market.quote)?;
+        let base = self.books.known_asset(market.base)?;
+        let quote = self.books.known_asset(market.quote)?;
         if base == quote {
             return Err(Rejection::SameAsset);
         }
-        let base_unit = 10_u64.pow(u32::from(self.assets[base].scale));
+        let base_unit = 10_u64.pow(u32::from(self.books.assets()[base].scale));
         let steps = Steps { tick: market.tick, lot: market.lot };
         let fractions = steps.give_fractions(base_unit);
         if !steps.are_positive() || (fractions && !self.has(Rule::Fractions)) {
@@ -262,10 +241,10 @@ impl Ledger {
         check_rates(market.rates())?;
         let fee_account = self.active_account(market.fee_account)?;
         self.check_allowed(fee_account, market.quote)?;
-        if self.balance_max(market.fee_account, market.quote).is_some() {
+        if self.books.balance_max(market.fee_account, market.quote).is_some() {
             return Err(Rejection::BalanceAboveMax);
         }
-        let (book, symbol) = (Book::new(self.markets.seed()), market.symbol);
+        let (book, symbol) = (Book::new(self.venue.markets.seed()), market.symbol);
         let paid = (market.fee_account, market.quote);
         let entry = MarketEntry {
             market,
@@ -284,10 +263,10 @@ impl Ledger {
             listing: Listing::Listed,
             control: MarketControl::default(),
         };
-        let slot = self.markets.push(entry);
-        self.market_symbols.insert(symbol, slot);
-        self.fees_paid.insert(paid);
-        self.positions.add_market(base, slot);
+        let slot = self.venue.markets.push(entry);
+        self.venue.market_symbols.insert(symbol, slot);
+        self.venue.fees_paid.insert(paid);
+        self.venue.positions.add_market(base, slot);
         Ok(slot)
     }
 
@@ -300,8 +279,8 @@ impl Ledger {
     /// Returns all open orders of a market: bids and then asks, each in matching order. The waiting stop orders follow,
     /// oldest first.
     pub fn market_open_orders(&self, market: MarketId) -> impl Iterator<Item = &Order> {
-        let with_stop = self.markets.find(market).into_iter().flat_map(|entry| entry.stops.slots());
-        let waiting = with_stop.map(|slot| &self.orders.entries[slot].order).filter(|order| order.waits());
+        let with_stop = self.venue.markets.find(market).into_iter().flat_map(|entry| entry.stops.slots());
+        let waiting = with_stop.map(|slot| &self.venue.orders.entries[slot].order).filter(|order| order.waits());
         self.market_orders(market).chain(waiting)
     }
 
@@ -309,7 +288,30 @@ impl Ledger {
     #[must_use]
     pub fn market_order_count(&self, market: MarketId) -> usize {
         let resting = self.book(market).map_or(0, |book| book.order_count(Side::Buy) + book.order_count(Side::Sell));
-        resting + self.markets.find(market).map_or(0, |entry| entry.stops.outside_book())
+        resting + self.venue.markets.find(market).map_or(0, |entry| entry.stops.outside_book())
+    }
+}
+
+impl Venue {
+    /// Rejects a new price for an order or a trade, if its sender does not know the market's decimal places.
+    #[inline]
+    pub(super) fn check_price_is_understood(
+        &self,
+        market: Slot,
+        price: Option<Price>,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let is_misread = cx.is_coarse && price.is_some() && self.markets[market].price_decimals > 0;
+        if is_misread { Err(Rejection::FinePrices) } else { Ok(()) }
+    }
+
+    /// Gives the prices of a market that was just added further decimal places, which must have been checked.
+    pub(super) fn set_price_decimals(&mut self, market: Slot, decimals: u8) {
+        let entry = &mut self.markets[market];
+        entry.price_decimals = decimals;
+        entry.base_unit *= 10_u64.pow(decimals.into());
+        entry.fractions = Steps { tick: entry.market.tick, lot: entry.market.lot }.give_fractions(entry.base_unit);
+        self.terms.fine_markets.push(entry.market.id);
     }
 
     /// Returns the slot of a market that accepts orders.
@@ -317,5 +319,11 @@ impl Ledger {
         let slot = self.markets.slot(id).ok_or(Rejection::UnknownMarket)?;
         self.markets[slot].check_open()?;
         Ok(slot)
+    }
+
+    /// Returns whether the account collects a market's fees in `asset`, or in any asset if `asset` is `None`.
+    pub(crate) fn collects_fees(&self, account: AccountId, asset: Option<AssetId>) -> bool {
+        let (first, last) = asset.map_or((AssetId(0), AssetId(u32::MAX)), |asset| (asset, asset));
+        self.fees_paid.range((account, first)..=(account, last)).next().is_some()
     }
 }

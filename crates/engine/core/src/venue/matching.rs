@@ -1,13 +1,13 @@
 //! Matches an incoming order against the opposite side of the book, in price-time priority.
 
+use super::hooks::VenueHooks;
 use super::iceberg::displayed;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
+use super::records::Order;
+use crate::base::{Context, LedgerOf};
 use crate::command::Pricing;
-use crate::context::Context;
 use crate::event::{EventBody, OrderReduced};
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -18,23 +18,23 @@ use crate::types::{CancelReason, Price, Quantity, SelfTradePrevention};
 /// store and send.
 pub(super) const MATCHES_MAX: u32 = 1 << 16;
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Matches an accepted order that is not in the book, and cancels any remainder that may not rest. The caller must
     /// add any quantity that is still open to the book.
     pub(super) fn match_incoming(&mut self, market: Slot, taker: &mut OrderEntry, cx: &mut Context<'_>) {
-        if self.markets[market].collects() {
+        if self.venue.markets[market].collects() {
             return;
         }
         let mut matches = 0;
-        let within_bands = self.markets[market].price_range();
+        let within_bands = self.venue.markets[market].price_range();
         while taker.order.open > Quantity(0) {
-            let entry = &self.markets[market];
+            let entry = &self.venue.markets[market];
             let resting = entry.book.side(taker.order.side.opposite());
             let Some((limit, slot)) = resting.first(|price| taker.order.accepts(price)) else { break };
             let Some(price) = self.price_within(&within_bands, &taker.order, limit) else {
                 return self.handle_band_breach(market, taker, cx);
             };
-            let maker = &self.orders.entries[slot];
+            let maker = &self.venue.orders.entries[slot];
             // First check whether the orders would trade at all. An order whose budget cannot pay for one lot must not
             // trigger self-trade prevention.
             let quantity = fill_quantity(entry, &taker.order, price, maker.order.shown());
@@ -89,7 +89,7 @@ impl Ledger {
                 self.end_order(taker, CancelReason::SelfTrade, cx);
             }
             SelfTradePrevention::Decrement => {
-                let common = self.orders.entries[maker].order.open.min(taker.order.open);
+                let common = self.venue.orders.entries[maker].order.open.min(taker.order.open);
                 self.prevent_resting(market, maker, common, cx);
                 if common == taker.order.open {
                     self.end_order(taker, CancelReason::SelfTrade, cx);
@@ -102,17 +102,17 @@ impl Ledger {
 
     /// Reduces a resting order by `less` for self-trade prevention, and cancels it if nothing remains.
     pub(super) fn prevent_resting(&mut self, market: Slot, slot: Slot, less: Quantity, cx: &mut Context<'_>) {
-        if less == self.orders.entries[slot].order.open {
+        if less == self.venue.orders.entries[slot].order.open {
             self.cancel_resting(slot, CancelReason::SelfTrade, cx);
         } else if less > Quantity(0) {
-            let mut entry = self.orders.entries[slot];
-            let hidden_changed = self.reduce_in_book(market, &mut entry, less);
+            let mut entry = self.venue.orders.entries[slot];
+            let hidden_changed = self.venue.reduce_in_book(market, &mut entry, less);
             self.reduce_order(market, &mut entry, less, cx);
             if hidden_changed {
                 self.emit(displayed(&entry.order, false), cx);
             }
             self.touch(Table::Order, slot);
-            self.orders.entries[slot] = entry;
+            self.venue.orders.entries[slot] = entry;
         }
     }
 
@@ -128,7 +128,7 @@ impl Ledger {
 
     /// Releases the part of an order's reservation that it no longer needs.
     pub(super) fn release_excess(&mut self, market: Slot, entry: &mut OrderEntry, cx: &mut Context<'_>) {
-        let change = entry.order.recompute_reservation(&self.markets[market]);
+        let change = entry.order.recompute_reservation(&self.venue.markets[market]);
         if change != 0 {
             self.post(entry.reservation_slot, 0, change, cx);
         }

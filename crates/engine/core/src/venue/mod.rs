@@ -1,8 +1,47 @@
-//! Trading: markets, order entry, the order book, matching and settlement.
+//! The venue: markets, order entry, the order book, matching and settlement. It is built on the books; `hooks.rs` lists all
+//! that it reaches in the plants.
 //!
-//! All funds stay in the ledger and move through its postings. An order reserves its maximum cost on entry (`entry`,
+//! All funds stay in the books and move through their postings. An order reserves its maximum cost on entry (`entry`,
 //! `replace`), trades settle against the reservation (`matching`, `settle`), and an order that ends releases the rest
 //! (`cancel`). This module holds no money or stock of its own.
+
+use std::collections::BTreeSet;
+
+use capture::Capture;
+use orders::OrderEntry;
+
+use crate::base::slots::KeyedTable;
+use crate::table::{HashSeed, Index, Slot};
+use crate::types::{AccountId, AssetId, MarketId};
+
+pub(crate) use average_cost::Position;
+pub use average_cost::scaled;
+pub use book::{BookLevel, BookView};
+pub(crate) use cancel::CancelledOrders;
+pub(crate) use capture::Movements;
+pub use clearing::Clearing;
+pub(crate) use control::PeakSearches;
+pub use control::TradingDay;
+pub use counterfoil_vocabulary::command::InvalidCalendar;
+pub use counterfoil_vocabulary::types::PhaseSetter;
+pub use earlier_trades::EarlierTrades;
+pub(crate) use hooks::VenueHooks;
+pub(crate) use indications::Indications;
+pub(crate) use limits::Limits;
+pub(crate) use market_positions::MarketPositions;
+pub use market_positions::TradeTotals;
+pub(crate) use markets::MarketEntry;
+pub(crate) use orders::Orders;
+pub(crate) use persist::VenueRows;
+pub use positions::AssetPosition;
+pub(crate) use positions::Positions;
+pub(crate) use prices::PriceRevision;
+pub(crate) use revised_fees::{allows_fees_of, fee_refunds};
+pub(crate) use schedule::Schedule;
+pub(crate) use stops::ReachedStop;
+pub(crate) use terms::TradingTerms;
+pub(crate) use undo::UndoneEvent;
+pub(crate) use unit_fees::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party, new_order_fees};
 
 mod amend;
 mod auction;
@@ -21,9 +60,11 @@ mod fee_classes;
 mod fees;
 mod fill_or_kill;
 mod groups;
+mod hooks;
 mod hours;
 mod iceberg;
 mod indications;
+mod invariants;
 mod leases;
 mod limits;
 mod market_positions;
@@ -32,9 +73,13 @@ mod matching;
 mod order_lists;
 mod order_table;
 mod orders;
+mod persist;
 mod positions;
+mod prefetch;
 mod prices;
 mod protection;
+mod query;
+pub(crate) mod records;
 mod replace;
 mod reservation;
 mod revised_fees;
@@ -51,29 +96,62 @@ mod terms;
 mod tiers;
 mod trading_day;
 mod trailing;
+mod undo;
 mod unit_fees;
 
-pub(crate) use average_cost::Position;
-pub use average_cost::scaled;
-pub use book::{BookLevel, BookView};
-pub use clearing::Clearing;
-pub use control::TradingDay;
-pub(crate) use control::{ControlKey, PeakSearches};
-pub use counterfoil_vocabulary::command::InvalidCalendar;
-pub use counterfoil_vocabulary::types::PhaseSetter;
-pub use earlier_trades::EarlierTrades;
-pub(crate) use indications::Indications;
-pub(crate) use limits::{Inflow, Limits};
-pub use market_positions::TradeTotals;
-pub(crate) use market_positions::{MarketPosition, MarketPositions};
-pub(crate) use markets::MarketEntry;
-pub(crate) use orders::{ACCOUNT_ORDERS, OrderEntry, Orders};
-pub use positions::AssetPosition;
-pub(crate) use positions::Positions;
-pub(crate) use prices::PriceRevision;
-pub(crate) use reservation::reservation;
-pub(crate) use revised_fees::{allows_fees_of, fee_refunds};
-pub(crate) use schedule::Schedule;
-pub(crate) use stops::ReachedStop;
-pub(crate) use terms::{TermsKey, TradingTerms};
-pub(crate) use unit_fees::{ACCRUED_MAX, CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party, new_order_fees};
+/// The state of the venue.
+#[derive(Debug)]
+pub struct Venue {
+    markets: KeyedTable<MarketEntry>,
+    /// The index of markets by symbol.
+    market_symbols: Index,
+    /// The fee accounts of all markets, each paired with the asset in which it collects fees.
+    fees_paid: BTreeSet<(AccountId, AssetId)>,
+    orders: Orders,
+    indications: Indications,
+    /// Orders whose stop price was reached but that have not been triggered yet.
+    reached: BTreeSet<ReachedStop>,
+    /// The markets whose auction has ended but still has trades to execute (is still uncrossing).
+    uncrossing: BTreeSet<MarketId>,
+    peak_searches: PeakSearches,
+    schedule: Schedule,
+    limits: Limits,
+    terms: TradingTerms,
+    positions: Positions,
+    market_positions: MarketPositions,
+    capture: Capture,
+    /// The earlier records of the positions that may be rolled back. There is at most one per posting, so they have no
+    /// limit of their own.
+    undo_log: Vec<(Slot, Option<Position>)>,
+}
+
+impl Venue {
+    pub(crate) fn new(seed: HashSeed) -> Self {
+        Self {
+            markets: KeyedTable::new(seed),
+            market_symbols: Index::new(seed),
+            fees_paid: BTreeSet::new(),
+            orders: Orders::with_rows(std::iter::empty(), seed),
+            indications: Indications::default(),
+            reached: BTreeSet::new(),
+            uncrossing: BTreeSet::new(),
+            peak_searches: PeakSearches::default(),
+            schedule: Schedule::default(),
+            limits: Limits::default(),
+            terms: TradingTerms::default(),
+            positions: Positions::new(seed),
+            market_positions: MarketPositions::new(seed),
+            capture: Capture::default(),
+            undo_log: Vec::new(),
+        }
+    }
+
+    pub(crate) fn orders(&self) -> &Orders {
+        &self.orders
+    }
+
+    #[cfg(test)]
+    pub(crate) fn corrupt_order(&mut self, slot: Slot) -> &mut records::Order {
+        &mut self.orders.entries[slot].order
+    }
+}

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::access::PRINCIPALS_MAX;
-use crate::ledger::records::Order;
-use crate::ledger::slots::{Links, List};
-use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use super::Venue;
+use super::records::Order;
+use crate::base::slots::{Links, List};
+use crate::base::{BrokenInvariant, PRINCIPALS_MAX, ensure};
 use crate::table::Slot;
 use crate::types::{MarketId, PrincipalId, TimeInForce};
 
@@ -68,7 +68,7 @@ impl OrderLists {
     }
 }
 
-impl Ledger {
+impl Venue {
     /// Returns a market's day orders, in id order.
     pub(super) fn day_orders(&self, market: MarketId) -> impl Iterator<Item = &Order> {
         let lists = &self.orders.lists;
@@ -128,13 +128,13 @@ mod tests {
         exchange.by = PrincipalId(1);
         exchange.enter(limit(BOB, Side::Buy, 1, 90));
         for _ in 0..2 {
-            let orders = &exchange.ledger.orders;
+            let orders = &exchange.ledger.venue.orders;
             let (count, slots) = orders.lists.entered_by(PrincipalId(2));
             let ids: Vec<_> = slots.map(|slot| orders.entries[slot].order.id).collect();
             assert_eq!((count, ids), (2, vec![older, newer]));
             exchange.restore();
         }
-        exchange.ledger.orders.lists = OrderLists::default();
+        exchange.ledger.venue.orders.lists = OrderLists::default();
         assert!(exchange.ledger.check_invariants().is_err());
     }
 }

@@ -8,10 +8,12 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Deref, Index, IndexMut};
 
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::orders::OrderEntry;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
-use crate::ledger::slots::Slab;
+use super::records::Order;
+use crate::base::LedgerOf;
+use crate::base::slots::Slab;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, MarketId, Side};
 
@@ -127,7 +129,7 @@ impl IndexMut<Slot> for OrderTable {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns an account's open orders on these sides of one market or of all, in id order. Returns `None` if there are
     /// more than `limit`.
     #[must_use]
@@ -138,8 +140,8 @@ impl Ledger {
         sides: &[Side],
         limit: usize,
     ) -> Option<Vec<&Order>> {
-        let slots = self.select_orders(self.accounts.slot(account)?, market, sides, limit)?;
-        Some(slots.into_iter().map(|slot| &self.orders.entries[slot].order).collect())
+        let slots = self.select_orders(self.books.accounts().slot(account)?, market, sides, limit)?;
+        Some(slots.into_iter().map(|slot| &self.venue.orders.entries[slot].order).collect())
     }
 
     /// Like [`Self::selected_orders`], with slots.
@@ -150,7 +152,7 @@ impl Ledger {
         sides: &[Side],
         limit: usize,
     ) -> Option<Vec<Slot>> {
-        let order = |slot: &Slot| &self.orders.entries[*slot].order;
+        let order = |slot: &Slot| &self.venue.orders.entries[*slot].order;
         let (first, last) = market.map_or((MarketId(0), MarketId(u32::MAX)), |market| (market, market));
         let summarised = self.read_summary(owner, |summary| {
             let of_side = |&side| summary.by_market.range((side, first, 0)..=(side, last, Slot::MAX));
@@ -170,24 +172,43 @@ impl Ledger {
     pub(super) fn ordered(&self, owner: Slot, asset: AssetId, sides: &[Side]) -> i128 {
         let sum = |summary: &Summary| sides.iter().filter_map(|side| summary.receives.get(&(asset, *side))).sum();
         self.read_summary(owner, sum).unwrap_or_else(|| {
-            let orders = self.order_slots(owner).map(|slot| self.facts_of(&self.orders.entries[slot]));
+            let orders = self.order_slots(owner).map(|slot| self.venue.facts_of(&self.venue.orders.entries[slot]));
             orders.filter(|it| it.received_asset == asset && sides.contains(&it.side)).map(|it| it.receives).sum()
         })
     }
 
     /// Returns the slots of an account's orders that reserve from a balance, in no particular order.
-    pub(crate) fn orders_reserving(&self, owner: Slot, balance: Slot) -> Vec<Slot> {
+    pub(super) fn orders_reserving(&self, owner: Slot, balance: Slot) -> Vec<Slot> {
         let listed = |summary: &Summary| {
             summary.by_reservation.range((balance, 0)..=(balance, Slot::MAX)).map(|(_, slot)| *slot).collect()
         };
-        let reserves = |slot: &Slot| self.orders.entries[*slot].reservation_slot == balance;
+        let reserves = |slot: &Slot| self.venue.orders.entries[*slot].reservation_slot == balance;
         self.read_summary(owner, listed).unwrap_or_else(|| self.order_slots(owner).filter(reserves).collect())
     }
 
     fn order_slots(&self, owner: Slot) -> impl Iterator<Item = Slot> {
-        self.accounts[owner].orders.iter(&self.orders.of_owner)
+        self.books.accounts()[owner].orders.iter(&self.venue.orders.of_owner)
     }
 
+    /// Updates and reads an account's summary, unless the account has few orders.
+    fn read_summary<T>(&self, owner: Slot, read: impl FnOnce(&Summary) -> T) -> Option<T> {
+        let count = self.books.accounts()[owner].orders.len();
+        if count < SUMMARY_ORDERS_MIN {
+            return None;
+        }
+        let mut summaries = self.venue.orders.entries.summaries.borrow_mut();
+        let empty = || Summary { outdated: self.order_slots(owner).collect(), ..Summary::default() };
+        let summary = summaries.entry(owner).or_insert_with(empty);
+        for slot in std::mem::take(&mut summary.outdated) {
+            let entry = self.venue.orders.entries.get(slot).filter(|entry| entry.owner == owner);
+            summary.replace(slot, entry.map(|entry| self.venue.facts_of(entry)));
+        }
+        assert_eq!(summary.by_market.len(), count as usize, "a summary lists each open order once");
+        Some(read(summary))
+    }
+}
+
+impl Venue {
     fn facts_of(&self, OrderEntry { order, reservation_slot, .. }: &OrderEntry) -> OrderFacts {
         let market = self.markets.find(order.market).expect("markets are never removed");
         OrderFacts {
@@ -197,22 +218,5 @@ impl Ledger {
             received_asset: market.received_asset(order.side),
             receives: market.receives(order, None, order.open),
         }
-    }
-
-    /// Updates and reads an account's summary, unless the account has few orders.
-    fn read_summary<T>(&self, owner: Slot, read: impl FnOnce(&Summary) -> T) -> Option<T> {
-        let count = self.accounts[owner].orders.len();
-        if count < SUMMARY_ORDERS_MIN {
-            return None;
-        }
-        let mut summaries = self.orders.entries.summaries.borrow_mut();
-        let empty = || Summary { outdated: self.order_slots(owner).collect(), ..Summary::default() };
-        let summary = summaries.entry(owner).or_insert_with(empty);
-        for slot in std::mem::take(&mut summary.outdated) {
-            let entry = self.orders.entries.get(slot).filter(|entry| entry.owner == owner);
-            summary.replace(slot, entry.map(|entry| self.facts_of(entry)));
-        }
-        assert_eq!(summary.by_market.len(), count as usize, "a summary lists each open order once");
-        Some(read(summary))
     }
 }

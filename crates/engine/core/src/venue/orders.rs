@@ -4,15 +4,14 @@ use std::collections::BTreeMap;
 
 use super::order_lists::OrderLists;
 use super::order_table::OrderTable;
+use super::records::{Order, Stop};
+use crate::base::slots::{Links, Slab};
+use crate::base::{Deadline, Due};
+use crate::books::ACCOUNT_ORDERS;
 use crate::command::Pricing;
-use crate::ledger::records::{Order, Stop};
-use crate::ledger::slots::{Links, Slab};
-use crate::ledger::{Deadline, Due};
 use crate::table::{Hash, HashSeed, Index, NO_SLOT, Slot};
 use crate::types::{AccountId, Amount, CommandId, OrderId, Price, Side, TimeInForce};
 
-/// The list tag for an account's open orders.
-pub const ACCOUNT_ORDERS: u8 = 3;
 /// The list tag for the queue of orders at one price.
 pub const LEVEL_QUEUE: u8 = 4;
 

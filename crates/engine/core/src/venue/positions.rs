@@ -6,22 +6,24 @@
 
 use std::collections::BTreeMap;
 
+use super::Venue;
 use super::amend::Listing;
-pub use super::average_cost::Deal;
 use super::average_cost::{Average, FINE_UNIT, FinePrice, Position, scaled, value};
 use super::earlier_trades::EarlierTrades;
+use super::hooks::VenueHooks;
 use super::markets::{MarketEntry, ReportedPrice};
-use super::terms::TermsKey;
+use super::undo::UndoneEvent;
+use crate::base::slots::KeyedTable;
+use crate::base::{BrokenInvariant, Context, LedgerOf, TermsKey, ensure};
+use crate::books::records::Balance;
 use crate::codec::record;
-use crate::context::Context;
 use crate::event::{SettledTrade, TradeTerms};
-use crate::ledger::records::Balance;
-use crate::ledger::slots::KeyedTable;
-use crate::ledger::{BrokenInvariant, Ledger, UndoneEvent, ensure};
 use crate::rules::{POSITIONS_SINCE, Rule};
 use crate::state::Table;
 use crate::table::{HashSeed, Slot};
 use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
+
+pub use super::average_cost::Deal;
 
 /// The number of reported prices that a market keeps, so that it still has a mark after cancellations.
 const REPORTED_PRICES_MAX: usize = 32;
@@ -212,56 +214,42 @@ impl Positions {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Values the assets of a ledger that was just raised to the feature level of positions.
     pub(crate) fn begin_positions(&mut self) {
-        if self.markets.len() > 0 {
-            self.positions.upgraded_at = Some(self.sequence());
-            self.store_term(TermsKey::UpgradedTo(POSITIONS_SINCE), self.positions.upgraded_at);
+        if self.venue.markets.len() > 0 {
+            self.venue.positions.upgraded_at = Some(self.sequence());
+            self.store_term(TermsKey::UpgradedTo(POSITIONS_SINCE), self.venue.positions.upgraded_at);
         }
-        self.note_marks(0..self.markets.len());
+        self.note_marks(0..self.venue.markets.len());
     }
 
     /// Records a market's price as the first price of its base asset, unless the asset has had one.
     #[inline]
     pub(super) fn note_price(&mut self, market: Slot, price: Price) {
-        let entry = &self.markets[market];
-        if !self.positions.is_valued(entry.base) && self.has(Rule::Positions) {
+        let entry = &self.venue.markets[market];
+        if !self.venue.positions.is_valued(entry.base) && self.has(Rule::Positions) {
             let opening = Opening::new(entry.market.quote, entry.fine(price), self.sequence());
             self.set_opening(entry.base, Some(opening));
         }
     }
 
     fn set_opening(&mut self, asset: Slot, opening: Option<Opening>) {
-        self.positions.assets[asset as usize].opening = opening;
-        self.store_term(TermsKey::Opening(self.assets[asset].id), opening);
-    }
-
-    /// Returns whether a trade that stands has given its asset the first price.
-    pub(crate) fn gave_first_price(&self, market: Slot, trade: &SettledTrade, cx: &Context<'_>) -> bool {
-        let entry = &self.markets[market];
-        self.positions.opening(entry.base).is_some_and(|opening| {
-            // After an upgrade or a cancellation, the first price is that of the newest trade at that time.
-            let (at, end) = (opening.priced_at, opening.priced_at.plus(1));
-            let report = entry.reported.iter().rfind(|report| report.original <= at);
-            let is_source = trade.original == opening.at.plus(1)
-                || trade.original == self.standing_trade_before(entry.market.id, end, cx)
-                || report.is_some_and(|report| report.original == trade.original);
-            is_source && entry.fine(trade.terms.price) == opening.revised
-        })
+        self.venue.positions.assets[asset as usize].opening = opening;
+        self.store_term(TermsKey::Opening(self.books.assets()[asset].id), opening);
     }
 
     /// Updates an asset's first price after its trade was revised. The mark replaces a cancelled price. If the currency has
     /// no price left, the asset's positions start again from the next one.
-    pub(crate) fn revise_opening(&mut self, market: Slot, old: &SettledTrade, new: Option<Price>, was_first: bool) {
-        let (entry, asset) = (&self.markets[market], self.markets[market].base);
-        let Some(&opening) = self.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
+    pub(super) fn revise_opening(&mut self, market: Slot, old: &SettledTrade, new: Option<Price>, was_first: bool) {
+        let (entry, asset) = (&self.venue.markets[market], self.venue.markets[market].base);
+        let Some(&opening) = self.venue.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
             return;
         };
-        let Some(mark) = self.mark_of(asset) else {
-            if old.original > self.positions.upgraded_at.unwrap_or_default()
+        let Some(mark) = self.venue.mark_of(asset) else {
+            if old.original > self.venue.positions.upgraded_at.unwrap_or_default()
                 && self.horizons().records < opening.at.plus(1)
-                && !self.has_trades_in(asset, opening.currency)
+                && !self.venue.has_trades_in(asset, opening.currency)
             {
                 self.restart_positions(asset);
             }
@@ -275,51 +263,47 @@ impl Ledger {
 
     /// Replaces the first price of a market's base asset, if the market is in the asset's currency.
     pub(super) fn correct_first_price(&mut self, market: Slot, price: Price) {
-        let entry = &self.markets[market];
-        if let Some(&opening) = self.positions.opening(entry.base).filter(|it| it.currency == entry.market.quote) {
+        let entry = &self.venue.markets[market];
+        if let Some(&opening) = self.venue.positions.opening(entry.base).filter(|it| it.currency == entry.market.quote)
+        {
             self.set_opening(entry.base, Some(Opening { revised: entry.fine(price), ..opening }));
         }
-    }
-
-    fn has_trades_in(&self, asset: Slot, currency: AssetId) -> bool {
-        let mut markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot]);
-        markets.any(|entry| entry.market.quote == currency && entry.has_trades())
     }
 
     /// Voids an asset's positions. They start again from the mark in another currency, or else from the next price.
     fn restart_positions(&mut self, asset: Slot) {
         self.set_opening(asset, None);
-        self.note_marks(self.positions.assets[asset as usize].markets.clone());
-        if let Some(&opening) = self.positions.opening(asset) {
-            let follows_trades = self.has_trades_in(asset, opening.currency);
+        self.note_marks(self.venue.positions.assets[asset as usize].markets.clone());
+        if let Some(&opening) = self.venue.positions.opening(asset) {
+            let follows_trades = self.venue.has_trades_in(asset, opening.currency);
             self.set_opening(asset, Some(Opening { follows_trades, ..opening }));
         }
     }
 
     /// Returns the markets that have this base asset, oldest first.
-    pub fn markets_of(&self, base: AssetId) -> impl Iterator<Item = &crate::ledger::records::Market> {
-        let traded = self.assets.slot(base).and_then(|slot| self.positions.assets.get(slot as usize));
-        traded.into_iter().flat_map(|it| &it.markets).map(|slot| &self.markets[*slot].market)
+    pub fn markets_of(&self, base: AssetId) -> impl Iterator<Item = &super::records::Market> {
+        let traded = self.books.assets().slot(base).and_then(|slot| self.venue.positions.assets.get(slot as usize));
+        traded.into_iter().flat_map(|it| &it.markets).map(|slot| &self.venue.markets[*slot].market)
     }
 
     fn note_marks(&mut self, markets: impl IntoIterator<Item = Slot>) {
         for market in markets {
-            if let Some(price) = self.markets[market].mark() {
+            if let Some(price) = self.venue.markets[market].mark() {
                 self.note_price(market, price);
             }
         }
-    }
-
-    fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
-        self.marking_market(asset).and_then(|market| Some(market.fine(market.mark()?)))
     }
 
     /// Returns the price with which a trade enters positions, or `None` if it is not in the asset's currency.
     #[inline]
     pub(super) fn valuation_of_trade(&mut self, market: Slot, price: Price) -> Option<FinePrice> {
         self.note_price(market, price);
-        let entry = &self.markets[market];
-        self.positions.opening(entry.base).filter(|it| it.currency == entry.market.quote).map(|_| entry.fine(price))
+        let entry = &self.venue.markets[market];
+        self.venue
+            .positions
+            .opening(entry.base)
+            .filter(|it| it.currency == entry.market.quote)
+            .map(|_| entry.fine(price))
     }
 
     /// Posts the base asset of a trade. Without a deal, it counts as a transfer.
@@ -342,8 +326,8 @@ impl Ledger {
     /// Applies a transfer that is about to be posted to a balance of a valued asset.
     #[inline(never)]
     pub(crate) fn transfer_position(&mut self, balance: Slot, quantity: i128) {
-        let asset = self.balances.entries[balance].asset;
-        let mark = self.mark_of(asset);
+        let asset = self.books.balances().entries[balance].asset;
+        let mark = self.venue.mark_of(asset);
         let (whole, at) = (self.whole_unit(asset), self.next_sequence());
         let (position, held) = self.position_mut(balance);
         let price = mark.unwrap_or(position.average.price);
@@ -354,8 +338,8 @@ impl Ledger {
     /// Applies a reversal that is about to be posted. A position keeps the mark of only its last transfer. The reversal of
     /// any other counts at the current mark, and makes the cost an estimate.
     pub(crate) fn position_reversal(&mut self, balance: Slot, change: i64, undone: Option<UndoneEvent>) {
-        let asset = self.balances.entries[balance].asset;
-        if !self.positions.is_valued(asset) {
+        let asset = self.books.balances().entries[balance].asset;
+        if !self.venue.positions.is_valued(asset) {
             return;
         }
         let (whole, at) = (self.whole_unit(asset), self.next_sequence());
@@ -372,12 +356,12 @@ impl Ledger {
     }
 
     /// Applies a reported trade that is about to be posted. Returns whether it counts as a trade, and not as a transfer.
-    pub(crate) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
+    pub(super) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
         let at = self.next_sequence();
         self.queue_reported_fills(terms);
         self.note_price(market, terms.price);
         if self.has(Rule::Positions) {
-            let reported = &mut self.markets[market].reported;
+            let reported = &mut self.venue.markets[market].reported;
             reported.push(ReportedPrice { original: at, price: terms.price });
             if reported.len() > REPORTED_PRICES_MAX {
                 reported.splice(..2, [FORGOTTEN_REPORTS]);
@@ -390,7 +374,7 @@ impl Ledger {
     }
 
     /// Applies a cancellation or a correction that is about to be posted. Returns like [`Self::position_reported_trade`].
-    pub(crate) fn position_revised_trade(
+    pub(super) fn position_revised_trade(
         &mut self,
         market: Slot,
         old: &SettledTrade,
@@ -398,14 +382,14 @@ impl Ledger {
     ) -> bool {
         self.revise_market_positions(old, new);
         let (original, at) = (old.original, self.next_sequence());
-        let reported = &mut self.markets[market].reported;
+        let reported = &mut self.venue.markets[market].reported;
         if let Some(index) = reported.iter().position(|report| report.original == original) {
             reported.splice(index..=index, new.map(|new| ReportedPrice { original, price: new.price }));
             self.store_reported_prices(market);
         }
         // Queries take the cost of the trades before feature level 4 from the history.
-        let opening = self.positions.opening(self.markets[market].base).copied();
-        if let Some(opening) = opening.filter(|_| Some(original) <= self.positions.upgraded_at) {
+        let opening = self.venue.positions.opening(self.venue.markets[market].base).copied();
+        if let Some(opening) = opening.filter(|_| Some(original) <= self.venue.positions.upgraded_at) {
             let bought = new.map_or(0, |new| new.quantity.0.cast_signed()) - old.terms.quantity.0.cast_signed();
             return self.change_positions(market, &old.terms, |entry, side, position, held| {
                 let change = if side == Side::Buy { bought } else { -bought };
@@ -418,7 +402,7 @@ impl Ledger {
     }
 
     fn store_reported_prices(&mut self, market: Slot) {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         self.store_term(
             TermsKey::ReportedPrices(entry.market.id),
             Some(entry.reported.clone()).filter(|it| !it.is_empty()),
@@ -431,15 +415,15 @@ impl Ledger {
         terms: &TradeTerms,
         change: impl Fn(&MarketEntry, Side, &mut Position, i128),
     ) -> bool {
-        let entry = &self.markets[market];
-        if self.positions.opening(entry.base).is_none_or(|it| it.currency != entry.market.quote) {
+        let entry = &self.venue.markets[market];
+        if self.venue.positions.opening(entry.base).is_none_or(|it| it.currency != entry.market.quote) {
             return false;
         }
         for (side, account) in [(Side::Sell, terms.seller), (Side::Buy, terms.buyer)] {
-            let owner = self.accounts.slot(account).expect("accounts are never removed");
-            let balance = self.balance_slot(owner, self.markets[market].base);
+            let owner = self.books.accounts().slot(account).expect("accounts are never removed");
+            let balance = self.balance_slot(owner, self.venue.markets[market].base);
             let (slot, held) = self.touch_position(balance);
-            change(&self.markets[market], side, &mut self.positions.entries[slot], held);
+            change(&self.venue.markets[market], side, &mut self.venue.positions.entries[slot], held);
         }
         true
     }
@@ -448,61 +432,54 @@ impl Ledger {
     #[inline]
     fn position_mut(&mut self, balance: Slot) -> (&mut Position, i128) {
         let (slot, held) = self.touch_position(balance);
-        (&mut self.positions.entries[slot], held)
+        (&mut self.venue.positions.entries[slot], held)
     }
 
     #[inline]
     fn touch_position(&mut self, balance: Slot) -> (Slot, i128) {
-        let Balance { account, asset, posted, .. } = self.balances.entries[balance].balance;
-        let Some(slot) = self.positions.entries.slot((account, asset)) else {
+        let Balance { account, asset, posted, .. } = self.books.balances().entries[balance].balance;
+        let Some(slot) = self.venue.positions.entries.slot((account, asset)) else {
             return (self.add_position(balance), posted.0.into());
         };
         self.touch(Table::Position, slot);
-        self.undo.position_changed(slot, Some(&self.positions.entries[slot]));
-        let entry = &self.balances.entries[balance];
-        let opening = self.positions.opening(entry.asset).expect("the asset is valued");
-        if !opening.has_started(&self.positions.entries[slot]) {
-            self.positions.entries[slot] = opening.position(&entry.balance, self.whole_unit(entry.asset));
+        if self.undo.is_active() {
+            self.venue.undo_log.push((slot, Some(self.venue.positions.entries[slot])));
+        }
+        let entry = &self.books.balances().entries[balance];
+        let opening = self.venue.positions.opening(entry.asset).expect("the asset is valued");
+        if !opening.has_started(&self.venue.positions.entries[slot]) {
+            self.venue.positions.entries[slot] = opening.position(&entry.balance, self.whole_unit(entry.asset));
         }
         (slot, posted.0.into())
     }
 
     #[cold]
     fn add_position(&mut self, balance: Slot) -> Slot {
-        let entry = &self.balances.entries[balance];
-        let opening = self.positions.opening(entry.asset).expect("the asset is valued");
+        let entry = &self.books.balances().entries[balance];
+        let opening = self.venue.positions.opening(entry.asset).expect("the asset is valued");
         let position = opening.position(&entry.balance, self.whole_unit(entry.asset));
-        let slot = self.positions.entries.push(position);
+        let slot = self.venue.positions.entries.push(position);
         self.touch_new(Table::Position, slot);
-        self.undo.position_changed(slot, None);
+        if self.undo.is_active() {
+            self.venue.undo_log.push((slot, None));
+        }
         slot
     }
 
     fn whole_unit(&self, asset: Slot) -> u64 {
-        10_u64.pow(self.assets[asset].scale.into())
-    }
-
-    /// Returns the market that gives an asset's mark: the oldest listed one in its currency that has a price, or else the
-    /// newest delisted one. If none has a price, returns the oldest.
-    fn marking_market(&self, asset: Slot) -> Option<&MarketEntry> {
-        let traded = self.positions.assets.get(asset as usize)?;
-        let markets = traded.markets.iter().map(|slot| &self.markets[*slot]);
-        let mut markets = markets.filter(|entry| traded.opening.is_none_or(|it| it.currency == entry.market.quote));
-        let mut priced = markets.clone().filter(|entry| entry.mark().is_some());
-        let listed = priced.clone().find(|entry| entry.listing != Listing::Delisted);
-        listed.or_else(|| priced.next_back()).or_else(|| markets.next())
+        10_u64.pow(self.books.assets()[asset].scale.into())
     }
 
     /// Returns a market's own mark: its reference price, or else the price of its newest reported trade.
     #[must_use]
     pub fn mark_price(&self, market: MarketId) -> Option<Price> {
-        self.markets.find(market)?.mark()
+        self.venue.markets.find(market)?.mark()
     }
 
     /// Returns the last event without positions, if the ledger had markets before feature level 4.
     #[must_use]
     pub fn positions_upgraded_at(&self) -> Option<Sequence> {
-        self.positions.upgraded_at
+        self.venue.positions.upgraded_at
     }
 
     /// Returns an account's positions in the assets that have a market, in asset id order. `earlier` has the results of its
@@ -519,20 +496,22 @@ impl Ledger {
     }
 
     fn asset_position(&self, balance: &Balance, earlier: &BTreeMap<MarketId, EarlierTrades>) -> Option<AssetPosition> {
-        let asset = self.assets.slot(balance.asset).expect("assets are never removed");
-        let (market, whole) = (self.marking_market(asset)?, self.whole_unit(asset));
-        let markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot].market);
+        let asset = self.books.assets().slot(balance.asset).expect("assets are never removed");
+        let (market, whole) = (self.venue.marking_market(asset)?, self.whole_unit(asset));
+        let markets =
+            self.venue.positions.assets[asset as usize].markets.iter().map(|slot| &self.venue.markets[*slot].market);
         let in_currency = markets.filter(|other| other.quote == market.market.quote);
         let earlier = in_currency.filter_map(|other| earlier.get(&other.id)).copied().reduce(EarlierTrades::plus);
-        let stored = self.positions.entries.find((balance.account, balance.asset)).copied();
-        let stored = stored.filter(|position| self.positions.opening(asset).is_some_and(|it| it.has_started(position)));
+        let stored = self.venue.positions.entries.find((balance.account, balance.asset)).copied();
+        let stored =
+            stored.filter(|position| self.venue.positions.opening(asset).is_some_and(|it| it.has_started(position)));
         if balance.posted.0 == 0 && stored.is_none() && earlier.is_none() {
             return None;
         }
         let earlier = earlier.unwrap_or_default();
         // Until the asset has a price, its balance is valued at the account's own cost.
         let own = Opening::new(market.market.quote, earlier.average(whole), Sequence(0));
-        let opening = self.positions.opening(asset).copied().unwrap_or(own);
+        let opening = self.venue.positions.opening(asset).copied().unwrap_or(own);
         let position = stored.unwrap_or_else(|| opening.position(balance, whole));
         let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
         let (quantity, mark) = (i128::from(balance.posted.0), market.mark());
@@ -553,18 +532,60 @@ impl Ledger {
 
     /// Checks that every position belongs to a balance.
     pub(crate) fn check_positions(&self) -> Result<(), BrokenInvariant> {
-        for (slot, position) in (0..).zip(self.positions.entries.iter()) {
-            let balance = self.balances.entries.find((position.account, position.asset));
+        for (slot, position) in (0..).zip(self.venue.positions.entries.iter()) {
+            let balance = self.books.balances().entries.find((position.account, position.asset));
             ensure!(balance.is_some(), Position, slot, "has no balance");
             let key = (position.account, position.asset);
-            ensure!(self.positions.entries.slot(key) == Some(slot), Position, slot, "duplicate position");
+            ensure!(self.venue.positions.entries.slot(key) == Some(slot), Position, slot, "duplicate position");
         }
-        for (slot, position) in (0..).zip(self.market_positions.entries.iter()) {
+        for (slot, position) in (0..).zip(self.venue.market_positions.entries.iter()) {
             let balance = self.market(position.market).and_then(|market| self.balance(position.account, market.base));
             ensure!(balance.is_some(), MarketPosition, slot, "has no balance");
-            let indexed = self.market_positions.entries.slot((position.account, position.market));
+            let indexed = self.venue.market_positions.entries.slot((position.account, position.market));
             ensure!(indexed == Some(slot), MarketPosition, slot, "duplicate position");
         }
         Ok(())
+    }
+}
+
+impl Venue {
+    /// Returns whether a trade that stands has given its asset the first price.
+    pub(super) fn gave_first_price(&self, market: Slot, trade: &SettledTrade, cx: &Context<'_>) -> bool {
+        let entry = &self.markets[market];
+        self.positions.opening(entry.base).is_some_and(|opening| {
+            // After an upgrade or a cancellation, the first price is that of the newest trade at that time.
+            let (at, end) = (opening.priced_at, opening.priced_at.plus(1));
+            let report = entry.reported.iter().rfind(|report| report.original <= at);
+            let is_source = trade.original == opening.at.plus(1)
+                || trade.original == self.standing_trade_before(entry.market.id, end, cx)
+                || report.is_some_and(|report| report.original == trade.original);
+            is_source && entry.fine(trade.terms.price) == opening.revised
+        })
+    }
+
+    fn has_trades_in(&self, asset: Slot, currency: AssetId) -> bool {
+        let mut markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot]);
+        markets.any(|entry| entry.market.quote == currency && entry.has_trades())
+    }
+
+    fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
+        self.marking_market(asset).and_then(|market| Some(market.fine(market.mark()?)))
+    }
+
+    /// Returns the market that gives an asset's mark: the oldest listed one in its currency that has a price, or else the
+    /// newest delisted one. If none has a price, returns the oldest.
+    fn marking_market(&self, asset: Slot) -> Option<&MarketEntry> {
+        let traded = self.positions.assets.get(asset as usize)?;
+        let markets = traded.markets.iter().map(|slot| &self.markets[*slot]);
+        let mut markets = markets.filter(|entry| traded.opening.is_none_or(|it| it.currency == entry.market.quote));
+        let mut priced = markets.clone().filter(|entry| entry.mark().is_some());
+        let listed = priced.clone().find(|entry| entry.listing != Listing::Delisted);
+        listed.or_else(|| priced.next_back()).or_else(|| markets.next())
+    }
+
+    /// Returns whether positions are kept in the asset in this slot.
+    #[inline]
+    pub(crate) fn has_positions(&self, asset: Slot) -> bool {
+        self.positions.is_valued(asset)
     }
 }

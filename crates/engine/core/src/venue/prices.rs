@@ -11,11 +11,12 @@
 //! An operator's command that changes a price sets `ControlState::reference`, and the next trade clears it. Such a
 //! command therefore never moves or reaches a stop.
 
+use super::Venue;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
+use crate::base::{Context, LedgerOf};
 use crate::command::SetReferencePrice;
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -50,17 +51,17 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns a market's reference price: the price of its newest trade that stands, or the price that an operator has
     /// set since that trade.
     #[must_use]
     pub fn reference_price(&self, market: MarketId) -> Option<Price> {
-        self.markets.find(market)?.reference_price()
+        self.venue.markets.find(market)?.reference_price()
     }
 
     /// Returns the price that stops see. Below feature level 4, it is always the last price.
     pub(super) fn live_price(&self, market: Slot) -> Option<Price> {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let is_withdrawn = entry.control.state.reference.is_some() && self.has(Rule::StandingPrices);
         entry.market.last_price.filter(|_| !is_withdrawn)
     }
@@ -70,9 +71,9 @@ impl Ledger {
         set: &SetReferencePrice,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
-        let slot = self.controlled_market(set.market)?;
-        if set.price == Price(0) || !set.price.0.is_multiple_of(self.markets[slot].market.tick.0) {
-            return Err(self.price_not_on_tick(&self.markets[slot].market, set.price, cx));
+        let slot = self.venue.controlled_market(set.market)?;
+        if set.price == Price(0) || !set.price.0.is_multiple_of(self.venue.markets[slot].market.tick.0) {
+            return Err(self.venue.price_not_on_tick(&self.venue.markets[slot].market, set.price, cx));
         }
         self.note_price(slot, set.price);
         if set.corrects_first_price {
@@ -88,14 +89,14 @@ impl Ledger {
     /// Centres both bands on the reference price that an operator set last.
     fn apply_operator_price(&mut self, market: Slot) {
         self.touch(Table::Market, market);
-        self.markets[market].market.auction_price = self.markets[market].control.state.last_reference;
+        self.venue.markets[market].market.auction_price = self.venue.markets[market].control.state.last_reference;
         self.update_control(market, |state| state.reference = state.last_reference);
     }
 
     /// Makes the last trade the reference price again. Call it after every trade in the book.
     #[inline]
     pub(super) fn drop_reference_price(&mut self, market: Slot) {
-        if self.markets[market].control.state.reference.is_some() {
+        if self.venue.markets[market].control.state.reference.is_some() {
             self.update_control(market, |state| state.reference = None);
         }
     }
@@ -104,7 +105,7 @@ impl Ledger {
     /// price, because an auction without trades has no clearing price.
     pub(super) fn centre_static_band(&mut self, market: Slot) {
         self.touch(Table::Market, market);
-        self.markets[market].market.auction_price = self.markets[market].reference_price();
+        self.venue.markets[market].market.auction_price = self.venue.markets[market].reference_price();
         if self.has(Rule::StandingPrices) {
             let at = self.sequence();
             self.update_control(market, |state| state.auction_ended_at = at);
@@ -113,13 +114,13 @@ impl Ledger {
 
     /// Updates a market's prices and stops after a revision has been recorded.
     #[cold]
-    pub(crate) fn revise_prices(&mut self, market: Slot, revision: &PriceRevision, cx: &Context<'_>) {
+    pub(super) fn revise_prices(&mut self, market: Slot, revision: &PriceRevision, cx: &Context<'_>) {
         self.touch(Table::Market, market);
-        let price_before = std::mem::replace(&mut self.markets[market].market.last_price, revision.last_price);
+        let price_before = std::mem::replace(&mut self.venue.markets[market].market.last_price, revision.last_price);
         if self.has(Rule::StandingPrices) {
             self.update_control(market, |state| state.reference = revision.last_price);
         }
-        let state = self.markets[market].control.state;
+        let state = self.venue.markets[market].control.state;
         if revision.newest < state.reference_set_at {
             self.apply_operator_price(market);
         }
@@ -127,14 +128,17 @@ impl Ledger {
             return self.restart_stops(market, revision.old_price, price_before);
         }
         if (state.reference_set_at..=state.auction_ended_at).contains(&revision.original) {
-            let centre = self.reference_price_at(market, state.auction_ended_at, cx);
-            self.markets[market].market.auction_price = centre;
-        } else if self.markets[market].has_centre_of_earlier_level(revision) {
-            self.markets[market].market.auction_price = self.reference_price_at(market, revision.original, cx);
+            let centre = self.venue.reference_price_at(market, state.auction_ended_at, cx);
+            self.venue.markets[market].market.auction_price = centre;
+        } else if self.venue.markets[market].has_centre_of_earlier_level(revision) {
+            self.venue.markets[market].market.auction_price =
+                self.venue.reference_price_at(market, revision.original, cx);
         }
         self.revise_stops(market, revision, cx);
     }
+}
 
+impl Venue {
     /// Returns the reference price just after an event, according to the trades that stand now. The event must not
     /// precede the operator's last reference price. Returns `None` if there was no price, or its trade is archived.
     fn reference_price_at(&self, market: Slot, event: Sequence, cx: &Context<'_>) -> Option<Price> {

@@ -11,15 +11,15 @@
 //! A trailing stop enters with the loosest worst price that it can require, and gets its final one when it is triggered.
 //! An order for an auction is checked again when the auction ends, because the reference price may have changed.
 
+use super::Venue;
 use super::clearing::Clearing;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::matching::MATCHES_MAX;
-use super::terms::TermsKey;
+use super::records::Order;
 use super::trailing::RATE_UNIT;
+use crate::base::{Context, LedgerOf, TermsKey};
 use crate::command::{NewOrder, OrderTerms, Pricing};
-use crate::context::Context;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{CancelReason, OrderId, Price, Side};
@@ -64,7 +64,7 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns a new order with the worst price that its protection gives, if it has one.
     pub(super) fn with_protection(
         &self,
@@ -74,7 +74,7 @@ impl Ledger {
     ) -> Result<NewOrder, Rejection> {
         let Some(rate) = terms.protection else { return Ok(new.clone()) };
         self.active_account(new.account)?;
-        let market = &self.markets[self.open_market(new.market)?];
+        let market = &self.venue.markets[self.venue.open_market(new.market)?];
         let best = self.best_price_of_others(market, new, cx)?;
         let start = market.starting_price(new.side, terms, best).ok_or(Rejection::NoMarketPrice)?;
         Ok(NewOrder { pricing: Pricing::MarketToPrice(market.protected_price(new.side, start, rate)), ..new.clone() })
@@ -88,22 +88,71 @@ impl Ledger {
         cx: &Context<'_>,
     ) -> Result<Option<Price>, Rejection> {
         let trader = self.trader_of(new.account);
-        let reachable = market.book.side(new.side.opposite()).slots(&self.orders).take(MATCHES_MAX as usize);
-        let mut search = self.begin_search(cx);
-        let mut orders = reachable.take_while(|_| search.step()).map(|slot| &self.orders.entries[slot].order);
+        let reachable = market.book.side(new.side.opposite()).slots(&self.venue.orders).take(MATCHES_MAX as usize);
+        let mut search = self.venue.begin_search(cx);
+        let mut orders = reachable.take_while(|_| search.step()).map(|slot| &self.venue.orders.entries[slot].order);
         let best = orders.find(|order| self.trader(order) != trader).and_then(Order::limit);
         self.charge_search(&search, cx)?;
         Ok(best)
     }
 
+    /// Cancels the protected orders that accept the price of the auction that is ending, although it is beyond their
+    /// protection from the current reference price. Returns their number, which is at most `most`.
+    pub(super) fn cancel_unprotected(&mut self, market: Slot, most: u32, cx: &mut Context<'_>) -> u32 {
+        let mut cancelled = 0;
+        for round in 1..=AUCTION_CHECKS_MAX {
+            let entry = &self.venue.markets[market];
+            let Some(reference) = entry.reference_price().filter(|_| !self.venue.terms.protections.is_empty()) else {
+                break;
+            };
+            let Some(Clearing { price, .. }) = self.indication(entry.market.id) else { break };
+            let is_unprotected = |order: &&Order| {
+                let Some(worst) = self.venue.protected_stop_price(entry, order, reference) else { return false };
+                let price = if round < AUCTION_CHECKS_MAX { price } else { order.limit().unwrap_or(price) };
+                order.accepts(price) && !Order { pricing: Pricing::MarketToPrice(worst), ..**order }.accepts(price)
+            };
+            let orders = entry.for_auction.iter().map(|id| self.order(*id).expect("the order is open"));
+            let ids: Vec<OrderId> =
+                orders.filter(is_unprotected).map(|order| order.id).take((most - cancelled) as usize).collect();
+            if ids.is_empty() {
+                break;
+            }
+            for id in ids {
+                self.cancel_resting(
+                    self.venue.orders.slot(id).expect("the order is open"),
+                    CancelReason::NotFilled,
+                    cx,
+                );
+                cancelled += 1;
+            }
+        }
+        cancelled
+    }
+
+    /// Records the protection of a new order that waits for its stop or for an auction.
+    pub(super) fn keep_protection(&mut self, order: OrderId, rate: u32) {
+        self.venue.terms.protections.insert(order, rate);
+        self.store_term(TermsKey::ProtectionOf(order), Some(rate));
+    }
+
+    /// Forgets the protection of an order that ends. A triggered market order always ends at once.
+    #[cold]
+    pub(super) fn drop_protection(&mut self, order: OrderId) {
+        if self.venue.terms.protections.remove(&order).is_some() {
+            self.delete_term(TermsKey::ProtectionOf(order));
+        }
+    }
+}
+
+impl Venue {
     /// Returns the worst price of an open order that starts to execute at a price, if the order is protected.
-    pub(super) fn protected_stop_price(&self, market: &MarketEntry, order: &Order, stop: Price) -> Option<Price> {
+    fn protected_stop_price(&self, market: &MarketEntry, order: &Order, stop: Price) -> Option<Price> {
         self.terms.protections.get(&order.id).map(|rate| market.protected_price(order.side, stop, *rate))
     }
 
     /// Returns whether an order is a protected stop. Its worst price is derived again when it is triggered, so that price
     /// may be left over from an earlier tick size.
-    pub(crate) fn is_protected_stop(&self, order: &Order) -> bool {
+    pub(super) fn is_protected_stop(&self, order: &Order) -> bool {
         order.waits() && self.terms.protections.contains_key(&order.id)
     }
 
@@ -142,46 +191,5 @@ impl Ledger {
     pub(super) fn tighter_pricing(&self, market: Slot, order: &Order, stop: Price) -> Option<Pricing> {
         let price = self.protected_stop_price(&self.markets[market], order, stop)?;
         order.accepts(price).then_some(Pricing::MarketToPrice(price))
-    }
-
-    /// Cancels the protected orders that accept the price of the auction that is ending, although it is beyond their
-    /// protection from the current reference price. Returns their number, which is at most `most`.
-    pub(super) fn cancel_unprotected(&mut self, market: Slot, most: u32, cx: &mut Context<'_>) -> u32 {
-        let mut cancelled = 0;
-        for round in 1..=AUCTION_CHECKS_MAX {
-            let entry = &self.markets[market];
-            let Some(reference) = entry.reference_price().filter(|_| !self.terms.protections.is_empty()) else { break };
-            let Some(Clearing { price, .. }) = self.indication(entry.market.id) else { break };
-            let is_unprotected = |order: &&Order| {
-                let Some(worst) = self.protected_stop_price(entry, order, reference) else { return false };
-                let price = if round < AUCTION_CHECKS_MAX { price } else { order.limit().unwrap_or(price) };
-                order.accepts(price) && !Order { pricing: Pricing::MarketToPrice(worst), ..**order }.accepts(price)
-            };
-            let orders = entry.for_auction.iter().map(|id| self.order(*id).expect("the order is open"));
-            let ids: Vec<OrderId> =
-                orders.filter(is_unprotected).map(|order| order.id).take((most - cancelled) as usize).collect();
-            if ids.is_empty() {
-                break;
-            }
-            for id in ids {
-                self.cancel_resting(self.orders.slot(id).expect("the order is open"), CancelReason::NotFilled, cx);
-                cancelled += 1;
-            }
-        }
-        cancelled
-    }
-
-    /// Records the protection of a new order that waits for its stop or for an auction.
-    pub(super) fn keep_protection(&mut self, order: OrderId, rate: u32) {
-        self.terms.protections.insert(order, rate);
-        self.store_term(TermsKey::ProtectionOf(order), Some(rate));
-    }
-
-    /// Forgets the protection of an order that ends. A triggered market order always ends at once.
-    #[cold]
-    pub(super) fn drop_protection(&mut self, order: OrderId) {
-        if self.terms.protections.remove(&order).is_some() {
-            self.delete_term(TermsKey::ProtectionOf(order));
-        }
     }
 }

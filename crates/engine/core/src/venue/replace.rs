@@ -2,14 +2,14 @@
 //! arrival.
 
 use super::entry::{check_bounds, check_terms};
+use super::hooks::VenueHooks;
 use super::iceberg::{check_display, displayed};
 use super::orders::OrderEntry;
+use super::records::Order;
+use crate::base::{Context, LedgerOf};
 use crate::command::AmendOrder;
-use crate::context::Context;
 use crate::event::{EventBody, OrderReplaced};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -29,16 +29,16 @@ enum Change {
     Resubmit,
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Amends an order. The requested quantity is the new total, including the filled quantity, so that a concurrent
     /// fill never makes the order larger than its owner intended. If no open quantity remains, the order ends.
     pub(crate) fn amend_order(&mut self, amend: &AmendOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.active_account(amend.account)?;
         let slot = self.find_open(amend.account, amend.order, cx)?;
-        let old = self.orders.entries[slot].order;
-        let market = self.open_market(old.market)?;
-        self.check_price_is_understood(market, amend.price.or(amend.stop), cx)?;
-        let protected = || self.amended_worst_price(&self.markets[market], &old, amend.stop);
+        let old = self.venue.orders.entries[slot].order;
+        let market = self.venue.open_market(old.market)?;
+        self.venue.check_price_is_understood(market, amend.price.or(amend.stop), cx)?;
+        let protected = || self.venue.amended_worst_price(&self.venue.markets[market], &old, amend.stop);
         let pricing = amend.price.or_else(protected).map_or(old.pricing, |price| old.pricing.at(price));
         let quantity = match amend.quantity {
             Some(total) => self.as_executed(&old, total),
@@ -46,8 +46,8 @@ impl Ledger {
         };
         let mut new = Order { quantity, pricing, open: Quantity(quantity.0.saturating_sub(old.filled.0)), ..old };
         self.check_new_terms(market, slot, &new, amend.stop, cx)?;
-        if let Some(price) = amend.price.filter(|_| !self.terms.protections.is_empty()) {
-            self.check_protection(market, &old, price, amend.stop)?;
+        if let Some(price) = amend.price.filter(|_| !self.venue.terms.protections.is_empty()) {
+            self.venue.check_protection(market, &old, price, amend.stop)?;
         }
         let change = self.plan_change(market, slot, &mut new, cx)?;
 
@@ -112,8 +112,8 @@ impl Ledger {
         stop: Option<Price>,
         cx: &Context<'_>,
     ) -> Result<(), Rejection> {
-        let (entry, old) = (&self.markets[market], &self.orders.entries[slot].order);
-        let mut current = (old.waits() || old.has_stop_leg()).then(|| self.orders.stops[&slot]);
+        let (entry, old) = (&self.venue.markets[market], &self.venue.orders.entries[slot].order);
+        let mut current = (old.waits() || old.has_stop_leg()).then(|| self.venue.orders.stops[&slot]);
         if let Some(price) = stop {
             let state = current
                 .map(|stop| [Figure::TrailingStop(stop.trails()), Figure::StopReached(stop.reached > Sequence(0))]);
@@ -121,7 +121,7 @@ impl Ledger {
             let fixed = fixed.ok_or_else(|| cx.explain(Rejection::NoStopPrice, state.into_iter().flatten()))?;
             fixed.price = price;
             if !fixed.is_valid(entry.market.tick) {
-                return Err(self.price_not_on_tick(&entry.market, price, cx));
+                return Err(self.venue.price_not_on_tick(&entry.market, price, cx));
             }
         }
         let stop_value = current.map_or(Price(0), |stop| self.stop_value(market, &stop));
@@ -143,7 +143,7 @@ impl Ledger {
         new: &mut Order,
         cx: &Context<'_>,
     ) -> Result<Change, Rejection> {
-        let old = &self.orders.entries[slot].order;
+        let old = &self.venue.orders.entries[slot].order;
         let (waits, shrinks) = (old.waits(), new.pricing == old.pricing && new.open <= old.open);
         if new.open == Quantity(0) {
             return Ok(Change::End);
@@ -153,7 +153,8 @@ impl Ledger {
         } else if !waits {
             return Ok(Change::Shrink);
         }
-        let (entry, &OrderEntry { order: ref old, owner, .. }) = (&self.markets[market], &self.orders.entries[slot]);
+        let (entry, &OrderEntry { order: ref old, owner, .. }) =
+            (&self.venue.markets[market], &self.venue.orders.entries[slot]);
         let received = entry.received_asset(new.side);
         if !waits {
             self.check_allowed(owner, received)?;
@@ -173,7 +174,7 @@ impl Ledger {
 
     /// Ends an order whose new quantity does not exceed its filled quantity.
     fn end_filled(&mut self, slot: Slot, new: Order, cx: &mut Context<'_>) {
-        let market = self.markets.slot(new.market).expect("markets are never removed");
+        let market = self.venue.markets.slot(new.market).expect("markets are never removed");
         let entry = self.delist(market, slot);
         self.release_reservation(&entry, cx);
         self.emit_replaced(&new, new.pricing == entry.order.pricing, cx);
@@ -181,13 +182,13 @@ impl Ledger {
 
     /// Reduces an order's quantity without changing its priority.
     fn shrink(&mut self, market: Slot, slot: Slot, new: Order, cx: &mut Context<'_>) {
-        let mut entry = self.orders.entries[slot];
+        let mut entry = self.venue.orders.entries[slot];
         let less = Quantity(entry.order.open.0 - new.open.0);
-        let hidden_changed = self.reduce_in_book(market, &mut entry, less);
+        let hidden_changed = self.venue.reduce_in_book(market, &mut entry, less);
         entry.order = Order { hidden: entry.order.hidden, ..new };
         self.release_excess(market, &mut entry, cx);
         self.touch(Table::Order, slot);
-        self.orders.entries[slot] = entry;
+        self.venue.orders.entries[slot] = entry;
         self.emit_replaced(&new, true, cx);
         if hidden_changed {
             self.emit(displayed(&entry.order, false), cx);
@@ -199,7 +200,7 @@ impl Ledger {
         self.dequeue(market, slot);
         new.priority = self.next_sequence();
         new.hidden = Quantity(0);
-        let OrderEntry { order: old, reservation_slot, .. } = self.orders.entries[slot];
+        let OrderEntry { order: old, reservation_slot, .. } = self.venue.orders.entries[slot];
         if new.reserved != old.reserved {
             self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, cx);
         }
@@ -207,10 +208,10 @@ impl Ledger {
             // Store the new fee class before matching. If the order fills completely, the order count of the class in
             // its stored record is decremented.
             self.touch(Table::Order, slot);
-            self.orders.entries[slot].order.fee_class = new.fee_class;
+            self.venue.orders.entries[slot].order.fee_class = new.fee_class;
         }
         self.emit_replaced(&new, false, cx);
-        let mut taker = self.orders.entries[slot];
+        let mut taker = self.venue.orders.entries[slot];
         taker.order = new;
         self.match_incoming(market, &mut taker, cx);
         self.requeue_or_remove(market, slot, &taker, cx);
@@ -218,12 +219,12 @@ impl Ledger {
 
     /// Replaces a waiting stop order.
     fn replace_waiting(&mut self, slot: Slot, new: Order, cx: &mut Context<'_>) {
-        let OrderEntry { order: old, reservation_slot, .. } = self.orders.entries[slot];
+        let OrderEntry { order: old, reservation_slot, .. } = self.venue.orders.entries[slot];
         if new.reserved != old.reserved {
             self.post(reservation_slot, 0, new.reserved.0 - old.reserved.0, cx);
         }
         self.touch(Table::Order, slot);
-        self.orders.entries[slot].order = new;
+        self.venue.orders.entries[slot].order = new;
         self.emit_replaced(&new, true, cx);
     }
 }

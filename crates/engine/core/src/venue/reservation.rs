@@ -2,9 +2,9 @@
 
 use super::fees;
 use super::markets::MarketEntry;
+use super::records::Order;
 use super::unit_fees::Role;
 use crate::command::Pricing;
-use crate::ledger::records::Order;
 use crate::types::{Amount, Quantity, Side};
 
 /// Returns the amount that an open order reserves: base units for a sell, and quote units for a buy. Returns `None` if

@@ -3,14 +3,13 @@
 //! The order and its trades keep their totals as they were executed. The market stores what revisions have added to those,
 //! so that the bounds apply to the fills that stand.
 
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::reservation::reservation;
-use super::terms::{OrderKey, TermsKey};
 use super::unit_fees::{CARRIED_ROUNDING_MAX, FeeTotals, Fill, Party};
+use crate::base::{Context, LedgerOf, OrderKey, TermsKey};
 use crate::command::TradeFees;
-use crate::context::Context;
 use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeTerms};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -76,9 +75,9 @@ fn fee_change(trade: &SettledTrade, market: &MarketEntry, new: Option<&TradeTerm
     Some(new.and_then(|new| fee_share(new, market, side)).unwrap_or_default().minus(old))
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns a trade in which the totals of each order with bounds are those of all its other fills that stand.
-    pub(crate) fn with_other_fills(
+    pub(super) fn with_other_fills(
         &self,
         market: &MarketEntry,
         mut trade: SettledTrade,
@@ -102,7 +101,7 @@ impl Ledger {
     }
 
     /// Returns how much more a trade's buy order must reserve after a revision, which can make its minimum due again.
-    pub(crate) fn reservation_after_revision(
+    pub(super) fn reservation_after_revision(
         &self,
         market: &MarketEntry,
         old: &SettledTrade,
@@ -118,7 +117,7 @@ impl Ledger {
     }
 
     /// Records a revision in the totals of the trade's orders, and posts the change of the buy order's reservation.
-    pub(crate) fn revise_fees(
+    pub(super) fn revise_fees(
         &mut self,
         market: Slot,
         old: &SettledTrade,
@@ -126,16 +125,16 @@ impl Ledger {
         cx: &mut Context<'_>,
     ) {
         for side in [Side::Buy, Side::Sell] {
-            let Some(change) = fee_change(old, &self.markets[market], new, side) else { continue };
+            let Some(change) = fee_change(old, &self.venue.markets[market], new, side) else { continue };
             let order = order_of(old, side);
-            let totals = self.markets[market].revised_fees(order).plus(change);
-            self.markets[market].fees.revised.insert(order, totals);
+            let totals = self.venue.markets[market].revised_fees(order).plus(change);
+            self.venue.markets[market].fees.revised.insert(order, totals);
             self.store_term(TermsKey::RevisedFees(OrderKey { market: old.terms.market, order }), Some(totals));
-            if let Some(slot) = self.orders.slot(order) {
+            if let Some(slot) = self.venue.orders.slot(order) {
                 self.touch(Table::Order, slot);
-                let mut entry = self.orders.entries[slot];
+                let mut entry = self.venue.orders.entries[slot];
                 self.release_excess(market, &mut entry, cx);
-                self.orders.entries[slot] = entry;
+                self.venue.orders.entries[slot] = entry;
             }
         }
     }

@@ -8,16 +8,17 @@
 //! [`PeakSearch`] of the history raises them again. A long search continues in later proposals. Until it ends, a stop
 //! may be further from the market than it should be, but never nearer.
 
+use super::Venue;
 use super::control::PeakSearch;
+use super::hooks::VenueHooks;
 use super::prices::PriceRevision;
+use super::records::Stop;
 use super::stops::passes;
 use super::trailing::height;
+use crate::base::{Context, LedgerOf};
 use crate::command::OrderTerms;
-use crate::context::Context;
 use crate::event::{Effects, EventBody, RecordView};
 use crate::history::HistoryView;
-use crate::ledger::Ledger;
-use crate::ledger::records::Stop;
 use crate::table::Slot;
 use crate::types::{MarketId, OrderId, Price, Sequence, Side};
 
@@ -66,18 +67,18 @@ fn entered_activation(order: OrderId, history: HistoryView<'_>, effects: &Effect
     history.read_record(Sequence(order.0), effects, read).ok()??
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Removes a revised trade's effect on a market's stops. Emits no events. The time taken is proportional to the
     /// number of affected stops plus the number of reached stops in all markets.
     #[cold]
     pub(super) fn revise_stops(&mut self, market: Slot, revision: &PriceRevision, cx: &Context<'_>) {
-        let id = self.markets[market].market.id;
+        let id = self.venue.markets[market].market.id;
         let has_seen = |stop: &Stop| {
-            let first_trade = || self.trade_event_before(id, stop.start().plus(1), cx);
+            let first_trade = || self.venue.trade_event_before(id, stop.start().plus(1), cx);
             stop.start() < revision.original || (stop.started_from_a_trade() && first_trade() <= revision.original)
         };
         let is_unreached = |slot: &Slot| {
-            let (side, stop) = (self.order_side(*slot), &self.orders.stops[slot]);
+            let (side, stop) = (self.venue.order_side(*slot), &self.venue.orders.stops[slot]);
             let is_passed_by = |price| passes(price, side, stop.price);
             let is_reached_anyway = revision.newest.0 > stop.order.0 && revision.last_price.is_some_and(is_passed_by);
             let lost_peak = stop.has_trail() && stop.peak <= revision.peak(side) && has_seen(stop);
@@ -85,9 +86,10 @@ impl Ledger {
         };
         let unreached: Vec<Slot> = self.reached_in(market).filter(is_unreached).collect();
         // A newer stop has seen the trade only if every older stop has.
-        let oldest = SIDES.map(|side| self.markets[market].stops.trailing(side).oldest_up_to(revision.peak(side)));
-        let oldest = oldest.iter().flatten().map(|slot| &self.orders.stops[slot]).filter(|stop| has_seen(stop));
-        let rejoining = unreached.iter().map(|slot| &self.orders.stops[slot]).filter(|stop| stop.has_trail());
+        let oldest =
+            SIDES.map(|side| self.venue.markets[market].stops.trailing(side).oldest_up_to(revision.peak(side)));
+        let oldest = oldest.iter().flatten().map(|slot| &self.venue.orders.stops[slot]).filter(|stop| has_seen(stop));
+        let rejoining = unreached.iter().map(|slot| &self.venue.orders.stops[slot]).filter(|stop| stop.has_trail());
         let from = oldest.chain(rejoining).map(Stop::start).min();
 
         let mut stops = from.map_or_else(Vec::new, |from| self.take_trailing(market, from));
@@ -107,13 +109,9 @@ impl Ledger {
         }
     }
 
-    fn order_side(&self, slot: Slot) -> Side {
-        self.orders.entries[slot].order.side
-    }
-
     /// Removes and returns the active trailing stops that started at or after an event, each with its actual peak.
     fn take_trailing(&mut self, market: Slot, from: Sequence) -> Vec<(Slot, Stop)> {
-        let stops = &self.markets[market].stops;
+        let stops = &self.venue.markets[market].stops;
         // The newest goes first, because removing a stop copies its peak to the next older one.
         let slots: Vec<Slot> = SIDES.into_iter().flat_map(|side| stops.trailing(side).started_since(from)).collect();
         slots.into_iter().map(|slot| (slot, self.end_wait(market, slot))).collect()
@@ -130,8 +128,8 @@ impl Ledger {
     /// Continues the searches that earlier proposals left unfinished. Call it before a proposal's commands.
     #[inline]
     pub(crate) fn resume_peak_searches(&mut self, cx: &Context<'_>) {
-        self.peak_searches.events_read = 0;
-        if self.peak_searches.are_in_progress() {
+        self.venue.peak_searches.events_read = 0;
+        if self.venue.peak_searches.are_in_progress() {
             self.search_peaks(cx);
         }
     }
@@ -139,25 +137,76 @@ impl Ledger {
     /// Advances the searches as far as the proposal's limit allows.
     #[cold]
     fn search_peaks(&mut self, cx: &Context<'_>) {
-        while self.peak_searches.events_read < SEARCHED_EVENTS_MAX
-            && let Some(&id) = self.peak_searches.markets.first()
+        while self.venue.peak_searches.events_read < SEARCHED_EVENTS_MAX
+            && let Some(&id) = self.venue.peak_searches.markets.first()
         {
-            let market = self.markets.slot(id).expect("markets are never removed");
-            let search = self.markets[market].control.state.peak_search.expect("a listed market has a search");
-            let (trades, rest) = self.read_trades(id, search, cx);
+            let market = self.venue.markets.slot(id).expect("markets are never removed");
+            let search = self.venue.markets[market].control.state.peak_search.expect("a listed market has a search");
+            let (trades, rest) = self.venue.read_trades(id, search, cx);
             let mut stops = self.take_trailing(market, search.from);
             for (slot, stop) in &mut stops {
-                let side = self.order_side(*slot);
+                let side = self.venue.order_side(*slot);
                 if stop.start() < search.before {
                     stop.peak = stop.peak.max(peak_among(&trades, side, stop));
                 }
                 if rest.is_none() {
-                    self.undo_activation(market, side, stop, cx);
+                    self.venue.undo_activation(market, side, stop, cx);
                 }
             }
             self.put_back(market, stops);
             self.update_control(market, |state| state.peak_search = rest);
         }
+    }
+
+    /// Applies the rules below feature level 4 to the stops, after a trade at the price `cancelled` was revised. The
+    /// market must have its new last price.
+    ///
+    /// A reached stop waits again unless the last price has passed it. A trailing stop restarts from the last price if
+    /// it waits again, or if its peak is the cancelled price. A new last price then counts like a trade.
+    #[cold]
+    pub(super) fn restart_stops(&mut self, market: Slot, cancelled: Price, last_before: Option<Price>) {
+        let entry = &self.venue.markets[market];
+        let last = entry.market.last_price;
+        let lost_peak = Some(cancelled).filter(|price| Some(*price) != last);
+        let unreached = self.reached_in(market).filter(|slot| {
+            let (side, stop) = (self.venue.order_side(*slot), &self.venue.orders.stops[slot]);
+            !last.is_some_and(|last| passes(last, side, stop.price))
+                || lost_peak.is_some_and(|price| stop.has_peak(side, price))
+        });
+        let trailing = lost_peak.into_iter().flat_map(|price| {
+            SIDES.into_iter().flat_map(move |side| entry.stops.trailing(side).with_peak(side, price))
+        });
+        let slots: Vec<Slot> = unreached.chain(trailing).collect();
+        // Remove all affected stops before adding any of them again, because removing a trailing stop copies its peak
+        // to the next older trailing stop.
+        let stops: Vec<(Slot, Stop)> = slots.into_iter().map(|slot| (slot, self.end_wait(market, slot))).collect();
+        for (slot, stop) in stops {
+            let mut stop = Stop { reached: Sequence(0), is_held: false, ..stop };
+            if stop.trails() {
+                stop = Stop { price: Price(0), peak: 0, activated: self.sequence(), ..stop };
+                stop.start_from(self.venue.order_side(slot), last);
+            }
+            self.wait(market, slot, stop);
+        }
+        match last {
+            _ if last == last_before => {}
+            // During an auction, trailing stops follow the price, but only the clearing price can reach a stop.
+            Some(last) if self.venue.markets[market].collects() => self.follow_price(market, last),
+            _ => self.recheck_stops(market),
+        }
+    }
+}
+
+/// Returns the peak that the trades of one step of a search give a stop, or zero.
+fn peak_among(trades: &[SearchedTrade], side: Side, stop: &Stop) -> u64 {
+    let later = trades.partition_point(|trade| trade.id > stop.start());
+    let seen = trades.len().min(later + usize::from(stop.started_from_a_trade()));
+    trades[..seen].last().map_or(0, |trade| trade.peaks[usize::from(side == Side::Sell)])
+}
+
+impl Venue {
+    fn order_side(&self, slot: Slot) -> Side {
+        self.orders.entries[slot].order.side
     }
 
     /// Reads the next trades of a search, newest first. Also returns the rest of the search, if the proposal's limit
@@ -202,51 +251,6 @@ impl Ledger {
             *stop = Stop { price, peak: 0, activated: Sequence(0), ..*stop };
         }
     }
-
-    /// Applies the rules below feature level 4 to the stops, after a trade at the price `cancelled` was revised. The
-    /// market must have its new last price.
-    ///
-    /// A reached stop waits again unless the last price has passed it. A trailing stop restarts from the last price if
-    /// it waits again, or if its peak is the cancelled price. A new last price then counts like a trade.
-    #[cold]
-    pub(super) fn restart_stops(&mut self, market: Slot, cancelled: Price, last_before: Option<Price>) {
-        let entry = &self.markets[market];
-        let last = entry.market.last_price;
-        let lost_peak = Some(cancelled).filter(|price| Some(*price) != last);
-        let unreached = self.reached_in(market).filter(|slot| {
-            let (side, stop) = (self.order_side(*slot), &self.orders.stops[slot]);
-            !last.is_some_and(|last| passes(last, side, stop.price))
-                || lost_peak.is_some_and(|price| stop.has_peak(side, price))
-        });
-        let trailing = lost_peak.into_iter().flat_map(|price| {
-            SIDES.into_iter().flat_map(move |side| entry.stops.trailing(side).with_peak(side, price))
-        });
-        let slots: Vec<Slot> = unreached.chain(trailing).collect();
-        // Remove all affected stops before adding any of them again, because removing a trailing stop copies its peak
-        // to the next older trailing stop.
-        let stops: Vec<(Slot, Stop)> = slots.into_iter().map(|slot| (slot, self.end_wait(market, slot))).collect();
-        for (slot, stop) in stops {
-            let mut stop = Stop { reached: Sequence(0), is_held: false, ..stop };
-            if stop.trails() {
-                stop = Stop { price: Price(0), peak: 0, activated: self.sequence(), ..stop };
-                stop.start_from(self.order_side(slot), last);
-            }
-            self.wait(market, slot, stop);
-        }
-        match last {
-            _ if last == last_before => {}
-            // During an auction, trailing stops follow the price, but only the clearing price can reach a stop.
-            Some(last) if self.markets[market].collects() => self.follow_price(market, last),
-            _ => self.recheck_stops(market),
-        }
-    }
-}
-
-/// Returns the peak that the trades of one step of a search give a stop, or zero.
-fn peak_among(trades: &[SearchedTrade], side: Side, stop: &Stop) -> u64 {
-    let later = trades.partition_point(|trade| trade.id > stop.start());
-    let seen = trades.len().min(later + usize::from(stop.started_from_a_trade()));
-    trades[..seen].last().map_or(0, |trade| trade.peaks[usize::from(side == Side::Sell)])
 }
 
 #[cfg(test)]

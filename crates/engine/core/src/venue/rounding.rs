@@ -18,13 +18,13 @@
 //! fee account has been emptied in the meantime, the unit remains owed, like a rebate.
 
 use super::fees::{Fee, rates_of_trade};
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
+use super::records::Order;
 use super::unit_fees::{FeeFunds, FeeTotals, Fill, Party};
+use crate::base::{Context, LedgerOf};
 use crate::command::Pricing;
-use crate::context::Context;
 use crate::event::OrderFees;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::table::Slot;
 use crate::types::{Price, Quantity, Side};
 
@@ -107,15 +107,15 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the amounts that a market's fee account can pay back in a trade of this taker.
     #[cold]
     pub(super) fn fee_funds(&self, market: Slot, taker: &Order, cx: &Context<'_>) -> FeeFunds {
-        let market = &self.markets[market];
+        let market = &self.venue.markets[market];
         // Never pay if the quote asset is lot-tracked: the payment would split an inventory lot of the fee account,
         // which `fill_or_kill` does not count towards the match limit.
         let can_pay = |amount| {
-            !self.balances.tracks_lots(market.quote)
+            !self.books.balances().tracks_lots(market.quote)
                 && self.check_spend(market.fee_account, market.quote, amount, cx).is_ok()
         };
         let refund = if market.fractions && can_pay(ROUNDING_REFUND_MAX) { ROUNDING_REFUND_MAX } else { 0 };

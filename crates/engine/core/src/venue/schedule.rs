@@ -2,14 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use super::Venue;
 use super::auction_end::Cause;
 use super::control::{ControlState, PhaseSetter};
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
+use super::records::ScheduledPhase;
+use crate::base::slots::Slab;
+use crate::base::{Context, Deadline, Due, LedgerOf};
 use crate::command::{PhaseChange, SetMarketPhase};
-use crate::context::Context;
-use crate::ledger::records::ScheduledPhase;
-use crate::ledger::slots::Slab;
-use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -77,81 +78,82 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Moves a market to the phase that its new hours give for now, unless an operator has halted it.
     pub(super) fn enter_scheduled_phase(&mut self, market: Slot, phase: Phase, cx: &mut Context<'_>) {
         self.record_scheduled_auction(market, phase);
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         if phase != entry.underlying_phase() && !entry.is_halted_by_operator() {
             self.follow_schedule(market, PhaseChange { at: self.time(), phase }, cx);
         }
     }
 
     pub(super) fn replace_schedule(&mut self, market: Slot, changes: &[PhaseChange]) {
-        let id = self.markets[market].market.id;
-        let before: Vec<PhaseChange> = self.schedule.of(id).collect();
+        let id = self.venue.markets[market].market.id;
+        let before: Vec<PhaseChange> = self.venue.schedule.of(id).collect();
         for change in before {
             self.take_scheduled(id, change.at);
         }
         for change in changes {
             let scheduled = ScheduledPhase { market: id, change: *change };
-            let slot = self.schedule.entries.insert(scheduled);
-            self.schedule.by_time.insert((id, change.at), slot);
+            let slot = self.venue.schedule.entries.insert(scheduled);
+            self.venue.schedule.by_time.insert((id, change.at), slot);
             self.deadlines.insert(scheduled.deadline());
             self.touch_new(Table::PhaseChange, slot);
         }
         self.touch(Table::Market, market);
-        self.markets[market].market.scheduled = u16::try_from(changes.len()).expect("the schedule length is bounded");
+        self.venue.markets[market].market.scheduled =
+            u16::try_from(changes.len()).expect("the schedule length is bounded");
     }
 
     fn take_scheduled(&mut self, market: MarketId, at: Timestamp) -> PhaseChange {
-        let slot = self.schedule.by_time.remove(&(market, at)).expect("the change is scheduled");
+        let slot = self.venue.schedule.by_time.remove(&(market, at)).expect("the change is scheduled");
         self.touch(Table::PhaseChange, slot);
-        let scheduled = self.schedule.entries.remove(slot);
+        let scheduled = self.venue.schedule.entries.remove(slot);
         self.deadlines.remove(&scheduled.deadline());
         scheduled.change
     }
 
     /// Applies a scheduled phase change that is due.
     pub(crate) fn change_as_scheduled(&mut self, id: MarketId, at: Timestamp, cx: &mut Context<'_>) {
-        let market = self.markets.slot(id).expect("markets are never removed");
-        if self.markets[market].control.state.closes {
+        let market = self.venue.markets.slot(id).expect("markets are never removed");
+        if self.venue.markets[market].control.state.closes {
             // The market has a postponed close, which must happen first. The scheduled change stays due, and is applied
             // in the next record.
             return self.change_phase(market, Phase::Closed, cx);
         }
         let change = self.take_scheduled(id, at);
         self.touch(Table::Market, market);
-        self.markets[market].market.scheduled -= 1;
+        self.venue.markets[market].market.scheduled -= 1;
         if change.phase == Phase::Closed {
             self.schedule_session(market, at);
-        } else if self.markets[market].is_closed_by_operator() && self.starts_session(market, at) == Some(false) {
+        } else if self.venue.markets[market].is_closed_by_operator() && self.starts_session(market, at) == Some(false) {
             // An operator's close lasts for the rest of the session.
-            return self.set_phase(market, self.markets[market].market.phase, cx);
+            return self.set_phase(market, self.venue.markets[market].market.phase, cx);
         }
         self.follow_schedule(market, change, cx);
     }
 
     /// Returns whether a market's calendar is closed just before a change, or `None` if it follows no calendar.
     fn starts_session(&self, market: Slot, at: Timestamp) -> Option<bool> {
-        let calendar = self.running_calendar(self.markets[market].market.id)?;
+        let calendar = self.running_calendar(self.venue.markets[market].market.id)?;
         Some(calendar.phase_at(Timestamp(at.0.saturating_sub(1))) == Phase::Closed)
     }
 
     fn follow_schedule(&mut self, market: Slot, change: PhaseChange, cx: &mut Context<'_>) {
         self.record_scheduled_auction(market, change.phase);
         let opens = self.starts_session(market, change.at) == Some(true);
-        if change.phase != Phase::Closed && (opens || self.markets[market].underlying_phase() == Phase::Closed) {
+        if change.phase != Phase::Closed && (opens || self.venue.markets[market].underlying_phase() == Phase::Closed) {
             self.open_trading_day(market, change.at);
         }
         // The schedule does not lift an operator's halt. A scheduled close still applies.
-        let stays_halted = self.markets[market].is_halted_by_operator() && change.phase != Phase::Closed;
+        let stays_halted = self.venue.markets[market].is_halted_by_operator() && change.phase != Phase::Closed;
         let phase = if stays_halted { Phase::Halted } else { change.phase };
         if !stays_halted && self.has(Rule::ScheduledHalts) {
             self.update_control(market, |state| state.scheduled_halt = phase == Phase::Halted);
             self.record_phase_setter(market, PhaseSetter::Schedule);
         }
-        if self.markets[market].control.state.resumes_in.is_some() {
+        if self.venue.markets[market].control.state.resumes_in.is_some() {
             self.change_while_suspended(market, phase, cx);
         } else {
             self.request_phase(market, phase, Cause::Timer(change.at), cx);
@@ -164,17 +166,11 @@ impl Ledger {
         }
     }
 
-    /// Returns the time of the market's next close.
-    pub(super) fn closing_time(&self, market: MarketId) -> Option<Timestamp> {
-        let delayed = self.markets.find(market).filter(|entry| entry.control.state.closes);
-        delayed.and_then(|entry| entry.market.reopens_at).or_else(|| self.schedule.next_close(market))
-    }
-
     /// Sets a market's phase. Any phase can follow any other. In a halted or closed market, orders can only be
     /// cancelled or expire.
     pub(crate) fn set_market_phase(&mut self, set: &SetMarketPhase, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let market = self.controlled_market(set.market)?;
-        self.markets[market].check_not_suspended()?;
+        let market = self.venue.controlled_market(set.market)?;
+        self.venue.markets[market].check_not_suspended()?;
         self.update_control(market, |state| state.scheduled_halt = false);
         self.record_phase_setter(market, PhaseSetter::Operator);
         self.open_manually(market, set.phase);
@@ -183,7 +179,7 @@ impl Ledger {
     }
 
     /// Closes a market without trading, and removes everything that could open it again. The caller cancels its orders.
-    pub(crate) fn close_permanently(&mut self, market: Slot, cx: &mut Context<'_>) {
+    pub(super) fn close_permanently(&mut self, market: Slot, cx: &mut Context<'_>) {
         self.replace_schedule(market, &[]);
         self.set_trading_calendar(market, None);
         self.stop_uncrossing(market);
@@ -196,5 +192,13 @@ impl Ledger {
             *state = if keeps_prices { marks } else { ControlState { rules, ..ControlState::default() } };
         });
         self.set_phase(market, Phase::Closed, cx);
+    }
+}
+
+impl Venue {
+    /// Returns the time of the market's next close.
+    pub(super) fn closing_time(&self, market: MarketId) -> Option<Timestamp> {
+        let delayed = self.markets.find(market).filter(|entry| entry.control.state.closes);
+        delayed.and_then(|entry| entry.market.reopens_at).or_else(|| self.schedule.next_close(market))
     }
 }

@@ -4,8 +4,9 @@
 //! so each order of a proposal could read the whole book again. These searches share one budget per proposal. Once it is
 //! spent, new orders that need a long search are rejected, and reached stops wait for the next proposal.
 
-use crate::context::Context;
-use crate::ledger::Ledger;
+use super::Venue;
+use super::hooks::VenueHooks;
+use crate::base::{Context, LedgerOf};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 
@@ -26,17 +27,19 @@ impl Search {
     }
 }
 
-impl Ledger {
-    pub(super) fn begin_search(&self, cx: &Context<'_>) -> Search {
-        Search { steps: 0, steps_max: if cx.search_budget.is_spent() { SHORT_STEPS_MAX } else { u64::MAX } }
-    }
-
+impl<P: VenueHooks> LedgerOf<P> {
     /// Charges a search to the budget, and rejects it if it was cut short.
     pub(super) fn charge_search(&self, search: &Search, cx: &Context<'_>) -> Result<(), Rejection> {
         if search.steps > SHORT_STEPS_MAX && self.has(Rule::BoundedSearches) {
             cx.search_budget.charge(search.steps);
         }
         if search.steps > search.steps_max { Err(Rejection::SearchLimit) } else { Ok(()) }
+    }
+}
+
+impl Venue {
+    pub(super) fn begin_search(&self, cx: &Context<'_>) -> Search {
+        Search { steps: 0, steps_max: if cx.search_budget.is_spent() { SHORT_STEPS_MAX } else { u64::MAX } }
     }
 }
 

@@ -6,14 +6,14 @@
 
 use std::collections::BTreeMap;
 
+use super::Venue;
+use super::hooks::VenueHooks;
+use super::records::Order;
 use super::tags::OrderTags;
-use super::terms::{TermsKey, TimerKey};
+use crate::base::{Context, Deadline, Due, LedgerOf, TermsKey, TimerKey};
 use crate::command::CancelSessionAfter;
-use crate::context::Context;
 use crate::event::{EventBody, MassCancelled, SessionTimerSet};
 use crate::figures::Figure;
-use crate::ledger::records::Order;
-use crate::ledger::{Deadline, Due, Ledger};
 use crate::rejection::Rejection;
 use crate::types::{AccountId, CancelReason, OrderId, SessionId, Timestamp};
 
@@ -33,15 +33,11 @@ impl TimerKey {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns an account's running session timers, in session order.
     pub fn session_timers(&self, account: AccountId) -> impl Iterator<Item = (SessionId, Timestamp)> {
         let key = |session| TimerKey { account, session: SessionId(session) };
-        self.terms.sessions.timers.range(key(0)..=key(u64::MAX)).map(|(key, at)| (key.session, *at))
-    }
-
-    pub(crate) fn session_deadlines(&self) -> impl Iterator<Item = Deadline> {
-        self.terms.sessions.timers.iter().map(|(key, at)| key.deadline(*at))
+        self.venue.terms.sessions.timers.range(key(0)..=key(u64::MAX)).map(|(key, at)| (key.session, *at))
     }
 
     pub(crate) fn cancel_session_after(
@@ -55,7 +51,7 @@ impl Ledger {
             return self.set_lease(set, lease, cx);
         }
         let at = self.time_after(seconds);
-        let is_new = at.is_some() && !self.terms.sessions.timers.contains_key(&TimerKey { account, session });
+        let is_new = at.is_some() && !self.venue.terms.sessions.timers.contains_key(&TimerKey { account, session });
         if is_new && self.session_timers(account).count() >= TIMERS_MAX {
             return Err(cx.explain(Rejection::SessionTimersAboveMax, [Figure::MaximumCount(TIMERS_MAX as u64)]));
         }
@@ -68,7 +64,7 @@ impl Ledger {
 
     /// Stops a session's timer, if it is running.
     pub(super) fn stop_running_timer(&mut self, account: AccountId, session: SessionId, cx: &mut Context<'_>) {
-        if self.terms.sessions.timers.contains_key(&TimerKey { account, session }) {
+        if self.venue.terms.sessions.timers.contains_key(&TimerKey { account, session }) {
             self.publish_session_timer(account, session, None, cx);
         }
     }
@@ -92,10 +88,10 @@ impl Ledger {
     }
 
     pub(super) fn index_session_timer(&mut self, key: TimerKey, at: Option<Timestamp>) {
-        if let Some(before) = self.terms.sessions.timers.remove(&key) {
+        if let Some(before) = self.venue.terms.sessions.timers.remove(&key) {
             self.deadlines.remove(&key.deadline(before));
         }
-        self.terms.sessions.timers.extend(at.map(|at| (key, at)));
+        self.venue.terms.sessions.timers.extend(at.map(|at| (key, at)));
         self.deadlines.extend(at.map(|at| key.deadline(at)));
     }
 
@@ -110,7 +106,7 @@ impl Ledger {
         if session == SessionId(0) {
             self.orders(account).map(|order| order.id).collect()
         } else {
-            self.terms.sessions.orders.orders(account, session).collect()
+            self.venue.terms.sessions.orders.orders(account, session).collect()
         }
     }
 
@@ -123,7 +119,7 @@ impl Ledger {
     ) {
         let mut count = 0;
         for order in orders {
-            let slot = self.orders.slot(order).expect("cancelling an order ends no other order");
+            let slot = self.venue.orders.slot(order).expect("cancelling an order ends no other order");
             self.cancel_resting(slot, CancelReason::NotCalledAgain, cx);
             count += 1;
         }
@@ -133,7 +129,7 @@ impl Ledger {
     /// Records the session of a new order, if the order is still open.
     pub(super) fn join_session(&mut self, order: OrderId, session: SessionId) {
         if let Some(&Order { account, .. }) = self.order(order).filter(|_| session != SessionId(0)) {
-            self.terms.sessions.orders.insert(account, session, order);
+            self.venue.terms.sessions.orders.insert(account, session, order);
             self.store_term(TermsKey::SessionOf(order), Some(session));
         }
     }
@@ -141,12 +137,18 @@ impl Ledger {
     /// Forgets the session and the lease of an order that ends.
     #[cold]
     pub(super) fn untag_order(&mut self, account: AccountId, order: OrderId) {
-        if self.terms.sessions.orders.remove(account, order) {
+        if self.venue.terms.sessions.orders.remove(account, order) {
             self.delete_term(TermsKey::SessionOf(order));
         }
-        if self.terms.leases.orders.remove(account, order) {
+        if self.venue.terms.leases.orders.remove(account, order) {
             self.delete_term(TermsKey::LeaseOf(order));
         }
+    }
+}
+
+impl Venue {
+    pub(super) fn session_deadlines(&self) -> impl Iterator<Item = Deadline> {
+        self.terms.sessions.timers.iter().map(|(key, at)| key.deadline(*at))
     }
 }
 

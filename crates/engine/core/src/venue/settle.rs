@@ -1,18 +1,18 @@
 //! Executes a trade and settles it in the same event.
 //!
 //! Debits are posted before credits, and each debit settles against a reservation. The `balances` module of
-//! [`crate::ledger`] explains why settlement can never overflow or run short of funds.
+//! `books/balances.rs` explains why settlement can never overflow or run short of funds.
 
 use super::fees::{self, Fee};
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
 use super::positions::Deal;
+use super::records::Order;
 use super::rounding;
 use super::unit_fees::{FeeFunds, Role};
-use crate::context::Context;
+use crate::base::{Context, LedgerOf};
 use crate::event::{EventBody, Trade};
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -27,7 +27,7 @@ struct Leg {
     hold: i64,
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Executes and settles a trade at a price that both orders accept. A fully filled maker leaves the book. Returns
     /// the number of inventory lots that the settlement moved, plus one if the trade was a purchase receipt.
     pub(super) fn trade(
@@ -39,14 +39,15 @@ impl Ledger {
         price: Price,
         cx: &mut Context<'_>,
     ) -> u32 {
-        self.prefetch_settlement(market, [taker.order.account, self.orders.entries[maker_slot].order.account]);
+        self.prefetch_settlement(market, [taker.order.account, self.venue.orders.entries[maker_slot].order.account]);
         self.touch(Table::Order, maker_slot);
         self.touch(Table::Market, market);
-        let may_pay_back = self.markets[market].fractions || self.markets[market].has_unit_fees([&taker.order; 2]);
+        let may_pay_back =
+            self.venue.markets[market].fractions || self.venue.markets[market].has_unit_fees([&taker.order; 2]);
         let funds = if may_pay_back { self.fee_funds(market, &taker.order, cx) } else { FeeFunds::default() };
         let records_rates = self.has(Rule::CorrectionsRepriced);
-        let entry = &mut self.markets[market];
-        let maker = &mut self.orders.entries[maker_slot];
+        let entry = &mut self.venue.markets[market];
+        let maker = &mut self.venue.orders.entries[maker_slot];
         let rates = records_rates.then(|| fees::rates_of_trade(entry, &taker.order, &maker.order));
         let (notional, [taker_fee, maker_fee]) = terms(entry, [&taker.order, &maker.order], price, quantity, funds);
         let unit_fees = entry.unit_fees_of_trade([&taker.order, &maker.order], price, quantity, notional);
@@ -66,17 +67,17 @@ impl Ledger {
             Side::Sell => (maker_leg, taker_leg),
         };
         self.settle(market, [&buyer, &seller], price, quantity, notional, cx);
-        let lots = self.production.transit.moved_count();
+        let lots = P::moved_lot_count(self);
         self.queue_book_fills(&trade);
         self.emit(EventBody::Trade(trade), cx);
-        let was_receipt = self.production.purchases.has_links()
-            && self.receive_bought(bought_by, self.markets[market].market.base, quantity, cx);
+        let base = self.venue.markets[market].market.base;
+        let was_receipt = P::has_linked_orders(self) && P::receive_bought(self, bought_by, base, quantity, cx);
         if maker_open == Quantity(0) {
             self.delist(market, maker_slot);
         } else if maker_shown == Quantity(0) {
             self.show_next(market, maker_slot, cx);
         }
-        if self.markets[market].stops.is_affected_by(price) {
+        if self.venue.markets[market].stops.is_affected_by(price) {
             self.reach_stops(market, price);
         }
         lots + u32::from(was_receipt)
@@ -91,7 +92,7 @@ impl Ledger {
         notional: i64,
         cx: &mut Context<'_>,
     ) {
-        let MarketEntry { base, quote, fee_account, .. } = self.markets[market];
+        let MarketEntry { base, quote, fee_account, .. } = self.venue.markets[market];
         let quantity = i64::try_from(quantity.0).expect("the quantity was checked at order entry");
         let (paid, mut fees) = (notional + buyer.fee, buyer.fee + seller.fee);
         let valuation = self.valuation_of_trade(market, price);
@@ -130,7 +131,7 @@ impl Ledger {
         }
     }
 
-    fn receive(&mut self, owner: Slot, asset: Slot, amount: i64, cx: &mut Context<'_>) {
+    pub(crate) fn receive(&mut self, owner: Slot, asset: Slot, amount: i64, cx: &mut Context<'_>) {
         if amount != 0 {
             let balance = self.balance_slot(owner, asset);
             self.post(balance, amount, 0, cx);

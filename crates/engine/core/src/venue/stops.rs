@@ -15,16 +15,17 @@
 
 use std::collections::BTreeMap;
 
+use super::Venue;
 use super::amend::Listing;
 use super::entry::check_bounds;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
+use super::records::{Order, Stop};
 use super::trailing::{RATE_UNIT, Trailing};
+use crate::base::{Context, LedgerOf};
 use crate::command::OrderTerms;
-use crate::context::Context;
 use crate::event::{EventBody, OrderTriggered, StopAmended};
-use crate::ledger::Ledger;
-use crate::ledger::records::{Order, Stop};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
@@ -188,16 +189,11 @@ impl Stops {
     }
 }
 
-impl Ledger {
-    /// Returns an open order's stop.
-    pub(super) fn stop_of(&self, id: OrderId) -> Option<&Stop> {
-        self.orders.stops.get(&self.orders.slot(id)?)
-    }
-
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the price near which a stop is expected to trigger. Order entry uses it to check that a market sell is
     /// worth at least one quote unit. Returns zero below feature level 3.
     pub(super) fn stop_value(&self, market: Slot, stop: &Stop) -> Price {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let current = if self.has(Rule::StandingPrices) { entry.reference_price() } else { entry.market.last_price };
         let current = current.filter(|_| stop.trails());
         if self.has(Rule::StopsSurvivePhases) { stop.price.max(current.unwrap_or_default()) } else { Price(0) }
@@ -206,7 +202,7 @@ impl Ledger {
     /// Returns whether the live price is at or beyond a new stop price. During an auction, stops wait for the clearing
     /// price instead.
     fn has_passed(&self, market: Slot, side: Side, stop: Price) -> bool {
-        !self.markets[market].collects() && self.live_price(market).is_some_and(|live| passes(live, side, stop))
+        !self.venue.markets[market].collects() && self.live_price(market).is_some_and(|live| passes(live, side, stop))
     }
 
     /// Enters an accepted order that has a stop. It is triggered immediately if the live price is already at or beyond
@@ -238,7 +234,7 @@ impl Ledger {
     /// Changes a fixed stop price. The stop is reached at once if the live price is at or beyond the new price.
     #[cold]
     pub(super) fn amend_stop(&mut self, market: Slot, slot: Slot, price: Price, cx: &mut Context<'_>) {
-        let Order { id: order, account, market: market_id, side, .. } = self.orders.entries[slot].order;
+        let Order { id: order, account, market: market_id, side, .. } = self.venue.orders.entries[slot].order;
         self.emit(EventBody::StopAmended(StopAmended { order, account, market: market_id, price }), cx);
         let reached = if self.has_passed(market, side, price) { self.sequence() } else { Sequence(0) };
         let stop = self.end_wait(market, slot);
@@ -248,38 +244,22 @@ impl Ledger {
     /// Removes the stop leg of an order that ends before it is triggered.
     #[cold]
     pub(super) fn drop_stop_leg(&mut self, slot: Slot) {
-        let market = self.markets.slot(self.orders.entries[slot].order.market).expect("markets are never removed");
+        let market =
+            self.venue.markets.slot(self.venue.orders.entries[slot].order.market).expect("markets are never removed");
         self.end_wait(market, slot);
     }
 
     /// Makes an open order wait for its stop price.
     pub(super) fn wait(&mut self, market: Slot, slot: Slot, stop: Stop) {
         self.touch_new(Table::Stop, slot);
-        self.add_stop(market, slot, stop);
-    }
-
-    /// Adds an order to the waiting orders, or to the reached orders if its stop was reached.
-    pub(crate) fn add_stop(&mut self, market: Slot, slot: Slot, stop: Stop) {
-        let (order, stops) = (&self.orders.entries[slot].order, &mut self.markets[market].stops);
-        if stop.trails() {
-            stops.trailing_mut(order.side).push(order.side, slot, &stop);
-        } else if stop.reached == Sequence(0) {
-            stops.side_mut(order.side).insert((stop.price, stop.order), slot);
-        } else if stop.is_held {
-            stops.held.insert(stop.order, slot);
-        } else {
-            self.reached.insert(ReachedStop::new(order, &stop));
-        }
-        stops.all.insert(stop.order, slot);
-        stops.legs += usize::from(stop.leg.is_some());
-        self.orders.stops.insert(slot, stop);
+        self.venue.add_stop(market, slot, stop);
     }
 
     /// Removes and returns an order's stop. The order stays open.
     pub(super) fn end_wait(&mut self, market: Slot, slot: Slot) -> Stop {
         self.touch(Table::Stop, slot);
-        let stop = self.orders.stops.remove(&slot).expect("a waiting order has a stop");
-        let (order, stops) = (&self.orders.entries[slot].order, &mut self.markets[market].stops);
+        let stop = self.venue.orders.stops.remove(&slot).expect("a waiting order has a stop");
+        let (order, stops) = (&self.venue.orders.entries[slot].order, &mut self.venue.markets[market].stops);
         stops.all.remove(&stop.order);
         stops.legs -= usize::from(stop.leg.is_some());
         if stop.trails() {
@@ -289,7 +269,7 @@ impl Ledger {
         } else if stop.is_held {
             stops.held.remove(&stop.order);
         } else {
-            self.reached.remove(&ReachedStop::new(order, &stop));
+            self.venue.reached.remove(&ReachedStop::new(order, &stop));
         }
         stop
     }
@@ -304,8 +284,8 @@ impl Ledger {
         if let Some(live) = self.live_price(market) {
             self.reach_stops(market, live);
         }
-        while self.markets[market].triggers_stops()
-            && let Some((_, &slot)) = self.markets[market].stops.held.first_key_value()
+        while self.venue.markets[market].triggers_stops()
+            && let Some((_, &slot)) = self.venue.markets[market].stops.held.first_key_value()
         {
             let stop = self.end_wait(market, slot);
             self.wait(market, slot, Stop { is_held: false, ..stop });
@@ -314,8 +294,10 @@ impl Ledger {
 
     /// Returns the slots of a market's orders whose stops were reached but that have not been triggered.
     pub(super) fn reached_in(&self, market: Slot) -> impl Iterator<Item = Slot> {
-        let queued = self.reached.iter().filter(move |it| self.market_of(**it) == market);
-        queued.filter_map(|it| self.orders.slot(it.order)).chain(self.markets[market].stops.held.values().copied())
+        let queued = self.venue.reached.iter().filter(move |it| self.market_of(**it) == market);
+        queued
+            .filter_map(|it| self.venue.orders.slot(it.order))
+            .chain(self.venue.markets[market].stops.held.values().copied())
     }
 
     /// Marks the orders whose stops the last trade reached.
@@ -324,18 +306,12 @@ impl Ledger {
         self.follow_price(market, price);
         self.reach_trailing_stops(market, price);
         let at = self.sequence();
-        while let Some(slot) = self.markets[market].stops.reach(price) {
+        while let Some(slot) = self.venue.markets[market].stops.reach(price) {
             self.touch(Table::Stop, slot);
-            let stop = self.orders.stops.get_mut(&slot).expect("a waiting order has a stop");
+            let stop = self.venue.orders.stops.get_mut(&slot).expect("a waiting order has a stop");
             stop.reached = at;
-            self.reached.insert(ReachedStop::new(&self.orders.entries[slot].order, stop));
+            self.venue.reached.insert(ReachedStop::new(&self.venue.orders.entries[slot].order, stop));
         }
-    }
-
-    /// Returns whether any orders whose stop price was reached have not been triggered yet.
-    #[inline]
-    pub(crate) fn has_reached_stops(&self) -> bool {
-        !self.reached.is_empty()
     }
 
     /// Triggers the orders whose stop prices the current command's trades reached. Their events go into the command's
@@ -344,9 +320,9 @@ impl Ledger {
     #[cold]
     pub(crate) fn trigger_reached_stops(&mut self, cx: &mut Context<'_>) {
         let begun = self.sequence();
-        while self.uncrossing.is_empty()
+        while self.venue.uncrossing.is_empty()
             && self.sequence().0 - begun.0 < TRIGGERED_EVENTS_MAX
-            && let Some(next) = self.next_reached(cx)
+            && let Some(next) = self.venue.next_reached(cx)
         {
             self.enter_reached(next, cx);
         }
@@ -355,33 +331,28 @@ impl Ledger {
     /// Triggers one order whose stop price an earlier command reached, in a record of its own. Returns whether there
     /// was such an order.
     pub(crate) fn enter_next_reached(&mut self, cx: &mut Context<'_>) -> bool {
-        let Some(next) = self.next_reached(cx) else { return false };
-        let enters = self.markets[self.market_of(next)].triggers_stops();
+        let Some(next) = self.venue.next_reached(cx) else { return false };
+        let enters = self.venue.markets[self.market_of(next)].triggers_stops();
         if enters {
             self.begin_record(None, cx);
         }
         self.enter_reached(next, cx);
         // If the order is only held back, nothing is emitted, so no record is started.
         if enters {
-            self.finish_record(cx);
+            P::finish_record(self, cx);
         }
         true
     }
 
-    /// Returns the next stop to trigger, unless it must wait for the next proposal's search budget.
-    fn next_reached(&self, cx: &Context<'_>) -> Option<ReachedStop> {
-        self.reached.first().copied().filter(|_| !cx.search_budget.is_spent())
-    }
-
     fn market_of(&self, reached: ReachedStop) -> Slot {
         let order = self.order(reached.order).expect("an order is removed from the reached set when it ends");
-        self.markets.slot(order.market).expect("markets are never removed")
+        self.venue.markets.slot(order.market).expect("markets are never removed")
     }
 
     fn enter_reached(&mut self, reached: ReachedStop, cx: &mut Context<'_>) {
         let market = self.market_of(reached);
-        let slot = self.orders.slot(reached.order).expect("a reached order is open");
-        let triggers = self.markets[market].triggers_stops();
+        let slot = self.venue.orders.slot(reached.order).expect("a reached order is open");
+        let triggers = self.venue.markets[market].triggers_stops();
         if triggers {
             self.report_trailed_price(slot, cx);
         }
@@ -400,18 +371,18 @@ impl Ledger {
 
     /// Triggers and matches an open order that is neither in the book nor waiting.
     fn trigger(&mut self, market: Slot, slot: Slot, stop: &Stop, cx: &mut Context<'_>) {
-        let mut taker = self.orders.entries[slot];
+        let mut taker = self.venue.orders.entries[slot];
         // The account's position includes a sell's proceeds only at the worst price with which it has waited.
         let waited = taker.order;
-        if let Some(pricing) = stop.leg.or_else(|| self.tighter_pricing(market, &waited, stop.price)) {
+        if let Some(pricing) = stop.leg.or_else(|| self.venue.tighter_pricing(market, &waited, stop.price)) {
             taker.order = Order { pricing, leg_price: Price(0), hidden: Quantity(0), ..taker.order };
             self.release_excess(market, &mut taker, cx);
             self.touch(Table::Order, slot);
-            self.orders.entries[slot] = taker;
+            self.venue.orders.entries[slot] = taker;
         }
         taker.order.priority = self.next_sequence();
         self.emit(triggered(&taker), cx);
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         if check_bounds(entry, &taker.order, Quantity(0)).is_err() {
             self.end_order(&mut taker, CancelReason::OutOfRange, cx);
         } else if self.bids_exceed_position(entry, if stop.leg.is_some() { &taker.order } else { &waited }, cx) {
@@ -432,6 +403,41 @@ fn triggered(entry: &OrderEntry) -> EventBody {
     let Order { id, account, market, side, open, .. } = entry.order;
     let price = entry.order.limit().unwrap_or_default();
     EventBody::OrderTriggered(Box::new(OrderTriggered { order: id, account, market, side, price, open }))
+}
+
+impl Venue {
+    /// Returns an open order's stop.
+    pub(super) fn stop_of(&self, id: OrderId) -> Option<&Stop> {
+        self.orders.stops.get(&self.orders.slot(id)?)
+    }
+
+    /// Adds an order to the waiting orders, or to the reached orders if its stop was reached.
+    pub(super) fn add_stop(&mut self, market: Slot, slot: Slot, stop: Stop) {
+        let (order, stops) = (&self.orders.entries[slot].order, &mut self.markets[market].stops);
+        if stop.trails() {
+            stops.trailing_mut(order.side).push(order.side, slot, &stop);
+        } else if stop.reached == Sequence(0) {
+            stops.side_mut(order.side).insert((stop.price, stop.order), slot);
+        } else if stop.is_held {
+            stops.held.insert(stop.order, slot);
+        } else {
+            self.reached.insert(ReachedStop::new(order, &stop));
+        }
+        stops.all.insert(stop.order, slot);
+        stops.legs += usize::from(stop.leg.is_some());
+        self.orders.stops.insert(slot, stop);
+    }
+
+    /// Returns whether any orders whose stop price was reached have not been triggered yet.
+    #[inline]
+    pub(crate) fn has_reached_stops(&self) -> bool {
+        !self.reached.is_empty()
+    }
+
+    /// Returns the next stop to trigger, unless it must wait for the next proposal's search budget.
+    fn next_reached(&self, cx: &Context<'_>) -> Option<ReachedStop> {
+        self.reached.first().copied().filter(|_| !cx.search_budget.is_spent())
+    }
 }
 
 #[cfg(test)]

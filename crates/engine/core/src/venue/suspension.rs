@@ -4,11 +4,11 @@
 //! market resumes.
 
 use super::auction_end::Cause;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
+use crate::base::{Context, LedgerOf};
 use crate::command::SuspendMarket;
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{MarketId, Phase};
@@ -19,17 +19,17 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns whether the market is suspended.
     #[must_use]
     pub fn is_suspended(&self, market: MarketId) -> bool {
-        self.markets.find(market).is_some_and(|entry| entry.control.state.resumes_in.is_some())
+        self.venue.markets.find(market).is_some_and(|entry| entry.control.state.resumes_in.is_some())
     }
 
     pub(crate) fn suspend_market(&mut self, suspend: &SuspendMarket, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let market = self.controlled_market(suspend.market)?;
+        let market = self.venue.controlled_market(suspend.market)?;
         self.emit(EventBody::MarketSuspended(suspend.clone()), cx);
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         match (suspend.suspended, entry.control.state.resumes_in) {
             (true, None) => {
                 let phase = entry.target_phase();

@@ -2,11 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::terms::{MarketTierKey, TermsKey};
+use super::hooks::VenueHooks;
+use crate::base::{Context, LedgerOf, MarketTierKey, TermsKey};
 use crate::command::{AssignFeeTier, FeeRates, FeeSchedule, SetFeeTier, UnitFees};
-use crate::context::Context;
 use crate::event::EventBody;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::types::{AccountId, Code, MarketId};
 
@@ -85,7 +84,7 @@ impl FeeTiers {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the rates that a new order of an account gets in a market, or `None` if there is no such market.
     #[must_use]
     pub fn fee_rates(&self, account: AccountId, market: MarketId) -> Option<FeeRates> {
@@ -95,19 +94,19 @@ impl Ledger {
     /// Like [`Self::fee_rates`], with the fees per unit. A tier replaces all of the market's terms.
     #[must_use]
     pub fn fee_schedule(&self, account: AccountId, market: MarketId) -> Option<FeeSchedule> {
-        let own = self.markets.find(market)?.schedule();
-        Some(self.terms.tiers.rates_of(account, market).unwrap_or(own))
+        let own = self.venue.markets.find(market)?.schedule();
+        Some(self.venue.terms.tiers.rates_of(account, market).unwrap_or(own))
     }
 
     /// Returns the tier to which an account is assigned.
     #[must_use]
     pub fn fee_tier(&self, account: AccountId) -> Option<Code> {
-        self.terms.tiers.of_account.get(&account).copied()
+        self.venue.terms.tiers.of_account.get(&account).copied()
     }
 
     /// Returns the rates of all tiers, by name and then by market. A tier's rates for all markets come first.
     pub fn fee_tiers(&self) -> impl Iterator<Item = SetFeeTier> {
-        self.terms.tiers.rates.iter().map(|(&(tier, market), &FeeSchedule { rates, unit_fees })| SetFeeTier {
+        self.venue.terms.tiers.rates.iter().map(|(&(tier, market), &FeeSchedule { rates, unit_fees })| SetFeeTier {
             tier,
             market,
             rates: Some(rates),
@@ -124,8 +123,8 @@ impl Ledger {
         }
         match rates {
             Some(_) if market.is_some_and(|market| self.is_delisted(market)) => return Err(Rejection::MarketDelisted),
-            Some(rates) => self.terms.tiers.set_rates(tier, market, rates)?,
-            None => self.terms.tiers.remove_rates(tier, market)?,
+            Some(rates) => self.venue.terms.tiers.set_rates(tier, market, rates)?,
+            None => self.venue.terms.tiers.remove_rates(tier, market)?,
         }
         let key = market.map_or(TermsKey::Tier(tier), |market| TermsKey::MarketTier(MarketTierKey { tier, market }));
         self.store_term(key, rates);
@@ -136,7 +135,7 @@ impl Ledger {
     #[cold]
     pub(crate) fn assign_fee_tier(&mut self, assign: &AssignFeeTier, cx: &mut Context<'_>) -> Result<(), Rejection> {
         self.known_account(assign.account)?;
-        self.terms.tiers.assign(assign.account, assign.tier)?;
+        self.venue.terms.tiers.assign(assign.account, assign.tier)?;
         self.store_term(TermsKey::TierOf(assign.account), assign.tier);
         self.emit(EventBody::FeeTierAssigned(Box::new(assign.clone())), cx);
         Ok(())

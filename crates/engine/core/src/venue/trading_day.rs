@@ -4,9 +4,10 @@
 //! Below feature level 4 it records nothing.
 
 use super::control::TradingDay;
+use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
-use crate::ledger::Ledger;
-use crate::ledger::records::Order;
+use super::records::Order;
+use crate::base::LedgerOf;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -34,7 +35,7 @@ impl MarketEntry {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Changes the recorded kind of a market's auction.
     pub(super) fn record_auction_kind(
         &mut self,
@@ -49,7 +50,7 @@ impl Ledger {
     /// Records the kind of auction for the phase that is scheduled now. If a halt delays the opening auction past its
     /// scheduled end, the next auction is still the opening auction.
     pub(super) fn record_scheduled_auction(&mut self, market: Slot, phase: Phase) {
-        let next = self.schedule.of(self.markets[market].market.id).next().map(|change| change.phase);
+        let next = self.venue.schedule.of(self.venue.markets[market].market.id).next().map(|change| change.phase);
         self.record_auction_kind(market, |kind| match phase {
             Phase::Auction if next == Some(Phase::Closed) => Some(AuctionKind::Closing),
             Phase::Auction => Some(AuctionKind::Opening),
@@ -60,7 +61,7 @@ impl Ledger {
 
     /// Records that an operator sets a phase. A halt does not start a trading day, but the phase that follows it can.
     pub(super) fn open_manually(&mut self, market: Slot, phase: Phase) {
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let before = entry.market.phase;
         if before == Phase::Closed && phase != Phase::Closed && entry.control.calendar.is_some() {
             self.record_auction_kind(market, |_| Some(AuctionKind::Opening));
@@ -72,9 +73,9 @@ impl Ledger {
 
     /// Records the kinds of the auctions that are in progress when a ledger is raised to the level that records them.
     pub(crate) fn begin_trading_days(&mut self) {
-        for market in 0..self.markets.len() {
-            let entry = &self.markets[market];
-            let next = self.schedule.of(entry.market.id).next().filter(|_| entry.market.reopens_at.is_none());
+        for market in 0..self.venue.markets.len() {
+            let entry = &self.venue.markets[market];
+            let next = self.venue.schedule.of(entry.market.id).next().filter(|_| entry.market.reopens_at.is_none());
             let kind = match next.map(|change| change.phase) {
                 _ if entry.market.phase != Phase::Auction => None,
                 _ if entry.control.state.closes => Some(AuctionKind::Closing),
@@ -88,7 +89,7 @@ impl Ledger {
 
     /// Starts a new trading day if the market follows a calendar, and opens on a later trading date than before.
     pub(super) fn open_trading_day(&mut self, market: Slot, at: Timestamp) {
-        let Some(calendar) = self.running_calendar(self.markets[market].market.id) else { return };
+        let Some(calendar) = self.running_calendar(self.venue.markets[market].market.id) else { return };
         let (date, starts_at) = calendar.trading_date_at(at);
         let new = TradingDay { date, starts_at, opened_at: self.time(), after: self.sequence() };
         self.update_control(market, |state| state.day = state.day.filter(|day| day.date >= date).or(Some(new)));
@@ -100,7 +101,7 @@ impl Ledger {
         if !self.has(Rule::TradingDays) {
             return;
         }
-        let entry = &self.markets[market];
+        let entry = &self.venue.markets[market];
         let is_closed = entry.underlying_phase() == Phase::Closed;
         let today = self.running_calendar(entry.market.id).map(|calendar| calendar.trading_date_at(self.time()));
         let known_from_clock =
@@ -115,7 +116,7 @@ impl Ledger {
                 self.running_calendar(entry.market.id).and_then(|it| it.last_session(self.time())).map(known_from_clock)
             }
         };
-        let close = self.schedule.next_close(entry.market.id);
+        let close = self.venue.schedule.next_close(entry.market.id);
         self.update_control(market, |state| {
             state.had_days |= state.day.is_some() && day.is_none();
             state.day = day;
@@ -128,15 +129,16 @@ impl Ledger {
     /// Sets the expiry time of a market's day orders. Emits no events. If the hours say that the market is closed now,
     /// their next close may belong to another day, so only the orders of that day move.
     fn move_day_orders(&mut self, market: Slot, close: Timestamp, is_outside_hours: bool) {
-        let id = self.markets[market].market.id;
+        let id = self.venue.markets[market].market.id;
         let date_of = |end: Timestamp| Some(self.running_calendar(id)?.trading_date_at(Timestamp(end.0 - 1)).0);
         let date = date_of(close);
         let moves = |end: Timestamp| end != close && (!is_outside_hours || (date.is_some() && date_of(end) == date));
-        let moved = self.day_orders(id).filter(|order| order.expires_at.is_some_and(moves));
-        let slots: Vec<Slot> = moved.map(|order| self.orders.slot(order.id).expect("the order is open")).collect();
+        let moved = self.venue.day_orders(id).filter(|order| order.expires_at.is_some_and(moves));
+        let slots: Vec<Slot> =
+            moved.map(|order| self.venue.orders.slot(order.id).expect("the order is open")).collect();
         for slot in slots {
             self.touch(Table::Order, slot);
-            let entry = &mut self.orders.entries[slot];
+            let entry = &mut self.venue.orders.entries[slot];
             if let Some(deadline) = entry.deadline() {
                 self.deadlines.remove(&deadline);
             }

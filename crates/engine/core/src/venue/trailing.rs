@@ -11,10 +11,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::context::Context;
+use super::hooks::VenueHooks;
+use super::records::{Order, Stop};
+use crate::base::{Context, LedgerOf};
 use crate::event::{EventBody, StopAmended};
-use crate::ledger::Ledger;
-use crate::ledger::records::{Order, Stop};
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
@@ -236,19 +236,19 @@ impl Trailing {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns an open order's current stop price. Returns `None` if the order has no stop, or has a trailing stop that
     /// is not activated, has seen no trade, or would have a stop price out of range.
     #[must_use]
     pub fn stop_price(&self, id: OrderId) -> Option<Price> {
-        let (&Order { market, side, .. }, stop) = (self.order(id)?, self.stop_of(id)?);
+        let (&Order { market, side, .. }, stop) = (self.order(id)?, self.venue.stop_of(id)?);
         if !stop.trails() {
             return Some(stop.price);
         }
         if stop.activation(side).is_some() {
             return None;
         }
-        let (_, cohort) = self.markets.find(market)?.stops.trailing(side).cohort_of(stop.trail_order());
+        let (_, cohort) = self.venue.markets.find(market)?.stops.trailing(side).cohort_of(stop.trail_order());
         Some(Price(height(side, stop.distance().below(side, cohort.peak)?)))
     }
 
@@ -256,9 +256,9 @@ impl Ledger {
     pub(super) fn reach_trailing_stops(&mut self, market: Slot, price: Price) {
         for side in [Side::Buy, Side::Sell] {
             let at = height(side, price.0);
-            while let Some((slot, reached)) = self.markets[market].stops.trailing(side).reached(at) {
-                let rank = self.orders.stops[&slot].trail_order();
-                let peak = self.markets[market].stops.trailing(side).cohort_of(rank).1.peak;
+            while let Some((slot, reached)) = self.venue.markets[market].stops.trailing(side).reached(at) {
+                let rank = self.venue.orders.stops[&slot].trail_order();
+                let peak = self.venue.markets[market].stops.trailing(side).cohort_of(rank).1.peak;
                 let stop = Stop { price: Price(height(side, reached)), ..self.end_wait(market, slot) };
                 let stop = if self.has(Rule::StopsSurvivePhases) {
                     // Keep the trailing distance and the peak. They are needed if a trade is cancelled before the order
@@ -276,11 +276,11 @@ impl Ledger {
     pub(super) fn follow_price(&mut self, market: Slot, price: Price) {
         for side in [Side::Buy, Side::Sell] {
             let at = height(side, price.0);
-            if let Some(newest) = self.markets[market].stops.trailing_mut(side).rise(side, at) {
+            if let Some(newest) = self.venue.markets[market].stops.trailing_mut(side).rise(side, at) {
                 self.store_peak(newest, at);
             }
             // Orders that start together are ranked by id, and must be added in that order.
-            let activated: BTreeMap<_, _> = self.markets[market].stops.trailing(side).activated_at(at).collect();
+            let activated: BTreeMap<_, _> = self.venue.markets[market].stops.trailing(side).activated_at(at).collect();
             for slot in activated.into_values() {
                 let stop = self.end_wait(market, slot);
                 self.wait(market, slot, Stop { price: Price(0), peak: at, activated: self.sequence(), ..stop });
@@ -292,8 +292,8 @@ impl Ledger {
     /// events, so the journal would otherwise not show the price with which the order ended.
     #[cold]
     pub(super) fn report_trailed_price(&mut self, slot: Slot, cx: &mut Context<'_>) {
-        let Order { id: order, account, market, .. } = self.orders.entries[slot].order;
-        let has_trailed = self.orders.stops.get(&slot).is_some_and(Stop::has_trail);
+        let Order { id: order, account, market, .. } = self.venue.orders.entries[slot].order;
+        let has_trailed = self.venue.orders.stops.get(&slot).is_some_and(Stop::has_trail);
         if let Some(price) = self.stop_price(order).filter(|_| has_trailed && self.has(Rule::StopsSurvivePhases)) {
             self.emit(EventBody::StopAmended(StopAmended { order, account, market, price }), cx);
         }
@@ -302,14 +302,14 @@ impl Ledger {
     /// Removes a trailing order. The peak stored in its record still applies to older orders, so that peak moves to the
     /// record of the next older order.
     pub(super) fn end_trail(&mut self, market: Slot, side: Side, stop: &Stop) {
-        if let Some(older) = self.markets[market].stops.trailing_mut(side).remove(side, stop) {
+        if let Some(older) = self.venue.markets[market].stops.trailing_mut(side).remove(side, stop) {
             self.store_peak(older, stop.peak);
         }
     }
 
     fn store_peak(&mut self, slot: Slot, peak: u64) {
         self.touch(Table::Stop, slot);
-        let stop = self.orders.stops.get_mut(&slot).expect("a trailing order has a stop");
+        let stop = self.venue.orders.stops.get_mut(&slot).expect("a trailing order has a stop");
         stop.peak = stop.peak.max(peak);
     }
 }

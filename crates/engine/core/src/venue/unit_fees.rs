@@ -14,7 +14,7 @@ use crate::event::OrderFees;
 use crate::types::{Amount, FeeRate, Quantity, Side};
 
 /// The bound of an accrued fee. It is above every fee that can be paid, and leaves room for the fraction that
-/// [`Order::fee_accrued`](crate::ledger::records::Order::fee_accrued) packs with it.
+/// [`Order::fee_accrued`](super::records::Order::fee_accrued) packs with it.
 pub const ACCRUED_MAX: i128 = 4 * i64::MAX as i128 * FeeRate::UNIT as i128;
 
 /// The most by which an order's other fills usually change the fee of one fill: one unit for rounding the fee, and one

@@ -7,10 +7,11 @@
 use std::collections::BTreeMap;
 
 use super::{DemandSource, RequirementsInput};
-use crate::ledger::Ledger;
+use crate::base::LedgerOf;
+use crate::plants::hooks::PlantsHooks;
 use crate::rules::Rule;
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Removes double counting from the demand lines: a quantity that a depot requests with both a transfer and a
     /// customer order is counted once. The line that is due first keeps its quantity, and the later line is reduced.
     pub(super) fn merge_depot_demand(&self, input: &mut RequirementsInput) {

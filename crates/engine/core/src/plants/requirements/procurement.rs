@@ -1,7 +1,8 @@
 //! The source, lead time, lot rule and prices with which a plant obtains an item that it does not make.
 
+use crate::base::LedgerOf;
 use crate::command::Supplier;
-use crate::ledger::Ledger;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::mrp;
 use crate::plants::records::Item;
 use crate::types::{AccountId, AssetId, ExactPrice, LotRule, PlantId, Price, Quantity, Source};
@@ -35,7 +36,7 @@ impl PriceList {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Applies the plant's stock policy and the terms of the item's first supplier to the item's planning data. Returns
     /// where the item is procured from, if known.
     pub(super) fn adapt(&self, plant: PlantId, item: &mut mrp::Item) -> Option<Procurement> {
@@ -57,7 +58,7 @@ impl Ledger {
     /// Returns the lot rule for a plant's orders of an item. It includes the first supplier's minimum and multiple if
     /// the plant buys the item.
     pub(in crate::plants) fn lot_rule_in(&self, plant: PlantId, item: &Item) -> LotRule {
-        let is_bought = || !self.is_planned_as_made(item) && self.transferred_from(plant, item.asset).is_none();
+        let is_bought = || !self.is_planned_as_made(item) && self.plants.transferred_from(plant, item.asset).is_none();
         let supplier = self.first_supplier(item.asset).filter(|_| is_bought());
         supplier.map_or(item.lot_rule, |supplier| supplier.lot_rule(item.lot_rule))
     }

@@ -1,12 +1,13 @@
 //! Limits a calculation to the items that can affect its result.
 
 use super::{RequirementsError, RequirementsInput, RequirementsQuery};
-use crate::ledger::Ledger;
+use crate::base::LedgerOf;
 use crate::plants::ItemCursor;
+use crate::plants::hooks::PlantsHooks;
 use crate::table::Slot;
 use crate::types::AssetId;
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Like [`Self::requirements_input`], but omits the items that have no connection with the plant, its demand or the
     /// `requested` items. The results for all other items are the same.
     ///
@@ -25,7 +26,7 @@ impl Ledger {
         roots.extend(self.plan_demand(query).map(|row| row.line.product));
         for view in self.work_orders(query.plant) {
             roots.extend(view.lines.iter().map(|line| line.component));
-            let deviations = self.production.deviations.get(&view.order.id).into_iter().flatten();
+            let deviations = self.plants.deviations.get(&view.order.id).into_iter().flatten();
             roots.extend(deviations.map(|deviation| deviation.component));
         }
         self.input_for_items(query, &self.connected_items(roots))
@@ -34,7 +35,7 @@ impl Ledger {
     /// Returns the slots of the items that BOMs and substitutes connect with the `open` items, in order of definition.
     /// The products above an item count too, because they determine its level.
     fn connected_items(&self, mut open: Vec<AssetId>) -> Vec<Slot> {
-        let production = &self.production;
+        let production = &self.plants;
         let mut has_item = vec![false; production.items.len() as usize];
         let mut has_bom = vec![false; production.boms.len() as usize];
         let mut slots = Vec::new();

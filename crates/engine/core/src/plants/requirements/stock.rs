@@ -8,8 +8,10 @@
 use std::collections::BTreeMap;
 
 use super::RequirementsError;
-use crate::ledger::Ledger;
-use crate::ledger::records::Balance;
+use crate::base::LedgerOf;
+use crate::books::records::Balance;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::mrp::{NEVER, PlanError, Stock, StockByExpiry};
 use crate::plants::records::{Requirement, WorkOrder};
 use crate::types::{AccountId, AssetId, Day, PlantId, Quantity, WorkOrderId, WorkOrderState};
@@ -32,7 +34,7 @@ pub(super) struct Reservation {
     pub last: Day,
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     pub(super) fn stock_to_plan(
         &self,
         plant: PlantId,
@@ -45,7 +47,7 @@ impl Ledger {
         let mut stock = PlantStock::default();
         for item in items {
             let mut dated = StockByExpiry::new();
-            let has_terms = self.production.lots.terms.has_terms_for(item);
+            let has_terms = self.plants.lots.terms.has_terms_for(item);
             for balance in locations.iter().filter(|_| has_terms).filter_map(|location| self.balance(*location, item)) {
                 for (&last, &quantity) in self.unreserved_lots(balance, today, &mut stock.reservations).range(..NEVER) {
                     let sum = dated.entry(last).or_default();
@@ -67,18 +69,6 @@ impl Ledger {
         Ok(stock)
     }
 
-    /// Returns the released work orders' requirements for a component in a location.
-    pub(super) fn requirements_for(
-        &self,
-        location: AccountId,
-        item: AssetId,
-    ) -> impl Iterator<Item = (&WorkOrder, &Requirement)> {
-        let orders = &self.production.work_orders;
-        let parts =
-            orders.by_component.get(&(location, item)).into_iter().flat_map(|list| list.iter(&orders.of_component));
-        parts.map(|part| (&orders.entries[orders.by_id[&orders.parts[part].work_order]].order, orders.line(part)))
-    }
-
     /// Returns the unreserved stock of a balance, and adds its work orders' reservations to `reservations`.
     fn unreserved_lots(
         &self,
@@ -88,7 +78,7 @@ impl Ledger {
     ) -> StockByExpiry {
         let item = balance.asset;
         let mut usable = self.unblocked_lots(balance.account, item);
-        let lines = self.requirements_for(balance.account, item);
+        let lines = self.plants.requirements_for(balance.account, item);
         let waiting = lines.filter(|(order, line)| line.reserved.0 > 0 && order.state != WorkOrderState::Completed);
         let mut holds: Vec<_> =
             waiting.map(|(order, line)| (order.start.max(today), order.id, line.reserved.0)).collect();
@@ -133,4 +123,18 @@ fn take_first(stock: &mut StockByExpiry, quantity: u64) -> u64 {
         }
     }
     quantity - left
+}
+
+impl Plants {
+    /// Returns the released work orders' requirements for a component in a location.
+    pub(super) fn requirements_for(
+        &self,
+        location: AccountId,
+        item: AssetId,
+    ) -> impl Iterator<Item = (&WorkOrder, &Requirement)> {
+        let orders = &self.work_orders;
+        let parts =
+            orders.by_component.get(&(location, item)).into_iter().flat_map(|list| list.iter(&orders.of_component));
+        parts.map(|part| (&orders.entries[orders.by_id[&orders.parts[part].work_order]].order, orders.line(part)))
+    }
 }

@@ -10,16 +10,17 @@
 mod journal;
 mod trace;
 
+use trace::Returns;
+
 use super::layers::{Layer, Layers};
-use super::orders::{InputKey, InputValue};
-use super::state::{StockKey, Values};
+use super::orders::InputValue;
+use super::state::Values;
 use super::stock::Stock;
+use crate::base::{InputKey, LedgerOf, StockKey};
 use crate::event::Valuation;
-use crate::ledger::Ledger;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::WorkOrder;
 use crate::types::{Sequence, StockCause, ValueStage, WorkOrderState};
-
-use trace::Returns;
 
 pub use journal::Journal;
 
@@ -39,14 +40,14 @@ pub struct LateCost {
     pub new: Valuation,
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Books late costs of one stock wherever their goods have gone.
     #[cold]
     pub(super) fn book_late_costs(&mut self, costs: &[LateCost], journal: &Journal<'_>) {
         for sign in [1, -1] {
             let mut traced = Vec::new();
             for &cost in costs.iter().filter(|it| (it.new.value - it.old.value).signum() == sign) {
-                let values = &mut self.production.values;
+                let values = &mut self.plants.values;
                 if values.held(cost.key).quantity > 0 {
                     values.stocks.edit(cost.key).include_cost(cost.new);
                 }
@@ -73,17 +74,17 @@ impl Ledger {
                 shares = wider;
             }
         }
-        self.production.values.add_shares(&shares.values, sign);
+        self.plants.values.add_shares(&shares.values, sign);
         let now = self.sequence();
-        self.production.values.record_shares(&shares.values.traced, sign, now);
+        self.plants.values.record_shares(&shares.values.traced, sign, now);
         // Names the stock for the event that lists the shares, in case they change no total.
-        self.production.values.note(costs[0].key, ValueStage::Stock, costs[0].cause, Valuation::default());
+        self.plants.values.note(costs[0].key, ValueStage::Stock, costs[0].cause, Valuation::default());
         for order in &shares.orders {
-            let state = self.work_order_head(order.id).map(|open| open.state);
-            self.production.values.add_shares_of_order(order, state, &shares.values, sign);
+            let state = self.plants.work_order_head(order.id).map(|open| open.state);
+            self.plants.values.add_shares_of_order(order, state, &shares.values, sign);
         }
         if shares.is_estimate {
-            self.production.values.bound_average(costs[0].key);
+            self.plants.values.bound_average(costs[0].key);
         }
     }
 }

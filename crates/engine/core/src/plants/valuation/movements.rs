@@ -8,10 +8,11 @@ use std::collections::BTreeMap;
 use super::arithmetic::apportion;
 use super::late_cost::{Journal, LateCost};
 use super::layers::{Layer, LayerKind, Reference, TransferLeg};
-use super::state::{DeliveryKey, StockKey};
+use crate::base::{DeliveryKey, LedgerOf, StockKey};
 use crate::command::ReceiptTerms;
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, ReturnedUnits, StockMoved, Valuation};
-use crate::ledger::Ledger;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::Purchase;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, CommandId, ExactPrice, Sequence, StockCause, StockMoveKind};
@@ -82,7 +83,7 @@ pub fn has_own_price(record: RecordView<'_>, moved: &StockMoved) -> bool {
     moved.kind == StockMoveKind::Return || moved.kind == StockMoveKind::Receipt && is_bought()
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the cause under which the goods that a movement delivers, or takes back, are booked.
     pub(super) fn delivery_cause(&self, cause: StockCause) -> StockCause {
         match cause {
@@ -129,8 +130,8 @@ impl Ledger {
             undoes: reversed.original.map(|id| Reference { transfer: Some(leg_of(id)), ..Reference::default() }),
         };
         if movement.undoes.is_some() {
-            let costs = self.production.values.undone.remove(&event).unwrap_or_default();
-            self.unmerge_undone(
+            let costs = self.plants.values.undone.remove(&event).unwrap_or_default();
+            self.plants.unmerge_undone(
                 movement,
                 [debit, credit].map(|it| self.stock_key(it.account, it.asset)),
                 &costs,
@@ -195,7 +196,7 @@ impl Ledger {
     }
 
     /// Values a movement that has no price.
-    pub(super) fn value_movement(&mut self, movement: Movement) {
+    fn value_movement(&mut self, movement: Movement) {
         match (self.stock_key(movement.from, movement.item), self.stock_key(movement.to, movement.item)) {
             (Some(from), Some(to)) if from != to => self.value_between_plants(from, to, movement),
             (Some(from), None) => self.value_delivery(from, movement),
@@ -203,9 +204,9 @@ impl Ledger {
                 let movement = Movement { quantity: movement.quantity - self.receive_again(to, movement), ..movement };
                 let returned = self.value_return(to, movement, None);
                 if movement.reference.transfer.is_some() && self.has(Rule::ValueInBooks) {
-                    let receipts = &mut self.production.values.receipts;
+                    let receipts = &mut self.plants.values.receipts;
                     receipts.update(to, |list| {
-                        list.push(self.production.values.layers_max, LayerKind::Returned, movement.reference, returned)
+                        list.push(self.plants.values.layers_max, LayerKind::Returned, movement.reference, returned)
                     });
                 }
                 self.receive_unpriced(to, movement.cause, movement.reference, movement.quantity - returned.quantity);
@@ -220,8 +221,8 @@ impl Ledger {
         let (Movement { item, quantity, reference, .. }, cause) = (movement, StockCause::Moved);
         let mut goods = Valuation::default();
         if let Some(original) = movement.undoes {
-            self.forget_receipt(from, original, quantity);
-            let (values, sent) = (&mut self.production.values, DeliveryKey { item, account: movement.from });
+            self.plants.forget_receipt(from, original, quantity);
+            let (values, sent) = (&mut self.plants.values, DeliveryKey { item, account: movement.from });
             let rank = |layer: &Layer| {
                 let is_named = original.matches(layer.reference);
                 (is_named || (layer.kind == LayerKind::Moved && layer.is_merged())).then_some(u8::from(!is_named))
@@ -230,15 +231,15 @@ impl Ledger {
             values.send_back(from, cause, goods);
         }
         goods += self.withdraw(from, cause, quantity - goods.quantity);
-        self.receive_priced(to, cause, reference, goods);
+        self.plants.receive_priced(to, cause, reference, goods);
         // Record the cost in a separate layer for a later reversal. The receipt's own layer is not enough, because it
         // is removed if the receipt is assigned to a purchase.
         if reference.transfer.is_some() {
             let sent = DeliveryKey { item, account: movement.to };
-            self.production
+            self.plants
                 .values
                 .deliveries
-                .update(sent, |list| list.push(self.production.values.layers_max, LayerKind::Moved, reference, goods));
+                .update(sent, |list| list.push(self.plants.values.layers_max, LayerKind::Moved, reference, goods));
         }
     }
 
@@ -246,39 +247,38 @@ impl Ledger {
     pub(super) fn value_delivery(&mut self, key: StockKey, movement: Movement) {
         let Movement { item, to: account, mut quantity, cause, reference, .. } = movement;
         if let Some(receipt) = movement.undoes {
-            let goods = self.forget_receipt(key, receipt, quantity);
-            self.production.values.send_back(key, cause, goods);
+            let goods = self.plants.forget_receipt(key, receipt, quantity);
+            self.plants.values.send_back(key, cause, goods);
             if reference.transfer.is_some() && self.has(Rule::ValueInBooks) {
-                let values = &mut self.production.values;
+                let values = &mut self.plants.values;
                 let sent = DeliveryKey { item, account };
                 values.deliveries.update(sent, |list| list.push(values.layers_max, LayerKind::Moved, reference, goods));
             }
             quantity -= goods.quantity;
             quantity -= self.deliver_again(key, Movement { quantity, ..movement }, receipt);
-            if self.has(Rule::ValueInBooks) && !self.production.values.are_shares {
+            if self.has(Rule::ValueInBooks) && !self.plants.values.are_shares {
                 let merged = |layer: &Layer| (layer.kind == LayerKind::Unpriced && layer.is_merged()).then_some(0);
-                let goods = self.production.values.receipts.update(key, |list| list.take(quantity, merged));
-                self.production.values.send_back(key, cause, goods);
+                let goods = self.plants.values.receipts.update(key, |list| list.take(quantity, merged));
+                self.plants.values.send_back(key, cause, goods);
                 quantity -= goods.quantity;
             }
         }
-        let replays_level_3 = self.production.values.are_shares && reference.event <= self.level_4_after();
+        let replays_level_3 = self.plants.values.are_shares && reference.event <= self.level_4_after();
         let cause = if movement.undoes.is_some() || replays_level_3 { cause } else { self.delivery_cause(cause) };
-        let held = self.production.values.held(key);
+        let held = self.plants.values.held(key);
         // A late cost does not know the quantity of a stock that it has not reached.
-        let in_stock =
-            if self.production.values.are_shares && held.value == 0 { quantity } else { held.quantity.max(0) };
+        let in_stock = if self.plants.values.are_shares && held.value == 0 { quantity } else { held.quantity.max(0) };
         let mut goods = self.withdraw(key, cause, quantity);
-        self.production.values.deliveries.update(DeliveryKey { item, account }, |list| {
-            list.push(self.production.values.layers_max, LayerKind::Delivered, reference, goods.split_off(in_stock));
-            list.push(self.production.values.layers_max, LayerKind::Uncovered, reference, goods);
+        self.plants.values.deliveries.update(DeliveryKey { item, account }, |list| {
+            list.push(self.plants.values.layers_max, LayerKind::Delivered, reference, goods.split_off(in_stock));
+            list.push(self.plants.values.layers_max, LayerKind::Uncovered, reference, goods);
         });
     }
 
     /// Undoes the reversal of a receipt, at the cost at which its goods left. Returns the quantity that the reversal covers.
     fn receive_again(&mut self, key: StockKey, movement: Movement) -> i128 {
         let Some(reversal) = movement.undoes.filter(|_| self.has(Rule::ValueInBooks)) else { return 0 };
-        let values = &mut self.production.values;
+        let values = &mut self.plants.values;
         let rank = |layer: &Layer| (layer.kind == LayerKind::Moved && reversal.matches(layer.reference)).then_some(0);
         let sent = DeliveryKey { item: key.item, account: movement.from };
         let goods = values.deliveries.update(sent, |list| list.take(movement.quantity, rank));
@@ -292,7 +292,7 @@ impl Ledger {
     /// Undoes a return, at the cost at which its goods came back. Returns the quantity that the return covers.
     fn deliver_again(&mut self, key: StockKey, movement: Movement, receipt: Reference) -> i128 {
         let cause = self.delivery_cause(movement.cause);
-        let values = &mut self.production.values;
+        let values = &mut self.plants.values;
         let rank = |layer: &Layer| (layer.kind == LayerKind::Returned && receipt.matches(layer.reference)).then_some(0);
         let goods = values.receipts.update(key, |list| list.take(movement.quantity, rank));
         values.send_back(key, cause, goods);
@@ -316,7 +316,7 @@ impl Ledger {
             Some(_) if layer.is_merged() => Some(1),
             _ => Some(2 + layer.rank_for(lot)),
         };
-        let deliveries = &mut self.production.values.deliveries;
+        let deliveries = &mut self.plants.values.deliveries;
         let parts = deliveries.update(DeliveryKey { item, account }, |list| list.take_parts(quantity, rank));
         let cost = |part: &Layer| match part.kind {
             // These goods left at an estimated cost, which a later receipt may have corrected. Use the current average,
@@ -325,38 +325,22 @@ impl Ledger {
             _ => part.goods,
         };
         let goods: Valuation = parts.iter().map(cost).sum();
-        if undoes.is_none() && self.is_tracked(item) && self.has(Rule::UndoReplaysRecord) {
-            self.production.values.unmatched.update(DeliveryKey { item, account }, |units| *units += goods.quantity);
+        if undoes.is_none() && self.plants.is_tracked(item) && self.has(Rule::UndoReplaysRecord) {
+            self.plants.values.unmatched.update(DeliveryKey { item, account }, |units| *units += goods.quantity);
         }
         let precedes_level_4 = |part: &Layer| !part.is_merged() && part.reference.event <= self.level_4_after();
         let cause = if parts.iter().all(precedes_level_4) { cause } else { self.delivery_cause(cause) };
-        self.production.values.receive(key, cause, goods);
+        self.plants.values.receive(key, cause, goods);
         goods
-    }
-
-    /// Adds goods at a known cost, which a later purchase receipt does not change.
-    pub(super) fn receive_priced(&mut self, key: StockKey, cause: StockCause, reference: Reference, goods: Valuation) {
-        self.production.values.receive(key, cause, goods);
-        self.production
-            .values
-            .receipts
-            .update(key, |list| list.push(self.production.values.layers_max, LayerKind::Priced, reference, goods));
     }
 
     /// Adds goods at an estimated cost, which a later purchase receipt can replace.
     pub(super) fn receive_unpriced(&mut self, key: StockKey, cause: StockCause, reference: Reference, quantity: i128) {
         let goods = self.receive_at_average(key, cause, quantity);
-        self.production
+        self.plants
             .values
             .receipts
-            .update(key, |list| list.push(self.production.values.layers_max, LayerKind::Unpriced, reference, goods));
-    }
-
-    /// Removes up to `quantity` units of a receipt from the list of receipts that can still be assigned to a purchase.
-    /// Returns the removed units and their cost.
-    pub(super) fn forget_receipt(&mut self, key: StockKey, receipt: Reference, quantity: i128) -> Valuation {
-        let rank = |layer: &Layer| (layer.kind != LayerKind::Returned && receipt.matches(layer.reference)).then_some(0);
-        self.production.values.receipts.update(key, |list| list.take(quantity, rank))
+            .update(key, |list| list.push(self.plants.values.layers_max, LayerKind::Unpriced, reference, goods));
     }
 
     fn value_receipt(&mut self, record: RecordView<'_>, key: StockKey, movement: Movement, named_lot: Option<Code>) {
@@ -367,13 +351,13 @@ impl Ledger {
                 Some(price) => Valuation::at_price(quantity, price),
                 None => self.estimate(key, quantity),
             };
-            self.production.values.receive(key, cause, goods);
+            self.plants.values.receive(key, cause, goods);
             self.add_to_purchase(purchase, reference, goods);
         } else if let (Some(price), None) = (terms.price, terms.delivery) {
-            self.receive_priced(key, cause, reference, Valuation::at_price(quantity, price));
+            self.plants.receive_priced(key, cause, reference, Valuation::at_price(quantity, price));
         } else {
             let undoes = terms.delivery.map(Reference::to_event);
-            let returned = if self.production.values.matched.is_empty() {
+            let returned = if self.plants.values.matched.is_empty() {
                 self.value_return(key, Movement { undoes, ..movement }, named_lot).quantity
             } else {
                 self.value_matched_return(key, movement)
@@ -385,7 +369,7 @@ impl Ledger {
     /// Adds returned goods at the cost of the deliveries with which they were matched. Returns the quantity that these cover.
     fn value_matched_return(&mut self, key: StockKey, movement: Movement) -> i128 {
         let mut returned = 0;
-        for ReturnedUnits { event, quantity } in self.production.values.matched.clone() {
+        for ReturnedUnits { event, quantity } in self.plants.values.matched.clone() {
             let undoes = Some(Reference::to_event(event));
             returned += self.value_return(key, Movement { quantity, undoes, ..movement }, None).quantity;
         }
@@ -406,8 +390,8 @@ impl Ledger {
     /// ordered from a supplier, because only such a purchase can be returned.
     fn add_to_purchase(&mut self, purchase: &Purchase, receipt: Reference, goods: Valuation) {
         if self.purchase_terms(purchase.id).is_some() {
-            self.production.values.purchases.update(purchase.id, |list| {
-                list.push(self.production.values.layers_max, LayerKind::Priced, receipt, goods)
+            self.plants.values.purchases.update(purchase.id, |list| {
+                list.push(self.plants.values.layers_max, LayerKind::Priced, receipt, goods)
             });
         }
     }
@@ -425,7 +409,7 @@ impl Ledger {
         let key = StockKey { plant: purchase.plant, item: purchase.item };
         let stated = receipt_terms(record).price;
         let price = stated.or_else(|| self.price_of(purchase, None));
-        let values = &mut self.production.values;
+        let values = &mut self.plants.values;
         let rank =
             |layer: &Layer| (layer.kind != LayerKind::Returned).then_some(u8::from(layer.kind != LayerKind::Unpriced));
         let parts = values.receipts.update(key, |list| list.take_parts(received.quantity.0.into(), rank));
@@ -451,7 +435,7 @@ impl Ledger {
                 // The goods now have the price of this command.
                 let receipt = std::mem::replace(&mut reference.event, record.sequence);
                 self.detach_from_trade(part, journal);
-                let unassigned = self.production.values.receipts.get(&key).into_iter().flat_map(|list| &list.layers);
+                let unassigned = self.plants.values.receipts.get(&key).into_iter().flat_map(|list| &list.layers);
                 let earlier = unassigned.chain(&parts[index + 1..]).filter(|it| it.reference.event == receipt);
                 let earlier_units = earlier.map(|it| it.goods.quantity).sum();
                 late.push(LateCost { key, cause, receipt, earlier_units, old: part.goods, new: goods });
@@ -473,21 +457,21 @@ impl Ledger {
         journal: Option<&Journal<'_>>,
     ) {
         let (cause, purchase) = (StockCause::Supplied, purchase_of(record).map(|purchase| purchase.id));
-        let (purchases, rank) = (&mut self.production.values.purchases, |layer: &Layer| Some(layer.rank_for(lot)));
+        let (purchases, rank) = (&mut self.plants.values.purchases, |layer: &Layer| Some(layer.rank_for(lot)));
         let parts = purchase.map(|id| purchases.update(id, |list| list.take_parts(quantity, rank))).unwrap_or_default();
         let mut goods: Valuation = parts.iter().map(|part| part.goods).sum();
         if let Some(journal) = journal {
             for part in parts.iter().filter(|part| journal.is_trade(part.reference.event)) {
                 let event = part.reference.event;
                 self.limit_undo(event);
-                self.production.values.matched.push(ReturnedUnits { event, quantity: part.goods.quantity });
+                self.plants.values.matched.push(ReturnedUnits { event, quantity: part.goods.quantity });
             }
         }
         // The other units were received before the valuation began, or their receipt is unknown.
         if let Some(price) = purchase.and_then(|id| self.purchase_price(id)) {
             goods += Valuation::at_price(quantity - goods.quantity, price);
         }
-        self.production.values.send_back(key, cause, goods);
+        self.plants.values.send_back(key, cause, goods);
         self.withdraw(key, cause, quantity - goods.quantity);
     }
 
@@ -511,7 +495,22 @@ impl Ledger {
         let value = self.withdraw(product, cause, quantity).value;
         let values = apportion(value, &weights.unwrap_or_else(|| vec![0; parts.len()]));
         for ((key, quantity), value) in parts.into_iter().zip(values) {
-            self.production.values.receive(key, StockCause::Disassembled, Valuation { quantity, value });
+            self.plants.values.receive(key, StockCause::Disassembled, Valuation { quantity, value });
         }
+    }
+}
+
+impl Plants {
+    /// Adds goods at a known cost, which a later purchase receipt does not change.
+    pub(super) fn receive_priced(&mut self, key: StockKey, cause: StockCause, reference: Reference, goods: Valuation) {
+        self.values.receive(key, cause, goods);
+        self.values.receipts.update(key, |list| list.push(self.values.layers_max, LayerKind::Priced, reference, goods));
+    }
+
+    /// Removes up to `quantity` units of a receipt from the list of receipts that can still be assigned to a purchase.
+    /// Returns the removed units and their cost.
+    pub(super) fn forget_receipt(&mut self, key: StockKey, receipt: Reference, quantity: i128) -> Valuation {
+        let rank = |layer: &Layer| (layer.kind != LayerKind::Returned && receipt.matches(layer.reference)).then_some(0);
+        self.values.receipts.update(key, |list| list.take(quantity, rank))
     }
 }

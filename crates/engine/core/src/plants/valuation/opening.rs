@@ -10,20 +10,19 @@ use std::collections::BTreeMap;
 use super::CHANGES_MAX;
 use super::arithmetic::share;
 use super::layers::{LayerKind, LayersMax, Reference};
-use super::orders::{Input, InputKey, InputValue, usage};
-use super::state::{StockKey, ValueKey};
+use super::orders::{InputValue, usage};
+use crate::base::{Context, Input, InputKey, LedgerOf, PieceKey, StockKey, ValueKey};
 use crate::command::CarryOverValue;
-use crate::context::Context;
 use crate::event::{EventBody, Valuation};
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::{Plant, WorkOrder};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AssetId, PlantId, StockCause};
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Opens all stock and work in progress, after the event that raised the feature level. The changes that do not fit
     /// in that event's record follow in records of their own.
     pub(crate) fn begin_valuation(&mut self, cx: &mut Context<'_>) {
@@ -31,16 +30,16 @@ impl Ledger {
             return;
         }
         let since = self.sequence();
-        self.production.values.since = since;
+        self.plants.values.since = since;
         self.put_pieces(PieceKey::Value(ValueKey::Since(since)), Some(&true));
         for (key, quantity) in self.stock_of(self.plants()).into_iter().filter(|(_, quantity)| *quantity != 0) {
             self.open_stock(key, quantity);
-            *self.production.values.provisional.edit(key) = self.production.values.held(key);
+            *self.plants.values.provisional.edit(key) = self.plants.values.held(key);
         }
-        for slot in self.production.work_orders.by_id.values().copied().collect::<Vec<_>>() {
-            self.open_work_order(slot);
+        for slot in self.plants.work_orders.by_id.values().copied().collect::<Vec<_>>() {
+            self.plants.open_work_order(slot);
         }
-        for (index, changes) in self.production.values.take_changes().chunks(CHANGES_MAX).enumerate() {
+        for (index, changes) in self.plants.values.take_changes().chunks(CHANGES_MAX).enumerate() {
             if index > 0 {
                 self.begin_record(None, cx);
             }
@@ -51,9 +50,9 @@ impl Ledger {
 
     /// Replaces a provisional value. The command has no effect on a value that is not provisional.
     pub(crate) fn carry_over_value(&mut self, carry: &CarryOverValue, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        self.known_plant(carry.plant)?;
-        self.known_item(carry.item)?;
-        let (values, key) = (&mut self.production.values, StockKey { plant: carry.plant, item: carry.item });
+        self.plants.known_plant(carry.plant)?;
+        self.plants.known_item(carry.item)?;
+        let (values, key) = (&mut self.plants.values, StockKey { plant: carry.plant, item: carry.item });
         if let Some(&opened) = values.provisional.get(&key) {
             values.provisional.remove(key);
             values.reprice(key, StockCause::Opened, opened, carry.value.0.into());
@@ -95,20 +94,22 @@ impl Ledger {
 
     /// Opens the part of a plant's `quantity` that is not valued yet. A deficit is valued like a withdrawal.
     fn open_stock(&mut self, key: StockKey, quantity: i128) {
-        let unvalued = quantity - self.production.values.held(key).quantity;
+        let unvalued = quantity - self.plants.values.held(key).quantity;
         if unvalued > 0 {
             let goods = self.at_standard_cost(key.item, unvalued);
-            self.production.values.receive(key, StockCause::Opened, goods);
+            self.plants.values.receive(key, StockCause::Opened, goods);
         } else {
             self.withdraw(key, StockCause::Opened, -unvalued);
         }
     }
+}
 
+impl Plants {
     /// Sets the opening value of an order's issued materials to their standard cost at the time of issue. The share
     /// that finished units used is not work in progress, but it is remembered for returns and reversed completions.
     fn open_work_order(&mut self, slot: Slot) {
-        let (order, lines) = (self.production.work_orders.entries[slot].order, self.lines_of(slot));
-        let values = &mut self.production.values;
+        let (order, lines) = (self.work_orders.entries[slot].order, self.lines_of(slot));
+        let values = &mut self.values;
         values.work_order = Some(order.id);
         let mut finished = Valuation { quantity: order.done().into(), value: 0 };
         for line in lines.iter().filter(|line| line.issued.0 > 0) {

@@ -9,37 +9,17 @@
 
 use super::arithmetic::{VALUE_MAX, apportion, share};
 use super::layers::{Layer, LayerKind, Reference};
-use super::state::{StockKey, Values};
-use crate::codec::{record, tagged};
+use super::state::Values;
+use crate::base::{Input, InputKey, LedgerOf, StockKey};
+use crate::codec::record;
 use crate::command::{ByProduct, Operation};
 use crate::event::{CompletionUndone, EventBody, MaterialMoved, OperationReported, Valuation, WorkOrderCompleted};
-use crate::ledger::Ledger;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::{Requirement, WorkOrder};
-use crate::types::{AssetId, Code, Quantity, StockCause, ValueStage, WorkOrderId, WorkOrderState};
+use crate::types::{Code, Quantity, StockCause, ValueStage, WorkOrderId, WorkOrderState};
 
 const SECONDS_PER_HOUR: i128 = 3_600;
-
-tagged! {
-    /// A source of a work order's cost.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub enum Input {
-        /// A component.
-        1 => Material(AssetId),
-        /// The operation with this index.
-        2 => Operation(u32),
-    }
-}
-
-record! {
-    /// An input of a work order.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct InputKey {
-        /// The work order.
-        pub order: WorkOrderId,
-        /// The input.
-        pub input: Input,
-    }
-}
 
 record! {
     /// The value of an input.
@@ -230,13 +210,7 @@ fn without_value(order: &WorkOrder, by_product: &ByProduct) -> (StockKey, Valuat
     (key, Valuation { quantity: by_product.quantity.0.into(), value: 0 })
 }
 
-impl Ledger {
-    /// Returns an open work order, without its material lines and operations.
-    pub(super) fn work_order_head(&self, id: WorkOrderId) -> Option<&WorkOrder> {
-        let orders = &self.production.work_orders;
-        orders.by_id.get(&id).map(|&slot| &orders.entries[slot].order)
-    }
-
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Values an event of a work order. The order's material lines and operations already reflect the event.
     pub(super) fn value_work(&mut self, body: &EventBody) {
         let order = match body {
@@ -249,54 +223,62 @@ impl Ledger {
             EventBody::WorkOrderChanged(it) => &it.order,
             _ => return,
         };
-        self.production.values.work_order = Some(order.id);
+        self.plants.values.work_order = Some(order.id);
         match body {
             EventBody::MaterialsIssued(it) => self.value_issues(order, &it.materials),
-            EventBody::MaterialsReturned(it) => self.production.values.return_material(order, &it.material),
+            EventBody::MaterialsReturned(it) => self.plants.values.return_material(order, &it.material),
             EventBody::OperationReported(it) => self.value_operation(it),
             EventBody::WorkOrderCompleted(it) => self.value_completion(it),
-            EventBody::CompletionUndone(it) => self.production.values.undo_completion(it),
+            EventBody::CompletionUndone(it) => self.plants.values.undo_completion(it),
             _ => {}
         }
-        self.production.values.settle_order(order);
-        self.production.values.work_order = None;
+        self.plants.values.settle_order(order);
+        self.plants.values.work_order = None;
     }
 
     pub(super) fn value_issues(&mut self, order: &WorkOrder, materials: &[MaterialMoved]) {
         for MaterialMoved { component, quantity, .. } in materials {
             let key = StockKey { plant: order.plant, item: *component };
             let cost = self.withdraw(key, StockCause::Consumed, quantity.0.into());
-            self.production.values.add_input(order, Input::Material(*component), StockCause::Consumed, cost);
+            self.plants.values.add_input(order, Input::Material(*component), StockCause::Consumed, cost);
         }
     }
 
     fn value_operation(&mut self, report: &OperationReported) {
         let (order, index) = (&report.order, report.operation as usize);
-        let orders = &self.production.work_orders;
+        let orders = &self.plants.work_orders;
         let entry = &orders.entries[orders.by_id[&order.id]];
-        let (bom, progress) = (&self.production.boms[entry.bom], orders.operation(entry.operations[index]));
+        let (bom, progress) = (&self.plants.boms[entry.bom], orders.operation(entry.operations[index]));
         let cost_of = |units| work_cost(&bom.operations[index], bom.bom.output, units);
         let reported = progress.good.0 + progress.scrap.0;
         let cost = Valuation::of_value(cost_of(reported) - cost_of(reported - report.good.0 - report.scrap.0));
-        self.production.values.add_input(order, Input::Operation(report.operation), StockCause::Work, cost);
+        self.plants.values.add_input(order, Input::Operation(report.operation), StockCause::Work, cost);
         self.value_issues(order, &report.materials);
         if report.scrap > Quantity(0) {
-            let value = self.take_used(order, report.scrap.0, index + 1);
-            self.production.values.add_spoilt(report, value);
+            let value = self.plants.take_used(order, report.scrap.0, index + 1);
+            self.plants.values.add_spoilt(report, value);
         }
-        self.production.values.add_by_products(order, &report.by_products);
+        self.plants.values.add_by_products(order, &report.by_products);
     }
 
     fn value_completion(&mut self, completion: &WorkOrderCompleted) {
         self.value_issues(&completion.order, &completion.materials);
-        let value = self.take_used(&completion.order, completion.units(), usize::MAX);
-        self.production.values.add_completed(completion, value);
+        let value = self.plants.take_used(&completion.order, completion.units(), usize::MAX);
+        self.plants.values.add_completed(completion, value);
+    }
+}
+
+impl Plants {
+    /// Returns an open work order, without its material lines and operations.
+    pub(super) fn work_order_head(&self, id: WorkOrderId) -> Option<&WorkOrder> {
+        let orders = &self.work_orders;
+        orders.by_id.get(&id).map(|&slot| &orders.entries[slot].order)
     }
 
     /// Removes and returns the value that the last `units` finished units used: their share of each material, and of
     /// the first `operations` operations.
     fn take_used(&mut self, order: &WorkOrder, units: u64, operations: usize) -> i128 {
-        let (orders, values) = (&self.production.work_orders, &mut self.production.values);
+        let (orders, values) = (&self.work_orders, &mut self.values);
         let entry = &orders.entries[orders.by_id[&order.id]];
         let mut value = entry.lines.iter().map(|&part| values.take_material(order, orders.line(part), units)).sum();
         // The units that were finished earlier and passed through the operation.

@@ -4,7 +4,7 @@
 
 use super::layers::{Layer, Layers, LayersMax};
 use super::state::Values;
-use crate::codec::record;
+use crate::base::OutputPage;
 use crate::rejection::Rejection;
 use crate::types::WorkOrderId;
 
@@ -14,17 +14,6 @@ const PAGE_LAYERS: usize = 32;
 const PAGES_MAX: u32 = 1 << 12;
 
 const _: () = assert!(PAGE_LAYERS > LayersMax::AtLevel3 as usize, "feature level 3 has no pages");
-
-record! {
-    /// A full page of a work order's finished units.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct OutputPage {
-        /// The work order.
-        pub order: WorkOrderId,
-        /// The page's index, oldest first.
-        pub index: u32,
-    }
-}
 
 impl Values {
     fn pages_of(&self, order: WorkOrderId) -> impl DoubleEndedIterator<Item = (&OutputPage, &Layers)> {

@@ -7,9 +7,11 @@
 use super::late_cost::Journal;
 use super::layers::{Layer, LayerKind, Layers, Reference};
 use super::movements::Movement;
-use super::state::{DeliveryKey, StockKey, Values};
+use super::state::Values;
+use crate::base::{DeliveryKey, LedgerOf, StockKey};
 use crate::event::{LateShare, Posting, RecordView, RepricedItem, SettledTrade, Valuation};
-use crate::ledger::Ledger;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, PlantId, Sequence, StockCause};
@@ -131,13 +133,13 @@ impl Values {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Keeps the shares that a replayed transfer or trade has just taken, because their layers may be merged later.
     pub(super) fn note_traced(&mut self, event: Sequence, postings: &[Posting]) {
-        let first = self.production.values.traced.len();
+        let first = self.plants.values.traced.len();
         for &Posting { account, asset: item, .. } in postings.iter().filter(|it| it.amount.0 > 0) {
             let key = self.stock_key(account, item);
-            let shares = &mut self.production.values;
+            let shares = &mut self.plants.values;
             if shares.traced[first..].iter().any(|it| it.item == item) {
                 continue;
             }
@@ -164,7 +166,7 @@ impl Ledger {
     }
 
     /// Like [`Self::check_cost_of_reversal`], for `units` of a trade.
-    pub(crate) fn check_cost_of_trade(
+    pub(in crate::plants) fn check_cost_of_trade(
         &self,
         trade: &SettledTrade,
         units: i128,
@@ -195,7 +197,7 @@ impl Ledger {
             return Ok(());
         };
         let item = undone.stock.item;
-        let values = &self.production.values;
+        let values = &self.plants.values;
         let list = match undone.are_receipts() {
             true => values.receipts.get(&undone.stock),
             false => values.deliveries.get(&DeliveryKey { item, account: sender }),
@@ -208,7 +210,9 @@ impl Ledger {
         let are_known = costs.map_or_else(|| !is_merged(Sequence(0)), |costs| undone.select(costs).all(is_known));
         if are_known { Ok(()) } else { Err(Rejection::HistoryArchived) }
     }
+}
 
+impl Plants {
     /// Restores the layers that an undo takes. `costs` are newest first.
     pub(super) fn unmerge_undone(
         &mut self,
@@ -221,7 +225,7 @@ impl Ledger {
         let Some(undone @ UndoneLayers { stock, kind }) = UndoneLayers::between(stocks) else { return };
         // The command's check has read the same records, so its late costs must not use up their allowance.
         let journal = journal.map(Journal::with_full_allowance);
-        let values = &mut self.production.values;
+        let values = &mut self.values;
         let repriced_at = values.repriced.get(&undo.item).copied().unwrap_or_default();
         let unmerge = |list: &mut Layers| {
             for cost in undone.select(costs) {

@@ -2,11 +2,13 @@
 
 use super::layers::{Layer, LayerKind, Reference};
 use super::movements::reversed_in;
-use super::state::{DeliveryKey, Values};
+use super::state::Values;
+use crate::base::{DeliveryKey, LedgerOf};
 use crate::codec::record;
 use crate::command::ReceiveStock;
 use crate::event::{RecordView, ReturnedUnits};
-use crate::ledger::Ledger;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, CommandId, Quantity, Sequence};
@@ -125,49 +127,43 @@ impl Values {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Notes that the next event makes these accounts locations. What they sent before was not a delivery.
-    pub(crate) fn note_new_locations(&mut self, locations: &[AccountId]) {
+    pub(in crate::plants) fn note_new_locations(&mut self, locations: &[AccountId]) {
         if self.has(Rule::UndoReplaysRecord) {
             let event = self.next_sequence();
-            locations.iter().for_each(|location| *self.production.values.location_since.edit(*location) = event);
+            locations.iter().for_each(|location| *self.plants.values.location_since.edit(*location) = event);
         }
-    }
-
-    /// Returns whether goods that an account sends without a price count as a return.
-    pub(crate) fn has_unreturned_goods(&self, account: AccountId, item: AssetId) -> bool {
-        let deliveries = self.production.values.deliveries.get(&DeliveryKey { item, account });
-        deliveries.is_some_and(|list| list.layers.iter().any(|layer| layer.kind != LayerKind::Moved))
     }
 
     /// Forgets the marks of the movements that the key horizon has passed, which no command can undo. The correction of a
     /// trade may be newer.
     pub(crate) fn expire_return_marks(&mut self) {
-        let marked = self.production.values.returned.range(..=self.horizons().keys).map(|(event, _)| *event);
+        let marked = self.plants.values.returned.range(..=self.horizons().keys).map(|(event, _)| *event);
         for event in marked.filter(|event| self.trade_cancellation(*event).is_none()).collect::<Vec<_>>() {
-            self.production.values.returned.remove(event);
-            self.production.values.detached.remove(event);
+            self.plants.values.returned.remove(event);
+            self.plants.values.detached.remove(event);
         }
         self.store_values();
     }
 
     /// Records that a return or a purchase has taken units out of a movement's cost layers, so that an undo can take only
     /// the others. At feature level 4, it can take none.
-    pub(crate) fn limit_undo(&mut self, movement: Sequence) {
+    pub(in crate::plants) fn limit_undo(&mut self, movement: Sequence) {
         let forbids_undo = !self.has(Rule::NarrowGuards);
-        *self.production.values.returned.edit(movement) |= forbids_undo;
+        *self.plants.values.returned.edit(movement) |= forbids_undo;
     }
 
     /// Rejects undoing units that a return or a purchase has taken, because they would go back twice. `receiver` is the
     /// account that got them.
-    pub(crate) fn check_not_returned(
+    pub(in crate::plants) fn check_not_returned(
         &self,
         movement: Sequence,
         receiver: AccountId,
         item: AssetId,
         quantity: i128,
     ) -> Result<(), Rejection> {
-        let values = &self.production.values;
+        let values = &self.plants.values;
         let Some(&forbids_undo) = values.returned.get(&movement) else { return Ok(()) };
         let layers = match self.stock_key(receiver, item) {
             Some(stock) => values.receipts.get(&stock),
@@ -177,14 +173,9 @@ impl Ledger {
         if forbids_undo || left < quantity { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }
 
-    /// Returns whether an account became a location after an event.
-    pub(crate) fn became_location_after(&self, account: AccountId, event: Sequence) -> bool {
-        self.production.values.location_since.get(&account).is_some_and(|since| event < *since)
-    }
-
     /// Like [`Self::check_not_returned`], where goods can come back without a mark: by any movement from an issuer, below
     /// feature level 4, or from merged deliveries. The cost layers of `deliveries`, or of their `payment`, must still have the units.
-    pub(crate) fn check_still_delivered(
+    pub(in crate::plants) fn check_still_delivered(
         &self,
         deliveries: &[Sequence],
         payment: Option<CommandId>,
@@ -194,11 +185,11 @@ impl Ledger {
     ) -> Result<(), Rejection> {
         let key = DeliveryKey { item, account: from };
         let lacks_goods = self.balance(from, item).is_none_or(|it| i128::from(it.posted.0) < quantity);
-        let would_issue = lacks_goods && self.issues_goods(from);
+        let would_issue = lacks_goods && self.books.issues_goods(from);
         let is_earlier = deliveries.iter().any(|it| *it <= self.level_4_after());
-        let is_merged_returned = self.production.values.merged_returned.contains_key(&key);
+        let is_merged_returned = self.plants.values.merged_returned.contains_key(&key);
         let may_lack_mark = self.has(Rule::UndoReplaysRecord) && (would_issue || is_earlier || is_merged_returned);
-        let was_outside = deliveries.iter().any(|it| self.became_location_after(to, *it));
+        let was_outside = deliveries.iter().any(|it| self.plants.became_location_after(to, *it));
         if !may_lack_mark || was_outside || self.stock_key(from, item).is_some() || self.stock_key(to, item).is_none() {
             return Ok(());
         }
@@ -207,20 +198,37 @@ impl Ledger {
                 || deliveries.contains(&layer.reference.event)
                 || layer.reference.transfer.is_some_and(|it| Some(it.id) == payment)
         };
-        let layers = self.production.values.deliveries.get(&key);
+        let layers = self.plants.values.deliveries.get(&key);
         let left = layers.map_or(0, |list| list.sum(may_contain).quantity);
         if left < quantity { Err(Rejection::GoodsReturned) } else { Ok(()) }
     }
 
     /// Rejects a return that does not match a recent delivery to its sender.
-    pub(crate) fn check_delivery(&self, receipt: &ReceiveStock, delivery: Sequence) -> Result<(), Rejection> {
+    pub(in crate::plants) fn check_delivery(
+        &self,
+        receipt: &ReceiveStock,
+        delivery: Sequence,
+    ) -> Result<(), Rejection> {
         let lot = receipt.lot.filter(|_| self.has(Rule::UndoReplaysRecord));
         let is_named = |layer: &Layer| Reference::to_event(delivery).matches(layer.reference) && layer.may_contain(lot);
-        let layers = self.production.values.deliveries.get(&DeliveryKey::of_return(receipt));
+        let layers = self.plants.values.deliveries.get(&DeliveryKey::of_return(receipt));
         // The reversal of a receipt is not a delivery, so its goods never counted as sold.
         let is_delivery = |layer: &Layer| layer.kind != LayerKind::Moved || !self.has(Rule::ValueInBooks);
         let left = layers.map_or(0, |list| list.sum(|layer| is_named(layer) && is_delivery(layer)).quantity);
-        let is_outside = !self.production.locations.contains_key(&receipt.from);
+        let is_outside = !self.plants.locations.contains_key(&receipt.from);
         if is_outside && left >= receipt.quantity.0.max(1).into() { Ok(()) } else { Err(Rejection::UnknownDelivery) }
+    }
+}
+
+impl Plants {
+    /// Returns whether goods that an account sends without a price count as a return.
+    pub(in crate::plants) fn has_unreturned_goods(&self, account: AccountId, item: AssetId) -> bool {
+        let deliveries = self.values.deliveries.get(&DeliveryKey { item, account });
+        deliveries.is_some_and(|list| list.layers.iter().any(|layer| layer.kind != LayerKind::Moved))
+    }
+
+    /// Returns whether an account became a location after an event.
+    pub(in crate::plants) fn became_location_after(&self, account: AccountId, event: Sequence) -> bool {
+        self.values.location_since.get(&account).is_some_and(|since| event < *since)
     }
 }

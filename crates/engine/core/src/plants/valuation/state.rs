@@ -4,95 +4,19 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 
 use super::layers::{Layers, LayersMax};
-use super::orders::{Input, InputKey, InputValue, product_key};
-use super::outputs::OutputPage;
+use super::orders::{InputValue, product_key};
 use super::recorded::{RecordedCost, TracedMovement};
 use super::returns::ReturnedLot;
 use super::stock::Stock;
-use crate::codec::{Decode, Encode, record, tagged};
+use crate::base::{
+    BrokenInvariant, DeliveryKey, Input, InputKey, LedgerOf, OutputPage, PieceKey, StockKey, TotalKey, ValueKey, ensure,
+};
+use crate::codec::{Decode, Encode};
 use crate::event::{RepricedItem, ReturnedUnits, Valuation, ValueChange};
-use crate::ledger::pieces::PieceKey;
-use crate::ledger::{BrokenInvariant, Ledger, ensure};
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::rules::Rule;
-use crate::types::{AccountId, AssetId, PlantId, PurchaseId, Sequence, StockCause, ValueStage, WorkOrderId};
-
-record! {
-    /// An item in a plant.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct StockKey {
-        /// The plant.
-        pub plant: PlantId,
-        /// The item.
-        pub item: AssetId,
-    }
-}
-
-record! {
-    /// The key of a running total.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct TotalKey {
-        /// The plant and the item.
-        pub stock: StockKey,
-        /// The stage.
-        pub stage: ValueStage,
-        /// The cause.
-        pub cause: StockCause,
-    }
-}
-
-record! {
-    /// An item that was delivered to an account.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct DeliveryKey {
-        /// The item.
-        pub item: AssetId,
-        /// The receiver.
-        pub account: AccountId,
-    }
-}
-
-tagged! {
-    /// The key of a stored part of the valuation state.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub enum ValueKey {
-        /// The sequence of the event with which the valuation began. The sequence is in the key, and the stored value
-        /// is only a placeholder.
-        1 => Since(Sequence),
-        /// A running total.
-        2 => Total(TotalKey),
-        /// The stock of an item.
-        3 => Stock(StockKey),
-        /// The opening stock of an item, while its value is provisional.
-        4 => Provisional(StockKey),
-        /// The recent receipts of an item that have not been assigned to a purchase.
-        5 => Receipts(StockKey),
-        /// The recent deliveries of an item to an account, including transfers from other plants.
-        6 => Deliveries(DeliveryKey),
-        /// The goods that were received against an ordered purchase.
-        7 => Purchase(PurchaseId),
-        /// A material or an operation of a work order.
-        8 => Input(InputKey),
-        /// The newest units that a work order has finished.
-        9 => Output(WorkOrderId),
-        /// The lots that have come back from the recent deliveries of an item to an account.
-        10 => Returns(DeliveryKey),
-        /// A transfer or a trade of which a return or a purchase has taken units. The stored value is whether that also keeps
-        /// the other units from being undone.
-        11 => Returned(Sequence),
-        /// The units of a trade whose cost no longer follows its price.
-        12 => Detached(Sequence),
-        /// Merged deliveries of which a return has brought back goods. The stored value is only a placeholder.
-        13 => MergedReturned(DeliveryKey),
-        /// The units that have come back at the cost of the newest deliveries, whatever their lots.
-        14 => Unmatched(DeliveryKey),
-        /// The last event by which a late price changed the costs of an item's earlier movements.
-        15 => Repriced(AssetId),
-        /// Older units that a work order has finished.
-        16 => OutputPage(OutputPage),
-        /// The event that made an account a location, from feature level 4.
-        17 => LocationSince(AccountId),
-    }
-}
+use crate::types::{AccountId, AssetId, PurchaseId, Sequence, StockCause, ValueStage, WorkOrderId};
 
 /// A map that remembers the previous values of changed entries, until the changes are stored or rolled back.
 #[derive(Debug)]
@@ -265,7 +189,7 @@ impl Values {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Stores the changed values. They can no longer be rolled back.
     pub(crate) fn store_values(&mut self) {
         self.store_map(|values| &mut values.totals, ValueKey::Total);
@@ -292,22 +216,63 @@ impl Ledger {
         map_of: impl Fn(&mut Values) -> &mut UndoMap<K, V>,
         piece_key: impl Fn(K) -> ValueKey,
     ) {
-        while let Some((key, before)) = map_of(&mut self.production.values).before.pop_first() {
-            let entries = std::mem::take(&mut map_of(&mut self.production.values).entries);
+        while let Some((key, before)) = map_of(&mut self.plants.values).before.pop_first() {
+            let entries = std::mem::take(&mut map_of(&mut self.plants.values).entries);
             let after = entries.get(&key);
             if after != before.as_ref() {
                 self.put_pieces(PieceKey::Value(piece_key(key)), after);
             }
-            map_of(&mut self.production.values).entries = entries;
+            map_of(&mut self.plants.values).entries = entries;
         }
     }
 
-    pub(crate) fn restore_value_piece(&mut self, key: ValueKey, bytes: &[u8]) -> Result<(), String> {
+    /// Checks that the valued quantities equal the balances, that a value has the sign of its quantity, and that the
+    /// running totals add up to the stock and to the work in progress of the open orders.
+    pub(in crate::plants) fn check_values(&self) -> Result<(), BrokenInvariant> {
+        let values = &self.plants.values;
+        let mut unvalued = if self.has(Rule::StockValued) { self.stock_of(self.plants()) } else { BTreeMap::new() };
+        let mut unexplained: BTreeMap<(StockKey, ValueStage), Valuation> = BTreeMap::new();
+        for (key, stock) in values.stocks.iter() {
+            ensure!(stock.is_valid(), Piece, 0, "the stock of {key:?} has an invalid value");
+            let quantity = unvalued.remove(key).unwrap_or(0);
+            ensure!(stock.held.quantity == quantity, Piece, 0, "the valued quantity of {key:?} is not its balance");
+            unexplained.insert((*key, ValueStage::Stock), stock.held);
+        }
+        ensure!(unvalued.values().all(|quantity| *quantity == 0), Piece, 0, "stock has no valuation");
+        for (key, input) in values.inputs.iter() {
+            let order = self.plants.work_order_head(key.order);
+            let is_valid = (0..=input.total.value).contains(&input.in_progress) && input.total.quantity >= 0;
+            ensure!(order.is_some() && is_valid, Piece, 0, "the work in progress of {key:?} is invalid");
+            if let Some(order) = order {
+                let in_progress = unexplained.entry((product_key(order), ValueStage::InProgress)).or_default();
+                *in_progress += Valuation::of_value(input.in_progress);
+            }
+        }
+        for (key, total) in values.totals.iter() {
+            *unexplained.entry((key.stock, key.stage)).or_default() -= *total;
+        }
+        let adds_up = unexplained.values().all(|rest| *rest == Valuation::default());
+        ensure!(adds_up, Piece, 0, "the value totals do not add up to the stock and the work in progress");
+        let outputs = values.outputs.values().chain(values.output_pages.values());
+        let lists = values.receipts.values().chain(values.deliveries.values()).chain(outputs);
+        let mut goods = lists.chain(values.purchases.values()).flat_map(|list| &list.layers).map(|layer| &layer.goods);
+        let are_goods = goods.all(|goods| goods.quantity > 0 && goods.value >= 0);
+        ensure!(are_goods, Piece, 0, "a cost layer has an invalid quantity or value");
+        let mut orders = values.outputs.keys().chain(values.output_pages.keys().map(|page| &page.order));
+        let are_open = orders.all(|order| self.plants.work_order_head(*order).is_some())
+            && values.purchases.keys().all(|purchase| self.purchase(*purchase).is_some());
+        ensure!(are_open, Piece, 0, "an ended work order or purchase still has a value");
+        Ok(())
+    }
+}
+
+impl Plants {
+    pub(in crate::plants) fn restore_value_piece(&mut self, key: ValueKey, bytes: &[u8]) -> Result<(), String> {
         fn read<K: Ord, V: Decode>(map: &mut UndoMap<K, V>, key: K, bytes: &[u8]) -> Result<(), String> {
             map.entries.insert(key, V::from_bytes(bytes).map_err(|error| error.to_string())?);
             Ok(())
         }
-        let values = &mut self.production.values;
+        let values = &mut self.values;
         match key {
             ValueKey::Since(since) => values.since = since,
             ValueKey::Total(key) => read(&mut values.totals, key, bytes)?,
@@ -327,45 +292,6 @@ impl Ledger {
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,
             ValueKey::OutputPage(key) => read(&mut values.output_pages, key, bytes)?,
         }
-        Ok(())
-    }
-
-    /// Checks that the valued quantities equal the balances, that a value has the sign of its quantity, and that the
-    /// running totals add up to the stock and to the work in progress of the open orders.
-    pub(in crate::plants) fn check_values(&self) -> Result<(), BrokenInvariant> {
-        let values = &self.production.values;
-        let mut unvalued = if self.has(Rule::StockValued) { self.stock_of(self.plants()) } else { BTreeMap::new() };
-        let mut unexplained: BTreeMap<(StockKey, ValueStage), Valuation> = BTreeMap::new();
-        for (key, stock) in values.stocks.iter() {
-            ensure!(stock.is_valid(), Piece, 0, "the stock of {key:?} has an invalid value");
-            let quantity = unvalued.remove(key).unwrap_or(0);
-            ensure!(stock.held.quantity == quantity, Piece, 0, "the valued quantity of {key:?} is not its balance");
-            unexplained.insert((*key, ValueStage::Stock), stock.held);
-        }
-        ensure!(unvalued.values().all(|quantity| *quantity == 0), Piece, 0, "stock has no valuation");
-        for (key, input) in values.inputs.iter() {
-            let order = self.work_order_head(key.order);
-            let is_valid = (0..=input.total.value).contains(&input.in_progress) && input.total.quantity >= 0;
-            ensure!(order.is_some() && is_valid, Piece, 0, "the work in progress of {key:?} is invalid");
-            if let Some(order) = order {
-                let in_progress = unexplained.entry((product_key(order), ValueStage::InProgress)).or_default();
-                *in_progress += Valuation::of_value(input.in_progress);
-            }
-        }
-        for (key, total) in values.totals.iter() {
-            *unexplained.entry((key.stock, key.stage)).or_default() -= *total;
-        }
-        let adds_up = unexplained.values().all(|rest| *rest == Valuation::default());
-        ensure!(adds_up, Piece, 0, "the value totals do not add up to the stock and the work in progress");
-        let outputs = values.outputs.values().chain(values.output_pages.values());
-        let lists = values.receipts.values().chain(values.deliveries.values()).chain(outputs);
-        let mut goods = lists.chain(values.purchases.values()).flat_map(|list| &list.layers).map(|layer| &layer.goods);
-        let are_goods = goods.all(|goods| goods.quantity > 0 && goods.value >= 0);
-        ensure!(are_goods, Piece, 0, "a cost layer has an invalid quantity or value");
-        let mut orders = values.outputs.keys().chain(values.output_pages.keys().map(|page| &page.order));
-        let are_open = orders.all(|order| self.work_order_head(*order).is_some())
-            && values.purchases.keys().all(|purchase| self.purchase(*purchase).is_some());
-        ensure!(are_open, Piece, 0, "an ended work order or purchase still has a value");
         Ok(())
     }
 }

@@ -5,10 +5,11 @@
 //! [`StockCause::Corrected`].
 
 use super::arithmetic::{VALUE_MAX, share};
-use super::state::{StockKey, Values};
+use super::state::Values;
+use crate::base::{LedgerOf, StockKey};
 use crate::codec::record;
 use crate::event::Valuation;
-use crate::ledger::Ledger;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::Item;
 use crate::types::{AccountId, AssetId, ExactPrice, Price, StockCause, ValueStage};
 
@@ -152,12 +153,12 @@ impl Values {
     }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the stock that a balance is part of, if the account is a location and the asset is an item.
     pub(super) fn stock_key(&self, account: AccountId, item: AssetId) -> Option<StockKey> {
         self.item(item)?;
-        let plant = *self.production.locations.get(&account)?;
-        Some(StockKey { plant: self.production.plants[plant].plant.id, item })
+        let plant = *self.plants.locations.get(&account)?;
+        Some(StockKey { plant: self.plants.entries[plant].plant.id, item })
     }
 
     /// Returns goods at the item's standard cost. `quantity` must not be negative.
@@ -170,10 +171,10 @@ impl Ledger {
 
     /// Returns goods at the average cost. Without stock, the last known average applies, or else the standard cost.
     fn at_average(&self, key: StockKey, quantity: i128) -> Valuation {
-        match self.production.values.stocks.get(&key) {
+        match self.plants.values.stocks.get(&key) {
             Some(stock) if stock.held.quantity != 0 => stock.held.scaled_to(quantity),
             Some(stock) if stock.last.value != 0 => stock.last.scaled_to(quantity),
-            _ if self.production.values.are_shares => Valuation { quantity, value: 0 },
+            _ if self.plants.values.are_shares => Valuation { quantity, value: 0 },
             _ => self.at_standard_cost(key.item, quantity),
         }
     }
@@ -186,14 +187,14 @@ impl Ledger {
     /// Adds goods that have no price, and returns their cost.
     pub(super) fn receive_at_average(&mut self, key: StockKey, cause: StockCause, quantity: i128) -> Valuation {
         let goods = self.estimate(key, quantity);
-        self.production.values.receive(key, cause, goods);
+        self.plants.values.receive(key, cause, goods);
         goods
     }
 
     /// Removes goods at the average cost, and returns their cost.
     pub(super) fn withdraw(&mut self, key: StockKey, cause: StockCause, quantity: i128) -> Valuation {
         let goods = self.at_average(key, quantity);
-        self.production.values.book(key, cause, -goods);
+        self.plants.values.book(key, cause, -goods);
         goods
     }
 

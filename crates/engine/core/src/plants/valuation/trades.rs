@@ -10,9 +10,10 @@ use super::late_cost::{Journal, LateCost};
 use super::layers::{Layer, Layers, Reference};
 use super::movements::Movement;
 use super::recorded::recorded_costs;
-use super::state::StockKey;
+use crate::base::{LedgerOf, StockKey};
 use crate::event::{EventBody, Posting, PurchaseReceived, RecordView, SettledTrade, TradeTerms, Valuation};
-use crate::ledger::Ledger;
+use crate::plants::Plants;
+use crate::plants::hooks::PlantsHooks;
 use crate::types::{AssetId, Code, Sequence, StockCause};
 
 const TRADED: StockCause = StockCause::Traded;
@@ -22,12 +23,12 @@ fn bought(terms: &TradeTerms) -> Valuation {
     Valuation { quantity: terms.quantity.0.into(), value: terms.notional.0.into() }
 }
 
-impl Ledger {
+impl<P: PlantsHooks> LedgerOf<P> {
     /// Notes that goods have got another price, if they came from a trade. That trade can then no longer take them back.
     pub(super) fn detach_from_trade(&mut self, goods: &Layer, journal: &Journal<'_>) {
         let event = goods.reference.event;
         if journal.is_trade(event) {
-            *self.production.values.detached.edit(event) += goods.goods.quantity;
+            *self.plants.values.detached.edit(event) += goods.goods.quantity;
             self.limit_undo(event);
         }
     }
@@ -88,14 +89,14 @@ impl Ledger {
             let record = journal.and_then(|journal| journal.record(trade.original));
             let costs: Vec<_> =
                 record.iter().flat_map(|it| recorded_costs(it.view(), trade.original, item, back.quantity)).collect();
-            self.unmerge_undone(back, [None, selling], &costs, journal);
-            self.unmerge_undone(back, [buying.filter(|_| !is_priced), None], &costs, journal);
+            self.plants.unmerge_undone(back, [None, selling], &costs, journal);
+            self.plants.unmerge_undone(back, [buying.filter(|_| !is_priced), None], &costs, journal);
         }
         match buying {
-            Some(_) if is_priced && self.production.values.are_shares => {}
+            Some(_) if is_priced && self.plants.values.are_shares => {}
             Some(key) if is_priced => {
                 let old = journal.map_or(old, |journal| self.reprice_purchase(key, reference, old, new, journal));
-                self.revise_purchase(key, reference, old, new);
+                self.plants.revise_purchase(key, reference, old, new);
             }
             Some(key) if more >= 0 => self.receive_unpriced(key, TRADED, reference, more),
             Some(key) => self.value_delivery(key, back),
@@ -126,7 +127,7 @@ impl Ledger {
             return old;
         }
         let new = new.scaled_to(old.quantity);
-        let values = &mut self.production.values;
+        let values = &mut self.plants.values;
         // The purchase that repriced some goods takes their part of the difference.
         let detached = values.detached.get(&trade.event).map_or(0, |units| old.quantity.min(*units));
         let offset = Valuation::of_value(share(new.value - old.value, detached, old.quantity));
@@ -138,7 +139,7 @@ impl Ledger {
             let own = list.layers.iter_mut().filter(|layer| trade.matches(layer.reference));
             own.for_each(|layer| layer.goods = new.scaled_to(layer.goods.quantity));
         };
-        let values = &mut self.production.values;
+        let values = &mut self.plants.values;
         values.receipts.update(key, reprice);
         let unassigned = values.receipts.get(&key).map(|list| list.sum(|layer| trade.matches(layer.reference)));
         if unassigned.is_some_and(|goods| goods.quantity == old.quantity) {
@@ -152,15 +153,17 @@ impl Ledger {
         }
         new
     }
+}
 
+impl Plants {
     /// Replaces the purchase `old` with `new`. Either can be empty. The units that both have in common stay and are
     /// repriced.
     fn revise_purchase(&mut self, key: StockKey, reference: Reference, mut old: Valuation, mut new: Valuation) {
         let kept = old.quantity.min(new.quantity);
         let (old_cost, new_cost) = (old.split_off(kept), new.split_off(kept));
         self.forget_receipt(key, reference, old.quantity);
-        self.production.values.send_back(key, TRADED, old);
-        self.production.values.reprice(key, TRADED, old_cost, new_cost.value);
+        self.values.send_back(key, TRADED, old);
+        self.values.reprice(key, TRADED, old_cost, new_cost.value);
         self.receive_priced(key, TRADED, reference, new);
     }
 

@@ -1,29 +1,43 @@
 //! The cancellation and correction of settled trades (FIX 150=H and 150=G).
 //!
 //! A cancellation posts the trade in reverse. A correction then settles a new trade in the same record.
+//! `reversals/trades.rs` combines these steps with those of the plants.
 
 use super::cancellations::{BookPosition, Cancellation};
 use super::postings::{Movement, Movements};
-use super::{BalanceKey, CaptureKey};
+use crate::base::{BalanceKey, CaptureKey, Context, LedgerOf, PieceKey};
 use crate::command::{CancelTrade, Correction};
-use crate::context::Context;
 use crate::event::{EventBody, SettledTrade, TradeCancelled, TradeTerms};
 use crate::figures::Figure;
 use crate::history::RecordArchived;
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountState, Price, Quantity, Sequence};
-use crate::venue::{PriceRevision, fee_refunds};
+use crate::venue::hooks::VenueHooks;
+use crate::venue::{PriceRevision, Venue, fee_refunds};
 
-impl Ledger {
-    /// Cancels or corrects a trade. Frozen accounts, restrictions and limits do not prevent it, because an operator
-    /// often freezes an account before cancelling its trades.
-    #[cold]
-    pub(crate) fn cancel_trade(&mut self, cancel: &CancelTrade, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let mut trade = cx.history().trade(cancel.trade, cx.effects)?.ok_or(Rejection::UnknownTrade)?;
+/// A trade that can be cancelled, with the terms of its correction if it has one.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct RevisedTrade {
+    pub trade: SettledTrade,
+    pub corrected: Option<TradeTerms>,
+    market: Slot,
+}
+
+/// The balance changes of a cancellation or a correction.
+#[derive(Debug)]
+pub(crate) struct RevisionMovements {
+    pub reversal: Movements,
+    settlement: Movements,
+    /// The increase of the buy order's reservation.
+    reservation: Movement,
+}
+
+impl<P: VenueHooks> LedgerOf<P> {
+    /// Finds the trade that a command cancels, and computes its correction.
+    pub(crate) fn revised_trade(&self, cancel: &CancelTrade, cx: &Context<'_>) -> Result<RevisedTrade, Rejection> {
+        let trade = cx.history().trade(cancel.trade, cx.effects)?.ok_or(Rejection::UnknownTrade)?;
         if let Some((at, correction)) = self.trade_cancellation(trade.id) {
             let figures = [Figure::CancelledAt(at)].into_iter().chain(correction.map(Figure::ReplacedBy));
             return Err(cx.explain(Rejection::TradeCancelled, figures));
@@ -32,42 +46,52 @@ impl Ledger {
         if is_closed(trade.terms.buyer) || is_closed(trade.terms.seller) {
             return Err(Rejection::AccountClosed);
         }
-        let market = self.markets.slot(trade.terms.market).ok_or(Rejection::UnknownMarket)?;
+        let market = self.venue.markets.slot(trade.terms.market).ok_or(Rejection::UnknownMarket)?;
         let correct = |new: Correction| {
-            self.check_price_is_understood(market, new.price, cx)?;
-            let trade = self.with_other_fills(&self.markets[market], trade, cx)?;
+            self.venue.check_price_is_understood(market, new.price, cx)?;
+            let trade = self.with_other_fills(&self.venue.markets[market], trade, cx)?;
             let first = cx.history().trade(trade.original, cx.effects).ok().flatten();
-            self.corrected_terms(&self.markets[market], &trade, first.map(|first| first.terms), new, cx)
+            self.corrected_terms(&self.venue.markets[market], &trade, first.map(|first| first.terms), new, cx)
         };
         let corrected = cancel.correction.map(correct).transpose()?;
-        let demand =
-            self.demand_of_trade(&trade, corrected.as_ref(), |version| cx.history().trade(version, cx.effects))?;
+        Ok(RevisedTrade { trade, corrected, market })
+    }
+
+    /// Returns the movements of a revision. If an order's fees have bounds, replaces the trade's fees with their refunds.
+    pub(crate) fn revision_movements(
+        &self,
+        revised: &mut RevisedTrade,
+        cx: &Context<'_>,
+    ) -> Result<RevisionMovements, Rejection> {
+        let RevisedTrade { ref mut trade, corrected, market } = *revised;
         if corrected.is_none() && trade.is_from_book() && trade.terms.has_bounds() {
-            trade.terms.fees = fee_refunds(&self.with_other_fills(&self.markets[market], trade, cx)?.terms);
+            trade.terms.fees = fee_refunds(&self.with_other_fills(&self.venue.markets[market], *trade, cx)?.terms);
             trade.terms.check_range()?;
         }
         let (reversal, settlement) = self.reversal_and_settlement(market, &trade.terms, corrected.as_ref());
-        let reserved = self.reservation_after_revision(&self.markets[market], &trade, corrected.as_ref())?;
-        let buyer = self.accounts.slot(trade.terms.buyer).expect("accounts are never removed");
+        let reserved = self.reservation_after_revision(&self.venue.markets[market], trade, corrected.as_ref())?;
+        let buyer = self.books.accounts().slot(trade.terms.buyer).expect("accounts are never removed");
         let reservation =
-            Movement { owner: buyer, asset: self.markets[market].quote, amount: -reserved.max(0), hold: 0 };
-        let returned = self.lots_of_reversal(&trade, &reversal, cx)?;
-        let overdrawn =
-            self.check_affordable(&[&reversal[..], &settlement, &[reservation]].concat(), cancel.allow_overdraft, cx)?;
-        let kept = corrected.map_or(Quantity(0), |terms| terms.quantity);
-        self.check_goods_not_returned(&trade, kept, cx)?;
-        self.check_undone_demand(&demand)?;
-        returned.iter().try_for_each(|it| self.check_recorded_lots(it.account, it.asset, &it.lots, false, cx))?;
+            Movement { owner: buyer, asset: self.venue.markets[market].quote, amount: -reserved.max(0), hold: 0 };
+        Ok(RevisionMovements { reversal, settlement, reservation })
+    }
 
-        let was_first = self.gave_first_price(market, &trade, cx);
+    /// Applies a revision that has been checked. Returns the events that move the goods back and settle the correction.
+    pub(crate) fn apply_revision(
+        &mut self,
+        RevisedTrade { trade, corrected, market }: RevisedTrade,
+        RevisionMovements { reversal, settlement, .. }: RevisionMovements,
+        overdrawn: Vec<BalanceKey>,
+        cx: &mut Context<'_>,
+    ) -> (Sequence, Option<Sequence>) {
+        let was_first = self.venue.gave_first_price(market, &trade, cx);
         let position = self.book_position(&trade, corrected.map(|terms| terms.price), cx);
-        let newest = position.map(|it| self.newest_trade_after(market, &it, cx));
-        let last_price = newest.map_or(self.markets[market].market.last_price, |(_, price)| price);
+        let newest = position.map(|it| self.venue.newest_trade_after(market, &it, cx));
+        let last_price = newest.map_or(self.venue.markets[market].market.last_price, |(_, price)| price);
         let mut cancellation = Cancellation { at: self.next_sequence(), correction: None, position };
         let traded =
-            self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.markets[market].base);
+            self.position_revised_trade(market, &trade, corrected.as_ref()).then_some(self.venue.markets[market].base);
         self.position_movements(&[reversal, settlement].concat(), traded);
-        returned.iter().for_each(|it| self.queue_recorded_lots(it.account, it.asset, &it.lots));
         self.post_movements(reversal, cx);
         self.revise_orders(&trade, corrected.as_ref());
         self.revise_fees(market, &trade, corrected.as_ref(), cx);
@@ -80,7 +104,7 @@ impl Ledger {
             self.post_movements(settlement, cx);
             self.emit(EventBody::TradeSettled(Box::new(correction)), cx);
         }
-        self.capture.cancellations.insert(trade.id, cancellation);
+        self.venue.capture.cancellations.insert(trade.id, cancellation);
         self.put_pieces(PieceKey::Capture(CaptureKey::Cancellation(trade.id)), Some(&cancellation));
         for balance in overdrawn {
             self.note_overdraft(balance);
@@ -92,8 +116,7 @@ impl Ledger {
             self.revise_prices(market, &revision, cx);
         }
         self.revise_opening(market, &trade, corrected.map(|new| new.price), was_first);
-        self.revise_demand(&demand, (movement, cancellation.correction), cx);
-        Ok(())
+        (movement, cancellation.correction)
     }
 
     /// Returns the movements that reverse a trade, and the movements that settle its correction. If there is no
@@ -106,7 +129,7 @@ impl Ledger {
     ) -> (Movements, Movements) {
         // Returning lot-tracked goods and delivering them again could exchange them for other lots, so a correction
         // moves only the difference.
-        let tracks_lots = self.balances.tracks_lots(self.markets[market].base);
+        let tracks_lots = self.books.balances().tracks_lots(self.venue.markets[market].base);
         let kept = new.filter(|_| tracks_lots).map_or(0, |new| new.quantity.min(old.quantity).0);
         let movements = |terms: &TradeTerms, sign: i64| {
             let moved = TradeTerms { quantity: Quantity(terms.quantity.0 - kept), ..*terms };
@@ -116,18 +139,19 @@ impl Ledger {
     }
 
     /// Checks that each account can afford the net effect of the movements. Returns the balances that they overdraw.
-    fn check_affordable(
+    pub(crate) fn check_affordable(
         &self,
-        movements: &[Movement],
+        revision: &RevisionMovements,
         allow_overdraft: bool,
         cx: &Context<'_>,
     ) -> Result<Vec<BalanceKey>, Rejection> {
+        let movements = &[&revision.reversal[..], &revision.settlement, &[revision.reservation]].concat();
         let debit = |movement: &Movement| i128::from((-movement.amount).max(0));
         for Movement { asset, .. } in movements {
             // Check the worst case, in which every debit increases the asset's debt. The debt must not overflow even
             // between the reversal and the settlement of its correction.
             let debits: i128 = movements.iter().filter(|it| it.asset == *asset).map(debit).sum();
-            if i128::from(self.balances.debt(*asset)) + debits > i64::MAX.into() {
+            if i128::from(self.books.balances().debt(*asset)) + debits > i64::MAX.into() {
                 return Err(Rejection::Overflow);
             }
         }
@@ -135,7 +159,7 @@ impl Ledger {
         for &Movement { owner, asset, .. } in movements {
             // For a lot-tracked asset, credits do not offset debits: the account must already hold the lots that it
             // gives, and the lots that it gets back may be blocked.
-            let tracks_lots = self.balances.tracks_lots(asset);
+            let tracks_lots = self.books.balances().tracks_lots(asset);
             let own = movements.iter().filter(|it| (it.owner, it.asset) == (owner, asset));
             let net: i128 = own.map(|it| if tracks_lots { debit(it) } else { (-it.amount).into() }).sum();
             let required = i64::try_from(net.max(0)).map_err(|_| Rejection::Overflow)?;
@@ -146,8 +170,10 @@ impl Ledger {
                 Err(Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
                     if allow_overdraft && !tracks_lots =>
                 {
-                    overdrawn
-                        .push(BalanceKey { account: self.accounts[owner].account.id, asset: self.assets[asset].id });
+                    overdrawn.push(BalanceKey {
+                        account: self.books.accounts()[owner].account.id,
+                        asset: self.books.assets()[asset].id,
+                    });
                 }
                 Err(Rejection::PrefixNotFunded) => return Err(Rejection::ProceedsSpent),
                 Err(Rejection::InsufficientAvailable) => {
@@ -159,25 +185,19 @@ impl Ledger {
         Ok(overdrawn)
     }
 
-    pub(crate) fn note_overdraft(&mut self, key: BalanceKey) {
-        let available = self.balance(key.account, key.asset).expect("the balance was just debited").available();
-        if self.lowest_overdraft(key.account, key.asset).is_none_or(|lowest| available < lowest) {
-            self.capture.overdrafts.insert(key, available);
-            self.put_pieces(PieceKey::Capture(CaptureKey::Overdraft(key)), Some(&available));
-        }
-    }
-
     /// Returns a trade's position among its market's trades, or `None` for a reported trade. `price` is the price of
     /// the trade's correction, if there is one.
     fn book_position(&self, trade: &SettledTrade, price: Option<Price>, cx: &Context<'_>) -> Option<BookPosition> {
         let (market, original) = (trade.terms.market, trade.original);
-        let trade_before = |before| self.trade_event_before(market, before, cx);
+        let trade_before = |before| self.venue.trade_event_before(market, before, cx);
         trade.is_from_book().then(|| {
             let (previous, newest) = (trade_before(original), trade_before(self.next_sequence()));
             BookPosition { market, original, previous, newest, price }
         })
     }
+}
 
+impl Venue {
     /// Returns the event and the price of the market's newest trade once the trade at `position` is cancelled or
     /// corrected. The event is zero if no trade remains. If the market's newest trade is cancelled and the newest
     /// remaining trade is archived, the price is unknown, and the market has no last price until it trades again.

@@ -6,10 +6,11 @@
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
+use crate::base::{Context, LedgerOf};
+use crate::books::BooksHooks;
 use crate::codec::record;
-use crate::context::Context;
-use crate::ledger::Ledger;
 use crate::types::{MarketId, Price, Sequence};
+use crate::venue::Venue;
 
 record! {
     /// The cancellation of a trade.
@@ -101,28 +102,40 @@ impl Cancellations {
     }
 }
 
-impl Ledger {
+impl<P: BooksHooks<Venue = Venue>> LedgerOf<P> {
     /// Returns the event that cancelled a trade and the correction that replaced it, or `None` if the trade stands.
     #[must_use]
     pub fn trade_cancellation(&self, trade: Sequence) -> Option<(Sequence, Option<Sequence>)> {
-        self.capture.cancellations.by_trade.get(&trade).map(|it| (it.at, it.correction))
+        self.venue.capture.cancellations.by_trade.get(&trade).map(|it| (it.at, it.correction))
     }
+}
 
+impl Venue {
     /// Returns a market's last `Trade` event before `before`, whether or not the trade stands. Zero means that there is
     /// none, or that it is archived.
-    pub(crate) fn trade_event_before(&self, market: MarketId, before: Sequence, cx: &Context<'_>) -> Sequence {
+    pub(in crate::venue) fn trade_event_before(
+        &self,
+        market: MarketId,
+        before: Sequence,
+        cx: &Context<'_>,
+    ) -> Sequence {
         let event = cx.history().book_trade_event_before(market, before, cx.effects);
         self.capture.cancellations.trade_event_until(event.unwrap_or_default())
     }
 
     /// Like [`Self::trade_event_before`], but skips the trades that were cancelled and not replaced.
-    pub(crate) fn standing_trade_before(&self, market: MarketId, before: Sequence, cx: &Context<'_>) -> Sequence {
+    pub(in crate::venue) fn standing_trade_before(
+        &self,
+        market: MarketId,
+        before: Sequence,
+        cx: &Context<'_>,
+    ) -> Sequence {
         self.capture.cancellations.standing_until(market, self.trade_event_before(market, before, cx))
     }
 
     /// Returns the current price of a `Trade` event that has the price `executed`, or `None` if the trade was cancelled
     /// and not replaced.
-    pub(crate) fn standing_price(&self, trade: Sequence, executed: Price) -> Option<Price> {
+    pub(in crate::venue) fn standing_price(&self, trade: Sequence, executed: Price) -> Option<Price> {
         let cancellations = &self.capture.cancellations;
         if cancellations.by_trade.contains_key(&trade) { cancellations.corrected_price(trade) } else { Some(executed) }
     }

@@ -5,13 +5,13 @@
 //! rounding that the orders' other fills caused. An order's other fills do count towards its minimum and maximum fee.
 
 use super::postings::notional;
+use crate::base::{Context, LedgerOf};
 use crate::command::{Correction, FeeRates, TradeFees};
-use crate::context::Context;
 use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeRates, TradeTerms, TradeUnitFees};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, Amount, MarketId, Quantity, Side};
+use crate::venue::hooks::VenueHooks;
 use crate::venue::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, MarketEntry, Party, allows_fees_of, new_order_fees};
 
 /// Returns `amount × numerator / denominator`, rounded up. `denominator` must be positive.
@@ -65,7 +65,7 @@ fn fees_in_proportion(old: &TradeTerms, notional: Amount) -> Result<TradeFees, R
     Ok(TradeFees { buyer: fee(old.fees.buyer)?, seller: fee(old.fees.seller)? })
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the fees that a report of this trade would get now if it stated none.
     #[must_use]
     pub fn default_report_fees(
@@ -75,7 +75,7 @@ impl Ledger {
         quantity: Quantity,
         notional: Amount,
     ) -> Option<TradeFees> {
-        let fill = Fill { market: self.markets.find(market)?, notional: notional.0, quantity };
+        let fill = Fill { market: self.venue.markets.find(market)?, notional: notional.0, quantity };
         Some(trade_fees(FeeBasis::Rates(self.current_rates(market, sides, None)), fill, None, 0))
     }
 
@@ -111,7 +111,7 @@ impl Ledger {
         // A corrected price must be a multiple of the tick size, because it may become the market's last price, from
         // which auction and stop prices are derived.
         if trade.is_from_book() && new.price.is_some_and(|price| !price.0.is_multiple_of(market.market.tick.0)) {
-            return Err(self.price_not_on_tick(&market.market, price, cx));
+            return Err(self.venue.price_not_on_tick(&market.market, price, cx));
         }
         let reprices = self.has(Rule::CorrectionsRepriced);
         // A correction that changes nothing brings the fees up to date with the orders' other fills.

@@ -3,12 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
-use super::CaptureKey;
+use crate::base::{CaptureKey, Deadline, Due, LedgerOf, PieceKey};
+use crate::books::BooksHooks;
 use crate::command::ReportTrade;
 use crate::event::{FeeBasis, ReportState, TradeReport};
-use crate::ledger::pieces::PieceKey;
-use crate::ledger::{Deadline, Due, Ledger};
 use crate::types::{AccountId, Amount, AssetId, MarketId, Sequence, Side, Timestamp};
+use crate::venue::Venue;
+use crate::venue::hooks::VenueHooks;
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -48,45 +49,37 @@ fn deadline_of(report: &TradeReport) -> Deadline {
     Deadline { at, due: Due::Report(report.id) }
 }
 
-impl Ledger {
+impl<P: BooksHooks<Venue = Venue>> LedgerOf<P> {
     /// Returns the report with this id, if it awaits confirmation or settlement.
     #[must_use]
     pub fn open_report(&self, id: Sequence) -> Option<&TradeReport> {
-        self.capture.reports.by_id.get(&id)
+        self.venue.capture.reports.by_id.get(&id)
     }
+}
 
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the open reports with ids in a range, in id order: those of one buyer or seller, or all.
     pub fn open_reports(
         &self,
         account: Option<AccountId>,
         ids: RangeInclusive<Sequence>,
     ) -> impl DoubleEndedIterator<Item = &TradeReport> {
-        let OpenReports { by_id, by_account, .. } = &self.capture.reports;
+        let OpenReports { by_id, by_account, .. } = &self.venue.capture.reports;
         let (first, last) = ids.into_inner();
         let all = (account.is_none() && first <= last).then(|| by_id.range(first..=last));
         let own = account.filter(|_| first <= last).map(|it| by_account.range((it, first)..=(it, last)));
         all.into_iter().flatten().map(|(_, report)| report).chain(own.into_iter().flatten().map(|(_, id)| &by_id[id]))
     }
 
-    /// Returns the amount of an asset that an account will receive from the open reports to which it has agreed.
-    pub(crate) fn incoming_reported(&self, account: AccountId, asset: AssetId) -> i128 {
-        self.capture.reports.incoming.get(&(account, asset)).copied().unwrap_or(0)
-    }
-
     /// Returns the reports that reserve part of an account's balances, oldest first, each with its asset and amount.
     pub(crate) fn report_holds(&self, account: AccountId) -> impl Iterator<Item = (&TradeReport, AssetId, Amount)> {
-        let OpenReports { by_id, agreed, .. } = &self.capture.reports;
+        let OpenReports { by_id, agreed, .. } = &self.venue.capture.reports;
         let holds = agreed.get(&account).into_iter().flatten().map(move |id| {
             let report = &by_id[id];
             let part = self.part(&report.terms, if report.terms.buyer == account { Side::Buy } else { Side::Sell });
             (report, part.given, Amount(part.gives))
         });
         holds.filter(|(_, _, amount)| *amount > Amount(0))
-    }
-
-    /// Returns the deadlines of all open reports.
-    pub(crate) fn report_deadlines(&self) -> impl Iterator<Item = Deadline> {
-        self.capture.reports.by_id.values().map(deadline_of)
     }
 
     /// Moves the time from which an unconfirmed report's expiry is counted.
@@ -108,11 +101,11 @@ impl Ledger {
         let TradeReport { id, terms, .. } = *report;
         for side in report.agreed_sides() {
             let part = self.part(&terms, side);
-            let reports = &mut self.capture.reports;
+            let reports = &mut self.venue.capture.reports;
             reports.agreed.entry(part.account).or_default().remove(&id);
             *reports.incoming.entry((part.account, part.received)).or_default() -= i128::from(part.receives);
         }
-        let reports = &mut self.capture.reports;
+        let reports = &mut self.venue.capture.reports;
         reports.by_id.remove(&id);
         reports.by_account.remove(&(terms.buyer, id));
         reports.by_account.remove(&(terms.seller, id));
@@ -125,11 +118,11 @@ impl Ledger {
         let TradeReport { id, terms, state, .. } = *report;
         for side in report.agreed_sides() {
             let part = self.part(&terms, side);
-            let reports = &mut self.capture.reports;
+            let reports = &mut self.venue.capture.reports;
             reports.agreed.entry(part.account).or_default().insert(id);
             *reports.incoming.entry((part.account, part.received)).or_default() += i128::from(part.receives);
         }
-        let reports = &mut self.capture.reports;
+        let reports = &mut self.venue.capture.reports;
         reports.by_id.insert(id, *report);
         reports.by_account.extend([(terms.buyer, id), (terms.seller, id)]);
         reports.unconfirmed.extend((state == ReportState::Unconfirmed).then_some((terms.market, id)));
@@ -152,5 +145,17 @@ impl Ledger {
         }
         self.index_report(report);
         Ok(())
+    }
+}
+
+impl Venue {
+    /// Returns the amount of an asset that an account will receive from the open reports to which it has agreed.
+    pub(in crate::venue) fn incoming_reported(&self, account: AccountId, asset: AssetId) -> i128 {
+        self.capture.reports.incoming.get(&(account, asset)).copied().unwrap_or(0)
+    }
+
+    /// Returns the deadlines of all open reports.
+    pub(in crate::venue) fn report_deadlines(&self) -> impl Iterator<Item = Deadline> {
+        self.capture.reports.by_id.values().map(deadline_of)
     }
 }

@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use crate::context::Context;
+use crate::base::{Context, LedgerOf};
+use crate::books::BooksHooks;
 use crate::event::{Posting, TradeTerms};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, Price, Quantity, Side};
-use crate::venue::MarketEntry;
+use crate::venue::hooks::VenueHooks;
+use crate::venue::{MarketEntry, Venue};
 
 /// The amounts that one side of a trade gives and receives, including its fee.
 #[derive(Debug, Clone, Copy)]
@@ -40,7 +41,7 @@ pub fn notional(market: &MarketEntry, price: Price, quantity: Quantity) -> Resul
     notional.map(Amount).ok_or(Rejection::Overflow)
 }
 
-impl Ledger {
+impl<P: BooksHooks<Venue = Venue>> LedgerOf<P> {
     /// Returns one side's part in a trade whose range has been checked.
     pub(super) fn part(&self, terms: &TradeTerms, side: Side) -> Part {
         let market = self.market(terms.market).expect("markets are never removed");
@@ -59,9 +60,10 @@ impl Ledger {
 
     /// Returns the movements that settle a trade whose range has been checked. They release no reservation.
     pub(super) fn movements(&self, terms: &TradeTerms) -> Movements {
-        let market = self.markets.find(terms.market).expect("markets are never removed");
+        let market = self.venue.markets.find(terms.market).expect("markets are never removed");
         let [buy, sell] = [Side::Buy, Side::Sell].map(|side| self.part(terms, side));
-        let [buyer, seller] = [buy, sell].map(|it| self.accounts.slot(it.account).expect("accounts are never removed"));
+        let [buyer, seller] =
+            [buy, sell].map(|it| self.books.accounts().slot(it.account).expect("accounts are never removed"));
         [
             (seller, market.base, -sell.gives),
             (buyer, market.quote, -buy.gives),
@@ -78,16 +80,20 @@ impl Ledger {
         movements.sort_by_key(|movement| movement.amount >= 0);
         let [hold, posted, reserved] = [Amount(0); 3];
         movements.map(|Movement { owner, asset, amount, .. }| {
-            let (account, asset) = (self.accounts[owner].account.id, self.assets[asset].id);
+            let (account, asset) = (self.books.accounts()[owner].account.id, self.books.assets()[asset].id);
             Posting { account, asset, amount: Amount(amount), hold, posted, reserved, number: 0, back: 0 }
         })
     }
+}
 
+impl<P: VenueHooks> LedgerOf<P> {
     /// Applies the net effect of movements to positions, as transfers. `traded` is the base asset, if the accounts'
     /// positions already include its movements.
     pub(super) fn position_movements(&mut self, movements: &[Movement], traded: Option<Slot>) {
         let mut net = BTreeMap::new();
-        for movement in movements.iter().filter(|it| Some(it.asset) != traded && self.positions.is_valued(it.asset)) {
+        for movement in
+            movements.iter().filter(|it| Some(it.asset) != traded && self.venue.positions.is_valued(it.asset))
+        {
             *net.entry((movement.owner, movement.asset)).or_insert(0) += i128::from(movement.amount);
         }
         for ((owner, asset), amount) in net.into_iter().filter(|(_, amount)| *amount != 0) {

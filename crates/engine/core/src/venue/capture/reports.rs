@@ -5,21 +5,21 @@
 
 use super::fees::trade_fees;
 use super::postings::notional;
+use crate::base::{Context, LedgerOf};
 use crate::command::{ConfirmTrade, ReportTrade, WithdrawTrade};
-use crate::context::Context;
 use crate::event::{EventBody, FeeBasis, ReportState, SettledTrade, TradeReport, TradeTerms};
 use crate::figures::Figure;
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, MarketId, OrderId, Sequence, Side};
+use crate::venue::hooks::VenueHooks;
 use crate::venue::{Fill, MarketEntry};
 
 /// The maximum number of open reports to which one account has agreed. It also limits the number of reports that are
 /// ended in one journal record.
 pub const REPORTS_MAX: usize = 1 << 16;
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     #[cold]
     pub(crate) fn report_trade(&mut self, new: &ReportTrade, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ReportTrade { market, buyer, seller, price, quantity, reporter, settles_at, fees } = *new;
@@ -94,8 +94,8 @@ impl Ledger {
 
     /// Ends the unconfirmed reports of a market that is being delisted. If there are too many for one record, the
     /// remaining reports stay open until they expire, but can no longer be confirmed.
-    pub(crate) fn end_unconfirmed_reports(&mut self, market: MarketId, cx: &mut Context<'_>) {
-        let ids = self.capture.reports.unconfirmed_in(market).take(REPORTS_MAX);
+    pub(in crate::venue) fn end_unconfirmed_reports(&mut self, market: MarketId, cx: &mut Context<'_>) {
+        let ids = self.venue.capture.reports.unconfirmed_in(market).take(REPORTS_MAX);
         let reports: Vec<TradeReport> = ids.filter_map(|id| self.open_report(id).copied()).collect();
         for report in &reports {
             self.end_report(report, ReportState::Failed, cx);
@@ -119,7 +119,7 @@ impl Ledger {
     }
 
     fn market_for_reports(&self, id: MarketId) -> Result<&MarketEntry, Rejection> {
-        let entry = self.markets.find(id).ok_or(Rejection::UnknownMarket)?;
+        let entry = self.venue.markets.find(id).ok_or(Rejection::UnknownMarket)?;
         if self.is_delisted(id) {
             return Err(Rejection::MarketDelisted);
         }
@@ -144,14 +144,14 @@ impl Ledger {
     /// Checks that one side may receive its part of a trade, and can reserve what it gives.
     fn check_agreement(&self, terms: &TradeTerms, side: Side, cx: &Context<'_>) -> Result<(), Rejection> {
         let part = self.part(terms, side);
-        if self.capture.reports.agreed_count(part.account) >= REPORTS_MAX {
+        if self.venue.capture.reports.agreed_count(part.account) >= REPORTS_MAX {
             return Err(cx.explain(Rejection::ReportsAboveMax, [Figure::MaximumCount(REPORTS_MAX as u64)]));
         }
         let owner = self.known_account(part.account)?;
         self.check_allowed(owner, part.received)?;
         self.check_position(part.account, part.received, part.receives.into(), cx)?;
-        self.check_spend(owner, self.known_asset(part.given)?, part.gives, cx)?;
-        self.check_outflow(owner, None, self.known_asset(part.given)?, part.gives, cx)
+        self.check_spend(owner, self.books.known_asset(part.given)?, part.gives, cx)?;
+        self.check_outflow(owner, None, self.books.known_asset(part.given)?, part.gives, cx)
     }
 
     /// Reserves the amount that one side must pay or deliver if `sign` is 1, and releases that amount if `sign` is -1.
@@ -179,8 +179,8 @@ impl Ledger {
         for given in &mut movements[..2] {
             given.hold = given.amount;
         }
-        let market = self.markets.slot(report.terms.market).expect("markets are never removed");
-        let traded = self.position_reported_trade(market, &report.terms).then_some(self.markets[market].base);
+        let market = self.venue.markets.slot(report.terms.market).expect("markets are never removed");
+        let traded = self.position_reported_trade(market, &report.terms).then_some(self.venue.markets[market].base);
         self.position_movements(&movements, traded);
         self.post_movements(movements, cx);
         let id = self.next_sequence();

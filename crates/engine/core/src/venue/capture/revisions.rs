@@ -3,24 +3,12 @@
 //! An order's record keeps its totals as they were executed, because the rounding of its next fill depends on them. Its
 //! owner sees, and replaces, the totals of the fills that stand. The revisions are the difference.
 
-use super::CaptureKey;
+use crate::base::{CaptureKey, LedgerOf, PieceKey, RevisionKey};
 use crate::codec::record;
 use crate::event::{SettledTrade, TradeTerms};
-use crate::ledger::Ledger;
-use crate::ledger::pieces::PieceKey;
 use crate::rules::Rule;
 use crate::types::{OrderId, Sequence, Side};
-
-record! {
-    /// An order, and the event that cancelled one of its trades.
-    #[derive(Copy, PartialOrd, Ord)]
-    pub struct RevisionKey {
-        /// The order.
-        pub order: OrderId,
-        /// The event.
-        pub at: Sequence,
-    }
-}
+use crate::venue::hooks::VenueHooks;
 
 record! {
     /// The change of an order's totals when one of its trades is cancelled or corrected.
@@ -63,12 +51,12 @@ impl Revision {
     }
 }
 
-impl Ledger {
+impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the sum of an order's revisions up to and including an event, or `None` if it has none.
     #[must_use]
     pub fn revision(&self, order: OrderId, through: Sequence) -> Option<Revision> {
         let keys = RevisionKey { order, at: Sequence(0) }..=RevisionKey { order, at: through };
-        self.capture.revisions.range(keys).next_back().map(|(_, sum)| *sum)
+        self.venue.capture.revisions.range(keys).next_back().map(|(_, sum)| *sum)
     }
 
     /// Records that the next event replaces a trade with `new`, or with nothing.
@@ -85,7 +73,7 @@ impl Ledger {
             }
             let sum = self.revision(order, at).unwrap_or_default().plus(change, 1);
             let key = RevisionKey { order, at };
-            self.capture.revisions.insert(key, sum);
+            self.venue.capture.revisions.insert(key, sum);
             self.put_pieces(PieceKey::Capture(CaptureKey::Revision(key)), Some(&sum));
         }
     }

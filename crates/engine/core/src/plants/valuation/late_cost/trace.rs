@@ -6,15 +6,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{Journal, LateCost};
+use crate::base::{DeliveryKey, Input, LedgerOf, StockKey};
 use crate::command::Revaluation;
 use crate::event::{EventBody, Posting, Record, RecordView, SettledTrade, StockMoved, Valuation, ValueTopic};
-use crate::ledger::Ledger;
+use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::{Requirement, WorkOrder};
 use crate::plants::valuation::arithmetic::{apportion, share};
 use crate::plants::valuation::layers::{Layer, LayerKind, Reference};
 use crate::plants::valuation::movements::{has_own_price, reversed_in};
-use crate::plants::valuation::orders::{Input, product_key};
-use crate::plants::valuation::state::{DeliveryKey, StockKey, Values};
+use crate::plants::valuation::orders::product_key;
+use crate::plants::valuation::state::Values;
 use crate::types::{
     AccountId, AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
 };
@@ -37,13 +38,13 @@ pub struct Shares {
 
 /// Returns the shares of late costs of one stock, which are in the order of their receipts. `receipt` is the first one's record.
 pub fn follow(
-    ledger: &mut Ledger,
+    ledger: &mut LedgerOf<impl PlantsHooks>,
     costs: &[LateCost],
     receipt: &Record,
     journal: &Journal<'_>,
     returns: Returns,
 ) -> Shares {
-    let actual = std::mem::replace(&mut ledger.production.values, Values::shares());
+    let actual = std::mem::replace(&mut ledger.plants.values, Values::shares());
     let mut trace = Trace {
         ledger,
         actual: &actual,
@@ -61,7 +62,7 @@ pub fn follow(
     trace.run(receipt.view());
     let is_estimate = trace.was_corrected || !trace.queue.is_empty();
     let orders = trace.orders.into_values().map(|it| it.order).collect();
-    Shares { values: std::mem::replace(&mut ledger.production.values, actual), orders, is_estimate }
+    Shares { values: std::mem::replace(&mut ledger.plants.values, actual), orders, is_estimate }
 }
 
 /// Returns the units of a receipt whose cost is still an estimate.
@@ -78,9 +79,9 @@ fn received_units(record: RecordView<'_>, key: StockKey) -> i128 {
         .sum()
 }
 
-struct Trace<'a> {
+struct Trace<'a, P: PlantsHooks> {
     /// The ledger, with the shares in place of its values.
-    ledger: &'a mut Ledger,
+    ledger: &'a mut LedgerOf<P>,
     actual: &'a Values,
     journal: &'a Journal<'a>,
     costs: &'a [LateCost],
@@ -104,9 +105,9 @@ struct FollowedOrder {
     required: BTreeMap<AssetId, Quantity>,
 }
 
-impl Trace<'_> {
+impl<P: PlantsHooks> Trace<'_, P> {
     fn shares(&mut self) -> &mut Values {
-        &mut self.ledger.production.values
+        &mut self.ledger.plants.values
     }
 
     fn run(&mut self, receipt: RecordView<'_>) {
@@ -130,7 +131,7 @@ impl Trace<'_> {
         self.shares().matched = valued.map(|it| it.returned.clone()).unwrap_or_default();
         let later = self.later_locations(record);
         let later: Vec<_> =
-            later.iter().filter_map(|account| self.ledger.production.locations.remove_entry(account)).collect();
+            later.iter().filter_map(|account| self.ledger.plants.locations.remove_entry(account)).collect();
         for (event, body, postings) in record.events() {
             if let Some(order) = body.work_order() {
                 self.replay_order(record, order, body, postings);
@@ -168,7 +169,7 @@ impl Trace<'_> {
                 self.shares().deliveries.update(sender, |list| list.layers.retain(|it| it.kind != LayerKind::Priced));
             }
         }
-        self.ledger.production.locations.extend(later);
+        self.ledger.plants.locations.extend(later);
         self.advance_past(record);
         self.receive_cost(record);
     }
@@ -195,7 +196,7 @@ impl Trace<'_> {
             let credits = record.postings().iter().filter(|it| it.asset == delivery.item && it.amount.0 > 0);
             let receivers = credits.map(|it| it.account);
             let has_arrived = record.value_changes().any(|it| it.item == delivery.item && it.change.quantity > 0);
-            if !has_arrived && receivers.clone().all(|it| self.ledger.production.locations.contains_key(&it)) {
+            if !has_arrived && receivers.clone().all(|it| self.ledger.plants.locations.contains_key(&it)) {
                 later.extend(receivers);
             }
         }
@@ -253,7 +254,7 @@ impl Trace<'_> {
             });
             let repriced = traced + untraced - estimated_units(self.actual, key, receipt);
             if repriced > 0 {
-                let goods = self.ledger.forget_receipt(key, Reference::to_event(receipt), repriced);
+                let goods = self.ledger.plants.forget_receipt(key, Reference::to_event(receipt), repriced);
                 self.shares().book(key, cause, Valuation::of_value(-goods.value));
             }
         }
