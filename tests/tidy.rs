@@ -1,7 +1,8 @@
 //! Source rules that the compiler does not check: the purity of the core, which code may access files or spawn threads,
-//! import cycles, and the maximum file length. Each rule states its reason. The crates' manifests enforce the layering.
+//! import cycles, the layers of crates, and the maximum file length. Each rule states its reason.
 
 mod cycles;
+mod layers;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
@@ -9,7 +10,7 @@ use std::path::{Path, PathBuf};
 use counterfoil::proto::schema;
 use counterfoil::proto::v1::Command;
 
-/// Names that the core must not use, because it must be deterministic.
+/// Names that the vocabulary and the core must not use, because they must be deterministic.
 const IMPURE: &[&str] = &[
     "tokio",
     "tonic",
@@ -46,7 +47,7 @@ const IMPURE_FILES: &[(&str, &str, &str)] = &[
         "unsafe",
         "it issues prefetch instructions, which have no observable effect",
     ),
-    ("crates/engine/core/src/ledger/volumes.rs", "std::time", "it uses only Duration, which reads no clock"),
+    ("crates/engine/core/src/base/volumes.rs", "std::time", "it uses only Duration, which reads no clock"),
 ];
 
 /// Files that may be longer than [`LINES_MAX`], with the reason.
@@ -167,7 +168,7 @@ fn only_the_store_touches_files() {
         "crates/engine/store/src/",
         "src/cli/",
         "crates/tools/bench/src/",
-        "crates/platform/certs/src/",
+        "crates/tools/certs/src/",
         "crates/tools/chaos/src/",
         "crates/tools/devcluster/src/",
         "crates/tools/replay/src/",
@@ -175,7 +176,7 @@ fn only_the_store_touches_files() {
         "crates/gateways/fix/src/",
         "crates/data/import/src/",
         "crates/api/proto/src/time_zones.rs",
-        "crates/engine/node/src/config",
+        "crates/daemon/node/src/config",
         "crates/platform/net/src/tls",
         "src/main.rs",
     ];
@@ -199,7 +200,7 @@ fn simulated_code_uses_the_machine_abstraction() {
     let allowed = [
         "src/cli/",
         "crates/tools/bench/src/",
-        "crates/platform/certs/src/",
+        "crates/tools/certs/src/",
         "crates/tools/chaos/src/",
         "crates/tools/devcluster/src/",
         "crates/data/export/src/",

@@ -1,4 +1,4 @@
-//! The deterministic state machine: the ledger, matching, production and their rules.
+//! The deterministic state machine: a [`Ledger`] that is composed of [`books`], a [`venue`], [`plants`] and [`access`].
 //!
 //! This crate has no clock, randomness, I/O, async code or iteration in hash order. Time and ids arrive with the
 //! commands. The same commands with the same log positions and times produce bit-identical events on every node and in
@@ -41,6 +41,7 @@ pub use rejection::Rejection;
 pub use state::{History, HistoryEntry, MemoryHistory, RecordKey, RestoreError, Table};
 pub use table::{HashSeed, Index, Slot};
 pub use venue::capture::Revision;
+// The parts under the names of their subjects.
 pub use {books as accounting, plants as production, venue as trading};
 
 #[cfg(any(test, feature = "testing"))]

@@ -84,7 +84,7 @@ record! {
         /// The maximum total reserved amount, checked when an order is entered.
         pub open_max: Amount,
         /// The maximum position: the account's balance plus the amount that its open orders and agreed trade reports
-        /// would receive. See `trading/limits.rs`.
+        /// would receive. See `venue/limits.rs`.
         pub position_max: Amount,
     }
 }

@@ -1,4 +1,5 @@
-//! Everything that the plants change in the venue. Both hooks serve the write-off of reserved goods. `ledger/hooks.rs` has the implementations.
+//! Everything that the plants change in the venue. Both hooks serve the write-off of reserved goods.
+//! `ledger/hooks.rs` has the implementations.
 
 use super::Plants;
 use crate::base::{Context, LedgerOf};

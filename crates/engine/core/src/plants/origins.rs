@@ -1,7 +1,7 @@
 //! What the ledger remembers about goods after their lots are no longer in stock.
 //!
 //! [Blocking](super::blocking) and [disassembly](super::disassembly) need these facts. Each fact is stored as one piece
-//! (see `ledger/pieces.rs`). The number of facts depends on the master data, the open work orders and the lots that went
+//! (see `base/pieces.rs`). The number of facts depends on the master data, the open work orders and the lots that went
 //! back to suppliers.
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -5,44 +5,6 @@
 //! `replace`), trades settle against the reservation (`matching`, `settle`), and an order that ends releases the rest
 //! (`cancel`). This module holds no money or stock of its own.
 
-use std::collections::BTreeSet;
-
-use capture::Capture;
-use orders::OrderEntry;
-
-use crate::base::slots::KeyedTable;
-use crate::table::{HashSeed, Index, Slot};
-use crate::types::{AccountId, AssetId, MarketId};
-
-pub(crate) use average_cost::Position;
-pub use average_cost::scaled;
-pub use book::{BookLevel, BookView};
-pub(crate) use cancel::CancelledOrders;
-pub(crate) use capture::Movements;
-pub use clearing::Clearing;
-pub(crate) use control::PeakSearches;
-pub use control::TradingDay;
-pub use counterfoil_vocabulary::command::InvalidCalendar;
-pub use counterfoil_vocabulary::types::PhaseSetter;
-pub use earlier_trades::EarlierTrades;
-pub(crate) use hooks::VenueHooks;
-pub(crate) use indications::Indications;
-pub(crate) use limits::Limits;
-pub(crate) use market_positions::MarketPositions;
-pub use market_positions::TradeTotals;
-pub(crate) use markets::MarketEntry;
-pub(crate) use orders::Orders;
-pub(crate) use persist::VenueRows;
-pub use positions::AssetPosition;
-pub(crate) use positions::Positions;
-pub(crate) use prices::PriceRevision;
-pub(crate) use revised_fees::{allows_fees_of, fee_refunds};
-pub(crate) use schedule::Schedule;
-pub(crate) use stops::ReachedStop;
-pub(crate) use terms::TradingTerms;
-pub(crate) use undo::UndoneEvent;
-pub(crate) use unit_fees::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party, new_order_fees};
-
 mod amend;
 mod auction;
 mod auction_end;
@@ -98,6 +60,44 @@ mod trading_day;
 mod trailing;
 mod undo;
 mod unit_fees;
+
+use std::collections::BTreeSet;
+
+use average_cost::Position;
+use capture::Capture;
+use control::PeakSearches;
+use indications::Indications;
+use limits::Limits;
+use market_positions::MarketPositions;
+use markets::MarketEntry;
+use orders::OrderEntry;
+use orders::Orders;
+use positions::Positions;
+use prices::PriceRevision;
+use revised_fees::{allows_fees_of, fee_refunds};
+use schedule::Schedule;
+use stops::ReachedStop;
+use terms::TradingTerms;
+use unit_fees::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party, new_order_fees};
+
+use crate::base::slots::KeyedTable;
+use crate::table::{HashSeed, Index, Slot};
+use crate::types::{AccountId, AssetId, MarketId};
+
+pub use average_cost::scaled;
+pub use book::{BookLevel, BookView};
+pub(crate) use cancel::CancelledOrders;
+pub(crate) use capture::Movements;
+pub use clearing::Clearing;
+pub use control::TradingDay;
+pub use counterfoil_vocabulary::command::InvalidCalendar;
+pub use counterfoil_vocabulary::types::PhaseSetter;
+pub use earlier_trades::EarlierTrades;
+pub(crate) use hooks::VenueHooks;
+pub use market_positions::TradeTotals;
+pub(crate) use persist::VenueRows;
+pub use positions::AssetPosition;
+pub(crate) use undo::UndoneEvent;
 
 /// The state of the venue.
 #[derive(Debug)]
