@@ -135,9 +135,10 @@ impl Balances {
 
     /// Removes the most recently added balance, which must be zero.
     pub(super) fn pop(&mut self) {
-        if let Some(last) = self.entries.0.pop() {
-            self.lots[last.asset as usize].1 -= 1;
-        }
+        let BalanceEntry { balance, asset, .. } = self.entries.0.pop().expect("a balance was added");
+        let is_unused = balance.posted == Amount(0) && balance.reserved == Amount(0) && balance.postings == 0;
+        assert!(is_unused, "removed a balance whose postings were not rolled back");
+        self.lots[asset as usize].1 -= 1;
     }
 
     /// Sets whether an account may receive an asset, and its credit limit.
@@ -226,6 +227,9 @@ impl Balances {
 
     /// Undoes the balance's last posting.
     pub(super) fn roll_back(&mut self, slot: Slot, last: &Posting) {
+        let balance = &self.entries[slot].balance;
+        let is_last = (balance.postings, balance.posted, balance.reserved) == (last.number, last.posted, last.reserved);
+        assert!(is_last, "rolled back a posting that is not the balance's last");
         self.change(slot, -last.amount.0, -last.hold.0);
         let balance = &mut self.entries.0[slot].balance;
         balance.postings -= 1;
@@ -320,6 +324,21 @@ mod tests {
     #[should_panic(expected = "released more than was reserved")]
     fn releasing_more_than_is_reserved_stops_the_node() {
         balances_of(&[(5, 1, 0)]).change(0, 0, -2);
+    }
+
+    #[test]
+    #[should_panic(expected = "not the balance's last")]
+    fn rolling_back_out_of_order_stops_the_node() {
+        let mut balances = balances_of(&[(0, 0, 0)]);
+        let first = balances.post(0, 1, 0, Sequence(1));
+        balances.post(0, 1, 0, Sequence(2));
+        balances.roll_back(0, &first);
+    }
+
+    #[test]
+    #[should_panic(expected = "were not rolled back")]
+    fn removing_a_used_balance_stops_the_node() {
+        balances_of(&[(5, 0, 0)]).pop();
     }
 
     #[test]

@@ -128,6 +128,8 @@ impl LotTable {
 
     /// Adds a lot that its balance does not have yet.
     pub fn insert(&mut self, balance: Slot, lot: Lot) -> Slot {
+        assert!(lot.quantity > Quantity(0), "stored an empty lot");
+        assert!(self.find(balance, lot.number).is_none(), "a balance has two lots with one number");
         let slot = self.entries.insert(lot);
         self.index(balance, slot);
         slot
@@ -163,7 +165,7 @@ impl LotTable {
         let rank = IssueRank::of(&lot, &terms);
         self.by_age.remove(&(balance, lot.since, lot.number));
         self.by_issue.remove(&(balance, rank)).expect("the issue order follows the terms");
-        self.by_number.remove(&(balance, lot.number));
+        assert_eq!(self.by_number.remove(&(balance, lot.number)), Some(slot), "removed a lot from another balance");
         self.unindex_expiry(slot, &lot, &terms);
         self.by_holder.remove(&(lot.asset, lot.number, lot.account));
         let totals = self.totals_mut(balance);
@@ -186,6 +188,7 @@ impl LotTable {
     /// Sets a lot's quantity, and returns the previous one.
     pub fn set_quantity(&mut self, balance: Slot, slot: Slot, quantity: Quantity) -> Quantity {
         let Lot { asset, number, quantity: before, .. } = self.entries[slot];
+        assert!(quantity > Quantity(0), "an empty lot must be removed");
         self.entries[slot].quantity = quantity;
         if self.terms.is_blocked(asset, number) {
             let totals = self.totals_mut(balance);

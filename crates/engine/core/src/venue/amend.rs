@@ -68,7 +68,7 @@ impl Steps {
     /// Returns whether an open order can stay in a market that changes to this tick and lot size. `is_derived` means that
     /// its worst price need not fit.
     fn fits(self, market: &MarketEntry, order: &Order, stop: Option<&Stop>, is_derived: bool) -> bool {
-        let limit = order.limit().unwrap_or_default();
+        let limit = order.limit().expect("an open order has a limit price");
         let on_tick = [if is_derived { Price(0) } else { limit }, order.leg_price]
             .iter()
             .all(|price| price.0.is_multiple_of(self.tick.0));

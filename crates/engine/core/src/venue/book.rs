@@ -177,6 +177,7 @@ impl BookSide {
         level.hidden -= hidden;
         level.queue.remove(&mut orders.of_level, slot);
         if level.queue.len() == 0 {
+            assert!(level.open == 0 && level.hidden == 0, "a price level has a quantity but no orders");
             let price = level.price;
             self.levels.remove(level_slot);
             self.by_price.remove(&price);

@@ -196,6 +196,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         if display > Quantity(0) {
             self.cut_slice(slot, cx);
         }
+        assert!(self.venue.orders.entries[slot].order.shown() > Quantity(0), "an order in the book displays nothing");
         if time_in_force.is_for_auction() {
             self.venue.markets[market].for_auction.insert(id);
         }

@@ -127,7 +127,7 @@ fn self_trade_losses(ledger: &LedgerOf<impl VenueHooks>, bids: &[&Order], asks: 
         return losses;
     }
     let position = |order: &Order| {
-        let Price(price) = order.limit().unwrap_or_default();
+        let Price(price) = order.limit().expect("a resting order has a limit price");
         (if order.side == Side::Buy { u64::MAX - price } else { price }, order.priority)
     };
     let queue = |side: &[&Order]| -> BTreeMap<_, _> { side.iter().map(|order| (position(order), **order)).collect() };
@@ -195,7 +195,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             false => BTreeMap::new(),
         };
         let interest = |order: &Order| Interest {
-            price: order.limit().unwrap_or_default(),
+            price: order.limit().expect("a resting order has a limit price"),
             quantity: order.open.0 - losses.get(&order.id).unwrap_or(&0),
             is_limit: matches!(order.pricing, Pricing::Limit(_)),
         };

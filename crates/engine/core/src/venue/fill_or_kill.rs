@@ -100,7 +100,8 @@ impl<P: VenueHooks> LedgerOf<P> {
             if price > limit {
                 // The seller's position already includes the proceeds at its limit price. Add the gain from the better
                 // price, plus one unit for each slice whose amounts may be rounded up.
-                let value = |price| i128::from(market.notional(price, quantity).unwrap_or_default());
+                let value =
+                    |price| i128::from(market.notional(price, quantity).expect("the seller has room for the proceeds"));
                 let rounds = market.fractions || (maker.hidden > Quantity(0) && market.rates(maker).maker.0 < 0);
                 let gain = value(price) - value(limit) + i128::from(if rounds { slices } else { 0 });
                 *gains.entry(maker.account).or_default() += gain;

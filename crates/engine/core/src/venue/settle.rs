@@ -48,6 +48,8 @@ impl<P: VenueHooks> LedgerOf<P> {
         let records_rates = self.has(Rule::CorrectionsRepriced);
         let entry = &mut self.venue.markets[market];
         let maker = &mut self.venue.orders.entries[maker_slot];
+        let is_counterparty = maker.order.side != taker.order.side && maker.order.market == taker.order.market;
+        assert!(is_counterparty, "a trade requires a buy and a sell in one market");
         let rates = records_rates.then(|| fees::rates_of_trade(entry, &taker.order, &maker.order));
         let (notional, [taker_fee, maker_fee]) = terms(entry, [&taker.order, &maker.order], price, quantity, funds);
         let unit_fees = entry.unit_fees_of_trade([&taker.order, &maker.order], price, quantity, notional);
@@ -73,7 +75,8 @@ impl<P: VenueHooks> LedgerOf<P> {
         let base = self.venue.markets[market].market.base;
         let was_receipt = P::has_linked_orders(self) && P::receive_bought(self, bought_by, base, quantity, cx);
         if maker_open == Quantity(0) {
-            self.delist(market, maker_slot);
+            let filled = self.delist(market, maker_slot);
+            assert!(filled.order.reserved == Amount(0), "a filled order kept a reservation");
         } else if maker_shown == Quantity(0) {
             self.show_next(market, maker_slot, cx);
         }

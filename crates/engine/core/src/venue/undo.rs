@@ -27,7 +27,10 @@ impl<P: VenueHooks> LedgerOf<P> {
             self.touch(Table::Position, slot);
             match before {
                 Some(position) => self.venue.positions.entries[slot] = position,
-                None => _ = self.venue.positions.entries.pop(),
+                None => {
+                    assert_eq!(slot + 1, self.venue.positions.entries.len(), "only the newest position can be removed");
+                    self.venue.positions.entries.pop();
+                }
             }
         }
     }
