@@ -35,7 +35,7 @@ record! {
 
 /// The cause of a balance's increase, which determines the limits that apply.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Inflow {
+pub enum Inflow {
     /// Both the position limit and the maximum balance apply.
     New,
     /// Both apply, but holds do not count, because this one has reserved its room.

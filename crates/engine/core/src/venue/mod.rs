@@ -70,7 +70,6 @@ use indications::Indications;
 use limits::Limits;
 use market_positions::MarketPositions;
 use markets::MarketEntry;
-use orders::OrderEntry;
 use orders::Orders;
 use positions::Positions;
 use prices::PriceRevision;

@@ -93,7 +93,7 @@ impl<P: VenueHooks> LedgerOf<P> {
                 let (slot, decimals) = (market_slot(market)?, read_value(bytes)?);
                 let assets = [self.venue.markets[slot].market.base, self.venue.markets[slot].market.quote];
                 if decimals > self.price_decimals_max(assets) {
-                    return Err(Rejection::PriceDecimalsAboveMax.code().into());
+                    return Err(Rejection::PriceDecimalsAboveMax.code());
                 }
                 self.venue.set_price_decimals(slot, decimals);
             }
