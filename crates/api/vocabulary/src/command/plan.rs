@@ -38,7 +38,7 @@ impl SetPlanLines {
     pub const PLAN_LINES_MAX: usize = 10_000;
     /// The maximum number of lines in all open plans and customer orders, from feature level 4. One delivery can
     /// consume them all, and its record must stay small enough to store and send.
-    pub const ALL_LINES_MAX: usize = if cfg!(test) { 2 * Self::PLAN_LINES_MAX } else { 2_000_000 };
+    pub const ALL_LINES_MAX: usize = 2_000_000;
 }
 
 record! {

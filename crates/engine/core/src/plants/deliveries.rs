@@ -296,6 +296,7 @@ mod tests {
         Transaction,
     };
     use crate::fixture::{ANN, BOB, ISSUER, USD, limit, pending, transfer};
+    use crate::plants::plans::ALL_LINES_MAX;
     use crate::rejection::Rejection;
     use crate::shop::{PLANT, SHELF, SUPPLIER, Shop, WHEEL, YARD, code};
     use crate::types::{Amount, OverIssue, Side};
@@ -474,7 +475,7 @@ mod tests {
     #[test]
     fn lines_above_the_limit_of_all_plans_are_rejected() {
         let (mut shop, first) = shop(&[]);
-        let plans = [(); 2].map(|()| add_lines(&mut shop, SetPlanLines::ALL_LINES_MAX / 2));
+        let plans = [(); 2].map(|()| add_lines(&mut shop, ALL_LINES_MAX / 2));
         let lines = vec![line(1, 1, 20)];
         let order = PlaceCustomerOrder { plant: PLANT, customer: BOB, number: code("SO-1"), lines: lines.clone() };
         for body in [set(first, &lines), Body::PlaceCustomerOrder(order.clone())] {

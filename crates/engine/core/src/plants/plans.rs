@@ -21,6 +21,10 @@ use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Source};
 
+/// [`SetPlanLines::ALL_LINES_MAX`], or a limit that this crate's unit tests can reach.
+pub(super) const ALL_LINES_MAX: usize =
+    if cfg!(test) { 2 * SetPlanLines::PLAN_LINES_MAX } else { SetPlanLines::ALL_LINES_MAX };
+
 /// The in-memory form of a plan.
 #[derive(Debug)]
 pub struct PlanEntry {
@@ -186,7 +190,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
 
     /// Rejects lines beyond the limit for all plans.
     pub(super) fn check_added_lines(&self, added: usize) -> Result<(), Rejection> {
-        let room = SetPlanLines::ALL_LINES_MAX.saturating_sub(self.plants.plans.lines.len());
+        let room = ALL_LINES_MAX.saturating_sub(self.plants.plans.lines.len());
         if added > room && self.has(Rule::UndoRestoresDemand) { Err(Rejection::PlanTooLarge) } else { Ok(()) }
     }
 
