@@ -47,7 +47,7 @@ const IMPURE_FILES: &[(&str, &str, &str)] = &[
         "unsafe",
         "it issues prefetch instructions, which have no observable effect",
     ),
-    ("crates/engine/core/src/ledger/volumes.rs", "std::time", "it uses only Duration, which reads no clock"),
+    ("crates/engine/core/src/base/volumes.rs", "std::time", "it uses only Duration, which reads no clock"),
 ];
 
 /// Files that may be longer than [`LINES_MAX`], with the reason.

@@ -7,14 +7,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{expect_none, sources};
 
 /// The crates whose top-level modules have no import cycle, although the files within one of them may.
-const LAYERED_CRATES: &[&str] = &["crates/api/vocabulary/src/", "crates/engine/server/src/"];
+const LAYERED_CRATES: &[&str] = &["crates/api/vocabulary/src/", "crates/engine/core/src/", "crates/engine/server/src/"];
 
 /// The other crates that have import cycles. Do not add to this list.
 const CYCLIC_CRATES: &[&str] = &[
     "crates/api/proto/src/",
     "crates/daemon/node/src/",
     "crates/data/export/src/",
-    "crates/engine/core/src/",
     "crates/engine/replication/src/",
     "crates/engine/store/src/",
     "crates/gateways/fix/src/",
@@ -158,7 +157,8 @@ fn find_top_level_cycle(files: &[(&str, &str)]) -> Option<String> {
     let (_, root) = files.iter().find(|(file, _)| *file == "lib.rs").expect("a library has a root");
     let root_imports = imports_in(root);
     let mut graph = Graph::new();
-    for (from, paths) in &modules {
+    // A test module may use any layer, whether it is inline or a file.
+    for (from, paths) in modules.iter().filter(|(from, _)| from.last() != Some(&"tests")) {
         let own = from.first().copied().unwrap_or("self");
         let owners = paths.iter().filter_map(|path| top_level_owner(&modules, &root_imports, from, path));
         graph.entry(own.to_owned()).or_default().extend(owners.filter(|owner| *owner != own).map(str::to_owned));
@@ -187,6 +187,34 @@ fn modules_have_no_import_cycles() {
         }
     }
     expect_none("Modules must not import each other. Move the code that they share to a module of its own:", &problems);
+}
+
+#[test]
+fn parts_of_the_core_use_only_earlier_parts() {
+    const LAYERS: [&str; 7] = ["base", "books", "venue", "plants", "access", "reversals", "ledger"];
+    // The crate's root re-exports these.
+    const ALIASES: [(&str, &str); 6] = [
+        ("accounting", "books"),
+        ("trading", "venue"),
+        ("Revision", "venue"),
+        ("production", "plants"),
+        ("gateway", "access"),
+        ("Ledger", "ledger"),
+    ];
+    let rank = |name: &str| {
+        let layer = ALIASES.iter().find(|(alias, _)| *alias == name).map_or(name, |(_, layer)| layer);
+        LAYERS.iter().position(|other| *other == layer)
+    };
+    let mut problems = Vec::new();
+    for (own, layer) in LAYERS.iter().enumerate() {
+        let sources = sources(&[&format!("crates/engine/core/src/{layer}")]);
+        for source in sources.iter().filter(|source| !source.path.ends_with("/tests.rs")) {
+            let later =
+                paths_in(&source.code).into_iter().filter(|path| path[0] == "crate" && rank(path[1]) > Some(own));
+            problems.extend(later.map(|path| format!("{} uses {}", source.path, path.join("::"))));
+        }
+    }
+    expect_none("A part of the core may use only the parts below it. Reach the others through a hook:", &problems);
 }
 
 #[test]

@@ -64,7 +64,7 @@ pub enum Rule {
     ReplacedToFilled,
     /// A market order that has spent its budget counts as filled. Previously it was cancelled as not filled.
     BudgetSpent,
-    /// Markets are allowed in which price × quantity can be a fraction of a quote unit (`trading/rounding.rs`).
+    /// Markets are allowed in which price × quantity can be a fraction of a quote unit (`venue/rounding.rs`).
     Fractions,
     /// Goods that leave a plant consume the demand of its firmed plans.
     DeliveriesConsumeDemand,
@@ -119,7 +119,7 @@ pub enum Rule {
     /// The ledger computes the schedule of a calendar that is set without one. Previously nothing was scheduled.
     RunningCalendars,
     /// Only trades move and reach stops. After a cancellation, trailing stops and the static band follow the trades
-    /// that stand (`trading/prices.rs`).
+    /// that stand (`venue/prices.rs`).
     StandingPrices,
     /// A trade records how its fees were computed, and a correction computes them again. Previously it scaled them.
     CorrectionsRepriced,
@@ -129,14 +129,14 @@ pub enum Rule {
     Positions,
     /// An order's filled quantity counts only the trades that stand, also when the order is replaced.
     RevisedOrders,
-    /// Sales have causes of their own, and a late price follows its goods (`production/valuation/late_cost.rs`).
+    /// Sales have causes of their own, and a late price follows its goods (`plants/valuation/late_cost.rs`).
     ValueInBooks,
-    /// The terms of expired lots are stored in blocks (`production/expired_lots.rs`).
+    /// The terms of expired lots are stored in blocks (`plants/expired_lots.rs`).
     ExpiredLotsPacked,
     /// A balance keeps any number of lots apart. Previously it merged those beyond a limit.
     LotsNeverMerge,
     /// A reversal, a return and a cancelled or corrected trade take back the lots that their original moved
-    /// (`ledger/undo_trail.rs`). Previously they took the next lots in issue order.
+    /// (`plants/undo_trail.rs`). Previously they took the next lots in issue order.
     UndoReplaysRecord,
     /// A capture keeps the proportions of a hold's legs, a reversal is not dated before its original, and the accounts of
     /// a hold stay open.
@@ -144,7 +144,7 @@ pub enum Rule {
     /// An account's name and type cannot change while a period in which it existed is closed.
     ClosedChart,
     /// An asset or expense account is not an issuer, an issuer's credit limit applies, and a role over a name prefix does
-    /// not let an operator create money outside it (`accounting/funds.rs`, `accounting/tenants.rs`).
+    /// not let an operator create money outside it (`books/funds.rs`, `books/tenants.rs`).
     SeparateIssuers,
     /// A hold stays known for the key window after its last change. Previously the window counted from its creation.
     HoldsAgeFromChange,
@@ -161,7 +161,7 @@ pub enum Rule {
     /// The state has the last change of an account's type.
     TypeChangesNoted,
     /// A reversal and a cancelled or corrected trade reopen the demand that their original consumed, and are not
-    /// deliveries of their own (`production/undone_demand.rs`). A correction delivers the units that it adds. This
+    /// deliveries of their own (`plants/undone_demand.rs`). A correction delivers the units that it adds. This
     /// applies only to originals from this level. A delivery consumes any number of lines, and their total is limited.
     UndoRestoresDemand,
     /// A new leader extends each lease at once, to one timeout from then. Previously it added a whole timeout to the

@@ -1,14 +1,13 @@
 //! The table of permissions that each command requires.
 
 use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::{
     Body, BuyPurchase, IssueStock, MoveStock, NewOrder, Receipt, ReceivePurchase, ReceiveStock, Transfer,
 };
-use crate::event::{Effects, Right};
-use crate::history::HistoryView;
-use crate::ledger::Ledger;
+use crate::event::Right;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, WorkOrderId};
 
 /// A permission that a command requires.
@@ -51,24 +50,19 @@ const fn operator(of: Over) -> RequiredPermissions {
     [over(Role::Operator, of), None, None]
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Returns the first permission that the caller is missing for a command, or `None` if the command is allowed.
-    pub(crate) fn missing_permission(
-        &self,
-        by: PrincipalId,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Right> {
+    pub(crate) fn missing_permission(&self, by: PrincipalId, body: &Body, cx: &Context<'_>) -> Option<Right> {
         let caller = self.access.principal(by);
         self.required(body).into_iter().flatten().find_map(|required| match required {
-            Required::Accounting => self.missing_for_accounting(caller, body, history, effects),
+            Required::Accounting => self.missing_for_accounting(caller, body, cx),
             // The command's first permission has denied an anonymous caller.
-            Required::Controls => self.missing_for_controls(caller?, body, history, effects),
-            Required::Capture => self.missing_for_capture(caller, body, history, effects),
+            Required::Controls => self.missing_for_controls(caller?, body, cx),
+            Required::Capture => self.missing_for_capture(caller, body, cx),
             Required::TokenOwner => {
                 let right = Right { role: Role::Administrator, over: Over::Everything };
-                let is_allowed = caller.is_some_and(|it| it.may(right, self) || self.is_for_own_session(it, body));
+                let is_allowed =
+                    caller.is_some_and(|it| it.may(right, self) || self.access.is_for_own_session(it, body));
                 (!is_allowed).then_some(right)
             }
             Required::AnyRole => {
@@ -251,7 +245,7 @@ impl Ledger {
     }
 
     fn work_order_planner(&self, order: WorkOrderId) -> Option<Required> {
-        Some(Required::Planner(self.plant_of_order(order)))
+        Some(Required::Planner(self.plants.plant_of_order(order)))
     }
 
     fn planner_of(&self, plan: PlanId) -> Option<Required> {

@@ -12,7 +12,8 @@ use super::{BackupError, Control};
 use crate::StoreError;
 use crate::chunked::Source;
 use crate::snapshot::file as snapshot_file;
-use counterfoil_core::archive::{StoredHistory, Volume};
+use counterfoil_core::archive::Volume;
+use counterfoil_core::ledger::StoredHistory;
 
 /// Verifies the image, and returns the archived volumes that its state lists.
 pub(super) fn read_image(

@@ -1,0 +1,591 @@
+//! Positions per asset: each balance with its cost, its profit and one mark for all accounts.
+//!
+//! An asset is valued in the quote asset of its first price, its *currency*. The balances that exist at that moment
+//! cost that price. Afterwards, a trade in that currency counts at its own price, and every other change of a balance
+//! counts at the mark. A balance gets a record when it first changes, so an asset without a price costs nothing.
+
+use std::collections::BTreeMap;
+
+use super::Venue;
+use super::amend::Listing;
+use super::average_cost::{Average, FINE_UNIT, FinePrice, Position, scaled, value};
+use super::earlier_trades::EarlierTrades;
+use super::hooks::VenueHooks;
+use super::markets::{MarketEntry, ReportedPrice};
+use super::undo::UndoneEvent;
+use crate::base::slots::KeyedTable;
+use crate::base::{BrokenInvariant, Context, LedgerOf, TermsKey, ensure};
+use crate::books::records::Balance;
+use crate::codec::record;
+use crate::event::{SettledTrade, TradeTerms};
+use crate::rules::{POSITIONS_SINCE, Rule};
+use crate::state::Table;
+use crate::table::{HashSeed, Slot};
+use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
+
+pub use super::average_cost::Deal;
+
+/// The number of reported prices that a market keeps, so that it still has a mark after cancellations.
+const REPORTED_PRICES_MAX: usize = 32;
+
+/// Stands for the reported trades whose prices a market no longer keeps. No revision removes it, and it gives no mark.
+const FORGOTTEN_REPORTS: ReportedPrice = ReportedPrice { original: Sequence(0), price: Price(0) };
+
+/// The positions of all accounts.
+#[derive(Debug)]
+pub struct Positions {
+    /// The records.
+    pub entries: KeyedTable<Position>,
+    /// The markets and the first price of each asset, by the asset's slot. It ends with the last asset that has a market.
+    assets: Vec<TradedAsset>,
+    /// The last event without positions, if the ledger had markets by then.
+    pub(super) upgraded_at: Option<Sequence>,
+}
+
+#[derive(Debug, Default)]
+struct TradedAsset {
+    /// The markets that have this base asset, oldest first.
+    markets: Vec<Slot>,
+    opening: Option<Opening>,
+}
+
+record! {
+    /// The first price of an asset.
+    #[derive(Copy)]
+    pub struct Opening {
+        /// The asset of the price.
+        pub currency: AssetId,
+        /// The price with which the records of positions start.
+        pub price: FinePrice,
+        /// The price after revisions of its trade. Queries add the difference.
+        pub revised: FinePrice,
+        /// The last event before the price.
+        pub at: Sequence,
+        /// `revised` is the price of the market at this event, or of the trade that follows `at`.
+        pub priced_at: Sequence,
+        /// Whether the asset had trades before this price, in a market whose currency did not count then.
+        pub follows_trades: bool,
+    }
+}
+
+/// A balance with its cost and its profit. Amounts are in the quote asset of `market`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct AssetPosition {
+    /// The asset.
+    pub asset: AssetId,
+    /// The market that gives the mark or, without a mark, the asset's oldest market in its currency.
+    pub market: MarketId,
+    /// The balance.
+    pub quantity: i64,
+    /// The cost of the balance, before fees.
+    pub cost: i128,
+    /// The average cost, rounded to a price of the market. Zero if the balance is.
+    pub average_price: i128,
+    /// The profit on the quantity that was sold or transferred, before fees.
+    pub realised: i128,
+    /// The value of the balance at the mark, minus its cost. Zero without a mark.
+    pub unrealised: i128,
+    /// The fees paid, minus rebates.
+    pub fees: i128,
+    /// The mark, if the asset has a price.
+    pub mark: Option<Price>,
+    /// Whether a revision has left the cost inexact. `realised + unrealised` is always exact.
+    pub is_estimate: bool,
+}
+
+impl Deal {
+    /// Returns one side of a trade.
+    #[inline]
+    pub fn of(side: Side, quantity: i64, price: FinePrice, notional: i64, fee: i64) -> Self {
+        let sign = if side == Side::Buy { 1 } else { -1 };
+        Self { quantity: sign * i128::from(quantity), price, proceeds: -sign * i128::from(notional), fee: fee.into() }
+    }
+}
+
+/// Returns a transfer of a quantity into a balance, at a mark.
+fn transfer(quantity: i128, price: FinePrice, whole: u64) -> Deal {
+    Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }
+}
+
+impl MarketEntry {
+    /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
+    fn mark(&self) -> Option<Price> {
+        let reported = self.reported.last().filter(|report| **report != FORGOTTEN_REPORTS);
+        self.reference_price().or(reported.map(|report| report.price))
+    }
+
+    fn has_trades(&self) -> bool {
+        self.market.last_price.is_some() || !self.reported.is_empty()
+    }
+
+    /// Returns the value of one step of the market's prices.
+    #[inline]
+    fn price_unit(&self) -> FinePrice {
+        if self.price_decimals == 0 { FINE_UNIT } else { FINE_UNIT / 10_i128.pow(self.price_decimals.into()) }
+    }
+
+    #[inline]
+    fn fine(&self, Price(price): Price) -> FinePrice {
+        i128::from(price) * self.price_unit()
+    }
+
+    fn deal(&self, terms: &TradeTerms, side: Side) -> Deal {
+        let fee = if side == Side::Buy { terms.fees.buyer } else { terms.fees.seller };
+        Deal::of(side, terms.quantity.0.cast_signed(), self.fine(terms.price), terms.notional.0, fee.0)
+    }
+}
+
+impl Opening {
+    const fn new(currency: AssetId, price: FinePrice, at: Sequence) -> Self {
+        Self { currency, price, revised: price, at, priced_at: at, follows_trades: false }
+    }
+
+    /// Returns whether a position started from this price, and not from an earlier one that was cancelled.
+    fn has_started(self, position: &Position) -> bool {
+        position.opened_at == self.at
+    }
+
+    /// Returns a position as if it had started from the revised price.
+    fn revise(self, mut position: Position, whole: u64) -> Position {
+        let difference = self.revised - self.price;
+        position.proceeds =
+            position.proceeds.saturating_sub(value(position.opening_quantity.into(), difference, whole));
+        position.average.price = position.average.price.saturating_add(scaled(
+            difference,
+            position.average.opening_weight.into(),
+            FINE_UNIT,
+        ));
+        position
+    }
+
+    /// Returns the position of a balance that has not changed since this price.
+    fn position(self, balance: &Balance, whole: u64) -> Position {
+        let opening_weight = if balance.posted.0 == 0 { 0 } else { FINE_UNIT as i64 };
+        let average = Average {
+            price: self.price,
+            run_through: self.at,
+            quantity: balance.posted.0,
+            opening_weight,
+            is_estimate: self.follows_trades,
+            ..Average::default()
+        };
+        Position {
+            account: balance.account,
+            asset: balance.asset,
+            average,
+            before_turn: average,
+            proceeds: value(-i128::from(balance.posted.0), self.price, whole),
+            fees: 0,
+            reduced_at: Sequence(0),
+            opening_quantity: balance.posted.0,
+            opened_at: self.at,
+            transferred_at: Sequence(0),
+            transfer_price: 0,
+        }
+    }
+}
+
+impl Positions {
+    /// Creates an empty table.
+    pub fn new(seed: HashSeed) -> Self {
+        Self { entries: KeyedTable::new(seed), assets: Vec::new(), upgraded_at: None }
+    }
+
+    pub(super) fn add_market(&mut self, base: Slot, market: Slot) {
+        self.assets.resize_with(self.assets.len().max(base as usize + 1), TradedAsset::default);
+        self.assets[base as usize].markets.push(market);
+    }
+
+    #[inline]
+    fn opening(&self, asset: Slot) -> Option<&Opening> {
+        self.assets.get(asset as usize)?.opening.as_ref()
+    }
+
+    /// Returns whether an asset has had a price.
+    #[inline]
+    pub fn is_valued(&self, asset: Slot) -> bool {
+        self.opening(asset).is_some()
+    }
+
+    pub(super) fn restore_opening(&mut self, asset: Slot, opening: Opening) -> Result<(), String> {
+        let traded = self.assets.get_mut(asset as usize).filter(|traded| !traded.markets.is_empty());
+        traded.ok_or("the asset has no market")?.opening = Some(opening);
+        Ok(())
+    }
+}
+
+impl<P: VenueHooks> LedgerOf<P> {
+    /// Values the assets of a ledger that was just raised to the feature level of positions.
+    pub(crate) fn begin_positions(&mut self) {
+        if self.venue.markets.len() > 0 {
+            self.venue.positions.upgraded_at = Some(self.sequence());
+            self.store_term(TermsKey::UpgradedTo(POSITIONS_SINCE), self.venue.positions.upgraded_at);
+        }
+        self.note_marks(0..self.venue.markets.len());
+    }
+
+    /// Records a market's price as the first price of its base asset, unless the asset has had one.
+    #[inline]
+    pub(super) fn note_price(&mut self, market: Slot, price: Price) {
+        let entry = &self.venue.markets[market];
+        if !self.venue.positions.is_valued(entry.base) && self.has(Rule::Positions) {
+            let opening = Opening::new(entry.market.quote, entry.fine(price), self.sequence());
+            self.set_opening(entry.base, Some(opening));
+        }
+    }
+
+    fn set_opening(&mut self, asset: Slot, opening: Option<Opening>) {
+        self.venue.positions.assets[asset as usize].opening = opening;
+        self.store_term(TermsKey::Opening(self.books.assets()[asset].id), opening);
+    }
+
+    /// Updates an asset's first price after its trade was revised. The mark replaces a cancelled price. If the currency has
+    /// no price left, the asset's positions start again from the next one.
+    pub(super) fn revise_opening(&mut self, market: Slot, old: &SettledTrade, new: Option<Price>, was_first: bool) {
+        let (entry, asset) = (&self.venue.markets[market], self.venue.markets[market].base);
+        let Some(&opening) = self.venue.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
+            return;
+        };
+        let Some(mark) = self.venue.mark_of(asset) else {
+            if old.original > self.venue.positions.upgraded_at.unwrap_or_default()
+                && self.horizons().records < opening.at.plus(1)
+                && !self.venue.has_trades_in(asset, opening.currency)
+            {
+                self.restart_positions(asset);
+            }
+            return;
+        };
+        if was_first {
+            let (revised, priced_at) = new.map_or((mark, self.sequence()), |new| (entry.fine(new), opening.priced_at));
+            self.set_opening(asset, Some(Opening { revised, priced_at, ..opening }));
+        }
+    }
+
+    /// Replaces the first price of a market's base asset, if the market is in the asset's currency.
+    pub(super) fn correct_first_price(&mut self, market: Slot, price: Price) {
+        let entry = &self.venue.markets[market];
+        if let Some(&opening) = self.venue.positions.opening(entry.base).filter(|it| it.currency == entry.market.quote)
+        {
+            self.set_opening(entry.base, Some(Opening { revised: entry.fine(price), ..opening }));
+        }
+    }
+
+    /// Voids an asset's positions. They start again from the mark in another currency, or else from the next price.
+    fn restart_positions(&mut self, asset: Slot) {
+        self.set_opening(asset, None);
+        self.note_marks(self.venue.positions.assets[asset as usize].markets.clone());
+        if let Some(&opening) = self.venue.positions.opening(asset) {
+            let follows_trades = self.venue.has_trades_in(asset, opening.currency);
+            self.set_opening(asset, Some(Opening { follows_trades, ..opening }));
+        }
+    }
+
+    /// Returns the markets that have this base asset, oldest first.
+    pub fn markets_of(&self, base: AssetId) -> impl Iterator<Item = &super::records::Market> {
+        let traded = self.books.assets().slot(base).and_then(|slot| self.venue.positions.assets.get(slot as usize));
+        traded.into_iter().flat_map(|it| &it.markets).map(|slot| &self.venue.markets[*slot].market)
+    }
+
+    fn note_marks(&mut self, markets: impl IntoIterator<Item = Slot>) {
+        for market in markets {
+            if let Some(price) = self.venue.markets[market].mark() {
+                self.note_price(market, price);
+            }
+        }
+    }
+
+    /// Returns the price with which a trade enters positions, or `None` if it is not in the asset's currency.
+    #[inline]
+    pub(super) fn valuation_of_trade(&mut self, market: Slot, price: Price) -> Option<FinePrice> {
+        self.note_price(market, price);
+        let entry = &self.venue.markets[market];
+        self.venue
+            .positions
+            .opening(entry.base)
+            .filter(|it| it.currency == entry.market.quote)
+            .map(|_| entry.fine(price))
+    }
+
+    /// Posts the base asset of a trade. Without a deal, it counts as a transfer.
+    #[inline]
+    pub(super) fn post_traded(
+        &mut self,
+        balance: Slot,
+        amount: i64,
+        hold: i64,
+        deal: Option<Deal>,
+        cx: &mut Context<'_>,
+    ) {
+        let Some(deal) = deal else { return self.post(balance, amount, hold, cx) };
+        let at = self.next_sequence();
+        let (position, held) = self.position_mut(balance);
+        position.apply(held, deal, at);
+        self.post_without_position(balance, amount, hold, cx);
+    }
+
+    /// Applies a transfer that is about to be posted to a balance of a valued asset.
+    #[inline(never)]
+    pub(crate) fn transfer_position(&mut self, balance: Slot, quantity: i128) {
+        let asset = self.books.balances().entries[balance].asset;
+        let mark = self.venue.mark_of(asset);
+        let (whole, at) = (self.whole_unit(asset), self.next_sequence());
+        let (position, held) = self.position_mut(balance);
+        let price = mark.unwrap_or(position.average.price);
+        position.apply(held, transfer(quantity, price, whole), at);
+        (position.transferred_at, position.transfer_price) = (at, price);
+    }
+
+    /// Applies a reversal that is about to be posted. A position keeps the mark of only its last transfer. The reversal of
+    /// any other counts at the current mark, and makes the cost an estimate.
+    pub(crate) fn position_reversal(&mut self, balance: Slot, change: i64, undone: Option<UndoneEvent>) {
+        let asset = self.books.balances().entries[balance].asset;
+        if !self.venue.positions.is_valued(asset) {
+            return;
+        }
+        let (whole, at) = (self.whole_unit(asset), self.next_sequence());
+        let (position, held) = self.position_mut(balance);
+        if let Some(undone) = undone.filter(|it| it.sequence == position.transferred_at) {
+            let before = -i128::from(change.signum()) * i128::from(undone.standing);
+            let [old, new] =
+                [before, before + i128::from(change)].map(|it| transfer(it, position.transfer_price, whole));
+            position.revise(held, old, Some(new).filter(|new| new.quantity != 0), undone.sequence, at);
+        } else {
+            self.transfer_position(balance, change.into());
+            self.position_mut(balance).0.average.is_estimate = true;
+        }
+    }
+
+    /// Applies a reported trade that is about to be posted. Returns whether it counts as a trade, and not as a transfer.
+    pub(super) fn position_reported_trade(&mut self, market: Slot, terms: &TradeTerms) -> bool {
+        let at = self.next_sequence();
+        self.queue_reported_fills(terms);
+        self.note_price(market, terms.price);
+        if self.has(Rule::Positions) {
+            let reported = &mut self.venue.markets[market].reported;
+            reported.push(ReportedPrice { original: at, price: terms.price });
+            if reported.len() > REPORTED_PRICES_MAX {
+                reported.splice(..2, [FORGOTTEN_REPORTS]);
+            }
+            self.store_reported_prices(market);
+        }
+        self.change_positions(market, terms, |entry, side, position, held| {
+            position.apply(held, entry.deal(terms, side), at)
+        })
+    }
+
+    /// Applies a cancellation or a correction that is about to be posted. Returns like [`Self::position_reported_trade`].
+    pub(super) fn position_revised_trade(
+        &mut self,
+        market: Slot,
+        old: &SettledTrade,
+        new: Option<&TradeTerms>,
+    ) -> bool {
+        self.revise_market_positions(old, new);
+        let (original, at) = (old.original, self.next_sequence());
+        let reported = &mut self.venue.markets[market].reported;
+        if let Some(index) = reported.iter().position(|report| report.original == original) {
+            reported.splice(index..=index, new.map(|new| ReportedPrice { original, price: new.price }));
+            self.store_reported_prices(market);
+        }
+        // Queries take the cost of the trades before feature level 4 from the history.
+        let opening = self.venue.positions.opening(self.venue.markets[market].base).copied();
+        if let Some(opening) = opening.filter(|_| Some(original) <= self.venue.positions.upgraded_at) {
+            let bought = new.map_or(0, |new| new.quantity.0.cast_signed()) - old.terms.quantity.0.cast_signed();
+            return self.change_positions(market, &old.terms, |entry, side, position, held| {
+                let change = if side == Side::Buy { bought } else { -bought };
+                position.revise_opening_quantity(held, change, opening.price, entry.whole_base_unit(), at);
+            });
+        }
+        self.change_positions(market, &old.terms, |entry, side, position, held| {
+            position.revise(held, entry.deal(&old.terms, side), new.map(|new| entry.deal(new, side)), original, at);
+        })
+    }
+
+    fn store_reported_prices(&mut self, market: Slot) {
+        let entry = &self.venue.markets[market];
+        self.store_term(
+            TermsKey::ReportedPrices(entry.market.id),
+            Some(entry.reported.clone()).filter(|it| !it.is_empty()),
+        );
+    }
+
+    fn change_positions(
+        &mut self,
+        market: Slot,
+        terms: &TradeTerms,
+        change: impl Fn(&MarketEntry, Side, &mut Position, i128),
+    ) -> bool {
+        let entry = &self.venue.markets[market];
+        if self.venue.positions.opening(entry.base).is_none_or(|it| it.currency != entry.market.quote) {
+            return false;
+        }
+        for (side, account) in [(Side::Sell, terms.seller), (Side::Buy, terms.buyer)] {
+            let owner = self.books.accounts().slot(account).expect("accounts are never removed");
+            let balance = self.balance_slot(owner, self.venue.markets[market].base);
+            let (slot, held) = self.touch_position(balance);
+            change(&self.venue.markets[market], side, &mut self.venue.positions.entries[slot], held);
+        }
+        true
+    }
+
+    /// Returns a balance's position for a change, and the balance.
+    #[inline]
+    fn position_mut(&mut self, balance: Slot) -> (&mut Position, i128) {
+        let (slot, held) = self.touch_position(balance);
+        (&mut self.venue.positions.entries[slot], held)
+    }
+
+    #[inline]
+    fn touch_position(&mut self, balance: Slot) -> (Slot, i128) {
+        let Balance { account, asset, posted, .. } = self.books.balances().entries[balance].balance;
+        let Some(slot) = self.venue.positions.entries.slot((account, asset)) else {
+            return (self.add_position(balance), posted.0.into());
+        };
+        self.touch(Table::Position, slot);
+        if self.undo.is_active() {
+            self.venue.undo_log.push((slot, Some(self.venue.positions.entries[slot])));
+        }
+        let entry = &self.books.balances().entries[balance];
+        let opening = self.venue.positions.opening(entry.asset).expect("the asset is valued");
+        if !opening.has_started(&self.venue.positions.entries[slot]) {
+            self.venue.positions.entries[slot] = opening.position(&entry.balance, self.whole_unit(entry.asset));
+        }
+        (slot, posted.0.into())
+    }
+
+    #[cold]
+    fn add_position(&mut self, balance: Slot) -> Slot {
+        let entry = &self.books.balances().entries[balance];
+        let opening = self.venue.positions.opening(entry.asset).expect("the asset is valued");
+        let position = opening.position(&entry.balance, self.whole_unit(entry.asset));
+        let slot = self.venue.positions.entries.push(position);
+        self.touch_new(Table::Position, slot);
+        if self.undo.is_active() {
+            self.venue.undo_log.push((slot, None));
+        }
+        slot
+    }
+
+    fn whole_unit(&self, asset: Slot) -> u64 {
+        10_u64.pow(self.books.assets()[asset].scale.into())
+    }
+
+    /// Returns a market's own mark: its reference price, or else the price of its newest reported trade.
+    #[must_use]
+    pub fn mark_price(&self, market: MarketId) -> Option<Price> {
+        self.venue.markets.find(market)?.mark()
+    }
+
+    /// Returns the last event without positions, if the ledger had markets before feature level 4.
+    #[must_use]
+    pub fn positions_upgraded_at(&self) -> Option<Sequence> {
+        self.venue.positions.upgraded_at
+    }
+
+    /// Returns an account's positions in the assets that have a market, in asset id order. `earlier` has the results of its
+    /// trades up to [`Self::positions_upgraded_at`], which give the cost of the balances that it had then.
+    #[must_use]
+    pub fn asset_positions(
+        &self,
+        account: AccountId,
+        earlier: &BTreeMap<MarketId, EarlierTrades>,
+    ) -> Vec<AssetPosition> {
+        let mut positions: Vec<_> = self.balances(account).filter_map(|it| self.asset_position(it, earlier)).collect();
+        positions.sort_unstable_by_key(|position| position.asset);
+        positions
+    }
+
+    fn asset_position(&self, balance: &Balance, earlier: &BTreeMap<MarketId, EarlierTrades>) -> Option<AssetPosition> {
+        let asset = self.books.assets().slot(balance.asset).expect("assets are never removed");
+        let (market, whole) = (self.venue.marking_market(asset)?, self.whole_unit(asset));
+        let markets =
+            self.venue.positions.assets[asset as usize].markets.iter().map(|slot| &self.venue.markets[*slot].market);
+        let in_currency = markets.filter(|other| other.quote == market.market.quote);
+        let earlier = in_currency.filter_map(|other| earlier.get(&other.id)).copied().reduce(EarlierTrades::plus);
+        let stored = self.venue.positions.entries.find((balance.account, balance.asset)).copied();
+        let stored =
+            stored.filter(|position| self.venue.positions.opening(asset).is_some_and(|it| it.has_started(position)));
+        if balance.posted.0 == 0 && stored.is_none() && earlier.is_none() {
+            return None;
+        }
+        let earlier = earlier.unwrap_or_default();
+        // Until the asset has a price, its balance is valued at the account's own cost.
+        let own = Opening::new(market.market.quote, earlier.average(whole), Sequence(0));
+        let opening = self.venue.positions.opening(asset).copied().unwrap_or(own);
+        let position = stored.unwrap_or_else(|| opening.position(balance, whole));
+        let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
+        let (quantity, mark) = (i128::from(balance.posted.0), market.mark());
+        let cost = value(quantity, position.average.price, whole);
+        Some(AssetPosition {
+            asset: balance.asset,
+            market: market.market.id,
+            quantity: balance.posted.0,
+            cost,
+            average_price: scaled(position.average.price, quantity.signum().abs(), market.price_unit()),
+            realised: position.proceeds.saturating_add(cost),
+            unrealised: mark.map_or(0, |mark| value(quantity, market.fine(mark), whole).saturating_sub(cost)),
+            fees: position.fees,
+            mark,
+            is_estimate: position.average.is_estimate && quantity != 0,
+        })
+    }
+
+    /// Checks that every position belongs to a balance.
+    pub(crate) fn check_positions(&self) -> Result<(), BrokenInvariant> {
+        for (slot, position) in (0..).zip(self.venue.positions.entries.iter()) {
+            let balance = self.books.balances().entries.find((position.account, position.asset));
+            ensure!(balance.is_some(), Position, slot, "has no balance");
+            let key = (position.account, position.asset);
+            ensure!(self.venue.positions.entries.slot(key) == Some(slot), Position, slot, "duplicate position");
+        }
+        for (slot, position) in (0..).zip(self.venue.market_positions.entries.iter()) {
+            let balance = self.market(position.market).and_then(|market| self.balance(position.account, market.base));
+            ensure!(balance.is_some(), MarketPosition, slot, "has no balance");
+            let indexed = self.venue.market_positions.entries.slot((position.account, position.market));
+            ensure!(indexed == Some(slot), MarketPosition, slot, "duplicate position");
+        }
+        Ok(())
+    }
+}
+
+impl Venue {
+    /// Returns whether a trade that stands has given its asset the first price.
+    pub(super) fn gave_first_price(&self, market: Slot, trade: &SettledTrade, cx: &Context<'_>) -> bool {
+        let entry = &self.markets[market];
+        self.positions.opening(entry.base).is_some_and(|opening| {
+            // After an upgrade or a cancellation, the first price is that of the newest trade at that time.
+            let (at, end) = (opening.priced_at, opening.priced_at.plus(1));
+            let report = entry.reported.iter().rfind(|report| report.original <= at);
+            let is_source = trade.original == opening.at.plus(1)
+                || trade.original == self.standing_trade_before(entry.market.id, end, cx)
+                || report.is_some_and(|report| report.original == trade.original);
+            is_source && entry.fine(trade.terms.price) == opening.revised
+        })
+    }
+
+    fn has_trades_in(&self, asset: Slot, currency: AssetId) -> bool {
+        let mut markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot]);
+        markets.any(|entry| entry.market.quote == currency && entry.has_trades())
+    }
+
+    fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
+        self.marking_market(asset).and_then(|market| Some(market.fine(market.mark()?)))
+    }
+
+    /// Returns the market that gives an asset's mark: the oldest listed one in its currency that has a price, or else the
+    /// newest delisted one. If none has a price, returns the oldest.
+    fn marking_market(&self, asset: Slot) -> Option<&MarketEntry> {
+        let traded = self.positions.assets.get(asset as usize)?;
+        let markets = traded.markets.iter().map(|slot| &self.markets[*slot]);
+        let mut markets = markets.filter(|entry| traded.opening.is_none_or(|it| it.currency == entry.market.quote));
+        let mut priced = markets.clone().filter(|entry| entry.mark().is_some());
+        let listed = priced.clone().find(|entry| entry.listing != Listing::Delisted);
+        listed.or_else(|| priced.next_back()).or_else(|| markets.next())
+    }
+
+    /// Returns whether positions are kept in the asset in this slot.
+    #[inline]
+    pub(crate) fn has_positions(&self, asset: Slot) -> bool {
+        self.positions.is_valued(asset)
+    }
+}
