@@ -13,51 +13,18 @@
 //! The id of a command at or before the key horizon can be used again. Events that name such an id, and that precede
 //! the newest command with that id, belong to the earlier command and are ignored.
 
-use crate::accounting::TransactionTotals;
 use crate::archive::Horizons;
 use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;
 use crate::state::{History, HistoryEntry};
+use crate::transaction_totals::TransactionTotals;
 use crate::types::{Amount, AssetId, Code, CommandId, MarketId, OrderId, PrincipalId, Sequence};
+
+pub use crate::topic::Topic;
 
 /// The maximum number of a hold's changes that one reversal reads.
 pub(crate) const CHANGES_MAX: usize = 1 << 10;
-
-/// A list of events that the ledger looks up.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Topic {
-    /// The event that posted, voided or expired a pending transfer.
-    EndOf(CommandId),
-    /// The reversals of a transfer.
-    ReversalsOf(CommandId),
-    /// One event of each record that changed a pending transaction.
-    ChangesOfTransaction(CommandId),
-    /// One event of each record that reversed a transaction.
-    ReversalsOfTransaction(CommandId),
-    /// A market's [trade history](EventBody::book_trade_market).
-    TradesIn(MarketId),
-    /// The events that change an order after the record that accepted it. Only its fills with fees per unit are required.
-    ChangesOf(OrderId),
-    /// The events that move a lot, or set its terms.
-    Lot(AssetId, Code),
-}
-
-impl Topic {
-    /// Returns the topic that lists this event.
-    pub(crate) fn of(body: &EventBody) -> Option<Self> {
-        match body {
-            EventBody::PendingPosted(it) => Some(Self::EndOf(it.transfer)),
-            EventBody::PendingVoided(it) | EventBody::PendingExpired(it) => Some(Self::EndOf(it.transfer)),
-            EventBody::TransferReversed(it) => Some(Self::ReversalsOf(it.original)),
-            EventBody::LegChanged(it) if it.leg == 1 && !it.change.is_first() => {
-                Some(Self::ChangesOfTransaction(it.transaction))
-            }
-            EventBody::LegReversed(it) if it.leg == 1 => Some(Self::ReversalsOfTransaction(it.original)),
-            _ => body.book_trade_market().map(Self::TradesIn),
-        }
-    }
-}
 
 /// The transfer or transaction that a command reverses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -107,20 +74,39 @@ impl From<RecordArchived> for Rejection {
     }
 }
 
-/// The history that the commands of one proposal see. Lookups that take `effects` include the proposal's earlier
-/// commands.
-#[derive(Debug)]
-pub(crate) struct HistoryView<'a, H> {
-    history: &'a mut H,
+/// The history while the commands of one proposal are applied.
+pub(crate) struct ProposalHistory<'a> {
+    history: &'a mut dyn History,
     horizons: Horizons,
     attached: &'a [Record],
 }
 
-impl<'a, H: History> HistoryView<'a, H> {
-    pub const fn new(history: &'a mut H, horizons: Horizons, attached: &'a [Record]) -> Self {
+impl<'a> ProposalHistory<'a> {
+    pub const fn new(history: &'a mut dyn History, horizons: Horizons, attached: &'a [Record]) -> Self {
         Self { history, horizons, attached }
     }
 
+    #[inline]
+    pub fn view(&self) -> HistoryView<'_> {
+        HistoryView { history: self.history, horizons: self.horizons, attached: self.attached }
+    }
+
+    #[inline]
+    pub fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
+        self.history.remember(key, used);
+    }
+}
+
+/// The history that the commands of one proposal see. Lookups that take `effects` include the proposal's earlier
+/// commands.
+#[derive(Clone, Copy)]
+pub(crate) struct HistoryView<'a> {
+    history: &'a dyn History,
+    horizons: Horizons,
+    attached: &'a [Record],
+}
+
+impl HistoryView<'_> {
     /// Returns the command that uses this key.
     #[inline]
     pub fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
@@ -130,11 +116,6 @@ impl<'a, H: History> HistoryView<'a, H> {
     #[inline]
     pub fn prefetch(&self, key: &CommandKey) {
         self.history.prefetch(key);
-    }
-
-    #[inline]
-    pub fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
-        self.history.remember(key, used);
     }
 
     /// Returns the caller of the command whose record starts at this event, unless the record is archived.

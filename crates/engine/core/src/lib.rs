@@ -1,47 +1,52 @@
-//! The deterministic state machine: the ledger, matching, production and their rules.
+//! The deterministic state machine: a [`Ledger`] that is composed of [`books`], a [`venue`], [`plants`] and [`access`].
 //!
 //! This crate has no clock, randomness, I/O, async code or iteration in hash order. Time and ids arrive with the
 //! commands. The same commands with the same log positions and times produce bit-identical events on every node and in
-//! every test. Any other crate may depend on this one, and this crate depends on no other.
+//! every test. This crate depends only on the vocabulary, whose modules it re-exports.
 
 pub mod access;
-pub mod accounting;
 pub mod archive;
 pub mod attachments;
-mod capture;
-pub mod codec;
+mod base;
+pub mod books;
 pub mod command;
-pub mod decimal;
-pub mod digest;
 pub mod event;
-pub mod figures;
-pub mod gateway;
+mod header;
 pub mod history;
 pub mod injected_bugs;
 pub mod ledger;
+pub mod plants;
 pub mod prefetch;
-pub mod production;
-pub mod rejection;
-pub mod reply;
+mod reversals;
 pub mod rules;
 mod slot_set;
 pub mod state;
 pub(crate) mod table;
-pub mod trading;
-pub mod types;
+mod topic;
+mod transaction_totals;
+pub mod venue;
 mod volume_summary;
 
-pub use capture::Revision;
+pub use access::gateway;
+pub use base::Application;
 pub use codec::{Decode, DecodeError, Encode, Input, Output, Reader};
 pub use command::Command;
+pub use counterfoil_vocabulary::{
+    codec, decimal, digest, figures, newtype, numbered, record, rejection, reply, tagged, types,
+};
 pub use digest::StateDigest;
 pub use event::{Effects, Outcome, Record};
 pub use ledger::Ledger;
 pub use rejection::Rejection;
 pub use state::{History, HistoryEntry, MemoryHistory, RecordKey, RestoreError, Table};
 pub use table::{HashSeed, Index, Slot};
+pub use venue::capture::Revision;
+// The parts under the names of their subjects.
+pub use {books as accounting, plants as production, venue as trading};
 
 #[cfg(any(test, feature = "testing"))]
 pub mod fixture;
+#[cfg(test)]
+mod reply_tests;
 #[cfg(test)]
 pub(crate) mod shop;

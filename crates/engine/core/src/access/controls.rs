@@ -1,16 +1,15 @@
 //! The additional permissions of commands that can create money or reveal a balance.
 //!
 //! An account that goes below zero creates money, which can then be paid to any account. An operator of a name prefix
-//! may therefore grant credit only if it is also a controller. `accounting/tenants.rs` covers the accounts that it opens.
+//! may therefore grant credit only if it is also a controller. `books/tenants.rs` covers the accounts that it opens.
 //! Grandfathered roles are exempt (`grandfathered.rs`).
 
 use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use crate::base::{Context, LedgerOf};
 use crate::command::{AccountRef, Body, Receipt, SetAccountAsset, Transaction};
-use crate::event::{Effects, Right};
-use crate::history::HistoryView;
-use crate::ledger::Ledger;
+use crate::event::Right;
 use crate::rules::Rule;
-use crate::state::History;
 use crate::types::{AccountId, AccountName, AccountType, Amount, AssetId, AssetKind, Over, Role};
 
 /// The denial for an account that the caller may be unable to read.
@@ -33,14 +32,8 @@ fn stocked_asset(body: &Body) -> Option<AssetId> {
     }
 }
 
-impl Ledger {
-    pub(super) fn missing_for_controls(
-        &self,
-        caller: &PrincipalEntry,
-        body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Right> {
+impl<P: AccessHooks> LedgerOf<P> {
+    pub(super) fn missing_for_controls(&self, caller: &PrincipalEntry, body: &Body, cx: &Context<'_>) -> Option<Right> {
         if !self.has(Rule::SeparateIssuers) {
             return None;
         }
@@ -53,7 +46,7 @@ impl Ledger {
             }
             Body::Transaction(new) => self.missing_for_options(caller, new),
             Body::ReverseTransaction(reverse) if reverse.force => {
-                let totals = self.visible_totals(reverse.original, history, effects)?;
+                let totals = self.visible_totals(reverse.original, cx)?;
                 let mut accounts = totals.legs().iter().flat_map(|leg| [leg.latest.debit, leg.latest.credit]);
                 accounts.any(|account| !self.is_controller(caller, account)).then_some(CONTROLLER)
             }
@@ -73,12 +66,12 @@ impl Ledger {
 
     /// Returns the prefixes to which an account that the caller has just opened is local, unless the caller may create
     /// money. They are those whose balances the caller can spend anyway, or else the widest one that it operates.
-    pub(crate) fn confining_books(&self, name: &AccountName) -> Option<Vec<AccountName>> {
-        let caller = self.access.principal(self.caller).filter(|_| self.header.access_enabled)?;
+    pub(crate) fn confining_books(&self, name: &AccountName, cx: &Context<'_>) -> Option<Vec<AccountName>> {
+        let caller = self.access.principal(cx.caller).filter(|_| self.header.access_enabled)?;
         let operates_all = caller.may(Right { role: Role::Operator, over: Over::Everything }, self);
         if operates_all
             || caller.may_by_name(Role::Controller, name, self)
-            || self.is_grandfathered_operator(caller, name)
+            || self.access.is_grandfathered_operator(caller, name)
         {
             return None;
         }
@@ -101,9 +94,9 @@ impl Ledger {
         books
     }
 
-    pub(crate) fn caller_may_trade(&self, account: AccountId) -> bool {
+    pub(crate) fn caller_may_trade(&self, account: AccountId, cx: &Context<'_>) -> bool {
         let right = Right { role: Role::Trader, over: Over::Account(account) };
-        !self.header.access_enabled || self.access.principal(self.caller).is_some_and(|it| it.may(right, self))
+        !self.header.access_enabled || self.access.principal(cx.caller).is_some_and(|it| it.may(right, self))
     }
 
     fn missing_to_grant_credit(&self, caller: &PrincipalEntry, over: Over) -> Option<Right> {
@@ -117,7 +110,7 @@ impl Ledger {
 
     /// Returns whether a new type lets an account go below zero in more assets.
     fn allows_more_debits(&self, account: AccountId, new: Option<AccountType>) -> bool {
-        self.accounts.find(account).is_some_and(|entry| match new {
+        self.books.accounts().find(account).is_some_and(|entry| match new {
             Some(AccountType::Asset) => entry.profile().is_none_or(|it| it.description.kind != new),
             Some(AccountType::Expense) => !entry.is_debit_normal,
             _ => false,
@@ -133,9 +126,9 @@ impl Ledger {
     /// Allowing an asset lets a restricted asset or expense account go below zero in it.
     fn allows_new_debit_balance(&self, set: &SetAccountAsset) -> bool {
         set.allowed
-            && !self.local_accounts.contains(set.account)
+            && !self.books.local_accounts().contains(set.account)
             && self.known_account(set.account).is_ok_and(|owner| {
-                self.accounts[owner].is_debit_normal && self.check_allowed(owner, set.asset).is_err()
+                self.books.accounts()[owner].is_debit_normal && self.check_allowed(owner, set.asset).is_err()
             })
     }
 

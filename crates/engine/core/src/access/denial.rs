@@ -6,19 +6,19 @@
 //! from the same caller maps to. Before [`Rule::PrivateDenials`], a denied command used up its id, as every other
 //! command does.
 
-use super::PrincipalEntry;
+use super::hooks::AccessHooks;
+use super::{Access, PrincipalEntry};
+use crate::base::{Context, LedgerOf};
 use crate::codec::Encode as _;
 use crate::command::{
     AddToken, Body, CommandKey, IncreaseTransaction, PostTransaction, Scope, SetAuctionRules, VoidTransaction,
 };
-use crate::event::{CommandDenied, Effects, EventBody, Origin, Outcome, Right};
-use crate::history::HistoryView;
+use crate::event::{CommandDenied, EventBody, Origin, Outcome, Right};
 use crate::injected_bugs::{self, Bug};
-use crate::ledger::Ledger;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
-use crate::state::{History, HistoryEntry, Table};
-use crate::types::{AccountId, Over, PrincipalId, Role, Sequence, Stamp};
+use crate::state::{HistoryEntry, Table};
+use crate::types::{AccountId, Over, PrincipalId, Role, Sequence};
 
 /// Returns the key under which a denied command is stored. The key is in [`Scope::Admin`], where ordinary keys have
 /// account zero, so the account field is free to hold a set top bit, the caller's id, and 31 bits of the command's
@@ -40,23 +40,17 @@ const fn repeated(origin: &Origin, used: HistoryEntry) -> Outcome {
     }
 }
 
-impl Ledger {
+impl<P: AccessHooks> LedgerOf<P> {
     /// Checks whether the command's id was used before. Returns the outcome (a duplicate or a reused id) if it was, or
     /// `None` if the command must be treated as new.
     #[inline]
-    pub(crate) fn prior_outcome(
-        &self,
-        origin: &Origin,
-        is_permitted: bool,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
-    ) -> Option<Outcome> {
-        if self.may_have_denials(origin)
-            && let Some(denial) = history.find(&private_key(origin))
+    pub(crate) fn prior_outcome(&self, origin: &Origin, is_permitted: bool, cx: &Context<'_>) -> Option<Outcome> {
+        if self.access.may_have_denials(origin)
+            && let Some(denial) = cx.history().find(&private_key(origin))
         {
             return Some(repeated(origin, denial));
         }
-        let Some(used) = history.find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))
+        let Some(used) = cx.history().find(&origin.key).filter(|_| !injected_bugs::is_active(Bug::DuplicateUndetected))
         else {
             let is_taken = self.horizons().keys > Sequence(0) && is_permitted && self.is_id_of_live_object(&origin.key);
             return is_taken.then_some(Outcome::IdReused { sequence: Sequence(0) });
@@ -71,7 +65,7 @@ impl Ledger {
         // caller used the id, the command is treated as new, so the response does not reveal that the id is in use.
         // The sender of an archived command is unknown, so its retry is treated as new too.
         let is_own =
-            used.fingerprint == origin.fingerprint && history.sender(used.sequence, effects) == Some(origin.by);
+            used.fingerprint == origin.fingerprint && cx.history().sender(used.sequence, cx.effects) == Some(origin.by);
         is_own.then(|| repeated(origin, used))
     }
 
@@ -80,10 +74,9 @@ impl Ledger {
     /// before the key horizon.
     fn is_id_of_live_object(&self, &CommandKey { scope, account, id }: &CommandKey) -> bool {
         match scope {
-            Scope::Transfer => self.pendings.slot(id).is_some() || !self.pendings.legs(id).is_empty(),
+            Scope::Transfer => self.books.pendings().slot(id).is_some() || !self.books.pendings().legs(id).is_empty(),
             Scope::Trading => {
-                self.orders.slot_by_client_id(account, id).is_some()
-                    || self.production.purchases.by_order.contains_key(&(account, id))
+                self.venue.orders().slot_by_client_id(account, id).is_some() || self.plants.is_linked_order(account, id)
             }
             Scope::Admin => self.access.token_slots.contains_key(&id),
             Scope::Production => false,
@@ -102,71 +95,51 @@ impl Ledger {
         outcome: Outcome,
         by: PrincipalId,
         body: &Body,
-        history: &HistoryView<'_, impl History>,
-        effects: &Effects,
+        cx: &Context<'_>,
     ) -> Outcome {
         let Outcome::Duplicate { sequence } = outcome else { return outcome };
         if !self.header.access_enabled || self.horizons().records == Sequence(0) {
             return outcome;
         }
-        let is_hidden = |id| self.visible_totals(id, history, effects).is_none();
+        let is_hidden = |id| self.visible_totals(id, cx).is_none();
         let (role, is_unverified) = match body {
-            Body::CancelTrade(it) => (Role::Operator, history.is_archived(it.trade)),
+            Body::CancelTrade(it) => (Role::Operator, cx.history().is_archived(it.trade)),
             Body::ReverseTransaction(it) => (Role::Trader, is_hidden(it.original)),
             Body::PostTransaction(PostTransaction { transaction: id, .. })
             | Body::VoidTransaction(VoidTransaction { transaction: id })
             | Body::IncreaseTransaction(IncreaseTransaction { transaction: id, .. }) => {
-                (Role::Trader, self.pendings.legs(*id).is_empty() && is_hidden(*id))
+                (Role::Trader, self.books.pendings().legs(*id).is_empty() && is_hidden(*id))
             }
             _ => return outcome,
         };
         let may_anywhere = |caller: &PrincipalEntry| caller.may(Right { role, over: Over::Everything }, self);
         let is_withheld = is_unverified
             && !self.access.principal(by).is_some_and(may_anywhere)
-            && history.sender(sequence, effects) != Some(by);
+            && cx.history().sender(sequence, cx.effects) != Some(by);
         if is_withheld { Outcome::IdReused { sequence } } else { outcome }
-    }
-
-    /// Returns whether the history may contain a denied command from the same caller as this command.
-    #[inline]
-    fn may_have_denials(&self, origin: &Origin) -> bool {
-        match self.access.principal(origin.by) {
-            Some(caller) => caller.principal.has_denials,
-            // An anonymous caller has no principal record to hold the flag. It can have been denied only if access
-            // control was ever enabled, which requires at least one principal.
-            None => self.access.principals.len() > 0,
-        }
     }
 
     /// Rejects a new command because its caller does not have the permission `missing`. If `missing` is `None`, this
     /// command is permitted, but another command of its linked chain is not.
     #[cold]
-    pub(crate) fn deny(
-        &mut self,
-        stamp: Stamp,
-        body: &Body,
-        mut origin: Origin,
-        missing: Option<Right>,
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
+    pub(crate) fn deny(&mut self, body: &Body, mut origin: Origin, missing: Option<Right>, cx: &mut Context<'_>) {
         let is_private = self.has(Rule::PrivateDenials);
         if is_private {
             origin.key = private_key(&origin);
-            if let Some(slot) = origin.by.0.checked_sub(1).filter(|_| !self.may_have_denials(&origin)) {
+            if let Some(slot) = origin.by.0.checked_sub(1).filter(|_| !self.access.may_have_denials(&origin)) {
                 self.access.principals[slot].principal.has_denials = true;
                 self.touch(Table::Principal, slot);
             }
         }
-        let record = self.begin_record(stamp, Some(origin), effects);
-        self.reject(if missing.is_some() { Rejection::NotAllowed } else { Rejection::LinkedChainFailed }, effects);
+        let record = self.begin_record(Some(origin), cx);
+        self.reject(if missing.is_some() { Rejection::NotAllowed } else { Rejection::LinkedChainFailed }, cx);
         if let Some(right) = missing {
-            self.emit(EventBody::RightMissing(right), effects);
+            self.emit(EventBody::RightMissing(right), cx);
             if is_private {
-                self.emit(EventBody::CommandDenied(Box::new(attempt(body))), effects);
+                self.emit(EventBody::CommandDenied(Box::new(attempt(body))), cx);
             }
         }
-        self.remember(origin, record, history, effects);
+        self.remember(origin, record, cx);
     }
 }
 
@@ -179,6 +152,19 @@ fn attempt(body: &Body) -> CommandDenied {
         _ => Some(body.without_utc_offsets()).filter(|it| it.to_bytes().len() <= CommandDenied::COMMAND_BYTES_MAX),
     };
     CommandDenied { kind: body.tag(), command }
+}
+
+impl Access {
+    /// Returns whether the history may contain a denied command from the same caller as this command.
+    #[inline]
+    fn may_have_denials(&self, origin: &Origin) -> bool {
+        match self.principal(origin.by) {
+            Some(caller) => caller.principal.has_denials,
+            // An anonymous caller has no principal record to hold the flag. It can have been denied only if access
+            // control was ever enabled, which requires at least one principal.
+            None => self.principals.len() > 0,
+        }
+    }
 }
 
 #[cfg(test)]

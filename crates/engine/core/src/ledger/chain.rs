@@ -1,285 +1,72 @@
-//! Linked chains, and the undo log that makes chains and transactions atomic.
-//!
-//! The commands of a chain, like the legs of a transaction, run in order. If one is rejected, the effects of the earlier
-//! ones are rolled back in reverse order, using their postings and a short undo log of their other changes.
-
-use std::collections::BTreeMap;
+//! Linked chains. The commands of a chain run in order. If one is rejected, the earlier ones are rolled back
+//! (`books/undo.rs`).
 
 use super::Ledger;
-use super::pendings::PendingEntry;
-use super::slots::Neighbours;
+use crate::base::Context;
+use crate::books::PartFailure;
 use crate::command::Command;
-use crate::event::{Effects, EffectsMark, Origin};
-use crate::history::HistoryView;
-use crate::production::records::Lot;
-use crate::production::{Allocation, OriginChange, ReceiverKey};
+use crate::event::Origin;
 use crate::rejection::Rejection;
-use crate::state::{History, Table};
-use crate::table::Slot;
-use crate::trading::Position;
-use crate::types::{CommandId, Quantity, Stamp};
 
 /// The maximum number of undo log entries per linked chain. A chain needs a limit because it is applied, reported and
 /// rolled back as a unit. Inventory lots account for most entries, because one transfer can move thousands of lots. A
 /// chain that moves no lots stays far below the limit.
 const STEPS_MAX: usize = 1 << 17;
 
-/// The undo log of the current chain, for all changes other than balance amounts.
-#[derive(Debug, Default)]
-pub struct Undo {
-    active: bool,
-    steps: Vec<Step>,
-    /// The earlier records of the changed positions. There is at most one per posting, so they have no limit of their own.
-    positions: Vec<(Slot, Option<Position>)>,
-    /// The allocations of each receiver before their first change.
-    allocations: BTreeMap<ReceiverKey, Vec<Allocation>>,
-    /// The reason to reject the current part, if its own postings revealed one.
-    rejection: Option<Rejection>,
-}
-
-#[derive(Debug)]
-enum Step {
-    BalanceAdded { owner: Slot },
-    PendingAdded { slot: Slot },
-    PendingRemoved { slot: Slot, position: Neighbours, entry: PendingEntry },
-    LotAdded { balance: Slot, slot: Slot },
-    LotChanged { balance: Slot, slot: Slot, before: Quantity },
-    LotRemoved { balance: Slot, slot: Slot, lot: Lot },
-    LineDelivered { line: Slot, before: Quantity },
-    Origin(OriginChange),
-}
-
-/// The reason why a chain or a transaction is rejected.
-#[derive(Debug, Clone, Copy)]
-pub struct PartFailure {
-    /// The index of the rejected command or leg.
-    pub index: usize,
-    pub reason: Rejection,
-}
-
-impl Undo {
-    fn push(&mut self, step: Step) {
-        if self.active {
-            self.steps.push(step);
-        }
-    }
-
-    /// Returns whether the current changes may still be rolled back.
-    pub fn is_active(&self) -> bool {
-        self.active
-    }
-
-    /// Makes the current command or leg fail when it ends.
-    pub fn reject(&mut self, reason: Rejection) {
-        assert!(self.active, "only changes that can be rolled back are rejected afterwards");
-        self.rejection = Some(reason);
-    }
-
-    /// Records that a balance was added to this account.
-    pub fn balance_added(&mut self, owner: Slot) {
-        self.push(Step::BalanceAdded { owner });
-    }
-
-    /// Records that a position is about to change, or was added.
-    #[inline]
-    pub fn position_changed(&mut self, slot: Slot, before: Option<&Position>) {
-        if self.active {
-            self.positions.push((slot, before.copied()));
-        }
-    }
-
-    /// Records that a pending transfer was added.
-    pub fn pending_added(&mut self, slot: Slot) {
-        self.push(Step::PendingAdded { slot });
-    }
-
-    /// Records that a pending transfer ended.
-    pub fn pending_removed(&mut self, slot: Slot, position: Neighbours, entry: &PendingEntry) {
-        self.push(Step::PendingRemoved { slot, position, entry: *entry });
-    }
-
-    /// Records that a lot was added to this balance.
-    pub fn lot_added(&mut self, balance: Slot, slot: Slot) {
-        self.push(Step::LotAdded { balance, slot });
-    }
-
-    /// Records that a lot's quantity changed.
-    pub fn lot_changed(&mut self, balance: Slot, slot: Slot, before: Quantity) {
-        self.push(Step::LotChanged { balance, slot, before });
-    }
-
-    /// Records that a lot of this balance was used up.
-    pub fn lot_removed(&mut self, balance: Slot, slot: Slot, lot: Lot) {
-        self.push(Step::LotRemoved { balance, slot, lot });
-    }
-
-    /// Records a delivery against a demand line.
-    pub fn line_delivered(&mut self, line: Slot, before: Quantity) {
-        self.push(Step::LineDelivered { line, before });
-    }
-
-    /// Records a change to the allocations of a receiver.
-    pub fn allocations_changed(&mut self, key: ReceiverKey, before: Vec<Allocation>) {
-        if self.active {
-            self.allocations.entry(key).or_insert(before);
-        }
-    }
-
-    /// Records a change to what is known about the origin of goods.
-    pub fn origin_changed(&mut self, change: OriginChange) {
-        self.push(Step::Origin(change));
-    }
-
-    /// Returns whether the current chain has ended this pending transfer.
-    pub fn ended_pending(&self, id: CommandId) -> bool {
-        self.steps.iter().any(|step| matches!(step, Step::PendingRemoved { entry, .. } if entry.pending.id == id))
-    }
-}
-
 impl Ledger {
     /// Applies a linked chain. The chain fails if any command is rejected. It also fails if it repeats an id, or if
     /// some but not all of its commands were applied before, because such a chain is not a retry of an earlier chain.
-    pub(super) fn apply_chain(
-        &mut self,
-        stamp: Stamp,
-        chain: &[Command],
-        origins: &[Origin],
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
-        let missing_permission = |(command, origin): (&Command, &Origin)| {
-            self.missing_permission_if_enabled(origin.by, &command.body, history, effects)
-        };
+    pub(super) fn apply_chain(&mut self, chain: &[Command], origins: &[Origin], cx: &mut Context<'_>) {
+        let missing_permission =
+            |(command, origin): (&Command, &Origin)| self.missing_permission_if_enabled(origin.by, &command.body, cx);
         let denied = chain.iter().zip(origins).map(missing_permission).enumerate().find(|(_, right)| right.is_some());
         if let Some((denied, missing)) = denied {
             for (index, (command, origin)) in chain.iter().zip(origins).enumerate() {
-                match self.prior_outcome(origin, false, history, effects) {
-                    Some(prior_outcome) => effects.outcomes.push(prior_outcome),
-                    None => {
-                        self.deny(stamp, &command.body, *origin, missing.filter(|_| index == denied), history, effects)
-                    }
+                match self.prior_outcome(origin, false, cx) {
+                    Some(prior_outcome) => cx.effects.outcomes.push(prior_outcome),
+                    None => self.deny(&command.body, *origin, missing.filter(|_| index == denied), cx),
                 }
             }
             return;
         }
-        if !are_distinct(origins)
-            || origins.iter().any(|origin| self.prior_outcome(origin, true, history, effects).is_some())
-        {
-            return self.reject_chain(stamp, origins, None, history, effects);
+        if !are_distinct(origins) || origins.iter().any(|origin| self.prior_outcome(origin, true, cx).is_some()) {
+            return self.reject_chain(origins, None, cx);
         }
         // A rollback discards all values that are not stored.
         self.store_values();
-        let records = effects.record_count() as u32..;
-        let applied = self.atomically(chain.len(), STEPS_MAX, effects, |ledger, index, effects| {
+        let records = cx.effects.record_count() as u32..;
+        let applied = self.atomically(chain.len(), STEPS_MAX, cx, |ledger, index, cx| {
             let (command, origin) = (&chain[index], origins[index]);
-            ledger.begin_record(stamp, Some(origin), effects);
-            ledger.caller = origin.by;
-            ledger.explanation.clear();
+            ledger.begin_record(Some(origin), cx);
+            cx.begin_command(origin.by);
             // Request validation rejects other kinds of command in a chain, because they cannot be rolled back.
             if !command.body.is_linkable() {
                 return Err(Rejection::LinkedChainFailed);
             }
-            ledger.execute(command, history, effects).map(|()| ledger.finish_command(command, history, effects))
+            ledger.execute(command, cx).map(|()| ledger.finish_command(command, cx))
         });
         if let Err(failure) = applied {
-            self.production.values.roll_back();
-            return self.reject_chain(stamp, origins, Some(failure), history, effects);
+            self.plants.discard_unstored_values();
+            return self.reject_chain(origins, Some(failure), cx);
         }
         self.store_values();
         for (origin, record) in origins.iter().zip(records) {
-            self.remember(*origin, record, history, effects);
+            self.remember(*origin, record, cx);
         }
-    }
-
-    /// Runs `apply` for each index below `parts`, and rolls all of them back if one fails. `apply` may post, emit
-    /// events and make up to `steps_max` of the changes that [`Undo`] records.
-    pub(crate) fn atomically(
-        &mut self,
-        parts: usize,
-        steps_max: usize,
-        effects: &mut Effects,
-        mut apply: impl FnMut(&mut Self, usize, &mut Effects) -> Result<(), Rejection>,
-    ) -> Result<(), PartFailure> {
-        let (mark, sequence) = (effects.mark(), self.header.sequence);
-        self.undo.active = true;
-        let applied = (0..parts).try_for_each(|index| {
-            let applied = apply(self, index, effects);
-            let applied = self.undo.rejection.take().map_or(applied, Err);
-            let bounded = if self.undo.steps.len() <= steps_max { Ok(()) } else { Err(Rejection::LotsAboveMax) };
-            applied.and(bounded).map_err(|reason| PartFailure { index, reason })
-        });
-        self.undo.active = false;
-        if applied.is_err() {
-            self.roll_back(&mark, effects);
-            self.header.sequence = sequence;
-        }
-        self.undo.steps.clear();
-        self.undo.positions.clear();
-        self.undo.allocations.clear();
-        applied
     }
 
     /// Rejects a chain. Commands that were applied before return their original results. The command identified by
     /// `cause` is rejected with its own reason, and the others with `LinkedChainFailed`.
-    fn reject_chain(
-        &mut self,
-        stamp: Stamp,
-        origins: &[Origin],
-        cause: Option<PartFailure>,
-        history: &mut HistoryView<'_, impl History>,
-        effects: &mut Effects,
-    ) {
+    fn reject_chain(&mut self, origins: &[Origin], cause: Option<PartFailure>, cx: &mut Context<'_>) {
         for (index, origin) in origins.iter().enumerate() {
-            if let Some(prior_outcome) = self.prior_outcome(origin, true, history, effects) {
-                effects.outcomes.push(prior_outcome);
+            if let Some(prior_outcome) = self.prior_outcome(origin, true, cx) {
+                cx.effects.outcomes.push(prior_outcome);
                 continue;
             }
             let own = cause.filter(|cause| cause.index == index);
-            let record = self.begin_record(stamp, Some(*origin), effects);
-            self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), effects);
-            self.remember(*origin, record, history, effects);
-        }
-    }
-
-    fn roll_back(&mut self, mark: &EffectsMark, effects: &mut Effects) {
-        for posting in effects.postings_since(mark).iter().rev() {
-            let key = (posting.account, posting.asset);
-            let slot = self.balances.entries.slot(key).expect("every posting has a balance");
-            self.balances.roll_back(slot, posting);
-        }
-        effects.rewind(mark);
-        while let Some((slot, before)) = self.undo.positions.pop() {
-            self.touch(Table::Position, slot);
-            match before {
-                Some(position) => self.positions.entries[slot] = position,
-                None => _ = self.positions.entries.pop(),
-            }
-        }
-        while let Some((key, before)) = self.undo.allocations.pop_last() {
-            self.store_allocations(key, before);
-        }
-        while let Some(step) = self.undo.steps.pop() {
-            match step {
-                Step::BalanceAdded { owner } => {
-                    let last = self.balances.entries.len() - 1;
-                    self.touch(Table::Balance, last);
-                    self.accounts[owner].balances.remove(&mut self.balances.of_account, last);
-                    self.balances.pop();
-                }
-                Step::PendingAdded { slot } => {
-                    self.remove_pending(slot);
-                }
-                Step::PendingRemoved { slot, position, entry } => self.put_pending_back(slot, position, entry),
-                Step::LotAdded { balance, slot } => {
-                    self.production.lots.remove(balance, slot);
-                }
-                Step::LotChanged { balance, slot, before } => {
-                    _ = self.production.lots.set_quantity(balance, slot, before)
-                }
-                Step::LotRemoved { balance, slot, lot } => self.production.lots.put_back(balance, slot, lot),
-                Step::LineDelivered { line, before } => self.set_delivered(line, before),
-                Step::Origin(change) => self.undo_origin_change(change),
-            }
+            let record = self.begin_record(Some(*origin), cx);
+            self.reject(own.map_or(Rejection::LinkedChainFailed, |cause| cause.reason), cx);
+            self.remember(*origin, record, cx);
         }
     }
 }
@@ -296,7 +83,7 @@ mod tests {
     use crate::command::{AccountRef, Body, Command, Leg, PostPending, Proposal, Transaction, VoidPending};
     use crate::event::{EventBody, Outcome};
     use crate::fixture::{ANN, BOB, BOLT, Exchange, FEES, FUNDS, ISSUER, USD, pending, transfer};
-    use crate::production::lots::LOTS_MAX;
+    use crate::plants::lots::LOTS_MAX;
     use crate::rejection::Rejection;
     use crate::shop::{GLUE, Shop};
     use crate::types::{Amount, CommandId, Sequence, Timestamp};

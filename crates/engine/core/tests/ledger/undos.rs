@@ -29,10 +29,10 @@ impl History {
         Self { pair: Pair::at_level(level), names: Names::default() }
     }
 
-    /// Returns the command's rejection, if any.
+    /// Proposes the commands of a line together. Returns the last one's rejection, if any.
     fn run(&mut self, line: &str) -> Option<Rejection> {
-        let command = parse::command(line.trim(), &mut self.names, Timestamp(1)).unwrap();
-        self.pair.propose(Timestamp(1), vec![command]);
+        let commands = line.split(';').map(|it| parse::command(it.trim(), &mut self.names, Timestamp(1)).unwrap());
+        self.pair.propose(Timestamp(1), commands.collect());
         match &self.pair.bench.records.last().unwrap().events[0].body {
             EventBody::Rejected(rejected) => Some(rejected.reason),
             _ => None,
@@ -54,8 +54,10 @@ fn undo_old_deliveries(level: u32, seed: u64) -> [usize; 2] {
     }
     let mut counts = [0; 2];
     for delivery in (0..SUMMARISED).step_by(3) {
+        history.pair.model.deliveries.is_summary_ambiguous = level < 5 || seed.is_multiple_of(3);
         let rejection = history.run(&format!("reverse t{delivery} ann shelf {} CART", rng.between(1, 2)));
         assert!(matches!(rejection, None | Some(Rejection::DemandRefilled)), "{rejection:?}");
+        history.pair.model.deliveries.is_summary_ambiguous = false;
         counts[usize::from(rejection.is_some())] += 1;
         assert_eq!(history.run(&format!("reverse t{} ann shelf 1 CART", DELIVERIES - 1 - delivery)), None);
     }
@@ -91,4 +93,31 @@ fn the_model_agrees_with_the_transcripts_of_interchangeable_lots() {
             assert_eq!(rejected == transcript.matches(" rejected ").count(), level == LEVEL_NEWEST, "{transcript}");
         }
     }
+}
+
+/// The customer's balance is negative, so only its unreturned delivery makes the goods a possible return.
+#[test]
+fn a_transaction_and_a_chain_cannot_pass_on_goods_that_they_put_in_quarantine() {
+    let mut history = History::new(LEVEL_NEWEST);
+    let setup = "\
+asset USD 2; asset GLUE 0 material; account customer issuer; account works issuer; account shelf; account yard
+item GLUE buy tracked; plant WEST production works scrap works adjustment works at shelf yard
+receive shelf 5 GLUE from customer lot A; lot GLUE B expires 17000; transfer shelf customer 2 GLUE";
+    setup.split([';', '\n']).for_each(|line| assert_eq!(history.run(line), None));
+    let rejection = Some(Rejection::InsufficientAvailable);
+    assert_eq!(history.run("transaction customer yard 2 GLUE and yard shelf 2 GLUE"), rejection);
+    assert_eq!(history.run("linked transfer customer yard 2 GLUE; transfer yard shelf 2 GLUE"), rejection);
+}
+
+#[test]
+#[should_panic(expected = "the model does not predict")]
+fn a_command_that_the_model_does_not_predict_fails_the_comparison() {
+    let mut history = History::new(LEVEL_NEWEST);
+    let lines = "\
+asset USD 2; asset GLUE 0 material; account house; account bank issuer; account works issuer; account shelf; account bob
+item GLUE buy tracked; plant WEST production works scrap works adjustment works at shelf; market GLUE/USD
+receive shelf 1 GLUE from bank lot A; receive shelf 9 GLUE from bank lot B; transfer bank bob 99.00 USD
+report-trade bob shelf 1 GLUE/USD @ 2.00; with GLUE delivery #19 receive shelf 1 GLUE from bob lot A
+correct-trade #19 in GLUE/USD to 3";
+    lines.split([';', '\n']).for_each(|line| assert_eq!(history.run(line), None));
 }

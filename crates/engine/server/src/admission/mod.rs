@@ -1,6 +1,6 @@
 //! Admission control: the layer that every RPC passes through.
 //!
-//! The layer looks the RPC up in [`RPCS`] (`methods`) and refuses unlisted ones. It authenticates the caller, checks
+//! The layer looks the RPC up in [`RPCS`] and refuses unlisted ones. It authenticates the caller, checks
 //! its API level and the permission that the RPC requires, applies concurrency and rate limits, enforces the
 //! [`Deadline`] (`deadline`) and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`]
 //! (`stream_permit`). Permissions that depend on a request's content are checked by its handler: see [`crate::auth`].
@@ -8,11 +8,12 @@
 //! see [`crate::auth::freshness`].
 
 mod deadline;
-mod methods;
+mod requirements;
 mod stream_permit;
 
+pub use crate::metadata::{CLUSTER_METADATA, LEDGER_METADATA};
+pub use crate::methods::{Kind, Purpose, RPCS, Rpc};
 pub use deadline::Deadline;
-pub use methods::{Kind, Purpose, RPCS, Rpc};
 pub use stream_permit::StreamPermit;
 
 use std::future::Future;
@@ -27,31 +28,24 @@ use tonic::codegen::http;
 use tonic::{Code, Status};
 
 use self::deadline::requested_timeout;
-use self::methods::catch_up;
+use self::requirements::catch_up;
 use self::stream_permit::Permits;
 use crate::auth::audit::{Audit, CallAudit};
 use crate::auth::authenticate::{Authenticator, Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::auth::quota::Quotas;
 use crate::connection::Link;
+use crate::counters::CallGuard;
 use crate::errors::{ApiError, of_transport};
-use crate::forward::{CALLER_ADDRESS_METADATA, FORWARDED_METADATA};
 use crate::ledger_id::LedgerId;
 use crate::limits::{QUOTA_PAUSE, ServerConfig};
 use crate::load::Load;
-use crate::metrics::counters::CallGuard;
+use crate::metadata::{CALLER_ADDRESS_METADATA, FORWARDED_METADATA};
 use crate::slow_reader::SlowReaderWatchdog;
 use crate::trace::{OpenSpan, Tracer};
 use counterfoil_machine::Instant;
 use counterfoil_proto::api_level::{self, ApiLevel};
 use counterfoil_store::identity::ClusterId;
-
-/// The request metadata key for the id of the cluster that the client expects, in hexadecimal.
-pub const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
-
-/// The metadata key for the ledger id. A request that carries it is valid only for that ledger. A request that omits it
-/// gets the id in its response.
-pub const LEDGER_METADATA: &str = "counterfoil-ledger-id";
 
 // A lookup by string would parse the name for every request.
 static CLUSTER_HEADER: http::HeaderName = http::HeaderName::from_static(CLUSTER_METADATA);
@@ -82,16 +76,37 @@ pub struct AccessLayer {
     gate: Arc<Gate>,
 }
 
+/// The dependencies of an [`AccessLayer`].
+#[derive(Debug)]
+pub struct AccessParts<'a> {
+    /// The id of the cluster that the layer serves.
+    pub cluster: ClusterId,
+    /// The id of its ledger.
+    pub ledger: LedgerId,
+    /// Identifies callers.
+    pub authenticator: Authenticator,
+    /// Catches up with the leader before a decision.
+    pub freshness: Freshness,
+    /// Buffers the audit entries of calls.
+    pub audit: Audit,
+    /// The server's limits.
+    pub config: &'a ServerConfig,
+    /// The request counters and permit pools.
+    pub load: Load,
+    /// Traces calls.
+    pub tracer: Tracer,
+    /// Ends the streams when it is cancelled.
+    pub stopping: CancellationToken,
+    /// Checks the streams for slow readers.
+    pub watchdog: SlowReaderWatchdog,
+}
+
 impl AccessLayer {
-    /// Creates the layer for this ledger. `stopping` ends its streams, and `watchdog` checks them for slow readers.
+    /// Creates the layer.
     #[must_use]
-    pub fn new(
-        (cluster, ledger): (ClusterId, LedgerId),
-        (authenticator, freshness, audit): (Authenticator, Freshness, Audit),
-        (config, load, tracer): (&ServerConfig, Load, Tracer),
-        stopping: CancellationToken,
-        watchdog: SlowReaderWatchdog,
-    ) -> Self {
+    pub fn new(parts: AccessParts<'_>) -> Self {
+        let AccessParts { cluster, ledger, authenticator, freshness, audit, config, load, tracer, stopping, watchdog } =
+            parts;
         let gate = Gate {
             cluster: format!("{:032x}", cluster.0),
             ledger,

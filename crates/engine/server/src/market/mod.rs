@@ -16,8 +16,6 @@ mod shared_books;
 mod shared_updates;
 mod statistics;
 mod streams;
-#[cfg(test)]
-pub mod testing;
 mod throttle;
 mod trading_dates;
 mod trading_day;
@@ -31,9 +29,10 @@ use self::shared_updates::SharedUpdates;
 use self::statistics::Caches;
 use crate::ancestry::Ancestry;
 use crate::auth::authenticate::Caller;
-use crate::auth::authorized::{Authorized, authorized_read};
 use crate::auth::freshness::Freshness;
 use crate::auth::redact::redacted;
+use crate::authorized::{Authorized, authorized_read};
+use crate::convert::state;
 use crate::errors::ApiError;
 use crate::feed::Feeds;
 use crate::history::History;
@@ -45,7 +44,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Market;
 use counterfoil_core::trading::{BookLevel, BookView};
 use counterfoil_core::types::{MarketId, Side};
-use counterfoil_proto::convert::{request, state};
+use counterfoil_proto::convert::request;
 use counterfoil_proto::v1 as pb;
 
 /// The market data service of one node. Cheap to clone.

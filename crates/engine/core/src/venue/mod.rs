@@ -1,0 +1,156 @@
+//! The venue: markets, order entry, the order book, matching and settlement. It is built on the books; `hooks.rs` lists all
+//! that it reaches in the plants.
+//!
+//! All funds stay in the books and move through their postings. An order reserves its maximum cost on entry (`entry`,
+//! `replace`), trades settle against the reservation (`matching`, `settle`), and an order that ends releases the rest
+//! (`cancel`). This module holds no money or stock of its own.
+
+mod amend;
+mod auction;
+mod auction_end;
+mod average_cost;
+mod bands;
+pub mod book;
+mod cancel;
+pub(crate) mod capture;
+mod clearing;
+mod control;
+mod earlier_trades;
+mod entry;
+mod explain;
+mod fee_classes;
+mod fees;
+mod fill_or_kill;
+mod groups;
+mod hooks;
+mod hours;
+mod iceberg;
+mod indications;
+mod invariants;
+mod leases;
+mod limits;
+mod market_positions;
+mod markets;
+mod matching;
+mod order_lists;
+mod order_table;
+mod orders;
+mod persist;
+mod positions;
+mod prefetch;
+mod prices;
+mod protection;
+mod query;
+pub(crate) mod records;
+mod replace;
+mod reservation;
+mod revised_fees;
+mod revised_stops;
+mod rounding;
+mod schedule;
+mod search;
+mod sessions;
+mod settle;
+mod stops;
+mod suspension;
+mod tags;
+mod terms;
+mod tiers;
+mod trading_day;
+mod trailing;
+mod undo;
+mod unit_fees;
+
+use std::collections::BTreeSet;
+
+use average_cost::Position;
+use capture::Capture;
+use control::PeakSearches;
+use indications::Indications;
+use limits::Limits;
+use market_positions::MarketPositions;
+use markets::MarketEntry;
+use orders::Orders;
+use positions::Positions;
+use prices::PriceRevision;
+use revised_fees::{allows_fees_of, fee_refunds};
+use schedule::Schedule;
+use stops::ReachedStop;
+use terms::TradingTerms;
+use unit_fees::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party, new_order_fees};
+
+use crate::base::slots::KeyedTable;
+use crate::table::{HashSeed, Index, Slot};
+use crate::types::{AccountId, AssetId, MarketId};
+
+pub use average_cost::scaled;
+pub use book::{BookLevel, BookView};
+pub(crate) use cancel::CancelledOrders;
+pub(crate) use capture::Movements;
+pub use clearing::Clearing;
+pub use control::TradingDay;
+pub use counterfoil_vocabulary::command::InvalidCalendar;
+pub use counterfoil_vocabulary::types::PhaseSetter;
+pub use earlier_trades::EarlierTrades;
+pub(crate) use hooks::VenueHooks;
+pub use market_positions::TradeTotals;
+pub(crate) use persist::VenueRows;
+pub use positions::AssetPosition;
+pub(crate) use undo::UndoneEvent;
+
+/// The state of the venue.
+#[derive(Debug)]
+pub struct Venue {
+    markets: KeyedTable<MarketEntry>,
+    /// The index of markets by symbol.
+    market_symbols: Index,
+    /// The fee accounts of all markets, each paired with the asset in which it collects fees.
+    fees_paid: BTreeSet<(AccountId, AssetId)>,
+    orders: Orders,
+    indications: Indications,
+    /// Orders whose stop price was reached but that have not been triggered yet.
+    reached: BTreeSet<ReachedStop>,
+    /// The markets whose auction has ended but still has trades to execute (is still uncrossing).
+    uncrossing: BTreeSet<MarketId>,
+    peak_searches: PeakSearches,
+    schedule: Schedule,
+    limits: Limits,
+    terms: TradingTerms,
+    positions: Positions,
+    market_positions: MarketPositions,
+    capture: Capture,
+    /// The earlier records of the positions that may be rolled back. There is at most one per posting, so they have no
+    /// limit of their own.
+    undo_log: Vec<(Slot, Option<Position>)>,
+}
+
+impl Venue {
+    pub(crate) fn new(seed: HashSeed) -> Self {
+        Self {
+            markets: KeyedTable::new(seed),
+            market_symbols: Index::new(seed),
+            fees_paid: BTreeSet::new(),
+            orders: Orders::with_rows(std::iter::empty(), seed),
+            indications: Indications::default(),
+            reached: BTreeSet::new(),
+            uncrossing: BTreeSet::new(),
+            peak_searches: PeakSearches::default(),
+            schedule: Schedule::default(),
+            limits: Limits::default(),
+            terms: TradingTerms::default(),
+            positions: Positions::new(seed),
+            market_positions: MarketPositions::new(seed),
+            capture: Capture::default(),
+            undo_log: Vec::new(),
+        }
+    }
+
+    pub(crate) fn orders(&self) -> &Orders {
+        &self.orders
+    }
+
+    #[cfg(test)]
+    pub(crate) fn corrupt_order(&mut self, slot: Slot) -> &mut records::Order {
+        &mut self.orders.entries[slot].order
+    }
+}
