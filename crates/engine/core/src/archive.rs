@@ -172,7 +172,7 @@ tagged! {
         /// Replaces the accepted loss of a volume. A loss without objects ends the acceptance.
         3 => AcceptLoss(AcceptedLoss),
         /// Starts a timeline after the last event. It applies at every feature level, because only the first node of a
-        /// new cluster writes it; see [`Ledger::format_level`](crate::Ledger::format_level).
+        /// new cluster writes it; see [`Ledger::format_level`](crate::ledger::LedgerOf::format_level).
         5 => Fork(Timeline),
         /// Appends a volume that has no objects, records its loss, and moves the archive horizon to its end. It applies
         /// at every feature level, because only a restore writes it, before a fork.

@@ -41,7 +41,7 @@ record! {
     }
 }
 
-/// The slot of the single record in [`Table::Header`].
+/// The slot of the single record in [`Table::Header`](crate::Table::Header).
 pub const HEADER_SLOT: Slot = 0;
 
 impl Header {

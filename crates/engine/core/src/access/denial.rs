@@ -43,7 +43,7 @@ const fn repeated(origin: &Origin, used: HistoryEntry) -> Outcome {
 impl<P: AccessHooks> LedgerOf<P> {
     /// Checks whether the command's id was used before. Returns the outcome (a duplicate or a reused id) if it was, or
     /// `None` if the command must be treated as new.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn prior_outcome(&self, origin: &Origin, is_permitted: bool, cx: &Context<'_>) -> Option<Outcome> {
         if self.access.may_have_denials(origin)
             && let Some(denial) = cx.history().find(&private_key(origin))

@@ -36,7 +36,7 @@ impl Changes {
         prefetch_at(&self.tables[usize::from(table.number()) - 1].slots, slot as usize / BITS);
     }
 
-    /// Marks one record as changed; see [`LedgerOf::touch`](super::Ledger::touch).
+    /// Marks one record as changed; see [`LedgerOf::touch`](super::LedgerOf::touch).
     #[inline]
     pub(super) fn mark(&mut self, table: Table, slot: Slot) {
         let is_new = self.tables[usize::from(table.number()) - 1].mark(slot as usize);
@@ -72,13 +72,19 @@ impl Marks {
     fn mark(&mut self, slot: usize) -> bool {
         let (word, bit) = (slot / BITS, 1 << (slot % BITS));
         if word >= self.slots.len() {
-            self.slots.resize(word + 1, 0);
-            self.words.resize(word / BITS + 1, 0);
+            self.grow_to(word);
         }
         let is_new = self.slots[word] & bit == 0;
         self.slots[word] |= bit;
         self.words[word / BITS] |= 1 << (word % BITS);
         is_new
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn grow_to(&mut self, word: usize) {
+        self.slots.resize(word + 1, 0);
+        self.words.resize(word / BITS + 1, 0);
     }
 
     /// Clears the next group of marks, which covers at most 4,096 slots, and passes each slot to `take`. Returns

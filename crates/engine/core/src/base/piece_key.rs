@@ -80,7 +80,7 @@ record! {
 }
 
 record! {
-    /// The key of the single [`Retention`] value.
+    /// The key of the single `Retention` value.
     #[derive(Copy, PartialOrd, Ord)]
     pub struct RetentionKey {}
 }

@@ -115,13 +115,13 @@ tagged! {
         2 => Undone(OrderLot),
         /// A blocked lot was released for one work order.
         3 => Released(OrderLot),
-        /// The largest [`Content`] of a component (second) in a product (first), where it exceeded the BOM.
+        /// The largest `Content` of a component (second) in a product (first), where it exceeded the BOM.
         4 => Content(ItemPair),
-        /// The [`Substitute`] (second) with which a work order last replaced an item (first).
+        /// The `Substitute` (second) with which a work order last replaced an item (first).
         5 => Substitute(ItemPair),
         /// A work order has not used up a lot that was issued to it manually.
         6 => Unconsumed(OrderLot),
-        /// The [`Quantity`] that a started order still had to make when its requirement for a component last rose.
+        /// The `Quantity` that a started order still had to make when its requirement for a component last rose.
         7 => Addition(OrderItem),
         /// A supplier that is not a `Receiver` took back a lot that is not blocked.
         8 => SentBack(SupplierLot),

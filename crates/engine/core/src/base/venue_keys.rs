@@ -5,12 +5,12 @@ use crate::codec::{record, tagged};
 use crate::types::{AccountId, AssetId, Code, LeaseId, MarketId, OrderId, Sequence, SessionId};
 
 tagged! {
-    /// The key of a stored part of a [`MarketControl`].
+    /// The key of a stored part of a `MarketControl`.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum ControlKey {
-        /// The market's [`ControlState`].
+        /// The market's `ControlState`.
         1 => State(MarketId),
-        /// The market's [`TradingCalendar`].
+        /// The market's `TradingCalendar`.
         2 => Calendar(MarketId),
     }
 }
@@ -114,7 +114,7 @@ record! {
 }
 
 tagged! {
-    /// The key of a stored part of [`Capture`].
+    /// The key of a stored part of `Capture`.
     #[derive(Copy, PartialOrd, Ord)]
     pub enum CaptureKey {
         /// An open trade report.

@@ -1,7 +1,7 @@
 //! Lookups that use prefetched slots, and the prefetch stages of a transaction (see `ledger/prefetch.rs`).
 //!
-//! A leg that names its accounts has a longer chain of dependent reads than a
-//! transfer, so a fourth stage runs when the transaction starts.
+//! A leg that names its accounts has a longer chain of dependent reads than a transfer, so a fourth stage runs when the
+//! transaction starts.
 
 use super::Books;
 use super::hooks::BooksHooks;

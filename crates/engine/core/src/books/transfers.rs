@@ -36,7 +36,7 @@ impl<P: BooksHooks> LedgerOf<P> {
     }
 
     /// Checks all of a transfer that does not depend on balances.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn route_of(&self, transfer: &Transfer) -> Result<Route, Rejection> {
         if transfer.amount < Amount(1) {
             return Err(Rejection::Overflow);

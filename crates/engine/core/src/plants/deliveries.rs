@@ -260,8 +260,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
         if quantity.0 == 0 {
             return 0;
         }
-        self.undo
-            .record(&mut self.plants.undo_log.steps, PlantsStep::LineDelivered { line: at, before: row.delivered });
+        let step = PlantsStep::LineDelivered { line: at, before: row.delivered };
+        self.undo.record(&mut self.plants.undo_log.steps, step);
         row.delivered.0 += quantity.0;
         let PlanLine { plan, line, delivered } = *row;
         if row.open() == 0 {
