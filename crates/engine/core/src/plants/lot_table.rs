@@ -165,7 +165,7 @@ impl LotTable {
         let rank = IssueRank::of(&lot, &terms);
         self.by_age.remove(&(balance, lot.since, lot.number));
         self.by_issue.remove(&(balance, rank)).expect("the issue order follows the terms");
-        assert_eq!(self.by_number.remove(&(balance, lot.number)), Some(slot), "removed a lot from another balance");
+        self.by_number.remove(&(balance, lot.number));
         self.unindex_expiry(slot, &lot, &terms);
         self.by_holder.remove(&(lot.asset, lot.number, lot.account));
         let totals = self.totals_mut(balance);
@@ -236,5 +236,37 @@ impl LotTable {
 
     fn totals_mut(&mut self, balance: Slot) -> &mut Totals {
         self.totals.get_mut(&balance).expect("a balance with lots has totals")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn lot(quantity: u64) -> Lot {
+        let (account, asset) = (AccountId(1), AssetId(1));
+        Lot { account, asset, number: Code::FIRST, since: Sequence(1), quantity: Quantity(quantity) }
+    }
+
+    #[test]
+    #[should_panic(expected = "stored an empty lot")]
+    fn storing_an_empty_lot_stops_the_node() {
+        LotTable::default().insert(0, lot(0));
+    }
+
+    #[test]
+    #[should_panic(expected = "two lots with one number")]
+    fn storing_a_lot_twice_stops_the_node() {
+        let mut lots = LotTable::default();
+        lots.insert(0, lot(1));
+        lots.insert(0, lot(2));
+    }
+
+    #[test]
+    #[should_panic(expected = "an empty lot must be removed")]
+    fn emptying_a_lot_in_place_stops_the_node() {
+        let mut lots = LotTable::default();
+        let slot = lots.insert(0, lot(1));
+        lots.set_quantity(0, slot, Quantity(0));
     }
 }

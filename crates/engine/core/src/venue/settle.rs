@@ -206,3 +206,37 @@ fn trade_event(
         trading_date: None,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use crate::command::{Body, MassCancel};
+    use crate::fixture::{ANN, BOB, Exchange, limit};
+    use crate::types::{Quantity, Side};
+    use crate::venue::records::Order;
+
+    fn with_corrupt_sell(corrupt: impl Fn(&mut Order)) -> Exchange {
+        let mut exchange = Exchange::new();
+        let (id, _) = exchange.enter(limit(ANN, Side::Sell, 10, 100));
+        let slot = exchange.ledger.venue.orders.slot(id).expect("the order rests");
+        corrupt(exchange.ledger.venue.corrupt_order(slot));
+        exchange
+    }
+
+    #[test]
+    #[should_panic(expected = "a buy and a sell in one market")]
+    fn a_trade_between_two_buys_stops_the_node() {
+        with_corrupt_sell(|order| order.side = Side::Buy).send_unchecked(Body::NewOrder(limit(
+            BOB,
+            Side::Buy,
+            10,
+            100,
+        )));
+    }
+
+    #[test]
+    #[should_panic(expected = "a quantity but no orders")]
+    fn a_quantity_left_in_an_empty_level_stops_the_node() {
+        let cancel = MassCancel { account: ANN, market: None, side: None };
+        with_corrupt_sell(|order| order.open = Quantity(9)).send_unchecked(Body::MassCancel(cancel));
+    }
+}
