@@ -13,7 +13,7 @@
 //! The id of a command at or before the key horizon can be used again. Events that name such an id, and that precede
 //! the newest command with that id, belong to the earlier command and are ignored.
 
-use crate::archive::Horizons;
+use crate::archive_records::Horizons;
 use crate::command::{Body, CommandKey, Scope};
 use crate::event::{Effects, EventBody, Record, RecordView, Reversible, SettledTrade};
 use crate::rejection::Rejection;

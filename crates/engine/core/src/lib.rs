@@ -6,6 +6,7 @@
 
 pub mod access;
 pub mod archive;
+mod archive_records;
 pub mod attachments;
 mod base;
 pub mod books;

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::archive::Horizons;
+use crate::archive_records::Horizons;
 use crate::codec::numbered;
 use crate::command::CommandKey;
 use crate::event::{Effects, EventBody, Record, ValueTopic};

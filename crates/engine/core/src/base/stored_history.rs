@@ -3,7 +3,7 @@
 use super::piece_key::PieceKey;
 use super::pieces::Piece;
 use super::rows::{read_into, restore_error};
-use crate::archive::{Fork, Volume};
+use crate::archive_records::{Fork, Volume};
 use crate::codec::Decode;
 use crate::state::{RecordKey, RestoreError, Table};
 use crate::table::Slot;

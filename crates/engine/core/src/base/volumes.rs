@@ -10,7 +10,7 @@ use super::context::Context;
 use super::invariants::{BrokenInvariant, ensure};
 use super::piece_key::{PieceKey, RetentionKey};
 use super::rows::read_value;
-use crate::archive::{AcceptedLoss, EventRange, Fork, Horizons, Timeline, Volume};
+use crate::archive_records::{AcceptedLoss, EventRange, Fork, Horizons, Timeline, Volume};
 use crate::codec::record;
 use crate::command::SetKeyWindow;
 use crate::event::EventBody;

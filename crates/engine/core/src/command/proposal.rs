@@ -1,7 +1,7 @@
 //! Proposals: the batches of commands that the leader appends to the log, with their timestamp and ordering.
 
 use super::{CallerRun, Command, ResolvedCommand};
-use crate::archive::ArchiveStep;
+use crate::archive_records::ArchiveStep;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, Reader, record};
 use crate::event::Record;
 use crate::types::{PrincipalId, Term, Timestamp};

@@ -1,7 +1,7 @@
 //! Applies the steps that archive the history or fork it.
 
 use super::Ledger;
-use crate::archive::ArchiveStep;
+use crate::archive_records::ArchiveStep;
 use crate::rules::Rule;
 
 impl Ledger {

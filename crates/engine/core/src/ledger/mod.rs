@@ -32,7 +32,7 @@ use crate::table::HashSeed;
 use crate::types::{PrincipalId, Sequence, Stamp};
 use crate::venue::Venue;
 
-pub use crate::base::{BrokenInvariant, LedgerOf, RecordSource, StoredHistory, Visitor};
+pub use crate::base::{BrokenInvariant, LedgerOf, RecordSource, Visitor};
 pub use hooks::AllParts;
 pub use query::Hold;
 

@@ -12,8 +12,7 @@ use super::{BackupError, Control};
 use crate::StoreError;
 use crate::chunked::Source;
 use crate::snapshot::file as snapshot_file;
-use counterfoil_core::archive::Volume;
-use counterfoil_core::ledger::StoredHistory;
+use counterfoil_core::archive::{StoredHistory, Volume};
 
 /// Verifies the image, and returns the archived volumes that its state lists.
 pub(super) fn read_image(

@@ -22,9 +22,8 @@ use crate::identity::ClusterId;
 use crate::image::{Image, Page};
 use crate::worker_queue::WorkerQueue;
 use crate::{Disk, Position, StoreError, state_writer};
-use counterfoil_core::archive::Fork;
+use counterfoil_core::archive::{Fork, StoredHistory};
 use counterfoil_core::injected_bugs::{self, Bug};
-use counterfoil_core::ledger::StoredHistory;
 
 /// The number of snapshot files retained.
 const RETAINED_SNAPSHOTS: usize = 2;
