@@ -51,6 +51,7 @@ mod ledger_id;
 pub mod limits;
 pub mod load;
 mod lots;
+mod lru;
 mod market;
 mod metadata;
 mod methods;

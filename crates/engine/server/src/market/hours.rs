@@ -6,11 +6,11 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::candles::{CandleQuery, Interval, merged};
-use super::lru::Lru;
 use super::minutes::Minutes;
 use super::revisions::Revisions;
 use crate::history::{HistoryReader, ReadFault};
 use crate::limits::CACHED_HOURS_MAX;
+use crate::lru::Lru;
 use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 use counterfoil_store::candles::Candle;
 

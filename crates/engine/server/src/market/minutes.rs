@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::candles::Interval;
-use super::lru::Lru;
 use super::revisions::Revisions;
 use crate::history::{EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::{CACHED_CANDLES_MAX, LIST_EVENTS_MAX};
+use crate::lru::Lru;
 use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{MarketId, Sequence, Timestamp};
 use counterfoil_store::candles::{Candle, CandleLookup};

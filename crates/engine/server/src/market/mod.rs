@@ -9,7 +9,6 @@ mod book;
 mod candle_queries;
 mod candles;
 mod hours;
-pub mod lru;
 mod minutes;
 pub mod revisions;
 mod shared_books;

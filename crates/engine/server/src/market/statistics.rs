@@ -7,7 +7,6 @@ use futures::stream::try_unfold;
 
 use super::candles::{Interval, merged, merged_from, to_wire};
 use super::hours::Hours;
-use super::lru::Lru;
 use super::minutes::Minutes;
 use super::revisions::last_price;
 use super::shared_updates::{Coverage, Update};
@@ -20,6 +19,7 @@ use crate::authorized::Authorized;
 use crate::errors::ApiError;
 use crate::history::{Creation, HistoryReader, ReadFault};
 use crate::limits::{LIST_EVENTS_MAX, PAGE_SIZE_MAX};
+use crate::lru::Lru;
 use crate::paging::PageQuery;
 use crate::reads::StateRead;
 use crate::stream::{ResponseStream, Resume};

@@ -18,7 +18,7 @@ use super::trades::creation;
 use crate::errors::ApiError;
 use crate::history::{Creation, EventReader, HistoryReader, ReadFault, Scan};
 use crate::limits::CACHED_POSITIONS_MAX;
-use crate::market::lru::Lru;
+use crate::lru::Lru;
 use crate::market::revisions::{Revisions, last_price};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, SettledTrade};

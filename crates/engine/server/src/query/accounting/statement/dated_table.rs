@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::{LineKey, StatementQuery};
 use crate::history::{HistoryReader, ReadFault, Scan};
 use crate::limits::CACHED_DATED_MAX;
-use crate::market::lru::Lru;
+use crate::lru::Lru;
 use crate::query::accounting::reports::for_each_record;
 use counterfoil_core::Record;
 use counterfoil_core::types::{AccountId, AssetId, Day, Sequence};

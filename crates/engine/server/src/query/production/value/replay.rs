@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::{Method, Report};
 use crate::history::{EventReader, ReadFault};
 use crate::limits::CACHED_VALUE_ROWS_MAX;
-use crate::market::lru::Lru;
+use crate::lru::Lru;
 use crate::query::trail::PostingChain;
 use counterfoil_core::Ledger;
 use counterfoil_core::event::EventBody;
