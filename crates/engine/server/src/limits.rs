@@ -301,6 +301,11 @@ pub const CACHED_POSITIONS_MAX: usize = 200_000;
 pub const CACHED_HOURS_MAX: usize = 250_000;
 /// The maximum number of cached backdated and postdated entries of all accounts, at about 100 bytes each.
 pub const CACHED_DATED_MAX: usize = 1_000_000;
+/// The maximum number of cached daily totals of backdated entries, and of postdated entries, at about 60 bytes each.
+pub const CACHED_DATED_TOTALS_MAX: usize = 500_000;
+/// The capacity of the cache that lets a resumed stream skip other accounts' records. Each account counts once for each
+/// span of 8,192 events in which it occurs, and uses 8 bytes.
+pub const CACHED_ACCOUNT_SPANS_MAX: usize = 4_000_000;
 /// The interval between a filtered stream's progress messages while no record matches.
 pub const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 /// The minimum interval between messages of a conflated stream, which sends only the latest value.

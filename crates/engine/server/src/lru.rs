@@ -5,10 +5,16 @@ use std::ops::RangeBounds;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 /// A cache with a limit on the total weight of its values. Clones share the entries.
-#[derive(Debug, Clone)]
+#[derive(Debug)]
 pub struct Lru<K, V> {
     state: Arc<Mutex<State<K, V>>>,
     weight_max: usize,
+}
+
+impl<K, V> Clone for Lru<K, V> {
+    fn clone(&self) -> Self {
+        Self { state: Arc::clone(&self.state), weight_max: self.weight_max }
+    }
 }
 
 #[derive(Debug)]

@@ -19,7 +19,7 @@ use crate::limits::{STREAM_MESSAGE_BYTES_MAX, ServerConfig, TIMELINES_MAX};
 use crate::position::{ReaderTimeline, StreamStart};
 use crate::progress::{Item, Pick, Progress};
 use crate::reads::Reads;
-use crate::shortcut::Shortcut;
+use crate::shortcut::{AccountIndex, Shortcut};
 use crate::stream::ResponseStream;
 use counterfoil_core::Record;
 use counterfoil_core::types::{AccountId, Over, Sequence};
@@ -36,6 +36,7 @@ pub struct Events {
     ancestry: Ancestry,
     freshness: Freshness,
     config: Arc<ServerConfig>,
+    account_index: AccountIndex,
 }
 
 impl Events {
@@ -49,7 +50,7 @@ impl Events {
         freshness: Freshness,
         config: Arc<ServerConfig>,
     ) -> Self {
-        Self { reads, history, feeds, ancestry, freshness, config }
+        Self { reads, history, feeds, ancestry, freshness, config, account_index: AccountIndex::default() }
     }
 
     async fn compare_ancestry(&self, request: pb::GetAncestryRequest) -> Result<pb::GetAncestryResponse, ApiError> {
@@ -73,7 +74,11 @@ impl Events {
     ) -> Result<ResponseStream<pb::WatchResponse>, ApiError> {
         let may_skip = call.req.filter.as_ref().is_some_and(|filter| filter.may_skip_to_orders);
         let filter = filter(call.req.filter.take())?;
-        let shortcut = may_skip.then(|| Shortcut::to_orders_of(&filter.accounts));
+        let shortcut = match &filter.accounts[..] {
+            [] => None,
+            accounts if may_skip => Some(Shortcut::to_orders_of(accounts)),
+            accounts => Some(Shortcut::Accounts(self.account_index.clone(), accounts.to_vec())),
+        };
         let from = start.from;
         let feed = self.feeds.open(from).about(filter.subjects());
         let (reads, history, caller) = (self.reads.clone(), self.history.clone(), call.caller.clone());

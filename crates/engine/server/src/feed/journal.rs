@@ -6,7 +6,7 @@ use tokio::sync::watch;
 
 use crate::errors::ApiError;
 use crate::history::{History, HistoryReader};
-use crate::shortcut::Shortcut;
+use crate::shortcut::{Shortcut, Stretch};
 use counterfoil_core::Record;
 use counterfoil_core::types::Sequence;
 use counterfoil_replication::AppliedPosition;
@@ -20,9 +20,6 @@ const INLINE_EVENTS_MAX: u64 = 128;
 
 /// A reader that lags by at least this many events takes its shortcut, if it has one.
 const SHORTCUT_EVENTS_MIN: u64 = 1_024;
-
-/// The number of records read after a shortcut has skipped at least as many events.
-const RECORDS_AFTER_SKIP: usize = 32;
 
 /// A reader that tails the journal.
 #[derive(Debug)]
@@ -64,14 +61,13 @@ impl JournalTail {
             let (bytes, is_near) = (self.step_bytes, to.0 - from.0 < INLINE_EVENTS_MAX);
             let shortcut = self.shortcut.clone().filter(|_| to.0 - from.0 >= SHORTCUT_EVENTS_MIN);
             let read = move |reading: &HistoryReader| {
-                let first = match &shortcut {
+                let stretch = match &shortcut {
                     Some(shortcut) => {
                         shortcut.lock().unwrap_or_else(PoisonError::into_inner).skip(reading, from, to)?
                     }
-                    None => from,
+                    None => Stretch::all_from(from),
                 };
-                let is_sparse = first.0 - from.0 >= RECORDS_AFTER_SKIP as u64;
-                reading.records(first, if is_sparse { RECORDS_AFTER_SKIP } else { RECORDS_STEP }, bytes)
+                reading.records(stretch.first, stretch.records.min(RECORDS_STEP), bytes)
             };
             let records = match is_near.then(|| self.history.read_unwritten(from, to, bytes)).flatten() {
                 Some(records) => records,

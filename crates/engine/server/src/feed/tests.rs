@@ -5,7 +5,9 @@ use futures::FutureExt as _;
 use super::dispatcher::UNREAD_EVENTS_MAX;
 use super::*;
 use crate::filter::Filter;
+use crate::shortcut::AccountIndex;
 use crate::test_venue::{LATE_ACCOUNT, MARKETS, TRADERS, Venue};
+use counterfoil_proto::v1::{self as pb, command::Body};
 
 struct Node {
     venue: Venue,
@@ -99,4 +101,34 @@ async fn a_dispatcher_that_falls_behind_continues_from_the_journal() {
     }
     let journal = node.venue.read(move |reading| reading.records(first, usize::MAX, usize::MAX)).await;
     assert!(all.iter().map(Arc::as_ref).eq(&journal));
+}
+
+#[tokio::test]
+async fn a_resumed_feed_skips_other_accounts_but_none_of_its_own_records() {
+    let mut node = Node::new();
+    let account_id = LATE_ACCOUNT.0;
+    node.venue.send(Body::CreateAccount(pb::CreateAccount { account_id, issuer: true, ..Default::default() }));
+    for _ in 0..12 {
+        let steps = node.venue.random.between(20, 200) as usize;
+        node.trade(steps);
+        node.venue.cross(MARKETS[0].0, [(account_id, pb::Side::Buy), (TRADERS[0].0, pb::Side::Sell)], 1_000, 1);
+    }
+    node.trade(400);
+    let journal = node.venue.read(|reading| reading.records(Sequence(1), usize::MAX, usize::MAX)).await;
+    let index = AccountIndex::default();
+    for accounts in [vec![LATE_ACCOUNT], vec![TRADERS[1]], vec![TRADERS[2], LATE_ACCOUNT], vec![LATE_ACCOUNT]] {
+        let first = Sequence(node.venue.random.between(1, 300));
+        let shortcut = Shortcut::Accounts(index.clone(), accounts.clone());
+        let mut tail = node.feeds.tail(first).with_shortcut(Some(shortcut));
+        let mut records = Vec::new();
+        while tail.next <= node.venue.last() {
+            records.extend(tail.next().await.expect("the journal is readable"));
+        }
+        let filter = Filter { accounts, ..Filter::default() };
+        let expected = journal.iter().filter(|it| it.view().last_sequence() >= first && filter.passes(it));
+        assert!(records.iter().map(Arc::as_ref).filter(|it| filter.passes(it)).eq(expected), "{filter:?}");
+        if filter.accounts == [LATE_ACCOUNT] {
+            assert!(records.len() < journal.len() / 3, "read {} of {} records", records.len(), journal.len());
+        }
+    }
 }

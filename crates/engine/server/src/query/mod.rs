@@ -63,6 +63,7 @@ pub struct Queries {
     calculations: Arc<Semaphore>,
     reports: accounting::ReportCache,
     dated: accounting::DatedTables,
+    dated_totals: accounting::DatedTotals,
     positions: positions::PositionCache,
     replays: production::ReplayCache,
 }
@@ -79,6 +80,7 @@ impl Queries {
             calculations,
             reports: accounting::ReportCache::default(),
             dated: accounting::DatedTables::default(),
+            dated_totals: accounting::DatedTotals::default(),
             positions: positions::PositionCache::default(),
             replays: production::ReplayCache::default(),
         }

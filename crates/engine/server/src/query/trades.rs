@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::Queries;
 use super::walk::page_within;
 use crate::errors::ApiError;
-use crate::history::{Creation, EventReader, HistoryReader};
+use crate::history::{Creation, EventReader, HistoryReader, Keys};
 use crate::paging::PageQuery;
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::types::{AccountId, MarketId, Sequence};
@@ -31,14 +31,17 @@ impl Queries {
                 return Err(Invalid::new("account_id", Reason::Missing, message).into());
             }
         };
-        let exists = self.reads.inspect(consistency, move |ledger| creation(ledger, account, market)).await?;
-        let (created, last, position) = (exists.value?, exists.sequence, exists.position);
+        let find = move |ledger: &Ledger| creation(ledger, account, market).map(|it| (it, ledger.level_4_after()));
+        let exists = self.reads.inspect(consistency, find).await?;
+        let ((created, indexed_after), last, position) = (exists.value?, exists.sequence, exists.position);
+        let in_market = account.zip(market).map(|(account, market)| HistoryKey::FillsOf(account, market));
+        let keys = Keys::narrowed(key, in_market, indexed_after);
         let convert_event = move |record: &Record, sequence, body: &EventBody| {
             let trade = book_trade(sequence, record.stamp.time, body)?;
             market.is_none_or(|market| trade.market_id == market.0).then_some(trade)
         };
         let read = move |reading: &HistoryReader| {
-            page_within(reading, key, &page, reading.first_since(created)..=last, convert_event)
+            page_within(reading, keys.clone(), &page, reading.first_since(created)..=last, convert_event)
         };
         let (mut trades, next_page_token) = self.history.read_available(read).await?;
         self.mark_cancelled(&mut trades, last).await?;

@@ -13,3 +13,4 @@ mod trial_balance;
 
 pub use reports::{Bookmark, ReportCache, ReportPage};
 pub use statement::DatedTables;
+pub use trial_balance::DatedTotals;

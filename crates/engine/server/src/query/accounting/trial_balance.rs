@@ -1,14 +1,16 @@
 //! Trial balances and income statements.
 //!
 //! The balances are copied from the live state in chunks while writes continue, and then rolled back to the report's
-//! sequence by using the journal. A report by effective date starts from the report by recorded date. It adds the
-//! records that were recorded after the report's last day but are dated on or before it, and subtracts the records that
-//! were recorded by that day but are dated after it. A report for a period is the difference of two such reports.
+//! sequence by using the journal. A report by effective date starts from the report by recorded date, and adds the
+//! difference that [`dated_totals`] computes. A report for a period is the difference of two such reports.
 
 mod closing;
+mod dated_totals;
 mod rows;
 mod scope;
 mod stock_value;
+
+pub use dated_totals::DatedTotals;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -17,7 +19,8 @@ use prost::Message as _;
 
 use super::period::Period;
 use super::reports::{
-    Bookmark, ReportPage, backdated, for_each_record, is_effective_basis, postdated, posted_at, unknown_value,
+    Bookmark, Dating, ReportPage, backdated, for_each_record, is_effective_basis, outside, postdated, posted_at,
+    unknown_value,
 };
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
@@ -25,12 +28,13 @@ use crate::errors::ApiError;
 use crate::history::{HistoryReader, ReadFault};
 use crate::limits::{REPORT_PAGE_BYTES, TRIAL_BALANCE_PAGE_DEFAULT, TRIAL_BALANCE_PAGE_MAX};
 use crate::query::Queries;
+use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AccountName, Day, Sequence};
-use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::accounting::{date_text, name_prefix};
 use counterfoil_proto::convert::{Invalid, Reason, request};
 use counterfoil_proto::v1 as pb;
+use dated_totals::{StepKey, steps};
 use rows::{Layout, Report, Row};
 use scope::{Scope, Selection, StateCopy, Types};
 use stock_value::ValueTotals;
@@ -108,9 +112,9 @@ impl Queries {
         } else {
             closing::Totals::new()
         };
-        let key = key.clone();
+        let (key, dated) = (key.clone(), self.dated_totals.clone());
         let calculate = move |reading: &HistoryReader| {
-            let mut amounts = amounts(reading, &balances, &key)?;
+            let mut amounts = amounts(reading, &dated, &balances, &key)?;
             for (amount, balance) in amounts.iter_mut().zip(&balances) {
                 if let Some(total) = closed.get(&(balance.account, balance.asset)) {
                     *amount.get_or_insert(0) -= *total;
@@ -134,10 +138,15 @@ fn layout(req: &pb::GetTrialBalanceRequest) -> Result<Layout, Invalid> {
 
 /// Returns each balance's amount from the events that the report includes. The amount is `None` if the balance had no
 /// posting by then.
-fn amounts(reading: &HistoryReader, balances: &[Balance], key: &ReportKey) -> Result<Vec<Option<i128>>, ReadFault> {
-    let mut amounts = amounts_through(reading, balances, key, key.period.through)?;
+fn amounts(
+    reading: &HistoryReader,
+    dated: &DatedTotals,
+    balances: &[Balance],
+    key: &ReportKey,
+) -> Result<Vec<Option<i128>>, ReadFault> {
+    let mut amounts = amounts_through(reading, dated, balances, key, key.period.through)?;
     if let Some(day) = key.period.day_before() {
-        for (amount, opening) in amounts.iter_mut().zip(amounts_through(reading, balances, key, Some(day))?) {
+        for (amount, opening) in amounts.iter_mut().zip(amounts_through(reading, dated, balances, key, Some(day))?) {
             if let Some(opening) = opening {
                 *amount.get_or_insert(0) -= opening;
             }
@@ -149,6 +158,7 @@ fn amounts(reading: &HistoryReader, balances: &[Balance], key: &ReportKey) -> Re
 /// Like [`amounts`], for all entries through a day.
 fn amounts_through(
     reading: &HistoryReader,
+    dated: &DatedTotals,
     balances: &[Balance],
     key: &ReportKey,
     through: Option<Day>,
@@ -160,32 +170,36 @@ fn amounts_through(
     let Some(through) = through.filter(|_| is_effective) else { return Ok(amounts) };
     let slots: HashMap<_, _> =
         balances.iter().zip(0_usize..).map(|(it, slot)| ((it.account, it.asset), slot)).collect();
-    for account in dated_histories(balances, key.scope == Scope::Everything) {
-        let mut apply = |record: &Record, sign: i128| {
-            let events = record.view().events().take_while(|(sequence, ..)| *sequence <= last);
-            let postings = events.flat_map(|(_, _, postings)| postings);
-            for posting in postings.filter(|posting| account.is_none_or(|account| account == posting.account)) {
-                if let Some(&slot) = slots.get(&(posting.account, posting.asset)) {
-                    *amounts[slot].get_or_insert(0) += sign * i128::from(posting.amount.0);
-                }
-            }
+    let histories = dated_histories(balances, key.scope == Scope::Everything);
+    // The steps of any other dated record are on the same side of the day.
+    for (dating, range) in [(Dating::Backdated, recorded.plus(1)..=last), (Dating::Postdated, Sequence(1)..=recorded)] {
+        // A report on a few accounts does not pay for a table of the whole ledger.
+        let table = if histories == [None] {
+            dated.covering(reading, dating, &range, last)?
+        } else {
+            dated.cached(dating, last)
         };
-        for_each_record(
-            reading,
-            backdated(reading, account, recorded.plus(1)..=last, (recorded, through)),
-            |record| {
-                if record.view().effective_date() <= through {
-                    apply(record, 1);
+        for (amount, &Balance { account, asset, .. }) in amounts.iter_mut().zip(balances) {
+            if let Some(total) = table.total_through(StepKey { account, asset, day: through }) {
+                *amount.get_or_insert(0) += total;
+            }
+        }
+        let parts = outside(&table.events, &range);
+        for (&account, part) in histories.iter().flat_map(|account| parts.clone().map(|part| (account, part))) {
+            let scan = match dating {
+                Dating::Backdated => backdated(reading, account, part, (recorded, through)),
+                Dating::Postdated => postdated(reading, account, part, through),
+            };
+            let counts = |step: &StepKey| step.day <= through && account.is_none_or(|account| account == step.account);
+            for_each_record(reading, scan, |record| {
+                for (step, amount) in steps(record, last).filter(|(step, _)| counts(step)) {
+                    if let Some(&slot) = slots.get(&(step.account, step.asset)) {
+                        *amounts[slot].get_or_insert(0) += amount;
+                    }
                 }
                 Ok(())
-            },
-        )?;
-        for_each_record(reading, postdated(reading, account, Sequence(1)..=recorded, through), |record| {
-            if record.view().effective_date() > through {
-                apply(record, -1);
-            }
-            Ok(())
-        })?;
+            })?;
+        }
     }
     Ok(amounts)
 }
@@ -248,7 +262,12 @@ mod tests {
     async fn amounts_over_several_recorded_days_match_the_sums_of_the_entries() {
         let mut rng = Rng::new(3);
         let books = Books::with_volumes(&mut rng, 3, 4);
-        for _ in 0..100 {
+        let mut dated = DatedTotals::default();
+        for round in 0..400 {
+            // Successive reports extend the tables at both ends, until the tables are full.
+            if round % 10 == 0 {
+                dated = DatedTotals::new(*rng.pick(&[60, 1_000]));
+            }
             let last = if rng.chance(50) { books.last } else { Sequence(rng.between(1, books.last.0)) };
             let (through, is_effective) = (rng.chance(80).then(|| random_day(&mut rng)), rng.chance(70));
             let from =
@@ -277,7 +296,13 @@ mod tests {
                 has_stock_value: false,
             };
             let context = format!("{key:?}");
-            let found = books.history.read(move |reading| amounts(reading, &balances, &key)).await.expect("amounts");
+            let dated = dated.clone();
+            let read = move |reading: &HistoryReader| {
+                let without_tables = amounts(reading, &DatedTotals::new(0), &balances, &key)?;
+                Ok((amounts(reading, &dated, &balances, &key)?, without_tables))
+            };
+            let (found, without_tables) = books.history.read(read).await.expect("amounts");
+            assert_eq!(found, without_tables, "a table changes which balances have a row: {context}");
             assert_eq!(found.into_iter().map(Option::unwrap_or_default).collect::<Vec<_>>(), expected, "{context}");
         }
     }

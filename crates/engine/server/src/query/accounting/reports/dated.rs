@@ -20,6 +20,29 @@ const RUN_RECORDS_MAX: usize = 1_024;
 /// only part of a journal block.
 const RECORD_BYTES: usize = 512;
 
+/// Whether an entry's effective date is before or after the day on which it was recorded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Dating {
+    Backdated,
+    Postdated,
+}
+
+impl Dating {
+    /// Returns the history of an account's records with this dating, or of the whole ledger's.
+    pub const fn key(self, account: Option<AccountId>) -> HistoryKey {
+        match self {
+            Self::Backdated => HistoryKey::Backdated(account),
+            Self::Postdated => HistoryKey::Postdated(account),
+        }
+    }
+}
+
+/// Returns the parts of a range that are before and after the `covered` events. Either may be empty.
+pub fn outside(covered: &RangeInclusive<Sequence>, range: &RangeInclusive<Sequence>) -> [RangeInclusive<Sequence>; 2] {
+    let (first, last) = range.clone().into_inner();
+    [first..=last.min(Sequence(covered.start().0 - 1)), first.max(covered.end().plus(1))..=last]
+}
+
 /// Scans the backdated records in a range. It may omit those that follow event `end` and are dated after `through`.
 pub fn backdated(
     reading: &HistoryReader,

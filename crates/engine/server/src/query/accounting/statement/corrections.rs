@@ -7,12 +7,12 @@
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-use super::dated_table::{DatedTables, Dating, Step};
+use super::dated_table::{DatedTables, Step};
 use super::{LineKey, StatementQuery};
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, ReadFault, Scan};
 use crate::limits::STATEMENT_DATED_MAX;
-use crate::query::accounting::reports::{backdated, for_each_record, postdated};
+use crate::query::accounting::reports::{Dating, backdated, for_each_record, postdated};
 use counterfoil_core::types::{AssetId, Sequence};
 
 /// The backdated and postdated entries that affect a statement. Empty on the recorded basis.

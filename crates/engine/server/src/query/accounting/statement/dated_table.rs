@@ -11,23 +11,15 @@ use super::{LineKey, StatementQuery};
 use crate::history::{HistoryReader, ReadFault, Scan};
 use crate::limits::CACHED_DATED_MAX;
 use crate::lru::Lru;
-use crate::query::accounting::reports::for_each_record;
+use crate::query::accounting::reports::{Dating, for_each_record, outside};
 use counterfoil_core::Record;
 use counterfoil_core::types::{AccountId, AssetId, Day, Sequence};
-use counterfoil_store::index::HistoryKey;
 
 /// A table is built or extended when this many records are outside it.
 const RECORDS_MIN: usize = if cfg!(test) { 4 } else { 256 };
 
 /// Each entry has two steps, so one table takes at most half of the cache.
 const STEPS_MAX: usize = if cfg!(test) { 60 } else { CACHED_DATED_MAX };
-
-/// Whether an entry's effective date is before or after the day on which it was recorded.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Dating {
-    Backdated,
-    Postdated,
-}
 
 /// One of an entry's two changes to the [correction](super::corrections).
 #[derive(Debug, Clone, Copy)]
@@ -82,8 +74,7 @@ impl DatedTable {
 
     /// Returns the parts of a range that are before and after the table. Either may be empty.
     pub fn outside(&self, range: &RangeInclusive<Sequence>) -> [RangeInclusive<Sequence>; 2] {
-        let (first, last) = range.clone().into_inner();
-        [first..=last.min(Sequence(self.events.start().0 - 1)), first.max(self.events.end().plus(1))..=last]
+        outside(&self.events, range)
     }
 
     fn add(&mut self, record: &Record, account: AccountId) {
@@ -151,10 +142,7 @@ impl DatedTables {
     ) -> Result<Arc<DatedTable>, ReadFault> {
         let local = reading.first_local().max(*range.start())..=*range.end();
         let table = self.cached(query, dating, &local);
-        let key = match dating {
-            Dating::Backdated => HistoryKey::Backdated(Some(query.account)),
-            Dating::Postdated => HistoryKey::Postdated(Some(query.account)),
-        };
+        let key = dating.key(Some(query.account));
         let scans = || table.outside(&local).map(|part| Scan::forward(reading, key, part));
         if table.is_full()
             || scans().into_iter().flatten().take(RECORDS_MIN).collect::<Result<Vec<_>, _>>()?.len() < RECORDS_MIN

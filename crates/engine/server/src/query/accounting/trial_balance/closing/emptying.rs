@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use super::super::scope::{Scope, Selection, StateCopy, Types};
-use super::super::{ReportKey, amounts_through};
+use super::super::{DatedTotals, ReportKey, amounts_through};
 use super::{METADATA_VALUE, closable_type, look_up, mark_of, record_at, starts_entry};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
@@ -33,11 +33,11 @@ pub(super) async fn find(queries: &Queries, key: &ReportKey, balances: &[Balance
         queries.history.calculate(None, move |reading| reducing_entries(reading, &side, &reported, &report)).await?;
     let posted = entries.values().flat_map(|entry| &entry.postings).map(|it| (it.account, it.asset)).collect();
     let closable = Closable::from_iter(look_up(&queries.reads, posted, closable_balance).await?);
-    let report = key.clone();
+    let (report, dated) = (key.clone(), queries.dated_totals.clone());
     let select = move |reading: &HistoryReader| {
         let mut closing = Vec::new();
         for (first, entry) in entries {
-            closing.extend(empties_into_equity(reading, &entry, &closable, &report)?.then_some(first));
+            closing.extend(empties_into_equity(reading, &dated, &entry, &closable, &report)?.then_some(first));
         }
         Ok(closing)
     };
@@ -113,6 +113,7 @@ fn first_original(reading: &HistoryReader, mut record: Record) -> Result<Record,
 
 fn empties_into_equity(
     reading: &HistoryReader,
+    dated: &DatedTotals,
     entry: &Record,
     closable: &Closable,
     key: &ReportKey,
@@ -132,6 +133,6 @@ fn empties_into_equity(
     let income: Vec<Balance> = income.into_values().collect();
     let scope = Scope::Part { prefixes: Vec::new(), accounts: income.iter().map(|it| it.account).collect() };
     let after_entry = ReportKey { scope, last: entry.view().last_sequence(), is_effective: true, ..*key };
-    let left = amounts_through(reading, &income, &after_entry, Some(entry.view().effective_date()))?;
+    let left = amounts_through(reading, dated, &income, &after_entry, Some(entry.view().effective_date()))?;
     Ok(left.into_iter().all(|amount| amount == Some(0)))
 }
