@@ -24,7 +24,7 @@ pub enum Group {
 
 /// A record that belongs to groups.
 pub trait Grouped {
-    /// Returns each of the record's groups, with the record's id.
+    /// Returns each of the record's groups, with the record's id. All records of a type list the same kinds, in one order.
     fn keys(&self) -> impl IntoIterator<Item = (Group, u64)>;
 }
 
@@ -66,6 +66,14 @@ impl Groups {
     pub fn remove(&mut self, record: &impl Grouped) {
         for key in record.keys() {
             self.0.remove(&key).expect("every open record is indexed");
+        }
+    }
+
+    /// Moves a changed record to its new groups. Only the keys that differ cost anything.
+    pub fn update<R: Grouped>(&mut self, slot: Slot, before: &R, after: &R) {
+        for (old, new) in before.keys().into_iter().zip(after.keys()).filter(|(old, new)| old != new) {
+            self.0.remove(&old).expect("every open record is indexed");
+            self.0.insert(new, slot);
         }
     }
 

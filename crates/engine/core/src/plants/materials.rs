@@ -197,10 +197,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     pub(super) fn put_order(&mut self, slot: Slot, order: WorkOrder) {
         let production = &mut self.plants;
         let before = std::mem::replace(&mut production.work_orders.entries[slot].order, order);
-        if before.state != order.state {
-            production.groups.remove(&before);
-            production.groups.insert(slot, &order);
-        }
+        production.groups.update(slot, &before, &order);
         if before.left() != order.left() {
             production.on_order.forget_made(&before);
             production.on_order.expect_made(&order);
