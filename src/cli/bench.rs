@@ -112,6 +112,9 @@ pub struct Args {
     /// Parent of the temporary directory for --spawn; use a real disk, because fsync in memory is not representative
     #[arg(long, value_name = "DIR", default_value = "/var/tmp", requires = "spawn")]
     spawn_in: PathBuf,
+    /// Binary that the spawned nodes run instead of this one, to compare two builds under the same load generator
+    #[arg(long, value_name = "FILE", requires = "spawn")]
+    spawn_binary: Option<PathBuf>,
     /// Enable mutual TLS and access control on the spawned nodes
     #[arg(long, requires = "spawn")]
     secure: bool,
@@ -184,7 +187,8 @@ async fn bench(args: &Args, bar: &ProgressBar) -> Result<Report, CliError> {
     };
     if args.spawn {
         let mut shutdown_signal = ShutdownSignal::listen()?;
-        return Ok(counterfoil_bench::run_spawned(&options, &args.spawn_in, shutdown_signal.recv(), &progress).await?);
+        let (program, shutdown) = (args.spawn_binary.as_deref(), shutdown_signal.recv());
+        return Ok(counterfoil_bench::run_spawned_of(program, &options, &args.spawn_in, shutdown, &progress).await?);
     }
     // Invalid connection options are reported here, before `connect` uses them.
     let client = args.connection.client()?;

@@ -152,10 +152,15 @@ fn bench_reports_why_its_cluster_cannot_start() {
     let taken = std::net::TcpListener::bind(("127.0.0.1", 17_401));
     let dir = tempfile::tempdir().expect("a temporary directory");
     let parent = dir.path().to_str().expect("a UTF-8 path");
-    let output = counterfoil(&["bench", "--spawn", "--spawn-in", parent, "--seconds", "1"]);
+    // This node's last words are its address.
+    let node = format!("{parent}/node");
+    std::fs::write(&node, "#!/bin/sh\ngrep '^client_listen' \"$3\" >&2\nexit 3\n").expect("written");
+    std::fs::set_permissions(&node, std::os::unix::fs::PermissionsExt::from_mode(0o755)).expect("executable");
+    let output = counterfoil(&["bench", "--spawn", "--spawn-in", parent, "--spawn-binary", &node, "--seconds", "1"]);
     drop(taken);
     let printed = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.code() == Some(1) && printed.contains("17401") && printed.contains("in use"), "{printed}");
+    assert!(output.status.code() == Some(1) && printed.contains("client_listen"), "{printed}");
+    assert!([":17401", ":17402", ":17403"].iter().all(|port| !printed.contains(port)), "{printed}");
 
     let dir = tempfile::tempdir().expect("a temporary directory");
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_counterfoil"));

@@ -283,11 +283,25 @@ pub async fn run_spawned(
     shutdown: impl Future<Output = ()>,
     progress: &dyn Fn(Phase),
 ) -> Result<Report, BenchError> {
+    run_spawned_of(None, options, parent, shutdown, progress).await
+}
+
+/// Like [`run_spawned`], but the nodes run `program` if one is given. One load generator can then measure two builds.
+///
+/// # Errors
+/// As [`run_spawned`].
+pub async fn run_spawned_of(
+    program: Option<&Path>,
+    options: &Options,
+    parent: &Path,
+    shutdown: impl Future<Output = ()>,
+    progress: &dyn Fn(Phase),
+) -> Result<Report, BenchError> {
     let options = &options.effective();
     options.validate()?;
     check_overload(options)?;
     machine::raise_open_files_limit();
-    let (mut spawned, client, layout) = TempCluster::start(parent, options.secure).await?;
+    let (mut spawned, client, layout) = TempCluster::start(parent, program, options.secure).await?;
     let pids = spawned.pids();
     let connect = move |node: Option<&str>| -> Result<Client, BenchError> {
         let endpoints = node.map_or_else(|| layout.endpoints(), |node| vec![node.to_owned()]);

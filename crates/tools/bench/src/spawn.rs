@@ -12,6 +12,8 @@ use crate::BenchError;
 const NODES: u16 = 3;
 /// The first client port. It is far from the ports of `dev`, whose cluster may be running at the same time.
 const PORT: u16 = 17_401;
+/// The number of port ranges that are tried. Their client ports end before the first range's Raft ports.
+const PORT_RANGES: u16 = 30;
 
 /// Three nodes in a temporary directory, which is removed when this value is dropped.
 pub struct TempCluster {
@@ -20,14 +22,26 @@ pub struct TempCluster {
 }
 
 impl TempCluster {
-    /// Starts the nodes in a new directory under `parent` and waits until they are ready.
-    pub async fn start(parent: &Path, secure: bool) -> Result<(Self, Client, Layout), BenchError> {
+    /// Starts the nodes in a new directory under `parent` and waits until they are ready. They run `program`, or else
+    /// the current executable.
+    pub async fn start(
+        parent: &Path,
+        program: Option<&Path>,
+        secure: bool,
+    ) -> Result<(Self, Client, Layout), BenchError> {
         let temp = tempfile::Builder::new().prefix("counterfoil-bench-").tempdir_in(parent);
         let temp = temp.map_err(|source| BenchError::File { path: parent.to_owned(), source })?;
         let dir = temp.path().to_owned();
         let layout = Layout { dir, nodes: NODES, client_port: PORT, secure, console: false, settings: Vec::new() };
+        let mut shifted = (0..PORT_RANGES).map(|range| Layout { client_port: PORT + range * NODES, ..layout.clone() });
+        // If no range is free, starting the nodes reports a port that is in use.
+        let layout = shifted.find(Layout::has_free_ports).unwrap_or(layout);
         layout.prepare()?;
-        let mut spawned = Self { nodes: Nodes::start(layout.clone(), quiet)?, temp };
+        let nodes = match program {
+            Some(program) => Nodes::start_of(program.to_owned(), layout.clone(), quiet)?,
+            None => Nodes::start(layout.clone(), quiet)?,
+        };
+        let mut spawned = Self { nodes, temp };
         let ready = tokio::select! {
             error = spawned.nodes.wait_for_exit() => Err(error),
             ready = wait_until_ready(&layout) => ready,

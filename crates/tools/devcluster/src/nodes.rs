@@ -13,7 +13,7 @@ use nix::sys::signal::Signal;
 use tokio::process::Child;
 
 use crate::ClusterError;
-use crate::process::{signal_child, start_node_with};
+use crate::process::{current_program, signal_child, spawn_node};
 
 /// The offset of a node's Raft port from its client port.
 const RAFT_PORT_OFFSET: u16 = 100;
@@ -145,13 +145,15 @@ impl Layout {
     /// Fails if another program listens on a port of this cluster. It could be another cluster with the same name.
     fn check_ports(&self) -> Result<(), ClusterError> {
         for id in 1..=self.nodes {
-            let config = Config::load(Some(&self.config_file(id)), [], &[])?;
-            let optional = [config.telemetry.metrics_address(), config.console.address()].into_iter().flatten();
-            for address in [config.node.client_listen, config.node.raft_listen].into_iter().chain(optional) {
-                counterfoil_net::probe(address).map_err(|source| ClusterError::Listen { address, source })?;
-            }
+            probe_ports(&Config::load(Some(&self.config_file(id)), [], &[])?)?;
         }
         Ok(())
+    }
+
+    /// Returns whether no program listens on a port that a new cluster with this layout would use.
+    #[must_use]
+    pub fn has_free_ports(&self) -> bool {
+        (1..=self.nodes).all(|id| probe_ports(&self.config(id)).is_ok())
     }
 
     /// Creates a client for `endpoints` that no other cluster serves. In a secure cluster it authenticates as the
@@ -233,6 +235,14 @@ impl Layout {
     }
 }
 
+fn probe_ports(config: &Config) -> Result<(), ClusterError> {
+    let optional = [config.telemetry.metrics_address(), config.console.address()].into_iter().flatten();
+    for address in [config.node.client_listen, config.node.raft_listen].into_iter().chain(optional) {
+        counterfoil_net::probe(address).map_err(|source| ClusterError::Listen { address, source })?;
+    }
+    Ok(())
+}
+
 struct Node {
     id: u16,
     child: Child,
@@ -245,6 +255,7 @@ type Reporter = fn(&dyn std::fmt::Display);
 
 /// The running node processes. Dropping this value kills them.
 pub struct Nodes {
+    program: PathBuf,
     layout: Layout,
     report: Reporter,
     nodes: Vec<Node>,
@@ -253,8 +264,13 @@ pub struct Nodes {
 impl Nodes {
     /// Starts every node, and reports starts and exits to `report`.
     pub fn start(layout: Layout, report: Reporter) -> Result<Self, ClusterError> {
+        Self::start_of(current_program()?, layout, report)
+    }
+
+    /// Like [`Self::start`], but runs `program` instead of the current executable.
+    pub fn start_of(program: PathBuf, layout: Layout, report: Reporter) -> Result<Self, ClusterError> {
         layout.check_ports()?;
-        let mut nodes = Self { nodes: Vec::new(), layout, report };
+        let mut nodes = Self { nodes: Vec::new(), program, layout, report };
         for id in 1..=nodes.layout.nodes {
             let child = nodes.spawn(id)?;
             nodes.nodes.push(Node { id, child, started: Instant::now(), early_exits: 0 });
@@ -269,7 +285,7 @@ impl Nodes {
 
     fn spawn(&self, id: u16) -> Result<Child, ClusterError> {
         let path = self.layout.log_file(id);
-        let child = start_node_with(&self.layout.config_file(id), &path, &self.layout.settings)?;
+        let child = spawn_node(&self.program, &self.layout.config_file(id), &path, &self.layout.settings)?;
         let pid = child.id().unwrap_or_default();
         let (clients, path) = (self.layout.endpoint(id), path.display());
         (self.report)(&format_args!("node {id}: pid {pid}, clients at {clients}, log in {path}"));

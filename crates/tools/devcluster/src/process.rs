@@ -1,6 +1,6 @@
 //! Starts and signals node processes.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
 use nix::sys::signal::{Signal, kill};
@@ -17,7 +17,11 @@ pub fn start_node(config: &Path, log: &Path) -> Result<Child, ClusterError> {
 
 /// Like [`start_node`], but overrides the configuration with `settings`, each of the form `section.key=value`.
 pub fn start_node_with(config: &Path, log: &Path, settings: &[String]) -> Result<Child, ClusterError> {
-    spawn_node(&std::env::current_exe().map_err(ClusterError::Start)?, config, log, settings)
+    spawn_node(&current_program()?, config, log, settings)
+}
+
+pub(crate) fn current_program() -> Result<PathBuf, ClusterError> {
+    std::env::current_exe().map_err(ClusterError::Start)
 }
 
 /// Like [`start_node`], but runs `program`.
@@ -27,7 +31,12 @@ pub fn start_node_of(program: &Path, config: &Path, log: &Path) -> Result<Child,
 
 /// Starts a node in its own process group, so Ctrl-C in the terminal reaches only the parent process, which then stops
 /// its nodes.
-fn spawn_node(program: &Path, config: &Path, log: &Path, settings: &[String]) -> Result<Child, ClusterError> {
+pub(crate) fn spawn_node(
+    program: &Path,
+    config: &Path,
+    log: &Path,
+    settings: &[String],
+) -> Result<Child, ClusterError> {
     let file = std::fs::OpenOptions::new().create(true).append(true).open(log);
     let file = file.map_err(|source| ClusterError::File { path: log.to_owned(), source })?;
     let mut command = Command::new(program);
