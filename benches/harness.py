@@ -11,9 +11,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "tests/launcher"))
-from cluster import ADMINISTRATOR, NODES, Cluster, Json
+from cluster import ADMINISTRATOR, NODES, Cluster
+from cluster import Json as Json
 from ports import FIX_OFFSET as FIX_OFFSET
 from ports import HTTP_OFFSET as HTTP_OFFSET
 from ports import METRICS_OFFSET as METRICS_OFFSET
@@ -121,6 +123,26 @@ def running(
         with cluster:
             cluster.wait_for_all(0)
             yield cluster
+
+
+def output_of(script: str, *arguments: str) -> str:
+    """Runs a script of .ci/. If it fails, it has printed the reason, and this program exits with its status."""
+    done = subprocess.run([ROOT / ".ci" / script, *arguments], stdout=subprocess.PIPE, text=True, check=False)
+    if done.returncode != 0:
+        sys.exit(done.returncode)
+    return done.stdout.strip()
+
+
+class Release(NamedTuple):
+    commit: str
+    # The path of its `cargo ship` build.
+    binary: str
+
+
+def last_release() -> Release:
+    """Returns the last release. Builds its binary if necessary."""
+    commit = output_of("last-release")
+    return Release(commit, output_of("released-binary", commit, "release"))
 
 
 def arguments_of(parser: argparse.ArgumentParser, accounts: bool = True) -> argparse.Namespace:

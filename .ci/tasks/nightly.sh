@@ -209,6 +209,12 @@ task_request-cost() {
   benches/request-cost --binary "$binary"
 }
 
+## Compares each thread's CPU time per command with the last release's. Requires an otherwise idle machine.
+task_thread-cost() {
+  build_release
+  benches/thread-cost --binary "$binary"
+}
+
 ## Checks that no command or query gets slower with ten times the unrelated state.
 task_scaling() {
   install_python grpcio-tools
