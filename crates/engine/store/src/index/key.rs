@@ -204,10 +204,9 @@ impl HistoryWords {
         self.0.iter().fold(0, |mixed, word| fold(mixed ^ word, 0x9e37_79b9_7f4a_7c15))
     }
 
-    /// Returns the first 12 bytes as a number.
-    pub fn prefix(self) -> u128 {
-        let [first, second, _] = self.0;
-        u128::from(first) << u32::BITS | u128::from(second >> u32::BITS)
+    /// Returns the words, whose first byte is the kind of history.
+    pub fn words(self) -> [u64; HISTORY_WORDS] {
+        self.0
     }
 
     /// Returns this history's entry for the event at `sequence`.

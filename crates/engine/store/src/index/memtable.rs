@@ -8,6 +8,7 @@
 use std::cell::Cell;
 use std::hash::{BuildHasher as _, RandomState};
 
+use super::grouping::sorted;
 use super::histories::for_each_history;
 use super::key::{Entry, HistoryKey, HistoryWords, IdSpans};
 use counterfoil_core::command::CommandKey;
@@ -20,6 +21,14 @@ use counterfoil_core::{HashSeed, HistoryEntry, Index, Slot};
 struct Command {
     key: CommandKey,
     used: HistoryEntry,
+}
+
+impl Command {
+    /// Returns words that sort like the command's entry.
+    fn sort_key(&self) -> [u64; 4] {
+        let CommandKey { scope, account, id } = self.key;
+        [u64::from(scope.number()) << 56, (id.0 >> u64::BITS) as u64, id.0 as u64, account.0]
+    }
 }
 
 /// An event of a history.
@@ -199,11 +208,10 @@ impl Memtable {
     /// # Errors
     /// Returns the first error from `take`.
     pub fn for_each_sorted<E>(&self, mut take: impl FnMut(&Entry) -> Result<(), E>) -> Result<(), E> {
-        let command_prefix = |it: &Command| u128::from(it.key.scope.number()) << 88 | it.key.id.0 >> 40;
-        for Command { key, used } in sorted(&self.commands, command_prefix, |it| (it.key.id, it.key.account)) {
+        for Command { key, used } in sorted(&self.commands, Command::sort_key) {
             take(&Entry::used(&key, used))?;
         }
-        for event in sorted(&self.events, |event| event.history.prefix(), |event| event.history) {
+        for event in sorted(&self.events, |event| event.history.words()) {
             take(&event.history.entry(self.first.plus(event.offset.into())))?;
         }
         Ok(())
@@ -222,26 +230,6 @@ impl Memtable {
     pub fn command_count(&self) -> usize {
         self.commands.len()
     }
-}
-
-/// Sorts rows by a 96-bit prefix of their keys and then by `key`, preserving the order of equal keys. First sorts one integer
-/// per row (the prefix, then the row number), which takes less than half the time of sorting the full keys.
-fn sorted<T: Copy, K: Ord>(rows: &[T], prefix: impl Fn(&T) -> u128, key: impl Fn(&T) -> K) -> Vec<T> {
-    let mut ranks: Vec<u128> = rows.iter().zip(0_u128..).map(|(it, row)| prefix(it) << Slot::BITS | row).collect();
-    // Ids that increase over time are nearly sorted, which only the stable sort exploits.
-    let descents = ranks.windows(2).filter(|pair| pair[0] > pair[1]).count();
-    if descents * descents < ranks.len() {
-        ranks.sort();
-    } else {
-        ranks.sort_unstable();
-    }
-    // Another thread wrote the rows, so expect cache misses. Copy the rows in a loop that does nothing else, so
-    // that the CPU can overlap the misses.
-    let mut sorted: Vec<T> = ranks.into_iter().map(|rank| rows[rank as Slot as usize]).collect();
-    for alike in sorted.chunk_by_mut(|one, next| prefix(one) == prefix(next)) {
-        alike.sort_by_key(&key);
-    }
-    sorted
 }
 
 /// Returns a random seed, so that clients cannot choose ids that collide.

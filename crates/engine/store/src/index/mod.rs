@@ -25,6 +25,7 @@ mod files;
 mod filter;
 mod filter_cache;
 mod footer;
+mod grouping;
 mod histories;
 mod history_filter;
 mod history_key;
