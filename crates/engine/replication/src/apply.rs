@@ -5,7 +5,6 @@
 
 use std::collections::{BTreeSet, VecDeque};
 use std::io;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -18,6 +17,7 @@ use crate::fault::{Fault, FaultCell};
 use crate::health::longest_step::LongestStep;
 use crate::principals::Principals;
 use crate::raft::codec;
+use crate::snapshot_pace::SnapshotPace;
 use crate::types::{Applied, AppliedPosition, NodeId, Reply, TypeConfig};
 use counterfoil_core::types::{LogIndex, Stamp, Term};
 use counterfoil_core::{DecodeError, Ledger, StateDigest};
@@ -71,7 +71,7 @@ struct ApplyInner {
     published: watch::Sender<AppliedPosition>,
     member_ids: Mutex<MemberIds>,
     principals: Principals,
-    bytes_since_snapshot: AtomicU64,
+    snapshot_pace: SnapshotPace,
     longest_step: Mutex<LongestStep>,
 }
 
@@ -199,7 +199,7 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
         // A decoding error is reported later, when Raft requests the applied membership.
         member_ids: Mutex::new(MemberIds::of(&engine).unwrap_or_default()),
         principals,
-        bytes_since_snapshot: AtomicU64::new(0),
+        snapshot_pace: SnapshotPace::default(),
         longest_step: Mutex::default(),
     });
     let handle = ApplyHandle {
@@ -288,7 +288,7 @@ impl ApplyThread {
             }
             Job::BeginSnapshot(result_tx) => {
                 let applied = self.engine.position().is_some();
-                self.shared.bytes_since_snapshot.store(0, Ordering::Relaxed);
+                self.shared.snapshot_pace.reset();
                 drop(result_tx.send(applied.then(|| self.engine.begin_snapshot())));
                 Ok(())
             }
@@ -320,6 +320,7 @@ impl ApplyThread {
 
     fn apply_entries(&mut self, entries: Vec<EntryResponder<TypeConfig>>) -> Result<(), Fault> {
         let shared = Arc::clone(&self.shared);
+        shared.snapshot_pace.set_state_bytes(self.engine.state_bytes());
         entries.into_iter().try_for_each(|entry| shared.timed(|| self.apply_entry(entry)))
     }
 
@@ -344,7 +345,7 @@ impl ApplyThread {
             }
             EntryPayload::Normal(proposal) => {
                 let (bytes, started) = (proposal.proposal(), Instant::now());
-                self.shared.bytes_since_snapshot.fetch_add(bytes.len() as u64, Ordering::Relaxed);
+                self.shared.snapshot_pace.note_proposal(bytes.len());
                 let effects = self.engine.apply(position, Payload::Commands(bytes))?;
                 // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
                 // move its time backwards.
@@ -480,9 +481,9 @@ impl ApplyHandle {
         lock(&self.shared.longest_step).at(Instant::now())
     }
 
-    /// Returns the bytes of proposals applied since the last snapshot started.
-    pub(crate) fn bytes_since_snapshot(&self) -> u64 {
-        self.shared.bytes_since_snapshot.load(Ordering::Relaxed)
+    /// Returns the growth of the log since the last snapshot started.
+    pub(crate) fn snapshot_pace(&self) -> &SnapshotPace {
+        &self.shared.snapshot_pace
     }
 
     /// Returns the readers of the event history.

@@ -41,6 +41,7 @@ pub mod repair;
 mod replica;
 mod scrub;
 mod snapshot;
+mod snapshot_pace;
 mod transport;
 mod types;
 

@@ -17,6 +17,7 @@ use bytes::Bytes;
 use crate::archive::Archive;
 use crate::candles::RecentCandles;
 use crate::checkpoint::Checkpoint;
+use crate::checkpoint_pace::Backlog;
 use crate::digests::{Digests, HashWork, Schedule};
 use crate::effects_tap::AppliedEffects;
 use crate::history::StoredHistory;
@@ -99,10 +100,14 @@ const EFFECTS_POOL_SIZE: usize = 64;
 /// The size of unwritten journal blocks, in bytes, at which the persister is woken.
 const WRITE_OUT_BYTES: usize = 4 << 20;
 
-/// The maximum number of changed records that are hashed in one step (1-2 ms). A state write must hash all changed
-/// records first. If more than this many have changed, the write is postponed, and one batch of this size is hashed
-/// after each applied entry.
-const HASH_BATCH_MAX: usize = 1 << 13;
+/// The number of changed records that are hashed in one step (about 100 µs). A state write must hash all changed
+/// records first. If more have changed, the write is postponed, and each applied entry is followed by one step. That
+/// step also hashes twice as many records as the entry changed, so that it catches up at any load.
+const HASH_STEP: usize = 1 << 9;
+
+/// The number of changed records that are hashed at once when a snapshot is requested (about 2 ms). Snapshots are rare,
+/// and their caller waits.
+const SNAPSHOT_HASH_STEP: usize = 1 << 13;
 
 /// The maximum number of parts (batches of pages) of a state write that may be queued. At this limit, the engine builds
 /// no further parts.
@@ -137,6 +142,8 @@ pub struct Engine {
     dirs: DataDirs,
     /// The start time and the log position of the most recent state write.
     last_state_write: (Instant, Option<Position>),
+    /// The time spent applying entries since the most recent state write started.
+    replay_time: Duration,
     /// The index runs that the most recent state write references. If the runs have changed since then, for example
     /// through a merge, another state write is due even if no entry was applied.
     written_runs: Weak<Vec<Arc<Run>>>,
@@ -210,6 +217,7 @@ impl Engine {
             options,
             dirs,
             last_state_write: (Instant::now(), checkpoint.position),
+            replay_time: Duration::ZERO,
             outgoing: None,
             requested_snapshots: VecDeque::new(),
             effects: VecDeque::with_capacity(EFFECTS_POOL_SIZE),
@@ -253,17 +261,21 @@ impl Engine {
         }
         let mut effects = self.take_effects();
         let target = Arc::make_mut(&mut effects);
+        let mut new_changes = 0;
         match payload {
             Payload::Blank => {}
             Payload::Commands(bytes) => {
+                let (started, earlier_changes) = (Instant::now(), self.ledger.change_count());
                 let time = self.apply_proposal(position, bytes, target)?;
+                self.replay_time += started.elapsed();
+                new_changes = self.ledger.change_count().saturating_sub(earlier_changes);
                 self.hash_changes(position.index, time);
             }
             Payload::Membership(bytes) => self.membership = Some((position, Bytes::copy_from_slice(bytes))),
         }
         assert_eq!(self.journal.last_sequence(), self.ledger.sequence(), "the journal must have every event");
         self.position = Some(position);
-        self.dispatch_writes()?;
+        self.dispatch_writes(HASH_STEP + 2 * new_changes)?;
         if self.effects.len() >= EFFECTS_POOL_SIZE {
             self.effects.pop_front();
         }
@@ -347,8 +359,8 @@ impl Engine {
         }
     }
 
-    /// Passes any due work to the writer threads and applies backpressure.
-    fn dispatch_writes(&mut self) -> Result<(), StoreError> {
+    /// Passes any due work to the writer threads and applies backpressure. Hashes at most `hash_max` records.
+    fn dispatch_writes(&mut self, hash_max: usize) -> Result<(), StoreError> {
         if self.pruner.take_state_write_request() {
             self.written_runs = Weak::new();
             let indexed = self.index.runs().last().map_or(Sequence(0), |run| run.name().last);
@@ -356,7 +368,7 @@ impl Engine {
                 self.index.freeze().into_iter().for_each(|table| self.persister.push(Job::Table(table)));
             }
         }
-        self.advance_state_write();
+        self.advance_state_write(hash_max);
         self.bound_backlog()
     }
 
@@ -374,12 +386,12 @@ impl Engine {
     }
 
     /// Queues the next part of the state write in progress, or starts a new state write if one is due.
-    fn advance_state_write(&mut self) {
+    fn advance_state_write(&mut self, hash_max: usize) {
         if self.outgoing.is_some() {
             self.queue_next_part();
         } else if self.is_write_due() {
-            if self.ledger.change_count() > HASH_BATCH_MAX {
-                self.tracker.follow_some(&mut self.ledger, HASH_BATCH_MAX);
+            if self.ledger.change_count() > hash_max {
+                self.tracker.follow_some(&mut self.ledger, hash_max);
             } else {
                 self.begin_write(false);
             }
@@ -389,8 +401,9 @@ impl Engine {
     fn is_write_due(&self) -> bool {
         let elapsed = self.last_state_write.0.elapsed();
         let has_entries = self.last_state_write.1 != self.position;
+        let pages = self.tracker.changed_count() + self.ledger.change_count();
         has_entries && !self.requested_snapshots.is_empty()
-            || elapsed >= self.options.sync_interval
+            || Backlog { elapsed, replay: self.replay_time, pages }.is_due(self.options.sync_interval)
                 && (has_entries || self.written_runs.as_ptr() != Arc::as_ptr(&self.index.runs()))
                 && self.writer.is_idle()
                 && elapsed >= self.options.pause_after(self.last_write.took())
@@ -407,6 +420,7 @@ impl Engine {
         self.written_runs = Arc::downgrade(&state.runs);
         self.outgoing = Some(Outgoing::begin(&mut self.ledger, whole, pages, state));
         self.last_state_write = (Instant::now(), self.position);
+        self.replay_time = Duration::ZERO;
         self.queue_next_part();
     }
 
@@ -476,7 +490,7 @@ impl Engine {
     #[must_use]
     pub fn idle_timeout(&self) -> Duration {
         let is_writing = self.outgoing.is_some() || !self.requested_snapshots.is_empty();
-        let is_behind = self.ledger.change_count() > HASH_BATCH_MAX && self.is_write_due();
+        let is_behind = self.ledger.change_count() > HASH_STEP && self.is_write_due();
         if is_writing || is_behind { IDLE_INTERVAL_WRITING } else { IDLE_INTERVAL }
     }
 
@@ -486,8 +500,8 @@ impl Engine {
     /// Same as [`Engine::apply`].
     pub fn idle(&mut self) -> Result<(), StoreError> {
         self.check()?;
-        self.tracker.follow_some(&mut self.ledger, HASH_BATCH_MAX);
-        let result = self.dispatch_writes();
+        self.tracker.follow_some(&mut self.ledger, HASH_STEP);
+        let result = self.dispatch_writes(HASH_STEP);
         self.latch_error(result)
     }
 
@@ -541,6 +555,12 @@ impl Engine {
         self.tracker.sums()
     }
 
+    /// Returns the size of the state's pages, in bytes.
+    #[must_use]
+    pub fn state_bytes(&self) -> u64 {
+        (self.tracker.page_count() * PAGE_BYTES_MAX) as u64
+    }
+
     /// Returns the recent digests, for comparison with other nodes.
     #[must_use]
     pub fn digests(&self) -> Digests {
@@ -573,7 +593,7 @@ impl Engine {
         self.requested_snapshots.push_back((self.position, job.written()));
         if self.outgoing.is_none() {
             self.queue_requested_snapshots();
-            self.advance_state_write();
+            self.advance_state_write(SNAPSHOT_HASH_STEP);
         }
         job
     }

@@ -15,6 +15,7 @@ pub mod archive;
 pub mod backup;
 pub mod candles;
 pub mod checkpoint;
+mod checkpoint_pace;
 mod chunked;
 pub mod digests;
 mod dry_run;

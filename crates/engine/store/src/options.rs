@@ -20,7 +20,7 @@ pub struct EngineOptions {
     pub cluster: ClusterId,
     /// The last purged log entry. A state older than this cannot catch up from the log.
     pub log_purged: Option<Position>,
-    /// The interval between state writes.
+    /// The minimum interval between state writes. A large write waits longer if few entries were applied.
     pub sync_interval: Duration,
     /// The minimum time between the starts of two state writes, as a multiple of the earlier write's duration. The
     /// resulting pause after the end of the earlier write is at most one minute. When commands change many pages, this

@@ -126,7 +126,7 @@ impl Archiver {
         } else if ahead_since.get_or_insert_with(Instant::now).elapsed() >= wait {
             *ahead_since = None;
             // An error means that the node is stopping.
-            let _ = shared.raft.trigger().snapshot().await;
+            let _ = self.0.replica.take_snapshot().await;
         }
         horizons
     }

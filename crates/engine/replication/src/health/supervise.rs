@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering;
 
 use openraft::alias::WatchReceiverOf;
 use openraft::async_runtime::watch::WatchReceiver;
+use openraft::errors::Fatal;
 use openraft::metrics::RaftServerMetrics;
 use tokio::time::{MissedTickBehavior, interval};
 
@@ -88,8 +89,8 @@ impl Replica {
             if let Err(fatal) = running_state {
                 return self.raft_ended(&fatal);
             }
-            if shared.apply.bytes_since_snapshot() >= config.snapshot_bytes
-                && let Err(fatal) = shared.raft.trigger().snapshot().await
+            if shared.apply.snapshot_pace().is_log_too_large(config.snapshot_bytes)
+                && let Err(fatal) = self.take_snapshot().await
             {
                 return self.raft_ended(&fatal);
             }
@@ -105,6 +106,12 @@ impl Replica {
                 }
             }
         }
+    }
+
+    /// Starts a snapshot, unless one is being built.
+    pub(crate) async fn take_snapshot(&self) -> Result<(), Fatal<TypeConfig>> {
+        self.shared.apply.snapshot_pace().require();
+        self.shared.raft.trigger().snapshot().await
     }
 
     fn raft_ended(&self, fatal: &dyn std::fmt::Display) -> Result<(), Fault> {
