@@ -20,6 +20,7 @@ use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use crate::StoreError;
 use crate::journal::BLOCKS_PER_SEGMENT;
 use crate::sled_sync::begin_write_out;
+use crate::uncached;
 
 /// How to open a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,6 +40,10 @@ pub trait RawFile: Send + Sync + fmt::Debug {
     fn read_at(&self, buf: &mut [u8], offset: u64) -> io::Result<usize>;
     /// Writes all of `bytes`.
     fn write_all_at(&self, bytes: &[u8], offset: u64) -> io::Result<()>;
+    /// Like [`Self::write_all_at`], but bypasses the page cache where that is possible.
+    fn write_all_uncached_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<()> {
+        self.write_all_at(bytes, offset)
+    }
     /// Starts writeback of a byte range without waiting. This is a hint; errors surface at the next fsync.
     fn begin_write_out(&self, _offset: u64, _len: u64) {}
     /// Drops the file's clean pages from the page cache. This is a hint.
@@ -305,6 +310,13 @@ impl File {
         self.raw.write_all_at(bytes, offset).map_err(|error| StoreError::io_at("write", &self.path, offset, error))
     }
 
+    /// Like [`Self::write_at`], but whole pages bypass the page cache. This takes less CPU time, and waits for the disk.
+    /// The bytes are still not durable before [`Self::sync`].
+    pub fn write_uncached_at(&mut self, bytes: &[u8], offset: u64) -> Result<(), StoreError> {
+        let written = self.raw.write_all_uncached_at(bytes, offset);
+        written.map_err(|error| StoreError::io_at("write", &self.path, offset, error))
+    }
+
     /// Starts writeback of a byte range, so that a later fsync has less to write at once.
     pub fn begin_write_out(&self, offset: u64, len: u64) {
         self.raw.begin_write_out(offset, len);
@@ -356,6 +368,10 @@ impl RawFile for fs::File {
 
     fn write_all_at(&self, bytes: &[u8], offset: u64) -> io::Result<()> {
         FileExt::write_all_at(self, bytes, offset)
+    }
+
+    fn write_all_uncached_at(&mut self, bytes: &[u8], offset: u64) -> io::Result<()> {
+        uncached::write_all_at(self, bytes, offset)
     }
 
     fn begin_write_out(&self, offset: u64, len: u64) {

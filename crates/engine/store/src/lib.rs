@@ -51,6 +51,7 @@ pub mod testing;
 mod tests;
 pub mod timelines;
 mod tracker;
+mod uncached;
 mod unpack;
 pub mod verify;
 pub mod vote;

@@ -26,7 +26,7 @@ const OLD_BLOCK_BYTES: usize = 2 * BLOCK_BYTES;
 const UNFINISHED: &str = "unfinished";
 
 /// The size of the write buffer in bytes.
-const WRITE_BYTES: usize = 256 << 10;
+const WRITE_BYTES: usize = 512 << 10;
 
 /// The number of bytes between intermediate fsyncs. One large fsync at the end of a long merge would delay the log's
 /// fsyncs and let the persister's backlog grow in memory.
@@ -207,8 +207,13 @@ impl RunWriter {
     }
 
     fn flush(&mut self) -> Result<(), StoreError> {
-        self.file.write_at(&self.buffer, self.written)?;
-        self.file.begin_write_out(self.written, self.buffer.len() as u64);
+        // Keep temporary and level 0 runs in the page cache, because they are read again soon.
+        if self.name.level == 0 || !self.is_durable {
+            self.file.write_at(&self.buffer, self.written)?;
+            self.file.begin_write_out(self.written, self.buffer.len() as u64);
+        } else {
+            self.file.write_uncached_at(&self.buffer, self.written)?;
+        }
         self.written += self.buffer.len() as u64;
         self.buffer.clear();
         if self.written - self.synced >= SYNC_BYTES { self.sync() } else { Ok(()) }
@@ -220,10 +225,6 @@ impl RunWriter {
         }
         self.file.sync()?;
         self.synced = self.written;
-        // Keep level 0 runs in the page cache, because a merge will read them again soon.
-        if self.name.level > 0 {
-            self.file.evict();
-        }
         Ok(())
     }
 

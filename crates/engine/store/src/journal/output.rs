@@ -19,10 +19,10 @@ use counterfoil_machine as machine;
 /// The number of unsynced bytes that triggers an fsync. A large fsync would delay the log's fsyncs.
 const UNSYNCED_BYTES_MAX: u64 = 2 << 20;
 
-/// The number of bytes between writeback hints to the kernel.
-const WRITE_OUT_BYTES: u64 = 256 << 10;
+/// Blocks are written together until their unpacked size reaches this number of bytes.
+const BATCH_BYTES: usize = 1 << 20;
 
-/// The number of recent full segments that are left in the page cache, because recent records are read most often.
+/// The number of recent full segments whose cached pages are kept, because recent records are read most often.
 const SEGMENTS_CACHED: u64 = 4;
 
 /// The write side of the journal, used by one flusher at a time.
@@ -75,13 +75,22 @@ enum RemainingWork {
     Tail(Block),
 }
 
+/// How blocks reach the disk.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Route {
+    /// For the few blocks that a sync finds. A quiet ledger writes only those, and keeps its recent history in memory.
+    Cached,
+    /// For the backlog of a busy ledger.
+    Uncached,
+}
+
 impl Output {
     pub(super) fn new(state: OutputState) -> Self {
         Self { state: Mutex::new(state) }
     }
 
     pub(super) fn write_out(&self, shared: &JournalInner) -> Result<(), StoreError> {
-        self.guarded(shared, |state| state.write_out(shared))
+        self.guarded(shared, |state| state.write_out(shared, Route::Uncached))
     }
 
     pub(super) fn sync(&self, shared: &JournalInner, upto: Sequence) -> Result<Sequence, StoreError> {
@@ -111,36 +120,51 @@ impl Output {
 }
 
 impl OutputState {
-    fn write_out(&mut self, shared: &JournalInner) -> Result<(), StoreError> {
+    fn write_out(&mut self, shared: &JournalInner, route: Route) -> Result<(), StoreError> {
         loop {
-            let Some(block) = shared.lock().pending.front().map(Arc::clone) else { return Ok(()) };
-            let location = self.write_block(&block)?;
-            let filled = shared.lock().locations.filled_by(location);
-            // The segment that just became full is the last one in `unsynced`.
-            if let (Some(blocks), Some(segment)) = (filled, self.unsynced.last()) {
-                contents::write(&self.disk, segment, self.number / self.disk.segment_blocks - 1, blocks)?;
+            let blocks = self.next_batch(&shared.lock());
+            if blocks.is_empty() {
+                return Ok(());
             }
-            let mut inner = shared.lock();
-            inner.pending.pop_front();
-            inner.pending_bytes -= block.raw().len();
-            inner.locations.push(location);
-            inner.written = block.last();
-            inner.digest = self.digest;
-            drop(inner);
-            shared.lock_cache().put(block, false);
+            let start = self.offset_in_segment()?;
+            let capacity = blocks.iter().map(|block| BLOCK_HEADER_BYTES + TABLE_BYTES_MAX + block.raw().len()).sum();
+            let mut bytes = Vec::with_capacity(capacity);
+            let headers: Vec<BlockHeader> =
+                blocks.iter().map(|block| self.encode(block, &mut bytes)).collect::<Result<_, _>>()?;
+            self.write(&bytes, start, route)?;
+            let mut offset = start;
+            for (block, header) in blocks.into_iter().zip(&headers) {
+                self.publish(shared, block, header, offset)?;
+                offset += header.disk_bytes();
+            }
         }
     }
 
-    fn write_block(&mut self, block: &Block) -> Result<BlockLocation, StoreError> {
+    /// Returns the first pending blocks, which all belong to one segment.
+    fn next_batch(&self, inner: &JournalState) -> Vec<Arc<Block>> {
+        let room = self.disk.segment_blocks - self.number % self.disk.segment_blocks;
+        let (mut blocks, mut bytes) = (Vec::new(), 0);
+        for block in inner.pending.iter().take(room as usize) {
+            blocks.push(Arc::clone(block));
+            bytes += block.raw().len();
+            if bytes >= BATCH_BYTES {
+                break;
+            }
+        }
+        blocks
+    }
+
+    /// Appends the next block's header and packed records to `out`, and extends the hash chain.
+    fn encode(&mut self, block: &Block, out: &mut Vec<u8>) -> Result<BlockHeader, StoreError> {
         let raw = block.raw();
         if raw.len() > BLOCK_RAW_BYTES_MAX {
             return Err(StoreError::TooLarge { bytes: raw.len() as u64, max: BLOCK_RAW_BYTES_MAX as u64 });
         }
         let digest = block::chain(&self.digest, raw);
-        let mut bytes = Vec::with_capacity(BLOCK_HEADER_BYTES + TABLE_BYTES_MAX + raw.len());
-        bytes.resize(BLOCK_HEADER_BYTES, 0);
-        packed::pack(block, &digest, &mut bytes);
-        let stored = &bytes[BLOCK_HEADER_BYTES..];
+        let header_range = out.len()..out.len() + BLOCK_HEADER_BYTES;
+        out.resize(header_range.end, 0);
+        packed::pack(block, &digest, out);
+        let stored = &out[header_range.end..];
         let header = BlockHeader {
             stored_checksum: crc32c::crc32c(stored),
             stored_len: stored.len() as u32,
@@ -154,20 +178,26 @@ impl OutputState {
             previous: self.digest,
             digest,
         };
-        bytes[..BLOCK_HEADER_BYTES].copy_from_slice(&header.encode_with_checksum());
-        let offset = self.offset_in_segment()?;
-        let segment = self.segment.as_ref().ok_or(StoreError::Closed)?;
-        segment.write_at(&bytes, offset)?;
+        out[header_range].copy_from_slice(&header.encode_with_checksum());
+        self.number += 1;
+        self.digest = digest;
+        Ok(header)
+    }
+
+    /// Writes the blocks that were just encoded, and closes the segment if they fill it.
+    fn write(&mut self, bytes: &[u8], offset: u64, route: Route) -> Result<(), StoreError> {
+        let segment = self.segment.as_mut().ok_or(StoreError::Closed)?;
+        match route {
+            Route::Cached => {
+                segment.write_at(bytes, offset)?;
+                segment.begin_write_out(offset, bytes.len() as u64);
+            }
+            Route::Uncached => segment.write_uncached_at(bytes, offset)?,
+        }
         self.dirty = true;
         self.unsynced_bytes += bytes.len() as u64;
         self.offset = offset + bytes.len() as u64;
-        self.number += 1;
-        self.digest = digest;
         let full = self.number.is_multiple_of(self.disk.segment_blocks);
-        let (from, to) = (offset / WRITE_OUT_BYTES * WRITE_OUT_BYTES, self.offset / WRITE_OUT_BYTES * WRITE_OUT_BYTES);
-        if from < to {
-            segment.begin_write_out(from, to - from);
-        }
         if self.unsynced_bytes >= UNSYNCED_BYTES_MAX || full {
             segment.sync()?;
             self.unsynced_bytes = 0;
@@ -176,7 +206,32 @@ impl OutputState {
             self.unsynced.extend(self.segment.take());
             self.evict_old();
         }
-        Ok(BlockLocation::of(&header, offset))
+        Ok(())
+    }
+
+    /// Lets readers find the first pending block, which is now written at `offset`, in its segment.
+    fn publish(
+        &self,
+        shared: &JournalInner,
+        block: Arc<Block>,
+        header: &BlockHeader,
+        offset: u64,
+    ) -> Result<(), StoreError> {
+        let location = BlockLocation::of(header, offset);
+        let filled = shared.lock().locations.filled_by(location);
+        // The segment that just became full is the last one in `unsynced`.
+        if let (Some(blocks), Some(segment)) = (filled, self.unsynced.last()) {
+            contents::write(&self.disk, segment, header.number / self.disk.segment_blocks, blocks)?;
+        }
+        let mut inner = shared.lock();
+        inner.pending.pop_front();
+        inner.pending_bytes -= block.raw().len();
+        inner.locations.push(location);
+        inner.written = block.last();
+        inner.digest = header.digest;
+        drop(inner);
+        shared.lock_cache().put(block, false);
+        Ok(())
     }
 
     /// Evicts from the page cache the newest segment that is no longer among the [`SEGMENTS_CACHED`] most recent full
@@ -208,7 +263,7 @@ impl OutputState {
             return Ok(self.synced);
         }
         let rest = loop {
-            self.write_out(shared)?;
+            self.write_out(shared, Route::Cached)?;
             match remaining_work(&shared.lock(), upto) {
                 RemainingWork::MoreBlocks => {}
                 rest => break rest,

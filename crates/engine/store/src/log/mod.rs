@@ -5,8 +5,9 @@
 //! their callbacks in order. Votes, truncations and purges are records in the same stream, so they keep their order
 //! relative to the entries on disk. A failed write or fsync stops the log permanently.
 //!
-//! `view` holds the in-memory state, `shared` the queue, and `writer` the log thread. `spares` preallocates segments,
-//! `read` loads entries from disk, and `recovery` opens the log. [`segment`](crate::segment) defines the file format.
+//! `view` holds the in-memory state, `shared` the queue, `writer` the log thread, and `tail` its write position. `spares`
+//! preallocates segments, `read` loads entries from disk, and `recovery` opens the log. [`segment`](crate::segment)
+//! defines the file format.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -27,6 +28,7 @@ mod recovery;
 mod shared;
 mod spares;
 mod sync_times;
+mod tail;
 #[cfg(test)]
 mod tests;
 mod view;

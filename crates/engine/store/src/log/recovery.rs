@@ -8,8 +8,9 @@ use bytes::Bytes;
 
 use super::files::{self, Name};
 use super::spares::{self, Spares};
+use super::tail::Tail;
 use super::view::{EntryLocation, View};
-use super::writer::{LiveSegment, LogWriter, Marks, Tail};
+use super::writer::{LiveSegment, LogWriter, Marks};
 use super::{LogOptions, shared::LogInner};
 use crate::file::{Access, Disk, File};
 use crate::segment::{self, Kind, Leftovers, Record, Segment};
@@ -78,15 +79,14 @@ pub(super) fn open(dir: &Path, options: LogOptions) -> Result<LogWriter, StoreEr
     let spares = Spares::new(dir.to_owned(), spares, next_spare, options.spares_max);
     let last = segments.back().map_or_else(|| dir.to_owned(), |used| used.segment.file.path().to_owned());
     let vote = replay.marks.vote.as_ref();
-    let open_copy = |copy| VoteFile::open(&disk, copy, vote, (&last, tail.offset));
+    let open_copy = |copy| VoteFile::open(&disk, copy, vote, (&last, tail.end()));
     let vote_file = options.vote_copy.as_ref().map(open_copy).transpose()?;
     let mut view = replay.view;
     view.vote.clone_from(&replay.marks.vote);
     view.committed.clone_from(&replay.marks.committed);
     view.segments = segments.iter().map(|used| (used.segment.generation, Arc::clone(&used.segment))).collect();
     let shared = Arc::new(LogInner::new(view, options.queue_bytes_max, dir.to_owned(), lock));
-    let (marks, buffer) = (replay.marks, Vec::new());
-    Ok(LogWriter { shared, options, spares, segments, tail, marks, marks_due: true, vote_file, buffer })
+    Ok(LogWriter { shared, options, spares, segments, tail, marks: replay.marks, marks_due: true, vote_file })
 }
 
 /// Creates the first segment. The vote, if any, is written together with the segment header.
@@ -174,7 +174,8 @@ fn scan_all(
         if !last {
             check_unused_successor(disk, dir, generation, generations.len() - at, &scanned)?;
         }
-        let tail = repair_tail(&scanned)?;
+        repair_tail(&scanned)?;
+        let tail = Tail::open(disk, &scanned.segment, scanned.tail)?;
         segments.push_back(LiveSegment { segment: scanned.segment, index_max: scanned.index_max });
         return Ok((segments, tail));
     }
@@ -284,7 +285,7 @@ fn write_group_again(scanned: &SegmentScan) -> Result<(), StoreError> {
 }
 
 /// Prepares the last segment for appends: makes the valid records durable and durably erases the torn tail.
-fn repair_tail(scanned: &SegmentScan) -> Result<Tail, StoreError> {
+fn repair_tail(scanned: &SegmentScan) -> Result<(), StoreError> {
     let file = &scanned.segment.file;
     write_group_again(scanned)?;
     if scanned.leftovers.end > scanned.tail {
@@ -303,8 +304,7 @@ fn repair_tail(scanned: &SegmentScan) -> Result<Tail, StoreError> {
     segment::encode_record(&mut mark, scanned.segment.generation, scanned.tail, &record);
     file.write_at(&mark, scanned.tail)?;
     segment::note_durable(file, scanned.tail)?;
-    file.sync()?;
-    Ok(Tail { offset: scanned.tail, synced: scanned.tail })
+    file.sync()
 }
 
 /// The state rebuilt by replaying records.

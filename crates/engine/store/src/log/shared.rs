@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::mem;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use bytes::Bytes;
 
@@ -72,6 +73,11 @@ pub(super) struct Work {
     pub committed: Option<Bytes>,
     /// Whether this is the final group.
     pub last: bool,
+}
+
+/// What remains to be written when nothing is queued.
+pub(super) struct Idle {
+    pub committed: Option<Bytes>,
 }
 
 impl LogInner {
@@ -149,12 +155,14 @@ impl LogInner {
         Ok(Work { jobs, committed, last })
     }
 
-    /// Returns whether the queue is empty and, if so, takes the pending commit mark.
-    pub(super) fn is_idle(&self) -> (bool, Option<Bytes>) {
+    /// Waits up to `delay` for work. If none arrives, takes the pending commit mark.
+    pub(super) fn stays_idle(&self, delay: Duration) -> Option<Idle> {
+        let is_idle = |inner: &LogState| inner.queue.is_empty() && inner.ended.is_none();
         let mut inner = self.lock();
-        let idle = inner.queue.is_empty();
-        let committed = if idle { inner.committed.take() } else { None };
-        (idle, committed)
+        if is_idle(&inner) {
+            inner = self.work.wait_for(&self.inner, inner, delay).0;
+        }
+        is_idle(&inner).then(|| Idle { committed: inner.committed.take() })
     }
 
     /// Stops accepting operations. Queued operations are still written.

@@ -132,13 +132,13 @@ fn parent_dir(path: &Path) -> &Path {
 pub(super) fn make(disk: &Disk, path: &Path, segment_bytes: u64, sleep: impl Fn(Duration)) -> Result<(), StoreError> {
     debug_assert!(segment_bytes <= segment::SEGMENT_BYTES_MAX);
     let unfinished = path.with_extension(files::UNFINISHED);
-    let file = disk.open(&unfinished, Access::Create)?;
+    let mut file = disk.open(&unfinished, Access::Create)?;
     let zeroes = vec![0; ZERO_CHUNK_BYTES.min(segment_bytes as usize)];
     let mut at = 0;
     while at < segment_bytes {
         let started = Instant::now();
         let count = zeroes.len().min((segment_bytes - at) as usize);
-        file.write_at(&zeroes[..count], at)?;
+        file.write_uncached_at(&zeroes[..count], at)?;
         file.sync()?;
         at += count as u64;
         sleep(started.elapsed());

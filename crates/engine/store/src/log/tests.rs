@@ -9,6 +9,7 @@ use super::*;
 use crate::dry_run::dry_run;
 use crate::segment::{RECORD_HEADER_BYTES, SEGMENT_HEADER_BYTES, record_bytes};
 use crate::testing::SimDisk;
+use crate::uncached::PAGE_BYTES;
 use counterfoil_core::types::Term;
 use counterfoil_rng::Rng;
 
@@ -498,25 +499,30 @@ fn a_torn_group_is_discarded_permanently() {
     let sim = SimDisk::default();
     let open = || Running::try_open(Path::new("/log"), LogOptions { disk: sim.disk(), ..options() }).expect("opens");
     let running = open();
+    let len = |index| record_bytes(entry(1, index).bytes.len()) as u64;
+    let start = SEGMENT_HEADER_BYTES as u64 + (0..3).map(len).sum::<u64>();
+    // The entry ends with its page, so that no padding follows it.
+    let page_filler = |term| {
+        let bytes = vec![term as u8; PAGE_BYTES - start as usize - RECORD_HEADER_BYTES];
+        LogEntry { position: at(term, 3), bytes: bytes.into() }
+    };
     running.append(entries(1, 0..3));
-    running.append(entries(1, 3..5));
+    running.append(vec![page_filler(1), entry(1, 4)]);
     running.stop().expect("clean shutdown");
     // Simulate a crash: the start of the last group is lost, and neither the `Mark` record after the group nor the
     // durable offset in the segment header was written.
     let path = files::segment_path(Path::new("/log"), 1);
     let file = sim.disk().open(&path, crate::file::Access::Write).expect("opens");
     file.write_at(&crate::segment::encode_header(1, SEGMENT_BYTES, &[]), 0).expect("written");
-    let len = |index| record_bytes(entry(1, index).bytes.len()) as u64;
-    let start = SEGMENT_HEADER_BYTES as u64 + (0..3).map(len).sum::<u64>();
     file.write_at(&[0; RECORD_HEADER_BYTES], start).expect("written");
-    file.write_at(&[0; RECORD_HEADER_BYTES], start + len(3) + len(4)).expect("written");
+    file.write_at(&[0; RECORD_HEADER_BYTES], PAGE_BYTES as u64 + len(4)).expect("written");
     file.sync().expect("synced");
     let running = open();
     assert_eq!(running.all(), entries(1, 0..3));
     // Append an entry as long as the lost entry, so that the log ends where the torn group's second entry starts. Then
     // make the disk fail before anything is written after the new entry.
     sim.fail_after(2, std::io::ErrorKind::Other);
-    let other = LogEntry { position: at(2, 3), bytes: Bytes::from(vec![9; entry(1, 3).bytes.len()]) };
+    let other = page_filler(2);
     running.append(vec![other.clone()]);
     assert!(running.stop().is_err());
     sim.power_cut(&mut Rng::new(1));
@@ -543,4 +549,28 @@ fn losing_the_last_group_and_its_mark_is_detected() {
         Err(StoreError::Corrupt { path: named, offset, .. }) => assert_eq!((named, offset), (path, last_group as u64)),
         other => panic!("{other:?}"),
     }
+}
+
+#[test]
+fn an_idle_log_is_marked_so_that_damage_to_its_last_group_is_detected() {
+    let sim = SimDisk::default();
+    let open = |sim: &SimDisk| Running::try_open(Path::new("/log"), LogOptions { disk: sim.disk(), ..options() });
+    let running = open(&sim).expect("opens");
+    running.append(entries(1, 0..1));
+    let path = files::segment_path(Path::new("/log"), 1);
+    let end = SEGMENT_HEADER_BYTES + record_bytes(entry(1, 0).bytes.len());
+    let deadline = std::time::Instant::now() + Duration::from_secs(30);
+    let mut bytes = loop {
+        let bytes = sim.content(&path).expect("the segment");
+        if crate::segment::decode_record(&bytes[end..], 1, end as u64).is_ok() {
+            break bytes;
+        }
+        assert!(std::time::Instant::now() < deadline, "no mark follows the last group");
+        std::thread::sleep(Duration::from_millis(1));
+    };
+    bytes[end - 1] ^= 1;
+    let crashed = SimDisk::default();
+    crashed.put(&path, &bytes);
+    assert!(matches!(open(&crashed).err(), Some(StoreError::Corrupt { .. })));
+    running.stop().expect("clean shutdown");
 }

@@ -2,11 +2,13 @@
 
 use std::collections::VecDeque;
 use std::sync::{Arc, mpsc};
+use std::time::Duration;
 
 use bytes::Bytes;
 
-use super::shared::{LogInner, LogOp, Work};
+use super::shared::{Idle, LogInner, LogOp, Work};
 use super::spares::Spares;
+use super::tail::Tail;
 use super::view::EntryLocation;
 use super::{Done, LogOptions, files};
 use crate::file::Access;
@@ -16,6 +18,10 @@ use crate::{Position, StoreError};
 use counterfoil_core::injected_bugs::{self, Bug};
 use counterfoil_core::types::LogIndex;
 use counterfoil_machine as machine;
+
+/// How long the log is idle before it is marked. The delay saves a write after each group of a caller that sends one
+/// command at a time.
+const MARK_DELAY: Duration = Duration::from_millis(20);
 
 /// The log's metadata (vote, commit mark and purge position) as of the last record written.
 #[derive(Debug, Clone, Default)]
@@ -43,15 +49,6 @@ pub(super) struct LiveSegment {
     pub index_max: Option<LogIndex>,
 }
 
-/// The write position in the active segment.
-#[derive(Debug)]
-pub(super) struct Tail {
-    /// The end offset of the written data.
-    pub offset: u64,
-    /// The end offset of the durable data.
-    pub synced: u64,
-}
-
 /// An entry written in the current group.
 struct WrittenEntry {
     index: LogIndex,
@@ -73,8 +70,6 @@ pub struct LogWriter {
     pub(super) marks_due: bool,
     /// The vote's second copy, if configured.
     pub(super) vote_file: Option<VoteFile>,
-    /// Encoded records waiting to be written at the tail.
-    pub(super) buffer: Vec<u8>,
 }
 
 impl std::fmt::Debug for LogWriter {
@@ -129,7 +124,9 @@ impl LogWriter {
     }
 
     fn serve(&mut self) -> Result<(), StoreError> {
-        while self.process_next_group()? {}
+        while self.process_next_group()? {
+            self.mark_if_idle_for(MARK_DELAY)?;
+        }
         Ok(())
     }
 
@@ -139,7 +136,7 @@ impl LogWriter {
         let last = work.last;
         Arc::clone(&self.shared.syncs).watch(|| {
             self.group(work)?;
-            if last { self.finish() } else { self.mark_if_idle() }
+            if last { self.finish() } else { Ok(()) }
         })?;
         Ok(!last)
     }
@@ -150,10 +147,11 @@ impl LogWriter {
     pub(crate) fn step(&mut self) -> Result<(), StoreError> {
         let (disk, segment_bytes) = (self.options.disk.clone(), self.options.segment_bytes);
         let result = self.spares.start_inline(&disk, segment_bytes).and_then(|()| self.process_next_group());
+        let result = result.and_then(|_| self.mark_if_idle_for(Duration::ZERO));
         if let Err(error) = &result {
             self.shared.fail(error);
         }
-        result.map(drop)
+        result
     }
 
     /// Writes and fsyncs one group, then runs its callbacks.
@@ -169,10 +167,7 @@ impl LogWriter {
             }
             return Err(error);
         }
-        assert!(
-            self.buffer.is_empty() && self.tail.synced == self.tail.offset,
-            "a group must be durable before its callbacks"
-        );
+        assert!(self.tail.is_durable(), "a group must be durable before its callbacks");
         let mut inner = self.shared.lock();
         for entry in written_entries {
             inner.view.location(entry.index, entry.serial, entry.location);
@@ -266,38 +261,14 @@ impl LogWriter {
             return Err(StoreError::TooLarge { bytes: payload.len() as u64, max });
         }
         let needed = (record_bytes(payload.len()) + RECORD_HEADER_BYTES) as u64;
-        if self.tail.offset + self.buffer.len() as u64 + needed > self.active().bytes {
+        if self.tail.end() + needed > self.active().bytes {
             self.rotate()?;
         }
-        Ok(self.encode(kind, position, payload))
-    }
-
-    fn encode(&mut self, kind: Kind, position: Position, payload: &[u8]) -> EntryLocation {
-        let generation = self.active().generation;
-        let offset = self.tail.offset + self.buffer.len() as u64;
-        let record = Record { kind, position, synced_before: self.tail.synced, payload };
-        segment::encode_record(&mut self.buffer, generation, offset, &record);
-        EntryLocation { generation, offset: offset as u32 }
-    }
-
-    fn write(&mut self) -> Result<(), StoreError> {
-        if self.buffer.is_empty() {
-            return Ok(());
-        }
-        self.active().file.write_at(&self.buffer, self.tail.offset)?;
-        self.tail.offset += self.buffer.len() as u64;
-        self.buffer.clear();
-        Ok(())
+        Ok(self.tail.push(kind, position, payload))
     }
 
     fn sync(&mut self) -> Result<(), StoreError> {
-        self.write()?;
-        if self.tail.synced < self.tail.offset {
-            let active = self.active();
-            self.shared.syncs.time(|| active.file.sync())?;
-            self.tail.synced = self.tail.offset;
-        }
-        Ok(())
+        if self.tail.is_durable() { Ok(()) } else { self.shared.syncs.time(|| self.tail.sync()) }
     }
 
     /// Rotates to the next segment. The order of the steps matters for crash safety; see [`segment`].
@@ -306,18 +277,18 @@ impl LogWriter {
         self.spares.begin(generation)?;
         let path = files::segment_path(&self.shared.dir, generation);
         let file = self.options.disk.open(&path, Access::Write)?;
-        self.encode(Kind::Seal, Position::default(), &[]);
-        self.sync()?;
-        let begin = SEGMENT_HEADER_BYTES as u64;
-        self.tail = Tail { offset: begin, synced: begin };
         let segment = Arc::new(Segment { generation, bytes: self.options.segment_bytes, file });
+        let next_tail = Tail::open(&self.options.disk, &segment, SEGMENT_HEADER_BYTES as u64)?;
+        self.tail.push(Kind::Seal, Position::default(), &[]);
+        self.sync()?;
+        self.tail = next_tail;
         self.shared.lock().view.segments.insert(generation, Arc::clone(&segment));
         self.segments.push_back(LiveSegment { segment, index_max: None });
         // Write the vote, commit mark and purge position again in the new segment, so that they survive when the older
         // segments are released.
         let marks = self.marks.clone();
         for Record { kind, position, payload, .. } in marks.records() {
-            self.encode(kind, position, payload);
+            self.tail.push(kind, position, payload);
         }
         Ok(())
     }
@@ -326,7 +297,7 @@ impl LogWriter {
     /// header write and the rename.
     fn prepare_next_segment(&mut self) -> Result<(), StoreError> {
         let active = self.active();
-        if self.tail.offset < active.bytes / 2 { Ok(()) } else { self.spares.begin_ahead(active.generation + 1) }
+        if self.tail.end() < active.bytes / 2 { Ok(()) } else { self.spares.begin_ahead(active.generation + 1) }
     }
 
     /// Releases the segments whose entries are all purged, oldest first.
@@ -344,30 +315,21 @@ impl LogWriter {
         Ok(())
     }
 
-    /// If the queue is empty, ends the log with a `Mark` record, which holds the durable offset. Recovery uses it to
-    /// distinguish corruption of the last group from a torn tail. The mark is not fsynced, because losing it loses no
-    /// data.
-    fn mark_if_idle(&mut self) -> Result<(), StoreError> {
-        let (idle, committed) = self.shared.is_idle();
-        if !idle {
-            return Ok(());
-        }
-        self.put_committed(committed)?;
-        self.write()?;
-        self.mark()
-    }
-
-    fn mark(&mut self) -> Result<(), StoreError> {
-        self.encode(Kind::Mark, Position::default(), &[]);
-        self.active().file.write_at(&self.buffer, self.tail.offset)?;
-        self.buffer.clear();
-        Ok(())
+    /// If nothing is queued within `delay`, ends the log with a `Mark` record, which holds the durable offset. Recovery
+    /// uses it to distinguish corruption of the last group from a torn tail. The mark is not fsynced, because losing it
+    /// loses no data.
+    fn mark_if_idle_for(&mut self, delay: Duration) -> Result<(), StoreError> {
+        let Some(Idle { committed }) = self.shared.stays_idle(delay) else { return Ok(()) };
+        Arc::clone(&self.shared.syncs).watch(|| {
+            self.put_committed(committed)?;
+            self.tail.write_with_mark()
+        })
     }
 
     fn finish(&mut self) -> Result<(), StoreError> {
         self.sync()?;
-        self.mark()?;
-        segment::note_durable(&self.active().file, self.tail.offset)?;
+        self.tail.write_with_mark()?;
+        segment::note_durable(&self.active().file, self.tail.end())?;
         self.active().file.sync()
     }
 }
