@@ -157,14 +157,16 @@ async fn old_copies_wait_for_a_current_node_and_catch_up() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_record_that_cannot_be_written_is_a_condition() {
+async fn a_record_that_cannot_be_written_is_a_condition_until_it_is_written() {
     let dir = tempfile::tempdir().unwrap();
     let (cluster, _) = cluster_of(1, &settings(dir.path())).await;
     wait_until(&cluster, || !records(dir.path()).is_empty()).await;
-    break_records(dir.path(), &cluster);
+    let hidden = break_records(dir.path(), &cluster);
     pay(&cluster, 100).await;
     let conditions = || cluster.ctl_json(&["cluster", "status"]).to_string();
     wait_until(&cluster, || conditions().contains("recording the ledger's end")).await;
+    repair_records(dir.path(), &hidden);
+    wait_until(&cluster, || !conditions().contains("recording the ledger's end")).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

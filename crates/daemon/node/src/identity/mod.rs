@@ -41,13 +41,14 @@ const BOOTSTRAP_WAIT: Duration = Duration::from_secs(10);
 const SHUTDOWN_WAIT: Duration = Duration::from_secs(1);
 
 /// The minimum interval between two records. An old copy that lacks only the events of this period can go unnoticed.
+/// A failed write is retried as often: the record is tiny, and is outdated until a write succeeds.
 const RECORD_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The pause between two reads of a failing target while a start waits for it.
 const START_RETRY_PAUSE: Duration = Duration::from_millis(250);
 
-/// The pause after a failed write of the record, and between two log lines about a missing event.
-const RETRY_PAUSE: Duration = Duration::from_secs(30);
+/// The pause between two log lines about a missing event.
+const LOG_PAUSE: Duration = Duration::from_secs(30);
 
 /// How long a node that is missing the recorded event waits for a leader before it logs the reason.
 const CATCH_UP_WAIT: Duration = Duration::from_secs(5);
@@ -175,7 +176,7 @@ impl LedgerIdentity {
             let mut wait = CATCH_UP_WAIT;
             while timeout(wait, self.catch_up()).await.is_err() {
                 tracing::error!("waiting for a leader that has the recorded event. If no member has it, {conflict}");
-                wait = RETRY_PAUSE;
+                wait = LOG_PAUSE;
             }
             self.compare(&evidence).await?;
         }
@@ -243,7 +244,7 @@ impl LedgerIdentity {
                 }
                 Err(_) => {}
             }
-            tokio::time::sleep_until(started + if is_failing { RETRY_PAUSE } else { RECORD_INTERVAL }).await;
+            tokio::time::sleep_until(started + RECORD_INTERVAL).await;
         }
     }
 
