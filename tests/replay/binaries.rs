@@ -16,6 +16,19 @@ const PINNED_SEEDS: Range<u64> = 0..225;
 /// The number of nodes that run at once.
 const WORKERS: usize = 3;
 
+/// A fault that stops a release, which therefore has no result to compare. This build must apply the same logs.
+struct Crash {
+    commit: &'static str,
+    logs: &'static [&'static str],
+    message: &'static str,
+}
+
+const CRASHES: [Crash; 1] = [Crash {
+    commit: "f8ea26d5",
+    logs: &["transcript/undone-delivery-summary-legs.4-4", "transcript/undone-delivery-summary-legs-level-4.4-4"],
+    message: "the change was checked: DemandRefilled",
+}];
+
 /// A binary, with the highest feature level that it supports.
 struct Binary {
     path: PathBuf,
@@ -76,6 +89,17 @@ fn difference(log: &Log, release: &Binary, expected: &Trace, found: &Trace) -> O
     })
 }
 
+/// Runs a log in a release, and describes how the outcome differs from this build's results or from its known crash.
+fn check(log: &Log, release: &Binary, found: &Trace) -> Option<String> {
+    let applies = |crash: &&Crash| release.commit.starts_with(crash.commit) && crash.logs.contains(&log.name.as_str());
+    let Some(crash) = CRASHES.iter().find(applies) else {
+        return difference(log, release, &release.replay(log), found);
+    };
+    let output = block_on(follower::output_until_exit(&release.path, log));
+    let report = format!("log {}: release {} stopped without {:?}:\n{output}", log.name, crash.commit, crash.message);
+    (!output.contains(crash.message)).then_some(report)
+}
+
 #[test]
 #[ignore = "requires the released binaries"]
 fn released_binaries_agree_with_this_build() {
@@ -93,7 +117,7 @@ fn released_binaries_agree_with_this_build() {
         let found = current.replay(&log);
         let level = log.level();
         let able = releases.iter().filter(|release| release.level >= level);
-        able.map(|release| difference(&log, release, &release.replay(&log), &found)).collect::<Vec<_>>()
+        able.map(|release| check(&log, release, &found)).collect::<Vec<_>>()
     });
     let results: Vec<Option<String>> = results.into_iter().flatten().collect();
     let compared = results.len();

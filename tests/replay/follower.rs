@@ -65,6 +65,22 @@ pub async fn replay(binary: &Path, log: &Log) -> Trace {
     Trace { steps, chain: Some(hash_chain(binary, node.directory.path())) }
 }
 
+/// Returns the output of a binary that exits while it applies a log without access control. Fails if it keeps running.
+pub async fn output_until_exit(binary: &Path, log: &Log) -> String {
+    let mut node = Follower::start(binary, &log.name, false).await;
+    let last = node.append(log).await;
+    let append = raft::AppendRequest { previous: Some(last), committed: Some(last), ..node.request(last.term) };
+    let deadline = Instant::now() + TIMEOUT;
+    while node.process.try_wait().expect("a child process").is_none() {
+        let response = node.raft.heartbeat(raft::HeartbeatRequest { append: Some(append.clone()) }).await;
+        if Instant::now() > deadline {
+            node.fail(&format!("the node did not exit: {response:?}"));
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    node.output()
+}
+
 /// Returns the status of an empty node, which has the binary's commit and feature level.
 pub async fn identify(binary: &Path) -> GetStatusResponse {
     Follower::start(binary, "empty", false).await.status().await
@@ -116,9 +132,12 @@ impl Follower {
         node
     }
 
+    fn output(&self) -> String {
+        std::fs::read_to_string(self.directory.path().join("output")).unwrap_or_default()
+    }
+
     fn fail(&self, problem: &str) -> ! {
-        let output = std::fs::read_to_string(self.directory.path().join("output")).unwrap_or_default();
-        panic!("{}: {problem}\n{output}", self.description);
+        panic!("{}: {problem}\n{}", self.description, self.output());
     }
 
     /// Pauses before a retry. Fails if the node has exited, or if the first attempt was too long ago.
