@@ -51,8 +51,8 @@ impl SnapshotPace {
         self.is_required.store(true, Ordering::Relaxed);
     }
 
-    /// Returns whether to build a snapshot that openraft requests. After a refusal, openraft requests another when the
-    /// log has grown by the entry limit again.
+    /// Returns whether to build a snapshot that openraft requests. If one is declined, openraft requests another
+    /// when the log has grown by the entry limit again.
     pub fn accepts(&self) -> bool {
         let state = self.state_bytes.load(Ordering::Relaxed);
         self.is_required.load(Ordering::Relaxed)
