@@ -194,7 +194,7 @@ impl HealthTask {
     /// Runs until the task is cancelled.
     pub async fn run(self) {
         let Self { reporter, replica, cluster, ledger, journal } = self;
-        tokio::join!(health::report_health(reporter, replica.clone()), ledger.learn(cluster, &replica, &journal));
+        tokio::join!(health::report_health(reporter, replica), ledger.learn(cluster, &journal));
     }
 }
 
@@ -245,7 +245,7 @@ impl Service {
         let archive = ArchiveMonitor::new(archiver, readers.clone());
         let load = Load::new(&config, disk);
         let config = Arc::new(config);
-        let (ledger, journal) = (LedgerId::default(), readers.journal.clone());
+        let (ledger, journal) = (LedgerId::new(replica.published()), readers.journal.clone());
         let ancestry = Ancestry { cluster, ledger: ledger.clone(), timelines: readers.timelines.clone() };
         let history = History::new(readers, config.query_reads_max, faults)
             .with_cold_pool(load.cold_reads.clone())

@@ -250,7 +250,7 @@ impl Gate {
         let Some((method, rpc)) = RPCS.iter().enumerate().find(|(_, (rpc, ..))| *rpc == path) else {
             return AdmissionOutcome::refused(Status::unimplemented(format!("no such method: {path}")));
         };
-        if let Err(api_error) = self.check_cluster_and_ledger(request.headers()) {
+        if let Err(api_error) = self.check_cluster_and_ledger(request.headers()).await {
             return AdmissionOutcome::refused(api_error.into());
         }
         if let Err(api_error) = crate::auth::ticket::check_scope(request, rpc) {
@@ -369,8 +369,10 @@ impl Gate {
     }
 
     /// Refuses requests that are addressed to another cluster or ledger.
-    fn check_cluster_and_ledger(&self, headers: &http::HeaderMap) -> Result<(), ApiError> {
-        if headers.get(&LEDGER_HEADER).is_some_and(|theirs| self.ledger.is_other(theirs)) {
+    async fn check_cluster_and_ledger(&self, headers: &http::HeaderMap) -> Result<(), ApiError> {
+        if let Some(theirs) = headers.get(&LEDGER_HEADER)
+            && within(Some(self.call_timeout), pin!(self.ledger.is_other(theirs))).await?
+        {
             return Err(ApiError::WrongLedger);
         }
         let Some(theirs) = headers.get(&CLUSTER_HEADER) else { return Ok(()) };
