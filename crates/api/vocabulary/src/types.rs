@@ -4,6 +4,7 @@
 
 mod access;
 mod accounting;
+mod compact_text;
 mod production;
 pub mod quantities;
 mod text;

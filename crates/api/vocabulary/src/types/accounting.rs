@@ -2,9 +2,9 @@
 
 use std::cmp::Ordering;
 use std::fmt;
-use std::sync::Arc;
 
 use super::Line;
+use super::compact_text::CompactText;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, numbered, record};
 
 /// A description of a transaction, for statements.
@@ -14,7 +14,7 @@ pub type Memo = Line<1_024>;
 ///
 /// Names sort segment by segment, so the names at and below a prefix are adjacent, and the prefix comes first.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct AccountName(Arc<str>);
+pub struct AccountName(CompactText);
 
 impl AccountName {
     /// The maximum length in bytes.
@@ -29,7 +29,7 @@ impl AccountName {
     #[must_use]
     #[inline]
     pub fn new(text: &str) -> Option<Self> {
-        (Self::is_plain(text.as_bytes()) || Self::is_valid(text)).then(|| Self(text.into()))
+        (Self::is_plain(text.as_bytes()) || Self::is_valid(text)).then(|| Self(CompactText::new(text)))
     }
 
     /// Recognizes most valid names eight bytes at a time, because every node decodes two names for each leg. These names
@@ -77,20 +77,29 @@ impl AccountName {
     #[must_use]
     #[inline]
     pub fn as_str(&self) -> &str {
-        &self.0
+        self.0.as_str()
+    }
+
+    /// Returns the text's bytes, which is faster than [`Self::as_str`].
+    #[must_use]
+    #[inline]
+    pub fn as_bytes(&self) -> &[u8] {
+        self.0.as_bytes()
     }
 
     /// Returns the prefixes that this name is within, shortest first.
     #[inline]
     pub fn prefixes(&self) -> impl Iterator<Item = Self> {
-        self.0.match_indices(Self::SEPARATOR).map(|(end, _)| Self(self.0[..end].into())).chain([self.clone()])
+        let text = self.as_str();
+        text.match_indices(Self::SEPARATOR).map(|(end, _)| Self(CompactText::new(&text[..end]))).chain([self.clone()])
     }
 
     /// Returns whether this name is `prefix` or is below it. `a:b` is within `a`, but `ab` is not.
     #[must_use]
     #[inline]
     pub fn is_within(&self, prefix: &Self) -> bool {
-        self.0.strip_prefix(prefix.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with(Self::SEPARATOR))
+        let rest = self.as_bytes().strip_prefix(prefix.as_bytes());
+        rest.is_some_and(|rest| rest.first().is_none_or(|next| *next == Self::SEPARATOR as u8))
     }
 }
 
@@ -104,7 +113,7 @@ impl Ord for AccountName {
         let shared = 8 * words.take_while(|(mine, theirs)| mine == theirs).count();
         match mine[shared..].iter().zip(&theirs[shared..]).find(|(mine, theirs)| mine != theirs) {
             Some((mine, theirs)) => rank(*mine).cmp(&rank(*theirs)),
-            None => self.0.len().cmp(&other.0.len()),
+            None => mine.len().cmp(&theirs.len()),
         }
     }
 }
@@ -118,7 +127,7 @@ impl PartialOrd for AccountName {
 
 /// An idempotency key as the client wrote it: any UTF-8 text. The API derives the command id from it.
 #[derive(Clone, PartialEq, Eq)]
-pub struct TextKey(Box<str>);
+pub struct TextKey(CompactText);
 
 impl TextKey {
     /// The maximum length in bytes.
@@ -128,14 +137,14 @@ impl TextKey {
     #[must_use]
     #[inline]
     pub fn new(text: &str) -> Option<Self> {
-        (1..=Self::LEN_MAX).contains(&text.len()).then(|| Self(text.into()))
+        (1..=Self::LEN_MAX).contains(&text.len()).then(|| Self(CompactText::new(text)))
     }
 
     /// Returns the text.
     #[must_use]
     #[inline]
     pub fn as_str(&self) -> &str {
-        &self.0
+        self.0.as_str()
     }
 }
 
@@ -156,7 +165,7 @@ macro_rules! text_type {
 
         impl Encode for $name {
             fn encode<O: Output>(&self, out: &mut O) {
-                (self.0.len() as u32).encode(out);
+                (self.0.as_bytes().len() as u32).encode(out);
                 out.put(self.0.as_bytes());
             }
         }

@@ -2,11 +2,12 @@
 
 use std::fmt;
 
+use super::compact_text::CompactText;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output};
 
 /// A line of text: UTF-8 without control characters.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Line<const MAX: usize>(Box<str>);
+pub struct Line<const MAX: usize>(CompactText);
 
 /// A name or a remark.
 pub type Text = Line<256>;
@@ -26,7 +27,7 @@ impl<const MAX: usize> Line<MAX> {
         // Without an early exit, the compiler checks many bytes at once.
         let is_plain = || text.bytes().fold(true, |is_plain, byte| is_plain & (b' '..=b'~').contains(&byte));
         let legal = text.len() <= Self::LEN_MAX && (is_plain() || !text.chars().any(char::is_control));
-        legal.then(|| Self(text.into()))
+        legal.then(|| Self(CompactText::new(text)))
     }
 
     /// Creates a line from any text by truncating it and removing control characters.
@@ -34,14 +35,14 @@ impl<const MAX: usize> Line<MAX> {
     #[inline]
     pub fn cut(text: &str) -> Self {
         let text = &text[..text.floor_char_boundary(Self::LEN_MAX)];
-        Self(text.chars().filter(|letter| !letter.is_control()).collect())
+        Self(CompactText::new(&text.replace(char::is_control, "")))
     }
 
     /// Returns the text.
     #[must_use]
     #[inline]
     pub fn as_str(&self) -> &str {
-        &self.0
+        self.0.as_str()
     }
 }
 
@@ -59,7 +60,7 @@ impl<const MAX: usize> fmt::Display for Line<MAX> {
 
 impl<const MAX: usize> Encode for Line<MAX> {
     fn encode<O: Output>(&self, out: &mut O) {
-        (self.0.len() as u32).encode(out);
+        (self.0.as_bytes().len() as u32).encode(out);
         out.put(self.0.as_bytes());
     }
 }
