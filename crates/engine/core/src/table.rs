@@ -12,6 +12,7 @@ use crate::digest::{SECRETS, fold};
 use crate::prefetch::prefetch_at;
 use crate::types::{
     AccountId, AccountName, AssetId, BomVersion, Code, CommandId, MarketId, OrderId, PlantId, Price, PrincipalName,
+    WorkOrderId,
 };
 
 /// The index of a record in its table.
@@ -96,7 +97,7 @@ impl Key for PrincipalName {
 impl Key for &AccountName {
     #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
-        self.as_str().as_bytes().hash(seed)
+        self.as_bytes().hash(seed)
     }
 }
 
@@ -117,6 +118,20 @@ impl Key for Code {
     fn hash(self, seed: HashSeed) -> u32 {
         let [first, second, third] = self.words();
         seed.words(fold(first ^ SECRETS[2] ^ seed.1, second ^ SECRETS[3] ^ seed.0), third)
+    }
+}
+
+impl Key for (Slot, Code) {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.0.into(), self.1.hash(seed).into())
+    }
+}
+
+impl Key for WorkOrderId {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.0, 0)
     }
 }
 

@@ -189,7 +189,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         let orders = &self.plants.work_orders;
         let open = orders.by_product.range((asset, WorkOrderId(0))..=(asset, WorkOrderId(u64::MAX)));
-        let open = open.flat_map(|(_, id)| self.contents_beyond_bom(orders.by_id[id]));
+        let open = open.flat_map(|(_, id)| self.contents_beyond_bom(orders.open_slot(*id)));
         let mut beyond = Parts::new();
         for (component, content) in self.plants.origins.contents(asset).chain(open) {
             raise(&mut beyond, component, scaled(units, content.quantity, content.per));

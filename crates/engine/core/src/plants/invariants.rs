@@ -43,7 +43,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         ensure!(lots == orders.lots.len(), IssuedLot, 0, "an issued lot belongs to no work order");
         ensure!(parts == orders.parts.len(), WorkOrder, 0, "a part belongs to no work order");
-        let listed = orders.by_id.len() == orders.entries.len() && orders.by_location.len() == orders.entries.len();
+        let listed = orders.by_location.len() == orders.entries.len();
         ensure!(listed, WorkOrder, 0, "the work order indexes do not match the table");
         self.check_plans()?;
         self.check_purchases()?;
@@ -261,7 +261,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     fn check_order_head(&self, slot: Slot, entry: &WorkOrderEntry) -> Result<(), BrokenInvariant> {
         let order = &entry.order;
         ensure!(order.id.0 > 0 && order.id.0 <= self.sequence().0, WorkOrder, slot, "has a sequence in the future");
-        let found = self.plants.work_orders.by_id.get(&order.id) == Some(&slot);
+        let found = self.plants.work_orders.slot(order.id) == Some(slot);
         ensure!(found, WorkOrder, slot, "is missing from the id index");
         for location in [order.location, order.output] {
             let own = self.check_location(order.plant, location).is_ok();

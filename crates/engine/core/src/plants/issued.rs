@@ -32,7 +32,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
             return Ok(());
         }
         let orders = &self.plants.work_orders;
-        let held = &orders.entries[orders.by_id[&order.id]].lots;
+        let held = &orders.entries[orders.open_slot(order.id)].lots;
         let balance = self.books.balances().entries.slot((order.location, issue.component));
         let lots = &self.plants.lots;
         let slots = balance.into_iter().flat_map(|balance| lots.in_issue_order(balance, issue.lot, issue.quantity.0));
@@ -54,7 +54,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         let issued = self.next_sequence();
         let orders = &self.plants.work_orders;
-        let slot = orders.by_id[&order.id];
+        let slot = orders.open_slot(order.id);
         let mut count = orders.entries[slot].lots.range(all_of(component)).count();
         let mut last = None;
         for LotPortion { number, since, quantity } in moved {

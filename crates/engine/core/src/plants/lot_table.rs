@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::lot_terms::Terms;
 use super::records::{Lot, LotTerms};
 use crate::base::slots::Slab;
-use crate::table::Slot;
+use crate::table::{HashSeed, Index, Slot};
 use crate::types::{AccountId, AssetId, Code, Day, Quantity, Sequence};
 
 /// The day by which a lot without an expiry date is ranked.
@@ -53,7 +53,10 @@ pub struct LotTable {
     pub terms: Terms,
     by_age: BTreeMap<(Slot, Sequence, Code), Slot>,
     by_issue: BTreeMap<(Slot, IssueRank), Slot>,
-    by_number: BTreeMap<(Slot, Code), Slot>,
+    /// The lots, by their balance and their number.
+    by_number: Index,
+    /// The balance of the lot in each slot.
+    balances: Vec<Slot>,
     /// The slots of the balance and of the lot.
     by_holder: BTreeMap<(AssetId, Code, AccountId), (Slot, Slot)>,
     /// The slot of the balance.
@@ -62,6 +65,10 @@ pub struct LotTable {
 }
 
 impl LotTable {
+    pub fn new(seed: HashSeed) -> Self {
+        Self { by_number: Index::new(seed), ..Self::default() }
+    }
+
     /// Returns the stored lots.
     pub fn entries(&self) -> &Slab<Lot> {
         &self.entries
@@ -69,7 +76,8 @@ impl LotTable {
 
     /// Returns the slot of a balance's lot with this number.
     pub fn find(&self, balance: Slot, number: Code) -> Option<Slot> {
-        self.by_number.get(&(balance, number)).copied()
+        let is_wanted = |slot| self.balances[slot as usize] == balance && self.entries[slot].number == number;
+        self.by_number.find((balance, number), is_wanted)
     }
 
     /// Returns a balance's lots, oldest first.
@@ -149,6 +157,8 @@ impl LotTable {
         self.by_issue.insert((balance, rank), slot);
         self.by_expiry.extend(expiry_key(slot, &lot, &terms).map(|key| (key, balance)));
         self.by_number.insert((balance, lot.number), slot);
+        self.balances.resize(self.balances.len().max(slot as usize + 1), 0);
+        self.balances[slot as usize] = balance;
         self.by_holder.insert((lot.asset, lot.number, lot.account), (balance, slot));
         let totals = self.totals.entry(balance).or_default();
         totals.count += 1;
@@ -165,7 +175,7 @@ impl LotTable {
         let rank = IssueRank::of(&lot, &terms);
         self.by_age.remove(&(balance, lot.since, lot.number));
         self.by_issue.remove(&(balance, rank)).expect("the issue order follows the terms");
-        self.by_number.remove(&(balance, lot.number));
+        self.by_number.remove((balance, lot.number), slot);
         self.unindex_expiry(slot, &lot, &terms);
         self.by_holder.remove(&(lot.asset, lot.number, lot.account));
         let totals = self.totals_mut(balance);

@@ -281,7 +281,7 @@ impl WorkOrders {
     /// Indexes the issued lots under their work orders.
     fn put_lots(&mut self, lots: Vec<(Slot, IssuedLot)>) -> Result<(), RestoreError> {
         for (slot, lot) in lots {
-            let Some(&order) = self.by_id.get(&lot.work_order) else {
+            let Some(order) = self.slot(lot.work_order) else {
                 return Err(restore_error(Table::IssuedLot, slot, "belongs to no work order"));
             };
             if self.entries[order].lots.insert((lot.component, lot.number), slot).is_some() {
@@ -296,7 +296,7 @@ impl WorkOrders {
     fn put_parts(&mut self, mut parts: Vec<(Slot, WorkOrderPart)>) -> Result<(), RestoreError> {
         parts.sort_by_key(|(_, part)| (part.work_order, part.index));
         for (slot, part) in parts {
-            let Some(&order) = self.by_id.get(&part.work_order) else {
+            let Some(order) = self.slot(part.work_order) else {
                 return Err(restore_error(Table::WorkOrderPart, slot, "belongs to no work order"));
             };
             let entry = &self.entries[order];
@@ -403,13 +403,13 @@ impl Plants {
             entries: Slab::with_rows(entries.into_iter()),
             parts: Slab::with_rows(parts.iter().copied()),
             lots: Slab::with_rows(lots.iter().copied()),
-            by_id: BTreeMap::new(),
-            ..WorkOrders::default()
+            ..WorkOrders::new(self.work_orders.by_id.seed())
         };
         for (slot, order) in slotted_orders {
-            if restored.by_id.insert(order.id, slot).is_some() {
+            if restored.slot(order.id).is_some() {
                 return Err(restore_error(Table::WorkOrder, slot, "has a duplicate id"));
             }
+            restored.by_id.insert(order.id, slot);
             restored.by_product.insert((order.product, order.id));
             restored.by_location.insert((order.location, order.id));
         }

@@ -179,14 +179,14 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the work order with this id, if it is open.
     #[must_use]
     pub fn work_order(&self, id: WorkOrderId) -> Option<WorkOrderView<'_>> {
-        let slot = *self.plants.work_orders.by_id.get(&id)?;
+        let slot = self.plants.work_orders.slot(id)?;
         Some(self.plants.work_order_view(&self.plants.work_orders.entries[slot]))
     }
 
     /// Returns the lots that were issued to an open work order and not returned, by component and lot number.
     pub fn issued_lots(&self, id: WorkOrderId) -> impl Iterator<Item = &IssuedLot> {
         let orders = &self.plants.work_orders;
-        let entry = orders.by_id.get(&id).map(|&slot| &orders.entries[slot]).into_iter();
+        let entry = orders.find(id).into_iter();
         entry.flat_map(|entry| entry.lots.values()).map(|&slot| &orders.lots[slot])
     }
 
@@ -194,7 +194,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     pub fn orders_holding(&self, asset: AssetId, number: Code) -> impl Iterator<Item = (&WorkOrder, &IssuedLot)> {
         let orders = &self.plants.work_orders;
         let holding = orders.by_lot.range((asset, number, WorkOrderId(0))..=(asset, number, WorkOrderId(u64::MAX)));
-        let entries = holding.map(|(.., id)| &orders.entries[orders.by_id[id]]);
+        let entries = holding.map(|(.., id)| &orders.entries[orders.open_slot(*id)]);
         entries.filter_map(move |entry| Some((&entry.order, &orders.lots[*entry.lots.get(&(asset, number))?])))
     }
 
@@ -328,8 +328,8 @@ impl Plants {
     pub(crate) fn work_order_holds(&self, account: AccountId) -> impl Iterator<Item = (&WorkOrder, AssetId, Amount)> {
         let orders = &self.work_orders;
         let of_account = (account, WorkOrderId(0))..=(account, WorkOrderId(u64::MAX));
-        let entries = orders.by_location.range(of_account).filter_map(|(_, id)| orders.by_id.get(id));
-        entries.map(|&slot| &orders.entries[slot]).flat_map(|entry| {
+        let entries = orders.by_location.range(of_account).filter_map(|(_, id)| orders.find(*id));
+        entries.flat_map(|entry| {
             let lines = entry.lines.iter().map(|&part| orders.line(part));
             let held = lines.filter(|line| line.reserved.0 > 0);
             held.map(|line| (&entry.order, line.component, Amount(line.reserved.0 as i64)))

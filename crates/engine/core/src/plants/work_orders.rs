@@ -12,7 +12,7 @@ use crate::event::{EventBody, WorkOrderChanged, WorkOrderCreated};
 use crate::injected_bugs::{self, Bug};
 use crate::rejection::Rejection;
 use crate::state::Table;
-use crate::table::Slot;
+use crate::table::{HashSeed, Index, Slot};
 use crate::types::{
     AccountId, AssetId, Code, CommandId, PlanId, PlantId, Quantity, WorkOrderChange, WorkOrderId, WorkOrderState,
 };
@@ -62,7 +62,7 @@ pub struct WorkOrders {
     /// The lots issued to all orders.
     pub lots: Slab<IssuedLot>,
     /// The slot of each order, by id.
-    pub by_id: BTreeMap<WorkOrderId, Slot>,
+    pub by_id: Index,
     /// The orders, indexed by the location in which they reserve stock.
     pub by_location: BTreeSet<(AccountId, WorkOrderId)>,
     /// The orders, indexed by their product.
@@ -76,6 +76,28 @@ pub struct WorkOrders {
 }
 
 impl WorkOrders {
+    pub fn new(seed: HashSeed) -> Self {
+        Self { by_id: Index::new(seed), ..Self::default() }
+    }
+
+    /// Returns the slot of an order, if it is open.
+    #[inline]
+    pub fn slot(&self, id: WorkOrderId) -> Option<Slot> {
+        self.by_id.find(id, |slot| self.entries[slot].order.id == id)
+    }
+
+    /// Returns the slot of an order that is known to be open.
+    #[inline]
+    pub fn open_slot(&self, id: WorkOrderId) -> Slot {
+        self.slot(id).expect("the work order is open")
+    }
+
+    /// Returns an order, if it is open.
+    #[inline]
+    pub fn find(&self, id: WorkOrderId) -> Option<&WorkOrderEntry> {
+        self.slot(id).map(|slot| &self.entries[slot])
+    }
+
     /// Appends a stored part to the parts of an order.
     pub fn attach(&mut self, order: Slot, part: Slot) {
         let entry = &mut self.entries[order];
@@ -344,7 +366,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let entry = orders.entries.remove(slot);
         self.plants.on_order.forget_made(&entry.order);
         self.plants.groups.remove(&entry.order);
-        orders.by_id.remove(&entry.order.id);
+        orders.by_id.remove(entry.order.id, slot);
         orders.by_product.remove(&(entry.order.product, entry.order.id));
         orders.by_location.remove(&(entry.order.location, entry.order.id));
         for part in entry.parts() {
@@ -367,7 +389,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     pub(super) fn find_work_order(&self, id: WorkOrderId) -> Result<Slot, Rejection> {
         let past = id > WorkOrderId(0) && id.0 <= self.sequence().0;
         let missing = if past { Rejection::WorkOrderNotOpen } else { Rejection::UnknownWorkOrder };
-        self.plants.work_orders.by_id.get(&id).copied().ok_or(missing)
+        self.plants.work_orders.slot(id).ok_or(missing)
     }
 }
 
@@ -378,7 +400,7 @@ impl Plants {
     /// Returns the plant of an open work order.
     pub(crate) fn plant_of_order(&self, id: WorkOrderId) -> Option<PlantId> {
         let orders = &self.work_orders;
-        orders.by_id.get(&id).map(|&slot| orders.entries[slot].order.plant)
+        orders.find(id).map(|entry| entry.order.plant)
     }
 
     /// Returns the order, or rejects it if it is on hold or not in one of `states`.

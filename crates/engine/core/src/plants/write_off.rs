@@ -114,7 +114,8 @@ impl Plants {
         let orders = &self.work_orders;
         let lines = orders.by_component.get(&(location, asset)).copied().unwrap_or_default();
         let reserving = lines.iter(&orders.of_component).filter(|&part| orders.line(part).reserved > Quantity(0));
-        let mut holding: Vec<_> = reserving.map(|part| (orders.by_id[&orders.parts[part].work_order], part)).collect();
+        let mut holding: Vec<_> =
+            reserving.map(|part| (orders.open_slot(orders.parts[part].work_order), part)).collect();
         holding.sort_unstable_by_key(|(order, _)| {
             let order = &orders.entries[*order].order;
             Reverse((order.start, order.id))

@@ -135,6 +135,6 @@ impl Plants {
         let orders = &self.work_orders;
         let parts =
             orders.by_component.get(&(location, item)).into_iter().flat_map(|list| list.iter(&orders.of_component));
-        parts.map(|part| (&orders.entries[orders.by_id[&orders.parts[part].work_order]].order, orders.line(part)))
+        parts.map(|part| (&orders.entries[orders.open_slot(orders.parts[part].work_order)].order, orders.line(part)))
     }
 }

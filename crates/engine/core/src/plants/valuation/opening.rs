@@ -36,7 +36,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
             self.open_stock(key, quantity);
             *self.plants.values.provisional.edit(key) = self.plants.values.held(key);
         }
-        for slot in self.plants.work_orders.by_id.values().copied().collect::<Vec<_>>() {
+        let mut orders: Vec<_> = self.plants.work_orders.entries.iter().map(|(slot, it)| (it.order.id, slot)).collect();
+        orders.sort_unstable();
+        for (_, slot) in orders {
             self.plants.open_work_order(slot);
         }
         for (index, changes) in self.plants.values.take_changes().chunks(CHANGES_MAX).enumerate() {

@@ -247,7 +247,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     fn value_operation(&mut self, report: &OperationReported) {
         let (order, index) = (&report.order, report.operation as usize);
         let orders = &self.plants.work_orders;
-        let entry = &orders.entries[orders.by_id[&order.id]];
+        let entry = &orders.entries[orders.open_slot(order.id)];
         let (bom, progress) = (&self.plants.boms[entry.bom], orders.operation(entry.operations[index]));
         let cost_of = |units| work_cost(&bom.operations[index], bom.bom.output, units);
         let reported = progress.good.0 + progress.scrap.0;
@@ -272,14 +272,14 @@ impl Plants {
     /// Returns an open work order, without its material lines and operations.
     pub(super) fn work_order_head(&self, id: WorkOrderId) -> Option<&WorkOrder> {
         let orders = &self.work_orders;
-        orders.by_id.get(&id).map(|&slot| &orders.entries[slot].order)
+        orders.find(id).map(|entry| &entry.order)
     }
 
     /// Removes and returns the value that the last `units` finished units used: their share of each material, and of
     /// the first `operations` operations.
     fn take_used(&mut self, order: &WorkOrder, units: u64, operations: usize) -> i128 {
         let (orders, values) = (&self.work_orders, &mut self.values);
-        let entry = &orders.entries[orders.by_id[&order.id]];
+        let entry = &orders.entries[orders.open_slot(order.id)];
         let mut value = entry.lines.iter().map(|&part| values.take_material(order, orders.line(part), units)).sum();
         // The units that were finished earlier and passed through the operation.
         let mut finished = i128::from(order.done() - units);
